@@ -37,7 +37,7 @@ final class AsyncSubmission<T> extends Submission {
   }
 
   @Override
-  void answer(Reply reply) {
+  void deliver(Reply reply) {
     try {
       future.complete(result.apply(reply));
     } catch (GamutException e) {

@@ -16,7 +16,7 @@ final class BlockingSubmission extends Submission {
   }
 
   @Override
-  void answer(Reply reply) {
+  void deliver(Reply reply) {
     this.reply = reply;
     LockSupport.unpark(caller);
   }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// and both must match. Each call costs two clock reads and some arithmetic, 0.2 µs in total.
 final class CallLoops {
   static final int CALLS = 30;
-  static final int PLACES_MAX = 100;
+  static final int CALL_SITES_MAX = 100;
   private static final int SLOTS = 256;
 
   /// A longer gap between two calls means that the thread is not in such a loop.
@@ -49,7 +49,7 @@ final class CallLoops {
 
   /// Returns a detector that logs each loop, for applications.
   static CallLoops logged() {
-    return new CallLoops(CallLoops::place, CallLoops::log, System.nanoTime());
+    return new CallLoops(CallLoops::callSite, CallLoops::log, System.nanoTime());
   }
 
   private static void log(CallLoop loop) {
@@ -69,7 +69,7 @@ final class CallLoops {
     private long endedNanos;
     private long waitedNanos;
     private long fastestNanos;
-    private @Nullable String place;
+    private @Nullable String callSite;
 
     Run(long thread) {
       this.thread = thread;
@@ -82,10 +82,10 @@ final class CallLoops {
       begunNanos = fromNanos;
       waitedNanos = 0;
       fastestNanos = Long.MAX_VALUE;
-      place = null;
+      callSite = null;
     }
 
-    private boolean goesOn(@Nullable Batch next, String nextTable, long fromNanos) {
+    private boolean continues(@Nullable Batch next, String nextTable, long fromNanos) {
       return count < CALLS
           && next == batch
           && fromNanos - endedNanos < PAUSE_NANOS
@@ -111,7 +111,7 @@ final class CallLoops {
 
   private void ended(@Nullable Batch batch, String table, long fromNanos, long toNanos) {
     Run run = run();
-    if (!run.goesOn(batch, table, fromNanos)) {
+    if (!run.continues(batch, table, fromNanos)) {
       run.begin(batch, table, fromNanos);
     }
     run.add(fromNanos, toNanos);
@@ -119,9 +119,9 @@ final class CallLoops {
       return;
     }
     if (run.count == CALLS / 2 && mayLook(toNanos)) {
-      run.place = caller.get();
-    } else if (run.count == CALLS && run.place != null && run.place.equals(caller.get())) {
-      note(run, run.place, batch);
+      run.callSite = caller.get();
+    } else if (run.count == CALLS && run.callSite != null && run.callSite.equals(caller.get())) {
+      note(run, run.callSite, batch);
     }
   }
 
@@ -139,7 +139,7 @@ final class CallLoops {
   private boolean mayLook(long nowNanos) {
     long next = nextLookNanos.get();
     return nowNanos - next >= 0
-        && found.size() < PLACES_MAX
+        && found.size() < CALL_SITES_MAX
         && nextLookNanos.compareAndSet(next, nowNanos + BETWEEN_LOOKS_NANOS);
   }
 
@@ -162,10 +162,10 @@ final class CallLoops {
 
   /// Describes the application method that calls the client, and its caller unless that belongs to
   /// a framework.
-  private static String place() {
+  private static String callSite() {
     List<StackWalker.StackFrame> frames =
         StackWalker.getInstance()
-            .walk(all -> all.limit(64).filter(CallLoops::isOfProgram).limit(2).toList());
+            .walk(all -> all.limit(64).filter(CallLoops::isApplicationFrame).limit(2).toList());
     if (frames.isEmpty()) {
       return "an unknown location";
     }
@@ -183,7 +183,7 @@ final class CallLoops {
     return end < 0 ? "" : type.substring(0, end);
   }
 
-  private static boolean isOfProgram(StackWalker.StackFrame frame) {
+  private static boolean isApplicationFrame(StackWalker.StackFrame frame) {
     String type = frame.getClassName();
     boolean isOfClient =
         type.startsWith("dev.gamut.client.") && type.indexOf('.', "dev.gamut.client.".length()) < 0;

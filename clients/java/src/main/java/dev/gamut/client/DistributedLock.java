@@ -141,7 +141,7 @@ public final class DistributedLock {
       try {
         attempt = ask(Math.max(0, waitNanos - (scheduler.nanoTime() - began)));
       } catch (GamutException e) {
-        if (e.mayPass() && pauses.isTimeLeft(began, began + waitNanos)) {
+        if (e.mayPass() && pauses.sleepBeforeRetry(began, began + waitNanos)) {
           warn(String.valueOf(e.getMessage()));
           continue;
         }

@@ -80,7 +80,7 @@ public final class Flags {
       isReady = true;
       heard.countDown();
     }
-    contacts.tell(isThere);
+    contacts.publish(isThere);
   }
 
   /// Hears each catalog, on the client's loop.
@@ -93,7 +93,7 @@ public final class Flags {
       Set<String> changed = new HashSet<>(before.keySet());
       changed.addAll(now.keySet());
       changed.removeIf(name -> isSame(before.get(name), now.get(name)));
-      listeners.tell(Set.copyOf(changed));
+      listeners.publish(Set.copyOf(changed));
     }
   }
 

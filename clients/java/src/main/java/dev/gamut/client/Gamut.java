@@ -586,7 +586,7 @@ public final class Gamut implements AutoCloseable, Locks {
         .post(
             () -> {
               core.close();
-              mailbox.end();
+              mailbox.rejectInProgress();
               steps.end();
               ended.complete(null);
             });

@@ -125,7 +125,7 @@ public final class HeldLock implements AutoCloseable {
         gamut.scheduler().interrupt(worker);
       }
     }
-    listeners.tell(why);
+    listeners.publish(why);
   }
 
   /// Returns the name of the lock.

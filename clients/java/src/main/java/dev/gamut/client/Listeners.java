@@ -18,10 +18,10 @@ final class Listeners<T> {
     listeners.add(listener);
   }
 
-  void tell(T news) {
+  void publish(T event) {
     for (Consumer<? super T> listener : listeners) {
       try {
-        listener.accept(news);
+        listener.accept(event);
       } catch (RuntimeException e) {
         LOG.log(System.Logger.Level.WARNING, "an application listener threw an exception", e);
       }
@@ -49,7 +49,7 @@ final class Listeners<T> {
       } else {
         open.put(status.address(), status);
       }
-      listeners.tell(status);
+      listeners.publish(status);
     }
   }
 }

@@ -25,10 +25,10 @@ final class Mailbox {
   private final ClientCore core;
   private final Runnable drain = this::drain;
   private volatile boolean isClosed;
-  private volatile @Nullable Throwable brokenBy;
+  private volatile @Nullable Throwable crashCause;
 
   /// The newest call that the core has accepted and not completed. Accessed only on the loop.
-  private @Nullable Submission held;
+  private @Nullable Submission inProgress;
 
   private boolean isDraining;
 
@@ -42,10 +42,10 @@ final class Mailbox {
     Submission before;
     do {
       before = newest.get();
-      submission.before = before;
+      submission.queueLink = before;
     } while (!newest.compareAndSet(before, submission));
-    if (isClosed || brokenBy != null) {
-      refuseAll();
+    if (isClosed || crashCause != null) {
+      rejectQueued();
     } else if (before == null) {
       if (loop.isCurrent() && !isDraining) {
         drain();
@@ -64,14 +64,14 @@ final class Mailbox {
   private void drain() {
     Submission next = oldestFirst(newest.getAndSet(null));
     // Track all calls first, so that an exception for one of them cannot lose the others.
-    for (Submission one = next; one != null; one = one.before) {
-      hold(one);
+    for (Submission one = next; one != null; one = one.queueLink) {
+      track(one);
     }
     isDraining = true;
     while (next != null) {
       Submission submission = next;
-      next = submission.before;
-      submission.before = null;
+      next = submission.queueLink;
+      submission.queueLink = null;
       String principal = submission.principal;
       (principal == null ? core : core.of(principal))
           .submit(submission.call, submission.cancellation, submission);
@@ -79,13 +79,13 @@ final class Mailbox {
     isDraining = false;
   }
 
-  private void hold(Submission submission) {
-    submission.heldBy = this;
-    submission.earlier = held;
-    if (held != null) {
-      held.later = submission;
+  private void track(Submission submission) {
+    submission.trackedBy = this;
+    submission.earlier = inProgress;
+    if (inProgress != null) {
+      inProgress.later = submission;
     }
-    held = submission;
+    inProgress = submission;
   }
 
   /// Stops tracking a call that the core has completed. Called on the loop.
@@ -98,29 +98,29 @@ final class Mailbox {
     if (later != null) {
       later.earlier = earlier;
     } else {
-      held = earlier;
+      inProgress = earlier;
     }
     submission.earlier = null;
     submission.later = null;
-    submission.heldBy = null;
+    submission.trackedBy = null;
   }
 
   /// Fails every call after an exception has stopped the loop. Called on the loop's thread.
   void broken(Throwable cause) {
-    brokenBy = cause;
-    refuseAll();
-    for (Submission one = held; one != null; one = one.earlier) {
+    crashCause = cause;
+    rejectQueued();
+    for (Submission one = inProgress; one != null; one = one.earlier) {
       one.fail(new Submission.Breakage(cause, true));
     }
-    held = null;
+    inProgress = null;
   }
 
   private static @Nullable Submission oldestFirst(@Nullable Submission newest) {
     Submission reversed = null;
     Submission rest = newest;
     while (rest != null) {
-      Submission older = rest.before;
-      rest.before = reversed;
+      Submission older = rest.queueLink;
+      rest.queueLink = reversed;
       reversed = rest;
       rest = older;
     }
@@ -130,23 +130,23 @@ final class Mailbox {
   /// Rejects all further calls, and the queued calls that the loop has not yet taken.
   void close() {
     isClosed = true;
-    refuseAll();
+    rejectQueued();
   }
 
   /// Rejects the calls that the closed core has left without a reply: multi-step reads that have no
   /// operation in flight. Called on the loop.
-  void end() {
-    for (Submission one = held; one != null; one = held) {
+  void rejectInProgress() {
+    for (Submission one = inProgress; one != null; one = inProgress) {
       one.accept(CLOSED);
     }
   }
 
-  private void refuseAll() {
+  private void rejectQueued() {
     Submission next = oldestFirst(newest.getAndSet(null));
     while (next != null) {
       Submission submission = next;
-      next = submission.before;
-      Throwable cause = brokenBy;
+      next = submission.queueLink;
+      Throwable cause = crashCause;
       if (cause != null) {
         submission.fail(new Submission.Breakage(cause, true));
       } else {

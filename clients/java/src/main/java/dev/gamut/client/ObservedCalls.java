@@ -27,33 +27,33 @@ final class ObservedCalls {
   /// Reports a new call on the caller's thread. Returns null if the listener ignores the call.
   @Nullable Observed begin(Call submitted) {
     Call call = TableBoundCall.unbound(submitted);
-    CallObserver observer = asked(() -> listener.begin(call));
+    CallObserver observer = queryListener(() -> listener.begin(call));
     return observer == null ? null : new Observed(observer, sessionOf(call));
   }
 
   @Nullable Observed beginTransaction() {
-    CallObserver observer = asked(listener::beginTransaction);
+    CallObserver observer = queryListener(listener::beginTransaction);
     return observer == null ? null : new Observed(observer, null);
   }
 
   /// Wraps a task so that it runs on another thread with this thread's context.
   Runnable carry(Runnable work) {
-    Runnable carried = asked(() -> listener.carry(work));
+    Runnable carried = queryListener(() -> listener.carry(work));
     return carried == null ? work : carried;
   }
 
-  private <T> @Nullable T asked(Supplier<@Nullable T> question) {
+  private <T> @Nullable T queryListener(Supplier<@Nullable T> query) {
     try {
-      return question.get();
+      return query.get();
     } catch (RuntimeException | AssertionError | LinkageError e) {
       failed(e);
       return null;
     }
   }
 
-  private void tell(Runnable news) {
+  private void notifyListener(Runnable notification) {
     try {
-      news.run();
+      notification.run();
     } catch (RuntimeException | AssertionError | LinkageError e) {
       failed(e);
     }
@@ -134,33 +134,33 @@ final class ObservedCalls {
     /// Notifies the observer that the call has ended. Later invocations do nothing.
     void ended(@Nullable Reply reply, @Nullable Throwable failure) {
       if (!isEnded.getAndSet(true)) {
-        tell(() -> observer.ended(reply, failure));
+        notifyListener(() -> observer.ended(reply, failure));
       }
     }
 
     /// Reports that a transaction is retried.
     ///
-    /// @param failure the cause, or null for a conflict with other transactions
-    void runsAnew(@Nullable GamutException trouble) {
-      String reason = trouble == null ? "transaction_conflict" : trouble.refusal().label();
-      tell(() -> observer.retried("", reason, 0));
+    /// @param cause the failure, or null for a conflict with other transactions
+    void reportRetry(@Nullable GamutException cause) {
+      String reason = cause == null ? "transaction_conflict" : cause.refusal().label();
+      notifyListener(() -> observer.retried("", reason, 0));
     }
 
     @Override
     public void sent(String address) {
-      tell(() -> observer.sent(address));
+      notifyListener(() -> observer.sent(address));
     }
 
     @Override
     public void retried(String address, Enum<?> reason, long pauseMillis) {
       String label = reason.name().toLowerCase(Locale.ROOT);
-      tell(() -> observer.retried(address, label, pauseMillis));
+      notifyListener(() -> observer.retried(address, label, pauseMillis));
     }
 
     @Override
     public void saw(Receipt receipt) {
       DelegatingSessionView.super.saw(receipt);
-      tell(() -> observer.served(receipt));
+      notifyListener(() -> observer.served(receipt));
     }
 
     /// The observer needs receipts even if the call has no session.

@@ -25,7 +25,7 @@ final class Pauses {
   /// @param beganNanos when the last attempt started. No retry is made with less time than that
   ///   attempt took, because its outcome would be unknown
   /// @return whether there is time for another attempt
-  boolean isTimeLeft(long beganNanos, long endNanos) {
+  boolean sleepBeforeRetry(long beganNanos, long endNanos) {
     long ceiling = Math.min(NANOS_MAX, FIRST_NANOS << Math.min(count, 10));
     count++;
     long now = scheduler.nanoTime();

@@ -30,22 +30,22 @@ final class RerunQueue {
     private final Thread thread = Thread.currentThread();
 
     /// When this entry was added, or a conflicting entry last finished.
-    private long movedNanos;
+    private long progressNanos;
 
     private Entry(Set<?> keys, long nowNanos) {
-      this.movedNanos = nowNanos;
+      this.progressNanos = nowNanos;
       this.keys = keys;
     }
 
     /// Returns whether this entry blocks a transaction on the given thread with the given keys.
-    private boolean isInTheWay(Thread of, Set<?> wanted) {
+    private boolean blocks(Thread of, Set<?> wanted) {
       return thread != of && !Collections.disjoint(keys, wanted);
     }
   }
 
   /// Returns whether a retrying transaction on another thread uses any of these keys.
   synchronized boolean wants(Set<?> keys) {
-    return entries.stream().anyMatch(each -> each.isInTheWay(Thread.currentThread(), keys));
+    return entries.stream().anyMatch(each -> each.blocks(Thread.currentThread(), keys));
   }
 
   synchronized Entry add(Set<?> keys) {
@@ -69,7 +69,7 @@ final class RerunQueue {
         if (endNanos - now <= 0) {
           return false;
         }
-        long still = now - entry.movedNanos;
+        long still = now - entry.progressNanos;
         if (still >= PATIENCE_NANOS) {
           return true;
         }
@@ -96,7 +96,7 @@ final class RerunQueue {
       if (each == entry) {
         return false;
       }
-      if (each.isInTheWay(entry.thread, entry.keys)) {
+      if (each.blocks(entry.thread, entry.keys)) {
         return true;
       }
     }
@@ -106,8 +106,8 @@ final class RerunQueue {
   synchronized void remove(Entry entry) {
     entries.remove(entry);
     for (Entry each : entries) {
-      if (entry.isInTheWay(each.thread, each.keys)) {
-        each.movedNanos = scheduler.nanoTime();
+      if (entry.blocks(each.thread, each.keys)) {
+        each.progressNanos = scheduler.nanoTime();
       }
     }
     nextRemoval.complete(true);

@@ -20,7 +20,7 @@ abstract class Submission implements Consumer<Reply> {
   @Nullable String principal;
 
   /// The link to the adjacent submission while both are queued in the mailbox.
-  @Nullable Submission before;
+  @Nullable Submission queueLink;
 
   /// The links in the mailbox's list of calls in progress. Accessed only on the loop.
   @Nullable Submission earlier;
@@ -28,9 +28,9 @@ abstract class Submission implements Consumer<Reply> {
   @Nullable Submission later;
 
   /// The mailbox that tracks this call while it is in progress; otherwise null.
-  @Nullable Mailbox heldBy;
+  @Nullable Mailbox trackedBy;
 
-  private boolean isAnswered;
+  private boolean hasReply;
 
   Submission(Call call, ObservedCalls.@Nullable Observed observed) {
     this.call = observed == null ? call : observed.follow(call);
@@ -41,25 +41,25 @@ abstract class Submission implements Consumer<Reply> {
   /// can still produce another reply.
   @Override
   public final void accept(Reply reply) {
-    if (isAnswered) {
+    if (hasReply) {
       return;
     }
-    isAnswered = true;
+    hasReply = true;
     if (reply instanceof Reply.Broken(Throwable defect)) {
       fail(new Breakage(defect, false));
     } else {
       if (observed != null) {
         observed.ended(reply, null);
       }
-      answer(reply);
+      deliver(reply);
     }
-    if (heldBy != null) {
-      heldBy.release(this);
+    if (trackedBy != null) {
+      trackedBy.release(this);
     }
   }
 
   /// Delivers the reply to the caller.
-  abstract void answer(Reply reply);
+  abstract void deliver(Reply reply);
 
   /// Ends the call without a reply, and notifies its observer.
   final void fail(Breakage breakage) {
@@ -75,9 +75,9 @@ abstract class Submission implements Consumer<Reply> {
   /// An unexpected exception in the client.
   ///
   /// @param isFatal whether it stopped the whole client, and not only this call
-  record Breakage(Throwable defect, boolean isWhole) {
+  record Breakage(Throwable defect, boolean isFatal) {
     GamutException.BrokenException exception() {
-      return new GamutException.BrokenException(defect, isWhole);
+      return new GamutException.BrokenException(defect, isFatal);
     }
   }
 }

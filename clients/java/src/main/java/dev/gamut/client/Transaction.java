@@ -45,7 +45,7 @@ public final class Transaction {
   private final Set<SessionView> sessions = new LinkedHashSet<>();
   private int writeCount;
   private boolean isEnded;
-  private @Nullable GamutException trouble;
+  private @Nullable GamutException retryCause;
 
   private record ItemKey(String table, Key key) {}
 
@@ -63,7 +63,7 @@ public final class Transaction {
     /// The position of the key in the order of writes.
     int writeOrder = Integer.MAX_VALUE;
 
-    void saw(ReadResult result) {
+    void recordRead(ReadResult result) {
       found = result.siblings().isEmpty() ? null : result.siblings().getFirst();
       read = found == null ? new Condition.Absent() : new Condition.VersionIs(found.version());
     }
@@ -159,8 +159,8 @@ public final class Transaction {
 
   private Item.@Nullable Sibling read(Table table, Key key, Touched item) {
     if (item.read.equals(ALWAYS)) {
-      ReadOptions options = ReadOptions.DEFAULT.at(Level.linearizable()).within(left());
-      item.saw(table.get(key, options));
+      ReadOptions options = ReadOptions.DEFAULT.at(Level.linearizable()).within(remainingTime());
+      item.recordRead(table.get(key, options));
     }
     return item.found;
   }
@@ -170,10 +170,10 @@ public final class Transaction {
     List<Key> unread =
         keys.stream().distinct().filter(key -> touch(table, key).read.equals(ALWAYS)).toList();
     if (!unread.isEmpty()) {
-      ReadOptions options = ReadOptions.DEFAULT.at(Level.linearizable()).within(left());
+      ReadOptions options = ReadOptions.DEFAULT.at(Level.linearizable()).within(remainingTime());
       List<PerItem<ReadResult>> found = table.getAll(unread, options);
       for (int i = 0; i < unread.size(); i++) {
-        touch(table, unread.get(i)).saw(found.get(i).get());
+        touch(table, unread.get(i)).recordRead(found.get(i).get());
       }
     }
     return keys.stream().map(key -> get(table, key)).toList();
@@ -228,14 +228,14 @@ public final class Transaction {
 
   /// Returns a put of the document that results from applying a change to a buffered write.
   private Call.Put put(Touched item, Call.Update update, Value document) {
-    boolean isForEver = update.change().ttlMillis() == Value.FOREVER;
-    Value kept = isForEver ? document.withTtl(Value.FOREVER) : document;
+    boolean isPermanent = update.change().ttlMillis() == Value.FOREVER;
+    Value kept = isPermanent ? document.withTtl(Value.FOREVER) : document;
     return new Call.Put(update.table(), update.key(), kept, item.condition, terms());
   }
 
-  private static Value changed(Call.Update update, Item.@Nullable Sibling held) {
-    long atMillis = held == null ? 0 : held.version().time().millis();
-    return switch (update.change().apply(held, atMillis, Limits.VALUE_SIZE_MAX)) {
+  private static Value changed(Call.Update update, Item.@Nullable Sibling current) {
+    long atMillis = current == null ? 0 : current.version().time().millis();
+    return switch (update.change().apply(current, atMillis, Limits.VALUE_SIZE_MAX)) {
       case DocumentChange.Changed(Value document, var unused) -> document;
       case DocumentChange.Impossible(String why) ->
           throw refused(update.table(), update.key(), why);
@@ -248,8 +248,8 @@ public final class Transaction {
   }
 
   private static GamutException refused(Call.Transact transact, Outcome.Aborted aborted) {
-    boolean isOfOne = aborted.step() >= 0 && aborted.step() < transact.parts().size();
-    Call.Part part = isOfOne ? transact.parts().get(aborted.step()) : null;
+    boolean hasFailedPart = aborted.step() >= 0 && aborted.step() < transact.parts().size();
+    Call.Part part = hasFailedPart ? transact.parts().get(aborted.step()) : null;
     return new GamutException.TransactionRefusedException(
         "transaction aborted: " + transact.why(aborted),
         part == null ? "" : part.table(),
@@ -261,7 +261,7 @@ public final class Transaction {
   boolean wasConsistent() {
     items.values().forEach(item -> item.write = null);
     try {
-      return commit() || trouble != null;
+      return commit() || retryCause != null;
     } catch (GamutException unused) {
       return true;
     }
@@ -277,8 +277,8 @@ public final class Transaction {
   }
 
   /// Returns the failure that requires a retry, or null if the cause was a conflict.
-  @Nullable GamutException trouble() {
-    return trouble;
+  @Nullable GamutException retryCause() {
+    return retryCause;
   }
 
   /// Commits the transaction.
@@ -302,11 +302,11 @@ public final class Transaction {
             parts, sessions.stream().reduce(SessionPair::new).map(terms::in).orElse(terms));
     Reply reply = gamut.call(transact);
     if (!(reply instanceof Reply.Written(Outcome outcome, var unused))) {
-      trouble = Results.failure(reply);
-      if (trouble instanceof GamutException.UnavailableException) {
+      retryCause = Results.failure(reply);
+      if (retryCause instanceof GamutException.UnavailableException) {
         return false;
       }
-      throw trouble;
+      throw retryCause;
     }
     return switch (outcome) {
       case Outcome.Applied unused2 -> true;
@@ -326,11 +326,11 @@ public final class Transaction {
   }
 
   private WriteTerms terms() {
-    return WriteTerms.within(left().toNanos());
+    return WriteTerms.within(remainingTime().toNanos());
   }
 
   /// Returns the timeout of the next call. A transaction may have more time than one call can.
-  private Duration left() {
+  private Duration remainingTime() {
     long longest = gamut.longestDeadline().toNanos();
     return Duration.ofNanos(Math.clamp(endNanos - gamut.scheduler().nanoTime(), 1, longest));
   }

@@ -46,7 +46,7 @@ final class TransactionLoop {
     RerunQueue.Entry entry = null;
     try {
       while (true) {
-        long began = gamut.scheduler().nanoTime();
+        long startNanos = gamut.scheduler().nanoTime();
         Transaction transaction = new Transaction(gamut, endNanos);
         try {
           T result = body.apply(transaction);
@@ -59,25 +59,25 @@ final class TransactionLoop {
             return result;
           }
         } catch (RuntimeException | Error e) {
-          if (isOfCall(e) || transaction.wasConsistent()) {
+          if (isCallOutcome(e) || transaction.wasConsistent()) {
             throw e;
           }
         } finally {
           transaction.end();
         }
         if (observed != null) {
-          observed.runsAnew(transaction.trouble());
+          observed.reportRetry(transaction.retryCause());
         }
         boolean isTimeLeft;
         if (entry == null) {
           entry = queue.add(transaction.keys());
-          long tryNanos = Math.min(TRY_NANOS_MAX, gamut.scheduler().nanoTime() - began);
+          long tryNanos = Math.min(TRY_NANOS_MAX, gamut.scheduler().nanoTime() - startNanos);
           isTimeLeft = queue.await(entry, endNanos - tryNanos);
         } else {
-          isTimeLeft = pauses.isTimeLeft(began, endNanos);
+          isTimeLeft = pauses.sleepBeforeRetry(startNanos, endNanos);
         }
         if (!isTimeLeft) {
-          throw gaveUp(transaction);
+          throw timeoutError(transaction);
         }
       }
     } finally {
@@ -87,10 +87,10 @@ final class TransactionLoop {
     }
   }
 
-  private static GamutException gaveUp(Transaction last) {
-    GamutException trouble = last.trouble();
-    return trouble != null
-        ? trouble
+  private static GamutException timeoutError(Transaction last) {
+    GamutException cause = last.retryCause();
+    return cause != null
+        ? cause
         : new GamutException.TransactionConflictException(
             "not applied: every attempt of the transaction conflicted with"
                 + " concurrent writes; increase the deadline, or spread the writes over"
@@ -99,7 +99,7 @@ final class TransactionLoop {
 
   /// Returns whether an exception reports the outcome of a call. Any other exception may result
   /// from inconsistent reads, and is then discarded.
-  private static boolean isOfCall(Throwable thrown) {
+  private static boolean isCallOutcome(Throwable thrown) {
     return thrown instanceof GamutException
         && !(thrown instanceof GamutException.TransactionRefusedException);
   }

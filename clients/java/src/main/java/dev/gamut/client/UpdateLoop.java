@@ -342,7 +342,7 @@ final class UpdateLoop {
   }
 
   private void pause() {
-    if (!pauses.isTimeLeft(beganNanos, endNanos)) {
+    if (!pauses.sleepBeforeRetry(beganNanos, endNanos)) {
       throw late();
     }
   }

@@ -104,11 +104,11 @@ final class CallLoopsTest {
 
   @Test
   void thePlacesAreBoundedAndLooksAreRare() {
-    for (int i = 0; i < 2 * CallLoops.PLACES_MAX; i++) {
+    for (int i = 0; i < 2 * CallLoops.CALL_SITES_MAX; i++) {
       place = "Shop.java:" + i;
       make(GET, 10 * CallLoops.CALLS, BETWEEN_NANOS);
     }
-    assertEquals(CallLoops.PLACES_MAX, loops.found().size());
+    assertEquals(CallLoops.CALL_SITES_MAX, loops.found().size());
     int before = looks;
     make(GET, 100_000, BETWEEN_NANOS);
     assertEquals(before, looks);

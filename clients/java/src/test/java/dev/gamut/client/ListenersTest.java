@@ -16,8 +16,8 @@ final class ListenersTest {
           throw new IllegalStateException("planted: " + news);
         });
     listeners.add(heard::add);
-    listeners.tell("a");
-    listeners.tell("b");
+    listeners.publish("a");
+    listeners.publish("b");
     assertEquals(List.of("a", "b"), heard);
   }
 }

@@ -76,7 +76,7 @@ public abstract class ChannelRequest {
     return id;
   }
 
-  final void named(long newId) {
+  final void assignId(long newId) {
     id = newId;
   }
 

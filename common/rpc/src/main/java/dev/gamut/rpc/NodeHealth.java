@@ -7,7 +7,7 @@ import dev.gamut.resilience.CircuitBreaker;
 /// Tracks the health of a node as seen from one channel: its connection failures, its
 /// responsiveness, and its circuit breaker.
 final class NodeHealth {
-  private static final long HEARD = Long.MAX_VALUE;
+  private static final long NOT_WAITING = Long.MAX_VALUE;
   private static final int SMOOTHING = 8;
   private static final RarePath BREAKER_OPENS = new RarePath("rpc.breaker-opens");
 
@@ -16,7 +16,7 @@ final class NodeHealth {
   private final String address;
   private final CircuitBreaker breaker;
   private final RoundTripEstimate roundTrip = new RoundTripEstimate();
-  private CircuitBreaker.State toldState = CircuitBreaker.State.CLOSED;
+  private CircuitBreaker.State reportedState = CircuitBreaker.State.CLOSED;
   private String reason = "";
 
   /// The number of connection failures since the node last sent anything.
@@ -26,9 +26,9 @@ final class NodeHealth {
 
   /// When the client started waiting for a connection or response, with nothing received since;
   /// [#NOT_WAITING] if nothing has been requested since the node last sent anything.
-  private long silentSinceNanos = HEARD;
+  private long silentSinceNanos = NOT_WAITING;
 
-  private boolean isCalledSilent;
+  private boolean isMarkedSilent;
 
   /// The smoothed latency of reads that the node serves alone; 0 before the first response.
   private long latencyNanos;
@@ -42,10 +42,10 @@ final class NodeHealth {
 
   ChannelStatus status(long nowNanos) {
     long pause =
-        toldState == CircuitBreaker.State.OPEN
+        reportedState == CircuitBreaker.State.OPEN
             ? Math.max(0, breaker.openUntilNanos() - nowNanos)
             : 0;
-    return new ChannelStatus(address, toldState, reason, pause);
+    return new ChannelStatus(address, reportedState, reason, pause);
   }
 
   long usableAtNanos() {
@@ -61,7 +61,9 @@ final class NodeHealth {
   }
 
   boolean isSlow(long nowNanos) {
-    return toldState != CircuitBreaker.State.CLOSED && isInReach(nowNanos) && !isQuiet(nowNanos);
+    return reportedState != CircuitBreaker.State.CLOSED
+        && isInReach(nowNanos)
+        && !isQuiet(nowNanos);
   }
 
   boolean isQuiet(long nowNanos) {
@@ -94,11 +96,11 @@ final class NodeHealth {
     if (!roundTrip.isKnown()) {
       roundTrip.addUpperBound(elapsedNanos);
     }
-    askedNothing();
+    stopWaiting();
   }
 
   private boolean isSilentFor(long nanos, long nowNanos) {
-    return silentSinceNanos != HEARD && nowNanos - silentSinceNanos >= nanos;
+    return silentSinceNanos != NOT_WAITING && nowNanos - silentSinceNanos >= nanos;
   }
 
   boolean isSilentSince(long sinceNanos) {
@@ -109,28 +111,28 @@ final class NodeHealth {
   /// is half-open, that request becomes its trial.
   boolean tryCall(long nowNanos) {
     boolean may = breaker.tryCall(nowNanos);
-    tellState(nowNanos);
+    reportState(nowNanos);
     return may;
   }
 
   /// Records that a connection or response is awaited.
-  void asked(long nowNanos) {
+  void startWaiting(long nowNanos) {
     silentSinceNanos = Math.min(silentSinceNanos, nowNanos);
   }
 
   /// Records that nothing is awaited, because a connection has just opened or closed. This does not
   /// reset the failures: a node that accepts connections and then closes them needs backoff too.
-  void askedNothing() {
-    silentSinceNanos = HEARD;
+  void stopWaiting() {
+    silentSinceNanos = NOT_WAITING;
   }
 
-  void heard(long nowNanos) {
-    silentSinceNanos = HEARD;
-    if (failures > 0 || isCalledSilent) {
+  void received(long nowNanos) {
+    silentSinceNanos = NOT_WAITING;
+    if (failures > 0 || isMarkedSilent) {
       failures = 0;
-      isCalledSilent = false;
+      isMarkedSilent = false;
       breaker.close(nowNanos);
-      tellState(nowNanos);
+      reportState(nowNanos);
     }
   }
 
@@ -140,7 +142,7 @@ final class NodeHealth {
     if (request.isQuick()) {
       roundTrip.add(nowNanos - request.sentAtNanos(), nowNanos);
       breaker.answered(request.sentAtNanos(), nowNanos);
-      if (toldState == CircuitBreaker.State.CLOSED && BREAKER_OPENS.isTaken()) {
+      if (reportedState == CircuitBreaker.State.CLOSED && BREAKER_OPENS.isTaken()) {
         breaker.open(nowNanos);
       }
       long latency = nowNanos - request.sentAtNanos();
@@ -149,24 +151,24 @@ final class NodeHealth {
       } else if (latency < latencyNanos || !request.awaitsReplicas()) {
         latencyNanos += (latency - latencyNanos) / SMOOTHING;
       }
-      tellState(nowNanos);
+      reportState(nowNanos);
     }
   }
 
   /// Records that a request was abandoned, which counts as a failure if it was slow.
-  void forgotten(ChannelRequest request, long nowNanos) {
+  void abandoned(ChannelRequest request, long nowNanos) {
     if (request.isQuick() && nowNanos - request.sentAtNanos() >= config.breaker().slowNanos()) {
       breaker.failed(request.sentAtNanos(), nowNanos);
-      tellState(nowNanos);
+      reportState(nowNanos);
     }
   }
 
   /// Returns true once when the node becomes unresponsive, and then not until it has responded.
   boolean becomesSilent(long nowNanos) {
-    if (isCalledSilent || !isSilent(nowNanos)) {
+    if (isMarkedSilent || !isSilent(nowNanos)) {
       return false;
     }
-    isCalledSilent = true;
+    isMarkedSilent = true;
     open("it is unresponsive", nowNanos);
     return true;
   }
@@ -181,15 +183,15 @@ final class NodeHealth {
   private void open(String why, long nowNanos) {
     reason = why;
     breaker.open(nowNanos);
-    tellState(nowNanos);
+    reportState(nowNanos);
   }
 
-  private void tellState(long nowNanos) {
+  private void reportState(long nowNanos) {
     CircuitBreaker.State state = breaker.state(nowNanos);
-    if (state == toldState) {
+    if (state == reportedState) {
       return;
     }
-    toldState = state;
+    reportedState = state;
     if (state == CircuitBreaker.State.CLOSED) {
       reason = "";
     } else if (reason.isEmpty()) {

@@ -90,7 +90,7 @@ public final class RequestChannel {
     public void receive(Connection connection, Bytes frame) {
       if (link == this) {
         long now = channels.now();
-        health.heard(now);
+        health.received(now);
         read(frame, clock, now);
       }
     }
@@ -249,7 +249,7 @@ public final class RequestChannel {
     waiting.add(request);
     if (link == null) {
       link = new Link();
-      health.asked(channels.now());
+      health.startWaiting(channels.now());
       route.dial(channels.dialer(), link);
     } else {
       channels.markDirty(this);
@@ -293,7 +293,7 @@ public final class RequestChannel {
     }
     slots.add(request);
     request.becomeSent(nowNanos);
-    health.asked(nowNanos);
+    health.startWaiting(nowNanos);
     if (batch.isEmpty() && current.clock != null) {
       SendTime.write(batch, current.clock.at(nowNanos));
     }
@@ -346,7 +346,7 @@ public final class RequestChannel {
   public void forget(ChannelRequest request) {
     if (request.isSent() && slots.remove(request.id()) != null) {
       ended(request);
-      health.forgotten(request, channels.now());
+      health.abandoned(request, channels.now());
     }
     request.becomeEnded();
   }
@@ -409,7 +409,7 @@ public final class RequestChannel {
       return;
     }
     link = null;
-    health.askedNothing();
+    health.stopWaiting();
     if (old.connection != null) {
       old.connection.close();
     }

@@ -25,7 +25,7 @@ final class RequestSlots {
     while (slots[slot(nextId)] != null) {
       nextId++;
     }
-    request.named(nextId);
+    request.assignId(nextId);
     slots[slot(nextId++)] = request;
     count++;
   }

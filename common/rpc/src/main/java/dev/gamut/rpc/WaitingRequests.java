@@ -18,7 +18,7 @@ final class WaitingRequests {
   private static final Limit TURN_SIZE = new Limit("rpc.turn-bytes", 16 << 10, 1, 200);
 
   private final ArrayDeque<ChannelRequest> arrived = new ArrayDeque<>();
-  private final Map<TableId, ArrayDeque<ChannelRequest>> lines = new LinkedHashMap<>();
+  private final Map<TableId, ArrayDeque<ChannelRequest>> tableQueues = new LinkedHashMap<>();
 
   /// Sends a request if the channel has capacity for it.
   interface Sender {
@@ -26,34 +26,34 @@ final class WaitingRequests {
   }
 
   void add(ChannelRequest request) {
-    if (lines.isEmpty()) {
+    if (tableQueues.isEmpty()) {
       arrived.add(request);
     } else {
-      line(request);
+      addToTableQueue(request);
     }
   }
 
-  private void line(ChannelRequest request) {
-    lines.computeIfAbsent(request.table(), unused -> new ArrayDeque<>()).add(request);
+  private void addToTableQueue(ChannelRequest request) {
+    tableQueues.computeIfAbsent(request.table(), unused -> new ArrayDeque<>()).add(request);
   }
 
   boolean isEmpty() {
-    return arrived.isEmpty() && lines.isEmpty();
+    return arrived.isEmpty() && tableQueues.isEmpty();
   }
 
   /// Sends as many requests as capacity permits.
   void send(Sender sender) {
     for (ChannelRequest next = arrived.poll(); next != null; next = arrived.poll()) {
       if (next.isWaiting() && !sender.trySend(next)) {
-        line(next);
-        arrived.forEach(this::line);
+        addToTableQueue(next);
+        arrived.forEach(this::addToTableQueue);
         arrived.clear();
       }
     }
-    boolean isMoving = !lines.isEmpty();
+    boolean isMoving = !tableQueues.isEmpty();
     while (isMoving) {
       isMoving = false;
-      for (TableId table : List.copyOf(lines.keySet())) {
+      for (TableId table : List.copyOf(tableQueues.keySet())) {
         isMoving |= sendTurn(table, sender);
       }
     }
@@ -61,30 +61,30 @@ final class WaitingRequests {
 
   /// Serves one table's queue for one round, and returns whether any request has left it.
   private boolean sendTurn(TableId table, Sender sender) {
-    ArrayDeque<ChannelRequest> line = lines.get(table);
-    if (line == null) {
+    ArrayDeque<ChannelRequest> queue = tableQueues.get(table);
+    if (queue == null) {
       return false;
     }
     long sent = 0;
     boolean moved = false;
-    for (ChannelRequest next = line.poll(); next != null; next = line.poll()) {
+    for (ChannelRequest next = queue.poll(); next != null; next = queue.poll()) {
       if (next.isWaiting() && (TURN_SIZE.isReachedBy(sent) || !sender.trySend(next))) {
-        line.addFirst(next);
+        queue.addFirst(next);
         return moved;
       }
       sent += next.size();
       moved = true;
     }
-    lines.remove(table, line);
+    tableQueues.remove(table, queue);
     return moved;
   }
 
   /// Removes and returns all requests that are still waiting.
   List<ChannelRequest> drain() {
     List<ChannelRequest> all = new ArrayList<>(arrived);
-    lines.values().forEach(all::addAll);
+    tableQueues.values().forEach(all::addAll);
     arrived.clear();
-    lines.clear();
+    tableQueues.clear();
     all.removeIf(request -> !request.isWaiting());
     return all;
   }

@@ -203,8 +203,8 @@ public final class SessionMarks implements SessionView {
     hasTransacted = true;
     origins.keySet().forEach(this::visited);
     SessionMark last = marks.getOrDefault(home, SessionMark.NONE);
-    boolean isTold = last.sequenceOf(decided.origin()) >= decided.sequence();
-    SessionMark all = isTold ? last : SessionMark.NONE.and(decided);
+    boolean hasPositions = last.sequenceOf(decided.origin()) >= decided.sequence();
+    SessionMark all = hasPositions ? last : SessionMark.NONE.and(decided);
     origins.forEach(
         (partition, origin) -> {
           SessionMark seen = SessionMark.of(origin, all.sequenceOf(origin));

@@ -37,7 +37,7 @@ final class CallLimits {
       return null;
     }
     if (call.timeoutNanos() > config.timeoutNanosMax()) {
-      return refused(
+      return limitError(
           Text.format(
               "the timeout of %d nanoseconds exceeds the limit of %d",
               call.timeoutNanos(), config.timeoutNanosMax()));
@@ -74,12 +74,12 @@ final class CallLimits {
   }
 
   private static Reply.@Nullable Failed check(Call.Update update) {
-    Reply.Failed wrong = check(update.key(), update.change().initial(), update.condition());
+    Reply.Failed error = check(update.key(), update.change().initial(), update.condition());
     Value initial = update.change().initial();
     long ttl = update.change().ttlMillis();
     ttl = initial != null && initial.hasLongTtl() ? initial.ttlMillis() : ttl;
-    wrong = wrong != null ? wrong : checkTtl(ttl, Limits.TTL_MILLIS_MAX);
-    return wrong != null ? wrong : check(Limit.CHANGE, update.change().size());
+    error = error != null ? error : checkTtl(ttl, Limits.TTL_MILLIS_MAX);
+    return error != null ? error : check(Limit.CHANGE, update.change().size());
   }
 
   private static Reply.@Nullable Failed check(Call.Transact transact, ClientConfig config) {
@@ -95,10 +95,10 @@ final class CallLimits {
     long size = 0;
     for (Call.Part part : transact.parts()) {
       Call.ItemWrite write = part.write();
-      Reply.Failed wrong =
+      Reply.Failed error =
           write == null ? check(part.key(), null, part.read()) : check(write, config);
-      if (wrong != null) {
-        return wrong;
+      if (error != null) {
+        return error;
       }
       if (!keys.add(Map.entry(part.table(), part.key()))) {
         return Reply.Failed.of(
@@ -123,25 +123,25 @@ final class CallLimits {
   }
 
   private static Reply.@Nullable Failed check(Call.GetMany many) {
-    Reply.Failed wrong = check(Limit.BATCH, many.keys().size());
-    for (int i = 0; wrong == null && i < many.keys().size(); i++) {
-      wrong = check(many.keys().get(i));
+    Reply.Failed error = check(Limit.BATCH, many.keys().size());
+    for (int i = 0; error == null && i < many.keys().size(); i++) {
+      error = check(many.keys().get(i));
     }
-    return wrong;
+    return error;
   }
 
   private static Reply.@Nullable Failed check(Call.PutMany many) {
-    Reply.Failed wrong = check(Limit.BATCH, many.entries().size());
-    for (int i = 0; wrong == null && i < many.entries().size(); i++) {
+    Reply.Failed error = check(Limit.BATCH, many.entries().size());
+    for (int i = 0; error == null && i < many.entries().size(); i++) {
       Call.Entry entry = many.entries().get(i);
-      wrong = check(entry.key(), entry.value(), entry.condition());
+      error = check(entry.key(), entry.value(), entry.condition());
     }
-    return wrong;
+    return error;
   }
 
   private static Reply.@Nullable Failed check(Call.GetConflicts conflicts) {
     if (conflicts.countMax() < 1) {
-      return refused(
+      return limitError(
           Text.format(
               "the maximum number of values must be positive, but is %d", conflicts.countMax()));
     }
@@ -151,7 +151,7 @@ final class CallLimits {
 
   private static Reply.@Nullable Failed check(PageRequest page) {
     if (page.countMax() < 1 || page.sizeMax() < 1) {
-      return refused(
+      return limitError(
           Text.format(
               "the page limits must be positive, but are %d items and %d bytes",
               page.countMax(), page.sizeMax()));
@@ -161,17 +161,17 @@ final class CallLimits {
   }
 
   private static Reply.@Nullable Failed check(Key key, @Nullable Value value, Condition condition) {
-    Reply.Failed wrong = check(key);
-    if (wrong == null && value != null) {
-      wrong = check(value);
+    Reply.Failed error = check(key);
+    if (error == null && value != null) {
+      error = check(value);
     }
-    return wrong == null && condition.ofItem() instanceof Condition.ValueIs(Value expected)
+    return error == null && condition.ofItem() instanceof Condition.ValueIs(Value expected)
         ? check(expected)
-        : wrong;
+        : error;
   }
 
   private static Reply.@Nullable Failed check(Key key) {
-    return refused(Limit.fault(key));
+    return limitError(Limit.fault(key));
   }
 
   private static Reply.@Nullable Failed check(Value value) {
@@ -194,10 +194,10 @@ final class CallLimits {
   }
 
   private static Reply.@Nullable Failed check(Limit limit, long found) {
-    return refused(limit.fault(found));
+    return limitError(limit.fault(found));
   }
 
-  private static Reply.@Nullable Failed refused(@Nullable String fault) {
+  private static Reply.@Nullable Failed limitError(@Nullable String fault) {
     return fault == null ? null : Reply.Failed.of(Failure.Reason.LIMIT, "not sent: " + fault);
   }
 }

@@ -124,7 +124,7 @@ final class CatalogBarrier {
     }
     wasRefused = false;
     long nanos = dispatcher.channels().withRoundTrips(dispatcher.config().attemptTimeoutNanos(), 3);
-    CatalogRefresh.askLeader(
+    CatalogRefresh.fetchFromLeader(
         dispatcher, Math.min(deadlineNanos, now + nanos), unused -> askNewMembers());
   }
 
@@ -156,7 +156,7 @@ final class CatalogBarrier {
 
     @Override
     public void fire(long nowNanos) {
-      dispatcher.askNode(
+      dispatcher.sendToNode(
           channel,
           pending.isEmpty() ? new Operation.GetCatalog(knownVersion) : new Operation.GetStatus(),
           endNanos,

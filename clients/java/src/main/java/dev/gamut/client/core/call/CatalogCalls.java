@@ -6,7 +6,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.client.core.AdminCall;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
-import dev.gamut.client.core.call.ClientCore.Asked;
+import dev.gamut.client.core.call.ClientCore.CallContext;
 import dev.gamut.client.core.operation.CatalogView;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.client.core.operation.PendingOperation;
@@ -29,44 +29,44 @@ final class CatalogCalls {
     this.newerCatalog = newerCatalog;
   }
 
-  void make(Asked call, CatalogChange change) {
-    Asked asked =
+  void execute(CallContext call, CatalogChange change) {
+    CallContext context =
         call.call() instanceof AdminCall
             ? call
             : call.with(
                 reply ->
-                    call.answer(reply instanceof Reply.Confirmed all ? all.withoutNodes() : reply));
+                    call.reply(reply instanceof Reply.Confirmed all ? all.withoutNodes() : reply));
     if (!change.removesName() || (call.call() instanceof AdminCall admin && admin.isForced())) {
-      commit(asked, change, version -> acknowledge(asked, change, version));
+      commit(context, change, version -> acknowledge(context, change, version));
       return;
     }
-    NameChange names = new NameChange(dispatcher, this, asked, change);
+    NameChange names = new NameChange(dispatcher, this, context, change);
     if (names.canLock()) {
       names.start();
     } else {
       // The upgrade may have finished since the catalog was cached.
-      newerCatalog.find(asked, unused -> names.start());
+      newerCatalog.find(context, unused -> names.start());
     }
   }
 
   /// Passes on the catalog version that has a change, or ends the call with any other reply. If the
   /// response was lost, the leader's catalog may show that the change was made.
-  void commit(Asked asked, CatalogChange change, LongConsumer made) {
+  void commit(CallContext context, CatalogChange change, LongConsumer made) {
     Consumer<Reply> done =
         reply -> {
           if (reply instanceof Reply.Changed(long version)) {
             made.accept(version);
           } else {
-            asked.answer(reply);
+            context.reply(reply);
           }
         };
-    long deadlineNanos = commitDeadline(asked);
+    long deadlineNanos = commitDeadline(context);
     submit(
-        asked,
+        context,
         change,
         reply -> {
           if (reply instanceof Reply.Written && dispatcher.now() < deadlineNanos) {
-            CatalogRefresh.askLeader(
+            CatalogRefresh.fetchFromLeader(
                 dispatcher,
                 deadlineNanos,
                 isNewest -> done.accept(isNewest ? found(change, reply) : reply));
@@ -76,10 +76,10 @@ final class CatalogCalls {
         });
   }
 
-  void submit(Asked asked, CatalogChange change, Consumer<Reply> done) {
+  void submit(CallContext context, CatalogChange change, Consumer<Reply> done) {
     dispatcher.submit(
-        new PendingOperation.Spec(change, ReadTerms.NONE, commitDeadline(asked), null)
-            .until(asked.cancellation()),
+        new PendingOperation.Spec(change, ReadTerms.NONE, commitDeadline(context), null)
+            .until(context.cancellation()),
         reply -> {
           if (reply instanceof Reply.Changed(long version)) {
             dispatcher.catalog().wantVersion(version);
@@ -88,20 +88,23 @@ final class CatalogCalls {
         });
   }
 
-  private long commitDeadline(Asked asked) {
+  private long commitDeadline(CallContext context) {
     long now = dispatcher.now();
-    return asked.call() instanceof AdminCall admin
-        ? now + Math.min(admin.commitNanos(), asked.deadlineNanos() - now)
-        : asked.deadlineNanos();
+    return context.call() instanceof AdminCall admin
+        ? now + Math.min(admin.commitNanos(), context.deadlineNanos() - now)
+        : context.deadlineNanos();
   }
 
   /// Answers with a catalog that has the users, or the other restricted part that `known` selects.
-  void readUsers(Asked asked, long known) {
+  void readUsers(CallContext context, long known) {
     dispatcher.submit(
         new PendingOperation.Spec(
-            new Operation.NewestCatalog(known, true), ReadTerms.NONE, asked.deadlineNanos(), null),
+            new Operation.NewestCatalog(known, true),
+            ReadTerms.NONE,
+            context.deadlineNanos(),
+            null),
         reply ->
-            asked.answer(
+            context.reply(
                 reply instanceof Reply.Part(Result.CatalogResult(var encoded))
                     ? new Reply.CatalogIs(decode(encoded))
                     : reply));
@@ -122,21 +125,21 @@ final class CatalogCalls {
         : unknown;
   }
 
-  private void finish(Asked asked, CatalogChange change, Reply.Confirmed confirmed) {
+  private void finish(CallContext context, CatalogChange change, Reply.Confirmed confirmed) {
     if (change instanceof CatalogChange.AlterTable(String table, var alteration)
         && alteration.options().containsKey("writeQuorum")) {
-      new WriteQuorumChange(dispatcher, this, asked, table, confirmed).proceed();
+      new WriteQuorumChange(dispatcher, this, context, table, confirmed).proceed();
     } else {
-      asked.answer(confirmed);
+      context.reply(confirmed);
     }
   }
 
   /// Replies once the change is known wherever later calls depend on it: to all nodes, to this
   /// client, or both.
-  private void acknowledge(Asked asked, CatalogChange change, long version) {
+  private void acknowledge(CallContext context, CatalogChange change, long version) {
     Consumer<List<NodeId>> done =
-        nodes -> finish(asked, change, new Reply.Confirmed(version, nodes, true));
-    CatalogBarrier barrier = new CatalogBarrier(dispatcher, version, asked.deadlineNanos(), done);
+        nodes -> finish(context, change, new Reply.Confirmed(version, nodes, true));
+    CatalogBarrier barrier = new CatalogBarrier(dispatcher, version, context.deadlineNanos(), done);
     Runnable atOnce = () -> done.accept(List.of());
     Runnable afterAllNodes = () -> barrier.await(List.of());
     Runnable afterRevocation = () -> barrier.revokingCaller().await(List.of());
@@ -145,11 +148,11 @@ final class CatalogCalls {
           if (dispatcher.catalog().isAsNewAsWanted() || dispatcher.isClosed()) {
             atOnce.run();
           } else {
-            newerCatalog.await(asked, atOnce, unused -> atOnce.run());
+            newerCatalog.await(context, atOnce, unused -> atOnce.run());
           }
         };
     // Locks, Redis and backups also make these changes, and must not wait for unresponsive nodes.
-    boolean isCommand = asked.call() instanceof AdminCall;
+    boolean isCommand = context.call() instanceof AdminCall;
     switch (change) {
       case CatalogChange.DropTable unused -> afterAllNodes.run();
       case CatalogChange.DropIndex unused -> afterAllNodes.run();

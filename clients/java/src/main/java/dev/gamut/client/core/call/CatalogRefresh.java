@@ -28,11 +28,11 @@ public final class CatalogRefresh {
   /// How recent the cached catalog is, relative to the start of a call.
   public enum Knowledge {
     /// It may predate the call.
-    OLD,
+    CACHED,
     /// A node has returned it since, but that node may be lagging.
-    HEARD,
+    FROM_ANY_NODE,
     /// The catalog leader has returned it since, so a table that it lacks does not exist.
-    NEWEST
+    FROM_LEADER
   }
 
   CatalogRefresh(OperationDispatcher dispatcher) {
@@ -41,10 +41,10 @@ public final class CatalogRefresh {
 
   /// Fetches the catalog from its leader, or from any node if there is no leader. A client on the
   /// minority side of a network partition must rely on the nodes that it can reach.
-  void find(ClientCore.Asked asked, Consumer<Knowledge> found) {
+  void find(ClientCore.CallContext context, Consumer<Knowledge> found) {
     CatalogView view = dispatcher.catalog().view();
     if (view == null) {
-      await(asked, () -> found.accept(Knowledge.OLD), asked.done());
+      await(context, () -> found.accept(Knowledge.CACHED), context.done());
       return;
     }
     long now = dispatcher.now();
@@ -55,47 +55,48 @@ public final class CatalogRefresh {
     long nanos =
         Math.min(
             dispatcher.channels().withRoundTrips(isBrief ? attemptNanos / 4 : fullNanos, 3),
-            (asked.deadlineNanos() - now) / 2);
+            (context.deadlineNanos() - now) / 2);
     List<PendingOperation> search = new ArrayList<>(1);
     Consumer<Boolean> ended =
         isNewest -> {
           if (isNewest) {
             briefUntilNanos = Long.MIN_VALUE;
-            found.accept(Knowledge.NEWEST);
+            found.accept(Knowledge.FROM_LEADER);
           } else {
             if (!isBrief && nanos >= fullNanos) {
               briefUntilNanos = dispatcher.now() + NO_LEADER_NANOS;
             }
             boolean isSlow = search.stream().anyMatch(PendingOperation::hasUnansweredAttempt);
-            await(asked, () -> heard(asked, isSlow, found), asked.done());
+            await(context, () -> confirmMissingTable(context, isSlow, found), context.done());
           }
         };
-    search.add(askLeader(dispatcher, now + nanos, ended));
+    search.add(fetchFromLeader(dispatcher, now + nanos, ended));
   }
 
   /// Only the leader can confirm that a table is missing, so a slow one gets more time for that.
-  private void heard(ClientCore.Asked asked, boolean isLeaderSlow, Consumer<Knowledge> found) {
+  private void confirmMissingTable(
+      ClientCore.CallContext context, boolean isLeaderSlow, Consumer<Knowledge> found) {
     CatalogView view = requireNonNull(dispatcher.catalog().view());
     boolean lacksTable =
-        (ClientCore.tableOf(asked.call()) != null && asked.in(view) == null)
-            || ClientCore.otherTablesOf(asked.call()).stream()
+        (ClientCore.tableOf(context.call()) != null && context.findTable(view) == null)
+            || ClientCore.otherTablesOf(context.call()).stream()
                 .anyMatch(name -> view.table(name) == null);
     if (!isLeaderSlow || !lacksTable) {
-      found.accept(Knowledge.HEARD);
+      found.accept(Knowledge.FROM_ANY_NODE);
       return;
     }
     long limit = dispatcher.now() + dispatcher.channels().withRoundTrips(SLOW_LEADER_NANOS, 20);
-    askLeader(
+    fetchFromLeader(
         dispatcher,
-        Math.min(limit, asked.deadlineNanos()),
-        isNewest -> found.accept(isNewest ? Knowledge.NEWEST : Knowledge.HEARD));
+        Math.min(limit, context.deadlineNanos()),
+        isNewest -> found.accept(isNewest ? Knowledge.FROM_LEADER : Knowledge.FROM_ANY_NODE));
   }
 
   /// Updates the client's catalog from the catalog leader, and reports whether that succeeded.
-  static PendingOperation askLeader(
+  static PendingOperation fetchFromLeader(
       OperationDispatcher dispatcher, long deadlineNanos, Consumer<Boolean> succeeded) {
     CatalogView view = dispatcher.catalog().view();
-    return dispatcher.askCatalog(
+    return dispatcher.sendToCatalog(
         new Operation.NewestCatalog(view == null ? 0 : view.catalog().version()),
         deadlineNanos,
         reply ->
@@ -105,9 +106,9 @@ public final class CatalogRefresh {
   }
 
   /// Waits until any node returns its catalog for a request that is sent after this call.
-  void await(ClientCore.Asked asked, Runnable refreshed, Consumer<Reply> failed) {
+  void await(ClientCore.CallContext context, Runnable refreshed, Consumer<Reply> failed) {
     Waiting waiting = new Waiting(refreshed, failed);
-    dispatcher.queue().set(waiting, asked.deadlineNanos());
+    dispatcher.queue().set(waiting, context.deadlineNanos());
     dispatcher.catalog().await(waiting, dispatcher.now());
   }
 

@@ -36,8 +36,8 @@ final class CatalogWatch extends TimedTask {
   private final OperationDispatcher dispatcher;
   private long intervalNanos = INTERVAL_NANOS;
   private int turn;
-  private Consumer<Boolean> contact = unused -> {};
-  private boolean isInContact;
+  private Consumer<Boolean> reachability = unused -> {};
+  private boolean isReachable;
   private long answeredNanos;
   private long nextRefreshNanos;
   private long keptAliveNanos;
@@ -108,9 +108,9 @@ final class CatalogWatch extends TimedTask {
 
   /// @param listener is notified whenever the cluster becomes reachable or unreachable
   /// @param isAnswered whether a node has just responded
-  void tell(Consumer<Boolean> listener, boolean isAnswered) {
-    contact = listener;
-    isInContact = false;
+  void setReachabilityListener(Consumer<Boolean> listener, boolean isAnswered) {
+    reachability = listener;
+    isReachable = false;
     if (isAnswered) {
       answered();
     }
@@ -118,17 +118,17 @@ final class CatalogWatch extends TimedTask {
 
   private void answered() {
     answeredNanos = dispatcher.now();
-    if (!isInContact) {
-      isInContact = true;
-      contact.accept(true);
+    if (!isReachable) {
+      isReachable = true;
+      reachability.accept(true);
     }
   }
 
   @Override
   public void fire(long nowNanos) {
-    if (isInContact && nowNanos - answeredNanos >= SILENCE_NANOS) {
-      isInContact = false;
-      contact.accept(false);
+    if (isReachable && nowNanos - answeredNanos >= SILENCE_NANOS) {
+      isReachable = false;
+      reachability.accept(false);
     }
     poll(nowNanos);
     keepAlive(nowNanos);
@@ -172,7 +172,7 @@ final class CatalogWatch extends TimedTask {
   }
 
   private void ask(RequestChannel node, long deadlineNanos, Runnable then) {
-    dispatcher.askNode(
+    dispatcher.sendToNode(
         node,
         new Operation.GetCatalog(version()),
         deadlineNanos,

@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 final class ChangesRun {
   private final OperationDispatcher dispatcher;
   private final CatalogRefresh newerCatalog;
-  private ClientCore.Asked asked;
+  private ClientCore.CallContext context;
   private final Call.ReadChanges call;
   private final CausalRelay relay = new CausalRelay(CausalPast.EMPTY);
   private final TableView table;
@@ -77,13 +77,13 @@ final class ChangesRun {
 
   private ChangesRun(
       OperationDispatcher dispatcher,
-      ClientCore.Asked asked,
+      ClientCore.CallContext context,
       Call.ReadChanges call,
       TableView table,
       PartitionDescriptor partition) {
     this.dispatcher = dispatcher;
     this.newerCatalog = new CatalogRefresh(dispatcher);
-    this.asked = asked;
+    this.context = context;
     this.call = call;
     this.table = table;
     this.partition = partition;
@@ -92,31 +92,31 @@ final class ChangesRun {
   static void start(
       OperationDispatcher dispatcher,
       Loop loop,
-      ClientCore.Asked asked,
+      ClientCore.CallContext context,
       Call.ReadChanges call,
       TableView table) {
     PartitionDescriptor partition = partition(table.table(), call.partition());
     if (partition == null) {
-      asked.answer(noPartition(table.table(), call.partition()));
+      context.reply(noPartition(table.table(), call.partition()));
       return;
     }
     String fault = FollowedTables.fault(table.table().spec());
     if (fault != null) {
-      asked.answer(Reply.Failed.of(Failure.Reason.BAD_REQUEST, fault));
+      context.reply(Reply.Failed.of(Failure.Reason.BAD_REQUEST, fault));
       return;
     }
     if (call.waitMillis() != ConfirmedRead.WAIT) {
-      new ChangesRun(dispatcher, asked, call, table, partition).begin();
+      new ChangesRun(dispatcher, context, call, table, partition).begin();
       return;
     }
     if (partition.isLeaderless() && ConfirmedRead.quorum(table.table().spec(), partition) == 0) {
-      new ChangesRun(dispatcher, asked, call, table, partition).beginUnlessReplaced();
+      new ChangesRun(dispatcher, context, call, table, partition).beginUnlessReplaced();
       return;
     }
     try {
-      new ConfirmedRead(dispatcher, loop, asked, call, table, partition).start();
+      new ConfirmedRead(dispatcher, loop, context, call, table, partition).start();
     } catch (MalformedException e) {
-      asked.answer(
+      context.reply(
           Reply.Failed.of(Failure.Reason.BAD_REQUEST, "invalid position: " + e.getMessage()));
     }
   }
@@ -124,7 +124,7 @@ final class ChangesRun {
   /// A cutover locks every replica, so any one can confirm that the table still has its name.
   private void beginUnlessReplaced() {
     ReadTerms terms = new ReadTerms(Level.eventual(), false, call.timeoutNanos());
-    long deadlineNanos = asked.deadlineNanos();
+    long deadlineNanos = context.deadlineNanos();
     dispatcher.submit(
         table.spec(partition.from(), FeedEnd.REQUEST, terms, deadlineNanos),
         reply -> {
@@ -140,13 +140,13 @@ final class ChangesRun {
     NodeId last = lastRead();
     isAtLastRead = last != null && !OTHER_REPLICA.isTaken();
     if (last == null || !isAtLastRead) {
-      ask(spec(asked.deadlineNanos()));
+      ask(spec(context.deadlineNanos()));
     } else {
       long until =
           dispatcher.now()
               + call.waitMillis() * 1_000_000L
               + dispatcher.channels().withRoundTrips(LAST_READ_NANOS, 2);
-      ask(spec(Math.min(asked.deadlineNanos(), until)).at(last));
+      ask(spec(Math.min(context.deadlineNanos(), until)).at(last));
     }
   }
 
@@ -183,7 +183,7 @@ final class ChangesRun {
         if (!page.isGone() || !partition.isLeaderless()) {
           NodeId nearer = page.records().isEmpty() ? nearerReplica() : null;
           if (nearer == null) {
-            asked.answer(changes);
+            context.reply(changes);
           } else if (table.table().spec().strategy().isOfSites()) {
             moveTo(nearer, changes);
           } else {
@@ -195,11 +195,12 @@ final class ChangesRun {
           gone = changes;
           // The reader chose the timeout without knowing how distant the replicas are.
           int trips = partition.replicas().size() + 2;
-          asked =
-              asked.with(
-                  dispatcher.channels().withRoundTrips(asked.deadlineNanos(), trips), asked.done());
+          context =
+              context.with(
+                  dispatcher.channels().withRoundTrips(context.deadlineNanos(), trips),
+                  context.done());
           // Those that have left would never answer.
-          newerCatalog.find(asked, unused -> askAll(changes));
+          newerCatalog.find(context, unused -> askAll(changes));
         } else {
           starts++;
           NodeId replica = replicaAt(page.next(), unused -> true);
@@ -210,13 +211,13 @@ final class ChangesRun {
           askOthers(gone);
         }
       }
-      case Reply.Part unused -> asked.answer(ChangeErrors.dropped(table.table().name()));
+      case Reply.Part unused -> context.reply(ChangeErrors.dropped(table.table().name()));
       default -> {
         if (isAtLastRead && gone == null) {
           isAtLastRead = false;
-          ask(spec(asked.deadlineNanos()));
+          ask(spec(context.deadlineNanos()));
         } else if (gone == null) {
-          asked.answer(reply);
+          context.reply(reply);
         } else {
           doubt = reply instanceof Reply.Failed(Failure why) ? why.message() : doubt;
           askOthers(gone);
@@ -236,7 +237,7 @@ final class ChangesRun {
     NodeId source = replicaAt(older.next(), unused -> true);
     NodeId backfilled = replicaAt(newer.next(), start -> start.index() == 0);
     if (source == null || backfilled == null) {
-      asked.answer(older);
+      context.reply(older);
       return;
     }
     Consumer<Reply> decide =
@@ -244,7 +245,7 @@ final class ChangesRun {
           if (reply instanceof Reply.Part(Result.ChangesResult page) && page.isGone()) {
             askOthers(newer);
           } else {
-            asked.answer(older);
+            context.reply(older);
           }
         };
     dispatcher.submit(
@@ -253,7 +254,7 @@ final class ChangesRun {
           if (reply instanceof Reply.Part(Result.ChangesResult end)) {
             dispatcher.submit(probe(end.next(), backfilled), decide);
           } else {
-            asked.answer(older);
+            context.reply(older);
           }
         });
   }
@@ -276,7 +277,7 @@ final class ChangesRun {
   /// Returns an optional read of one replica, with a short timeout.
   private PendingOperation.Spec probe(Bytes after, NodeId replica) {
     long until = dispatcher.now() + dispatcher.channels().withRoundTrips(LAST_READ_NANOS, 2);
-    return spec(after, 0, Math.min(asked.deadlineNanos(), until)).at(replica);
+    return spec(after, 0, Math.min(context.deadlineNanos(), until)).at(replica);
   }
 
   /// Of two starts the one that has more behind it: a replica that was built lately had seen nearly
@@ -299,7 +300,7 @@ final class ChangesRun {
     PartitionDescriptor found = now == null ? null : partition(now.table(), partition.id());
     if (found == null) {
       // After a migration, the reader repeats the search under the replaced table's new name.
-      answered(OperationDispatcher.TABLE_GONE);
+      answered(OperationDispatcher.TABLE_DROPPED);
       return;
     }
     partition = found;
@@ -313,18 +314,18 @@ final class ChangesRun {
     NodeId next = others.poll();
     if (next != null) {
       long now = dispatcher.now();
-      ask(spec(now + Math.max(0, asked.deadlineNanos() - now) / (left + 1)).at(next));
+      ask(spec(now + Math.max(0, context.deadlineNanos() - now) / (left + 1)).at(next));
     } else if (!younger.isEmpty() && !partition.peers().former().isEmpty()) {
       readBackfill(younger.remove(), oldest);
     } else if (mayMissOldestStart()) {
-      asked.answer(
+      context.reply(
           Reply.Failed.of(
               Failure.Reason.UNAVAILABLE,
               "an unreachable replica may retain older changes: " + doubt));
     } else {
       // From the start means: with the oldest that there are.
       boolean isGone = !call.after().equals(ReadChanges.FROM_START);
-      asked.answer(new Reply.PartitionChanges(oldest.records(), oldest.next(), isGone, doubt));
+      context.reply(new Reply.PartitionChanges(oldest.records(), oldest.next(), isGone, doubt));
     }
   }
 
@@ -398,7 +399,7 @@ final class ChangesRun {
       }
       if (channel != null) {
         // A client that only reads the feed has no other reason to reconnect.
-        dispatcher.tryAgain(channel, dispatcher.now());
+        dispatcher.probeIfDue(channel, dispatcher.now());
       }
     }
     return null;
@@ -413,7 +414,7 @@ final class ChangesRun {
               && covers(page.next(), end.next())) {
             moveTo(replica, end);
           } else {
-            asked.answer(end);
+            context.reply(end);
           }
         });
   }
@@ -435,7 +436,7 @@ final class ChangesRun {
         dispatcher.prepare(
             spec,
             reply ->
-                asked.answer(
+                context.reply(
                     reply instanceof Reply.Part(Result.ChangesResult page) && !page.isGone()
                         ? new Reply.PartitionChanges(page.records(), page.next(), false, "")
                         : end)));

@@ -133,7 +133,7 @@ public final class ClientCore {
     this.queue = queue;
     dispatcher = new OperationDispatcher(config, api, channels, queue, steps);
     newerCatalog = new CatalogRefresh(dispatcher);
-    items = new ItemCalls(dispatcher, this::submit, this::startAnew);
+    items = new ItemCalls(dispatcher, this::submit, this::restart);
     changes = new CatalogCalls(dispatcher, newerCatalog);
     locks = new LockCalls(this, dispatcher, changes);
     watch = new CatalogWatch(dispatcher);
@@ -181,9 +181,9 @@ public final class ClientCore {
   }
 
   private void check(Call call, @Nullable Cancellation cancellation, Consumer<Reply> done) {
-    Reply.Failed wrong = CallLimits.check(call, dispatcher.config());
-    if (wrong != null) {
-      done.accept(wrong);
+    Reply.Failed error = CallLimits.check(call, dispatcher.config());
+    if (error != null) {
+      done.accept(error);
       return;
     }
     long deadline = channels.now() + call.timeoutNanos();
@@ -192,16 +192,18 @@ public final class ClientCore {
     Call plain = call instanceof ConfinedCall confined ? confined.call() : call;
     Consumer<Reply> answer =
         plain instanceof Call.Named named ? items.retries().reporting(named, done) : done;
-    start(new Asked(TableBoundCall.unbound(plain), only, scope, deadline, cancellation, answer));
+    start(
+        new CallContext(
+            TableBoundCall.unbound(plain), only, scope, deadline, cancellation, answer));
   }
 
   /// Starts polling the nodes for catalog changes.
   ///
   /// @param listener receives each catalog that the client learns
-  public void watchCatalog(Consumer<Catalog> news) {
+  public void watchCatalog(Consumer<Catalog> listener) {
     assert loop.isCurrent();
     if (!isClosed) {
-      dispatcher.catalog().tell(news);
+      dispatcher.catalog().setListener(listener);
       watch.startForListener();
     }
   }
@@ -211,11 +213,11 @@ public final class ClientCore {
   /// @param reachability is notified whenever the cluster becomes reachable or unreachable. It
   ///   first receives `true` once the client has the leader's catalog, or any node's if there is no
   ///   leader
-  public void watchCatalog(Consumer<Catalog> news, Consumer<Boolean> contact) {
-    watchCatalog(news);
+  public void watchCatalog(Consumer<Catalog> listener, Consumer<Boolean> reachability) {
+    watchCatalog(listener);
     submit(
         new Call.GetCatalog(FIRST_CONTACT_NANOS),
-        reply -> watch.tell(contact, reply instanceof Reply.CatalogIs));
+        reply -> watch.setReachabilityListener(reachability, reply instanceof Reply.CatalogIs));
   }
 
   /// Connects to a node and fetches the catalog ahead of the first call. The catalog is then
@@ -266,140 +268,144 @@ public final class ClientCore {
 
   /// An accepted call with its deadline and reply callback.
   ///
-  /// @param only the ID of the table to which the call is bound; null for any table with its name
+  /// @param boundTable the ID of the table to which the call is bound; null for any table with its
+  ///   name
   /// @param cancellation cancels its writes before the deadline; null if it cannot be canceled
-  record Asked(
+  record CallContext(
       Call call,
-      @Nullable TableId only,
+      @Nullable TableId boundTable,
       @Nullable SiteScope scope,
       long deadlineNanos,
       @Nullable Cancellation cancellation,
       Consumer<Reply> done) {
-    void answer(Reply reply) {
+    void reply(Reply reply) {
       done.accept(reply);
     }
 
     /// Returns the table that the call addresses, or null if the catalog has no such table.
-    @Nullable TableView in(CatalogView view) {
+    @Nullable TableView findTable(CatalogView view) {
       String name = tableOf(call);
       TableView table = name == null ? null : view.table(name);
       if (table == null) {
         return null;
       }
       // A staged table is reached only by its id.
-      boolean isMeant =
-          only == null
+      boolean isAddressed =
+          boundTable == null
               ? !TableRestore.isStaged(table.table().spec())
-              : table.table().id().equals(only);
-      return isMeant ? table : null;
+              : table.table().id().equals(boundTable);
+      return isAddressed ? table : null;
     }
 
     /// Returns the context for one item of this batch.
-    Asked part(Call one, Consumer<Reply> other) {
+    CallContext part(Call one, Consumer<Reply> other) {
       SiteScope ofItem = scope == null ? null : scope.forBatch();
-      return new Asked(one, only, ofItem, deadlineNanos, cancellation, other);
+      return new CallContext(one, boundTable, ofItem, deadlineNanos, cancellation, other);
     }
 
-    Asked with(Consumer<Reply> other) {
-      return new Asked(call, only, scope, deadlineNanos, cancellation, other);
+    CallContext with(Consumer<Reply> other) {
+      return new CallContext(call, boundTable, scope, deadlineNanos, cancellation, other);
     }
 
-    Asked with(long otherDeadlineNanos, Consumer<Reply> other) {
-      return new Asked(call, only, scope, otherDeadlineNanos, cancellation, other);
+    CallContext with(long otherDeadlineNanos, Consumer<Reply> other) {
+      return new CallContext(call, boundTable, scope, otherDeadlineNanos, cancellation, other);
     }
   }
 
-  private void start(Asked asked) {
+  private void start(CallContext context) {
     if (isClosed) {
-      asked.answer(ErrorMessages.closed());
+      context.reply(ErrorMessages.closed());
     } else if (watch.isOutdated()) {
-      watch.refresh(() -> steps.run(asked.done(), () -> start(asked)));
+      watch.refresh(() -> steps.run(context.done(), () -> start(context)));
     } else {
-      start(asked, Knowledge.OLD);
+      start(context, Knowledge.CACHED);
     }
   }
 
-  private void start(Asked asked, Knowledge knowledge) {
+  private void start(CallContext context, Knowledge knowledge) {
     CatalogView view = dispatcher.catalog().view();
-    Call call = asked.call();
-    TableView table = view == null ? null : asked.in(view);
+    Call call = context.call();
+    TableView table = view == null ? null : context.findTable(view);
 
-    if (view == null || (knowledge == Knowledge.OLD && !suffices(view, call, table))) {
-      startAnew(asked);
+    if (view == null
+        || (knowledge == Knowledge.CACHED && !canUseCachedCatalog(view, call, table))) {
+      restart(context);
       return;
     }
     SessionCheck.enter(call, view);
     String name = tableOf(call);
     if (name != null && table == null && !(call instanceof LockCall)) {
-      asked.answer(missingTable(name, view, knowledge));
+      context.reply(missingTable(name, view, knowledge));
       return;
     }
     for (String other : otherTablesOf(call)) {
       TableView found = view.table(other);
-      if (found == null && knowledge == Knowledge.OLD) {
-        startAnew(asked);
+      if (found == null && knowledge == Knowledge.CACHED) {
+        restart(context);
         return;
       }
       if (found == null) {
-        asked.answer(missingTable(other, view, knowledge));
+        context.reply(missingTable(other, view, knowledge));
         return;
       }
       if (!found.table().isCut()) {
-        unsplitTables.handle(asked, (Call.OfTable) call, found.table());
+        unsplitTables.handle(context, (Call.OfTable) call, found.table());
         return;
       }
     }
     switch (call) {
-      case LockCall unused -> locks.begin(asked, view, table);
-      case Call.OfCatalog of -> changes.make(asked, of.change());
-      case Call.OfItems of when knowledge == Knowledge.OLD ->
-          inTable(asked.with(reply -> confirm(asked, view, reply)), of, requireNonNull(table));
-      case Call.OfTable of -> inTable(asked, of, requireNonNull(table));
+      case LockCall unused -> locks.begin(context, view, table);
+      case Call.OfCatalog of -> changes.execute(context, of.change());
+      case Call.OfItems of when knowledge == Knowledge.CACHED ->
+          startOnTable(
+              context.with(reply -> confirm(context, view, reply)), of, requireNonNull(table));
+      case Call.OfTable of -> startOnTable(context, of, requireNonNull(table));
       case TableBoundCall unused -> throw Invariant.unreachable("asked for by its id: " + call);
-      case Call.GetCatalog unused -> asked.answer(new Reply.CatalogIs(view.catalog()));
-      case Call.RecallCatalog unused -> asked.answer(new Reply.CatalogIs(view.catalog()));
-      case Call.GetUsers unused -> changes.readUsers(asked, 0);
+      case Call.GetCatalog unused -> context.reply(new Reply.CatalogIs(view.catalog()));
+      case Call.RecallCatalog unused -> context.reply(new Reply.CatalogIs(view.catalog()));
+      case Call.GetUsers unused -> changes.readUsers(context, 0);
       case BackupCall.GetUsers unused ->
-          changes.readUsers(asked, Operation.NewestCatalog.WITH_TOKENS);
+          changes.readUsers(context, Operation.NewestCatalog.WITH_TOKENS);
       case BackupCall.GetSchedule unused ->
-          changes.readUsers(asked, Operation.NewestCatalog.WITH_BACKUPS);
-      case Call.GetStatus unused -> StatusRun.start(dispatcher, asked, view);
-      case BackupCall.ProbeMembers unused -> StatusRun.start(dispatcher, asked, view);
-      case BackupCall.OpenViews of -> SnapshotRun.start(dispatcher, loop, asked, of, this::submit);
-      case BackupCall.ReadView of -> ViewCalls.read(dispatcher, asked, of);
-      case BackupCall.ReadViewAt of -> ViewCalls.read(dispatcher, asked, of);
-      case BackupCall.ReadChangedItems of -> ViewCalls.readChanges(dispatcher, asked, of);
+          changes.readUsers(context, Operation.NewestCatalog.WITH_BACKUPS);
+      case Call.GetStatus unused -> StatusRun.start(dispatcher, context, view);
+      case BackupCall.ProbeMembers unused -> StatusRun.start(dispatcher, context, view);
+      case BackupCall.OpenViews of ->
+          SnapshotRun.start(dispatcher, loop, context, of, this::submit);
+      case BackupCall.ReadView of -> ViewCalls.read(dispatcher, context, of);
+      case BackupCall.ReadViewAt of -> ViewCalls.read(dispatcher, context, of);
+      case BackupCall.ReadChangedItems of -> ViewCalls.readChanges(dispatcher, context, of);
       case BackupCall.ListChangedKeys of ->
-          ReplicaMerge.listChangedKeys(dispatcher, asked, of, view);
-      case BackupCall.ScanReplicas of -> ReplicaMerge.start(dispatcher, asked, of, view);
+          ReplicaMerge.listChangedKeys(dispatcher, context, of, view);
+      case BackupCall.ScanReplicas of -> ReplicaMerge.start(dispatcher, context, of, view);
       case BackupCall.CloseViews of -> {
         of.views().forEach(each -> ViewCalls.close(dispatcher, each));
-        asked.answer(new Reply.Changed(view.catalog().version()));
+        context.reply(new Reply.Changed(view.catalog().version()));
       }
     }
   }
 
   private static Reply missingTable(String name, CatalogView view, Knowledge knowledge) {
-    return knowledge == Knowledge.NEWEST
+    return knowledge == Knowledge.FROM_LEADER
         ? ErrorMessages.noSuchTable(name, view.catalog())
         : ErrorMessages.unconfirmedTable(name);
   }
 
   /// Passes a reply on. A rejection may come from a table that was changed since the catalog was
   /// fetched, so the call then starts again if the newest catalog defines the table differently.
-  private void confirm(Asked asked, CatalogView used, Reply reply) {
+  private void confirm(CallContext context, CatalogView used, Reply reply) {
     if (isClosed || !isRejectedByTable(reply)) {
-      asked.answer(reply);
+      context.reply(reply);
       return;
     }
     newerCatalog.find(
-        asked.with(unused -> asked.answer(reply)),
+        context.with(unused -> context.reply(reply)),
         knowledge -> {
           CatalogView newest = requireNonNull(dispatcher.catalog().view());
-          if (definitions(asked.call(), newest).equals(definitions(asked.call(), used))) {
-            asked.answer(reply);
+          if (definitions(context.call(), newest).equals(definitions(context.call(), used))) {
+            context.reply(reply);
           } else {
-            steps.run(asked.done(), () -> start(asked, knowledge));
+            steps.run(context.done(), () -> start(context, knowledge));
           }
         });
   }
@@ -427,7 +433,8 @@ public final class ClientCore {
   }
 
   /// Returns whether a call can use the cached catalog, which may be stale.
-  private static boolean suffices(CatalogView view, Call call, @Nullable TableView table) {
+  private static boolean canUseCachedCatalog(
+      CatalogView view, Call call, @Nullable TableView table) {
     SessionView session = call instanceof Call.ItemRead read ? read.terms().session() : null;
     if ((session != null && view.needsRefreshFor(session, table))
         || SessionCheck.refusal(call, view) != null) {
@@ -470,34 +477,34 @@ public final class ClientCore {
     };
   }
 
-  private void inTable(Asked asked, Call.OfTable call, TableView table) {
+  private void startOnTable(CallContext context, Call.OfTable call, TableView table) {
     if (!table.table().isCut()) {
-      unsplitTables.handle(asked, call, table.table());
+      unsplitTables.handle(context, call, table.table());
       return;
     }
     if (HiddenTables.blocks(call, table)) {
-      HiddenTables.probe(dispatcher, asked, table, this::start);
+      HiddenTables.probe(dispatcher, context, table, this::start);
       return;
     }
     switch (call) {
-      case Call.OfItems unused -> items.begin(asked, table);
-      case Call.ChooseLeader of -> LeaderChoice.start(dispatcher, asked, of, table, this);
+      case Call.OfItems unused -> items.start(context, table);
+      case Call.ChooseLeader of -> LeaderChoice.start(dispatcher, context, of, table, this);
       case Call.Explain(var unused, ScanRange range, var unused2) ->
-          asked.answer(ScanPlan.explain(table, range));
-      case Call.CutTable unused -> asked.answer(ErrorMessages.cutAlready(table.table()));
-      case Call.GetTable unused -> asked.answer(new Reply.TableIs(table.table()));
-      case Call.RecallTable unused -> asked.answer(new Reply.TableIs(table.table()));
-      case Call.ReadChanges of -> ChangesRun.start(dispatcher, loop, asked, of, table);
-      case Call.GetConflicts of -> ConflictsRun.start(dispatcher, asked, of, table);
-      case MigrationCall.SendRequest of -> MigrationCalls.ask(dispatcher, asked, of, table);
-      case MigrationCall.RefreshLoss of -> ConflictsRun.refresh(dispatcher, asked, of, table);
+          context.reply(ScanPlan.explain(table, range));
+      case Call.CutTable unused -> context.reply(ErrorMessages.alreadySplit(table.table()));
+      case Call.GetTable unused -> context.reply(new Reply.TableIs(table.table()));
+      case Call.RecallTable unused -> context.reply(new Reply.TableIs(table.table()));
+      case Call.ReadChanges of -> ChangesRun.start(dispatcher, loop, context, of, table);
+      case Call.GetConflicts of -> ConflictsRun.start(dispatcher, context, of, table);
+      case MigrationCall.SendRequest of -> MigrationCalls.ask(dispatcher, context, of, table);
+      case MigrationCall.RefreshLoss of -> ConflictsRun.refresh(dispatcher, context, of, table);
       case ConfinedCall unused -> throw Invariant.unreachable("not unwrapped: " + call);
-      case MigrationCall.ScanStored of -> MigrationCalls.scan(dispatcher, asked, of, table);
+      case MigrationCall.ScanStored of -> MigrationCalls.scan(dispatcher, context, of, table);
     }
   }
 
   /// Restarts a call with the latest catalog that is available.
-  void startAnew(Asked asked) {
-    newerCatalog.find(asked, it -> steps.run(asked.done(), () -> start(asked, it)));
+  void restart(CallContext context) {
+    newerCatalog.find(context, it -> steps.run(context.done(), () -> start(context, it)));
   }
 }

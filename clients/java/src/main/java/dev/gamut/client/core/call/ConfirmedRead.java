@@ -57,7 +57,7 @@ final class ConfirmedRead {
 
   private final OperationDispatcher dispatcher;
   private final Loop loop;
-  private final ClientCore.Asked asked;
+  private final ClientCore.CallContext context;
   private final Call.ReadChanges call;
   private final TableView table;
   private final PartitionDescriptor partition;
@@ -83,14 +83,14 @@ final class ConfirmedRead {
   ConfirmedRead(
       OperationDispatcher dispatcher,
       Loop loop,
-      ClientCore.Asked asked,
+      ClientCore.CallContext context,
       Call.ReadChanges call,
       TableView table,
       PartitionDescriptor partition)
       throws MalformedException {
     this.dispatcher = dispatcher;
     this.loop = loop;
-    this.asked = asked;
+    this.context = context;
     this.call = call;
     this.table = table;
     this.partition = partition;
@@ -98,7 +98,7 @@ final class ConfirmedRead {
     this.epoch = new EpochCheck(dispatcher, partition);
     this.startNanos = dispatcher.now();
     // The reader chose the timeout without knowing how distant the replicas are.
-    this.deadlineNanos = dispatcher.channels().withRoundTrips(asked.deadlineNanos(), 4);
+    this.deadlineNanos = dispatcher.channels().withRoundTrips(context.deadlineNanos(), 4);
   }
 
   /// Returns the size of a quorum that has every acknowledged write, or 0 if a default read of the
@@ -322,7 +322,7 @@ final class ConfirmedRead {
     }
     isDone = true;
     pending.forEach(dispatcher::cancel);
-    asked.answer(
+    context.reply(
         switch (reply) {
           case Reply.Part(Result.ChangesResult page) ->
               new Reply.PartitionChanges(page.records(), page.next(), page.isGone(), "");

@@ -106,11 +106,11 @@ final class ConflictsRun {
 
   private ConflictsRun(
       OperationDispatcher dispatcher,
-      ClientCore.Asked asked,
+      ClientCore.CallContext context,
       Call.GetConflicts call,
       List<Table> tables) {
     this.dispatcher = dispatcher;
-    this.deadlineNanos = asked.deadlineNanos();
+    this.deadlineNanos = context.deadlineNanos();
     this.catalog = requireNonNull(dispatcher.catalog().view()).catalog();
     this.tables = tables;
     this.countMax = call.countMax();
@@ -119,26 +119,26 @@ final class ConflictsRun {
 
   static void start(
       OperationDispatcher dispatcher,
-      ClientCore.Asked asked,
+      ClientCore.CallContext context,
       Call.GetConflicts call,
       TableView table) {
-    start(dispatcher, asked, call, table, null);
+    start(dispatcher, context, call, table, null);
   }
 
   static void refresh(
       OperationDispatcher dispatcher,
-      ClientCore.Asked asked,
+      ClientCore.CallContext context,
       MigrationCall.RefreshLoss call,
       TableView table) {
     var list =
         new Call.GetConflicts(
             call.table(), call.known().key(), Integer.MAX_VALUE, call.timeoutNanos());
-    start(dispatcher, asked, list, table, call.known());
+    start(dispatcher, context, list, table, call.known());
   }
 
   private static void start(
       OperationDispatcher dispatcher,
-      ClientCore.Asked asked,
+      ClientCore.CallContext context,
       Call.GetConflicts call,
       TableView table,
       Reply.@Nullable Conflict known) {
@@ -146,10 +146,12 @@ final class ConflictsRun {
     List<Table> tables = LossReports.ofNewestKind(catalog, table.table());
     Reply.Failed wrong = tables.isEmpty() ? ErrorMessages.noLedger(table.table().spec()) : null;
     if (wrong == null) {
-      ConflictsRun run = new ConflictsRun(dispatcher, asked, call, tables);
-      dispatcher.steps().start(() -> known == null ? run.merge() : run.update(known), asked.done());
+      ConflictsRun run = new ConflictsRun(dispatcher, context, call, tables);
+      dispatcher
+          .steps()
+          .start(() -> known == null ? run.merge() : run.update(known), context.done());
     } else {
-      asked.answer(wrong);
+      context.reply(wrong);
     }
   }
 
@@ -245,7 +247,7 @@ final class ConflictsRun {
     long share = Math.max(1, (deadlineNanos - now) / PATIENCE_PARTS);
     // A new TLS connection and its first response take four round trips.
     long deadline = Math.min(deadlineNanos, dispatcher.channels().withRoundTrips(now + share, 4));
-    dispatcher.askNode(peer, question, deadline, answer);
+    dispatcher.sendToNode(peer, question, deadline, answer);
   }
 
   private void answered(Source source, Reply reply) {

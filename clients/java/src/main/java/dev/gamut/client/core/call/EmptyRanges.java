@@ -17,7 +17,7 @@ final class EmptyRanges {
   /// The end of a range is truncated to this length, that of the token by which a hash table sorts.
   private static final int SIZE_MAX = 8;
 
-  private final TreeMap<Bytes, Bytes> stretches = new TreeMap<>();
+  private final TreeMap<Bytes, Bytes> ranges = new TreeMap<>();
 
   /// @param to null for the end of the table
   void add(Bytes from, @Nullable Bytes to) {
@@ -25,43 +25,43 @@ final class EmptyRanges {
     if (to != null && end.compareTo(from) <= 0) {
       return;
     }
-    Map.Entry<Bytes, Bytes> before = stretches.lowerEntry(from);
-    boolean goesOn = before != null && before.getValue().equals(from);
-    Bytes start = goesOn ? before.getKey() : from;
-    Bytes next = end.isEmpty() ? null : stretches.remove(end);
-    stretches.put(start, next == null ? end : next);
+    Map.Entry<Bytes, Bytes> before = ranges.lowerEntry(from);
+    boolean isAdjacent = before != null && before.getValue().equals(from);
+    Bytes start = isAdjacent ? before.getKey() : from;
+    Bytes next = end.isEmpty() ? null : ranges.remove(end);
+    ranges.put(start, next == null ? end : next);
   }
 
   /// Returns the first key at or after `from` that still has to be read, or null if there is none.
-  @Nullable Bytes behind(Bytes from) {
-    Map.Entry<Bytes, Bytes> stretch = stretches.floorEntry(from);
-    if (stretch == null) {
+  @Nullable Bytes nextUnread(Bytes from) {
+    Map.Entry<Bytes, Bytes> range = ranges.floorEntry(from);
+    if (range == null) {
       return from;
     }
-    Bytes end = stretch.getValue();
+    Bytes end = range.getValue();
     return end.isEmpty() ? null : end.compareTo(from) > 0 ? end : from;
   }
 
   /// Removes the ranges that end at or before the resume position.
-  void forgetBefore(Bytes next) {
-    stretches
+  void removeBefore(Bytes next) {
+    ranges
         .entrySet()
         .removeIf(each -> !each.getValue().isEmpty() && each.getValue().compareTo(next) <= 0);
   }
 
   boolean isEmpty() {
-    return stretches.isEmpty();
+    return ranges.isEmpty();
   }
 
   void write(ByteWriter out) {
-    out.varint(stretches.size());
-    stretches.forEach((from, to) -> out.bytes(from).bytes(to));
+    out.varint(ranges.size());
+    ranges.forEach((from, to) -> out.bytes(from).bytes(to));
   }
 
   static EmptyRanges read(ByteReader in) throws MalformedException {
     EmptyRanges read = new EmptyRanges();
     for (int left = in.count(2); left > 0; left--) {
-      read.stretches.put(in.bytes(), in.bytes());
+      read.ranges.put(in.bytes(), in.bytes());
     }
     return read;
   }

@@ -80,7 +80,7 @@ record EpochCheck(OperationDispatcher dispatcher, PartitionDescriptor partition)
                         + " could be reached to confirm the result; try again later"));
           }
         };
-    PendingOperation leader = CatalogRefresh.askLeader(dispatcher, deadlineNanos, finish);
+    PendingOperation leader = CatalogRefresh.fetchFromLeader(dispatcher, deadlineNanos, finish);
     pending.add(leader);
     CatalogView view = dispatcher.catalog().view();
     Table table = view == null ? null : view.catalog().table(partition.table());

@@ -7,7 +7,7 @@ import dev.gamut.base.ClusterVersion;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
-import dev.gamut.client.core.call.ClientCore.Asked;
+import dev.gamut.client.core.call.ClientCore.CallContext;
 import dev.gamut.client.core.operation.CatalogView;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.client.core.operation.PendingOperation;
@@ -100,7 +100,7 @@ final class FormerTables {
   /// Continues with a write unless a former table may have applied it.
   ///
   /// @param sentMillis the earliest time of its first attempt
-  void requireNew(Asked asked, Call.Named named, long sentMillis, Runnable proceed) {
+  void requireNew(CallContext context, Call.Named named, long sentMillis, Runnable proceed) {
     Catalog catalog = view().catalog();
     OperationId id = named.operation();
     long sinceMillis = Math.max(sentMillis, OperationId.grantedMillis(id.expires()));
@@ -115,11 +115,15 @@ final class FormerTables {
       }
     }
     doubtful.removeIf(writer -> id.sequence() >= unusedFrom.getOrDefault(writer, Long.MAX_VALUE));
-    lookUp(asked, named, sinceMillis, doubtful, proceed);
+    lookUp(context, named, sinceMillis, doubtful, proceed);
   }
 
   private void lookUp(
-      Asked asked, Call.Named named, long sinceMillis, List<Writer> doubtful, Runnable proceed) {
+      CallContext context,
+      Call.Named named,
+      long sinceMillis,
+      List<Writer> doubtful,
+      Runnable proceed) {
     if (doubtful.isEmpty()) {
       proceed.run();
       return;
@@ -127,10 +131,10 @@ final class FormerTables {
     OperationId id = named.operation();
     boolean isFirst = named.age().isFirst();
     Writer writer = doubtful.removeLast();
-    Runnable next = () -> lookUp(asked, named, sinceMillis, doubtful, proceed);
+    Runnable next = () -> lookUp(context, named, sinceMillis, doubtful, proceed);
     boolean needsVerdict =
         !isFirst && (areForgottenSince(sinceMillis) || hasChangedSince(writer.name(), sinceMillis));
-    long deadlineNanos = needsVerdict ? asked.deadlineNanos() : reportDeadline(asked);
+    long deadlineNanos = needsVerdict ? context.deadlineNanos() : reportDeadline(context);
     Operation find =
         new FindFormerWrite(writer.name(), writer.table(), id, view().catalog().version(), isFirst);
     dispatcher.submit(
@@ -144,29 +148,29 @@ final class FormerTables {
             remember(writer, id.sequence());
           }
           if (verdict == Verdict.USED) {
-            asked.answer(RepeatedWrite.UNKNOWN);
+            context.reply(RepeatedWrite.UNKNOWN);
           } else if (verdict == Verdict.UNTRACKED) {
             // The client's next numbers may be as low, so it needs another ID.
-            asked.answer(EXPIRED);
+            context.reply(EXPIRED);
           } else if (verdict == Verdict.UNKNOWN && needsVerdict) {
-            asked.answer(reply instanceof Reply.Changed ? EXPIRED : reply);
+            context.reply(reply instanceof Reply.Changed ? EXPIRED : reply);
           } else if (verdict == Verdict.UNKNOWN
               && !isFirst
               && reply instanceof Reply.Changed
               && sinceMillis == OperationId.grantedMillis(id.expires())) {
             // The ID is later than the change, but its own numbers were discarded.
-            asked.answer(EXPIRED);
+            context.reply(EXPIRED);
           } else {
-            dispatcher.steps().run(asked.done(), next);
+            dispatcher.steps().run(context.done(), next);
           }
         });
   }
 
   /// Leaves at least half of the remaining time to the write.
-  private long reportDeadline(Asked asked) {
+  private long reportDeadline(CallContext context) {
     long nanos = dispatcher.channels().withRoundTrips(REPORT_NANOS, REPORT_ROUND_TRIPS);
     long now = dispatcher.now();
-    return now + Math.min(nanos, (asked.deadlineNanos() - now) / 2);
+    return now + Math.min(nanos, (context.deadlineNanos() - now) / 2);
   }
 
   private void remember(Writer writer, long sequence) {

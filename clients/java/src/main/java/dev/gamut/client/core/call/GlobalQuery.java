@@ -16,7 +16,7 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ScanRange;
 import dev.gamut.client.core.SessionView;
 import dev.gamut.client.core.TableBoundCall;
-import dev.gamut.client.core.call.ClientCore.Asked;
+import dev.gamut.client.core.call.ClientCore.CallContext;
 import dev.gamut.client.core.index.IndexHeader;
 import dev.gamut.client.core.index.IndexRows;
 import dev.gamut.client.core.index.IndexState;
@@ -60,8 +60,8 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
 
   private final OperationDispatcher dispatcher;
   private final BiConsumer<Call, Consumer<Reply>> client;
-  private final Consumer<Asked> beginAgain;
-  private final Asked asked;
+  private final Consumer<CallContext> restart;
+  private final CallContext context;
   private final TableView table;
   private final IndexSpec index;
   private final Call.Query query;
@@ -92,15 +92,15 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
 
   private GlobalQuery(
       Calls calls,
-      Asked asked,
+      CallContext context,
       TableView table,
       GlobalCursor of,
       Call.Query query,
       ScanRange range) {
     this.dispatcher = calls.dispatcher();
     this.client = calls.client();
-    this.beginAgain = calls.beginAgain();
-    this.asked = asked;
+    this.restart = calls.restart();
+    this.context = context;
     this.table = table;
     this.cursor = of;
     this.index = of.index();
@@ -129,12 +129,13 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
   record Calls(
       OperationDispatcher dispatcher,
       BiConsumer<Call, Consumer<Reply>> client,
-      Consumer<Asked> beginAgain) {}
+      Consumer<CallContext> restart) {}
 
-  static void start(Calls calls, Asked asked, TableView table, IndexSpec index, Call.Query query) {
+  static void start(
+      Calls calls, CallContext context, TableView table, IndexSpec index, Call.Query query) {
     ScanRange range = IndexRows.range(query.range());
     if (range == null) {
-      asked.answer(
+      context.reply(
           Reply.Failed.of(
               Failure.Reason.BAD_REQUEST,
               Text.format(
@@ -147,15 +148,15 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
     Table ofIndex = view == null ? null : view.catalog().tableOf(table.table(), index);
     TableView rows = view == null || ofIndex == null ? null : view.table(ofIndex.name());
     if (rows == null) {
-      calls.beginAgain().accept(asked);
+      calls.restart().accept(context);
       return;
     }
     try {
       GlobalCursor cursor =
           GlobalCursor.of(table.table(), index, rows, range, query.page().resume());
-      new GlobalQuery(calls, asked, table, cursor, query, range).start();
+      new GlobalQuery(calls, context, table, cursor, query, range).start();
     } catch (MalformedException e) {
-      asked.answer(ErrorMessages.resumeRefused(e));
+      context.reply(ErrorMessages.invalidResumeToken(e));
     }
   }
 
@@ -171,20 +172,20 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
   private void fail(Reply reply) {
     if (reply instanceof Reply.Failed(Failure why)
         && why.reason() == Failure.Reason.NO_SUCH_TABLE) {
-      beginAgain.accept(asked);
+      restart.accept(context);
     } else if (hasFallback()
-        && dispatcher.now() < asked.deadlineNanos()
+        && dispatcher.now() < context.deadlineNanos()
         && reply instanceof Reply.Failed(Failure why)
         && why.reason() == Failure.Reason.UNAVAILABLE) {
       ReadTerms eventual = terms.with(Level.eventual(), terms.timeoutNanos());
       start(
-          new Calls(dispatcher, client, beginAgain),
-          asked,
+          new Calls(dispatcher, client, restart),
+          context,
           table,
           index,
           new Call.Query(query.table(), query.range(), query.page(), eventual));
     } else {
-      asked.answer(reply);
+      context.reply(reply);
     }
   }
 
@@ -236,7 +237,7 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
   }
 
   private ReadTerms within(Level level) {
-    long nanos = asked.deadlineNanos() - dispatcher.now();
+    long nanos = context.deadlineNanos() - dispatcher.now();
     if (hasFallback()) {
       long leaderNanos = dispatcher.channels().withRoundTrips(LEADER_WAIT_NANOS, 6);
       nanos = Math.min(nanos, Math.min(terms.timeoutNanos() / 2, leaderNanos));
@@ -293,7 +294,7 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
   }
 
   private void answerUnreadable(MalformedException why) {
-    asked.answer(
+    context.reply(
         Reply.Failed.of(
             Failure.Reason.UNAVAILABLE,
             "the index " + index.name() + " cannot be read: " + why.getMessage()));
@@ -301,12 +302,12 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
 
   private void waitFor(String why) {
     long now = dispatcher.now();
-    long left = asked.deadlineNanos() - now;
+    long left = context.deadlineNanos() - now;
     if (left > 2 * PAUSE_NANOS) {
       long pause = Math.clamp((now - startNanos) / 10, PAUSE_NANOS, 20 * PAUSE_NANOS);
       dispatcher.queue().set(this, now + Math.min(pause, left / 2));
     } else {
-      asked.answer(
+      context.reply(
           Reply.Failed.of(
               Failure.Reason.UNAVAILABLE, "the global index '" + index.name() + "' " + why));
     }
@@ -319,7 +320,7 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
 
   @Override
   public void abandon() {
-    asked.answer(Reply.Failed.of(Failure.Reason.CLOSED, "the client is closed"));
+    context.reply(Reply.Failed.of(Failure.Reason.CLOSED, "the client is closed"));
   }
 
   private void askForNeed(@Nullable SessionView session) {
@@ -432,7 +433,7 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
         sizeLeft -= documents.get(i).item().sizeBytes();
         if (sizeLeft <= 0 || found.size() >= query.page().countMax()) {
           boolean isLast = from + i + 1 == page.rows().size();
-          answer(isLast ? page.resume() : behind(row));
+          answer(isLast ? page.resume() : tokenAfter(row));
           return;
         }
       }
@@ -443,7 +444,7 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
   private void answer(@Nullable Bytes next) {
     Bytes token = next == null ? null : cursor.token(next);
     if (isFromTable) {
-      asked.answer(new Reply.Queried(found, token, List.of(), knownMillis));
+      context.reply(new Reply.Queried(found, token, List.of(), knownMillis));
     } else {
       result.part(1).accept(new Reply.Queried(found, token, reads(), knownMillis));
     }
@@ -466,14 +467,14 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
         IndexObservation.record(
             requireNonNull(terms.session()), table.table(), state, after.horizon());
       }
-      asked.answer(replies.getLast());
+      context.reply(replies.getLast());
     } catch (MalformedException e) {
       answerUnreadable(e);
     }
   }
 
   /// Returns the token of the page that starts after a row.
-  private Bytes behind(Key row) {
+  private Bytes tokenAfter(Key row) {
     return ScanPlan.tokenAt(rows.id(), range, rowsView.encodedKey(row).successor());
   }
 

@@ -32,18 +32,18 @@ final class HiddenTables {
   /// the real split points. The call then fails or restarts.
   static void probe(
       OperationDispatcher dispatcher,
-      ClientCore.Asked asked,
+      ClientCore.CallContext context,
       TableView table,
-      Consumer<ClientCore.Asked> restart) {
+      Consumer<ClientCore.CallContext> restart) {
     Operation scan = new Operation.Scan(Bytes.EMPTY, null, Bytes.EMPTY, 1, 1, true);
-    ReadTerms terms = new ReadTerms(Level.eventual(), false, asked.call().timeoutNanos());
+    ReadTerms terms = new ReadTerms(Level.eventual(), false, context.call().timeoutNanos());
     dispatcher.submit(
-        table.spec(Bytes.EMPTY, scan, terms, asked.deadlineNanos()),
+        table.spec(Bytes.EMPTY, scan, terms, context.deadlineNanos()),
         reply -> {
-          if (reply instanceof Reply.Failed && !OperationDispatcher.TABLE_GONE.equals(reply)) {
-            asked.answer(reply);
+          if (reply instanceof Reply.Failed && !OperationDispatcher.TABLE_DROPPED.equals(reply)) {
+            context.reply(reply);
           } else {
-            dispatcher.steps().run(asked.done(), () -> restart.accept(asked));
+            dispatcher.steps().run(context.done(), () -> restart.accept(context));
           }
         });
   }

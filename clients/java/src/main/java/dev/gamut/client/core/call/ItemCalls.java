@@ -15,7 +15,7 @@ import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.SliceScan;
 import dev.gamut.client.core.WriteTerms;
-import dev.gamut.client.core.call.ClientCore.Asked;
+import dev.gamut.client.core.call.ClientCore.CallContext;
 import dev.gamut.client.core.operation.CatalogView;
 import dev.gamut.client.core.operation.CatalogView.TableView;
 import dev.gamut.client.core.operation.ConfinedBatches;
@@ -58,7 +58,7 @@ final class ItemCalls {
 
   private final OperationDispatcher dispatcher;
   private final GlobalQuery.Calls globalQueries;
-  private final Consumer<Asked> beginAgain;
+  private final Consumer<CallContext> restart;
   private final TransactionCalls transactions;
   private final RepeatedWrite repeated;
 
@@ -66,44 +66,45 @@ final class ItemCalls {
   ItemCalls(
       OperationDispatcher dispatcher,
       BiConsumer<Call, Consumer<Reply>> client,
-      Consumer<Asked> beginAgain) {
+      Consumer<CallContext> restart) {
     this.dispatcher = dispatcher;
     this.repeated = new RepeatedWrite(dispatcher);
-    this.globalQueries = new GlobalQuery.Calls(dispatcher, client, beginAgain);
-    this.beginAgain = beginAgain;
-    this.transactions = new TransactionCalls(dispatcher, beginAgain);
+    this.globalQueries = new GlobalQuery.Calls(dispatcher, client, restart);
+    this.restart = restart;
+    this.transactions = new TransactionCalls(dispatcher, restart);
   }
 
   RepeatedWrite retries() {
     return repeated;
   }
 
-  void begin(Asked asked, TableView table) {
-    switch (asked.call()) {
+  void start(CallContext context, TableView table) {
+    switch (context.call()) {
       case Call.Get(var unused, Key key, ReadTerms terms) -> {
         Bytes encodedKey = table.encodedKey(key);
         read(
-            asked,
+            context,
             table,
-            ofTable(terms.resolvedFor(table.table().spec(), true), table),
+            withDefaultLevel(terms.resolvedFor(table.table().spec(), true), table),
             (given, once) -> {
               Operation get = new Operation.Get(encodedKey);
               dispatcher.submit(
                   table.spec(encodedKey, get, given, once.deadlineNanos()), once.done());
             });
       }
-      case Call.Named named -> writeNamed(asked, named, table);
+      case Call.Named named -> writeNamed(context, named, table);
       case Call.GetMany(String name, List<Key> keys, ReadTerms terms) ->
-          each(asked, table, keys.stream().<Call>map(k -> new Call.Get(name, k, terms)).toList());
-      case Call.Scan scan -> scan(asked, new SliceScan(scan, SliceScan.Slice.ALL, false), table);
-      case SliceScan scan -> scan(asked, scan, table);
-      case Call.Query query -> query(asked, query, table);
-      default -> write(asked, asked.call(), table, null);
+          startEach(
+              context, table, keys.stream().<Call>map(k -> new Call.Get(name, k, terms)).toList());
+      case Call.Scan scan -> scan(context, new SliceScan(scan, SliceScan.Slice.ALL, false), table);
+      case SliceScan scan -> scan(context, scan, table);
+      case Call.Query query -> query(context, query, table);
+      default -> write(context, context.call(), table, null);
     }
   }
 
   /// Applies the table's default consistency level to a read that specifies none.
-  private static ReadTerms ofTable(ReadTerms terms, TableView table) {
+  private static ReadTerms withDefaultLevel(ReadTerms terms, TableView table) {
     Level level = table.table().defaultLevel();
     boolean isOfTable = terms.level().equals(Level.OF_TABLE) && terms.quorum() == 0;
     if (!isOfTable || level.equals(Level.OF_TABLE)) {
@@ -115,17 +116,17 @@ final class ItemCalls {
   }
 
   /// Reads once, or once for each fallback that the requested level needs.
-  private void read(Asked asked, TableView table, ReadTerms terms, LevelChain.Rung read) {
-    Reply.Failed outdated = outdated(asked);
+  private void read(CallContext context, TableView table, ReadTerms terms, LevelChain.Rung read) {
+    Reply.Failed outdated = outdated(context);
     LevelChain.Rung rung =
         (given, one) -> {
           if (outdated == null || given.level().rungs().getFirst().kind() == Level.Kind.EVENTUAL) {
             read.read(given, one);
           } else {
-            one.answer(outdated);
+            one.reply(outdated);
           }
         };
-    Asked once = asked.with(reply -> readAnswered(asked, table, reply));
+    CallContext once = context.with(reply -> readAnswered(context, table, reply));
     if (LevelChain.isNeeded(terms.level())) {
       new LevelChain(once, terms, dispatcher::now, rung).readNext();
     } else {
@@ -133,19 +134,19 @@ final class ItemCalls {
     }
   }
 
-  private Reply.@Nullable Failed outdated(Asked asked) {
-    return SessionCheck.refusal(asked.call(), requireNonNull(dispatcher.catalog().view()));
+  private Reply.@Nullable Failed outdated(CallContext context) {
+    return SessionCheck.refusal(context.call(), requireNonNull(dispatcher.catalog().view()));
   }
 
   /// Repeats a read whose level or quorum came from outdated settings. No node serves a read before
   /// the client has fetched the last alteration, so the cached catalog shows this by now.
-  private void readAnswered(Asked asked, TableView planned, Reply reply) {
-    TableView current = asked.in(requireNonNull(dispatcher.catalog().view()));
-    boolean isOver = reply instanceof Reply.Failed && dispatcher.now() >= asked.deadlineNanos();
+  private void readAnswered(CallContext context, TableView planned, Reply reply) {
+    TableView current = context.findTable(requireNonNull(dispatcher.catalog().view()));
+    boolean isOver = reply instanceof Reply.Failed && dispatcher.now() >= context.deadlineNanos();
     if (current != null && !isOver && readsDifferently(planned.table(), current.table())) {
-      dispatcher.steps().run(asked.done(), () -> begin(asked, current));
+      dispatcher.steps().run(context.done(), () -> start(context, current));
     } else {
-      answered(asked, reply);
+      answered(context, reply);
     }
   }
 
@@ -155,88 +156,90 @@ final class ItemCalls {
             && before.spec().quorums().equals(after.spec().quorums()));
   }
 
-  private void answered(Asked asked, Reply reply) {
-    if (OperationDispatcher.TABLE_GONE.equals(reply)) {
-      dispatcher.steps().run(asked.done(), () -> beginAgain.accept(asked));
+  private void answered(CallContext context, Reply reply) {
+    if (OperationDispatcher.TABLE_DROPPED.equals(reply)) {
+      dispatcher.steps().run(context.done(), () -> restart.accept(context));
     } else {
-      asked.answer(reply);
+      context.reply(reply);
     }
   }
 
   /// Executes each item of a batch as a separate call.
-  private void each(Asked asked, TableView table, List<Call> calls) {
+  private void startEach(CallContext context, TableView table, List<Call> calls) {
     ResponseCollector<Reply> replies =
-        new ResponseCollector<>(calls.size(), all -> collected(asked, table, calls, all));
+        new ResponseCollector<>(calls.size(), all -> collected(context, table, calls, all));
     for (int i = 0; i < calls.size(); i++) {
       Consumer<Reply> done = replies.part(i);
-      begin(asked.part(calls.get(i), done), table);
+      start(context.part(calls.get(i), done), table);
     }
   }
 
   /// Repeats the items that a table rejected if other items have found that it was replaced.
-  private void collected(Asked asked, TableView planned, List<Call> calls, List<Reply> first) {
-    TableView current = asked.in(requireNonNull(dispatcher.catalog().view()));
+  private void collected(
+      CallContext context, TableView planned, List<Call> calls, List<Reply> first) {
+    TableView current = context.findTable(requireNonNull(dispatcher.catalog().view()));
     if (current == null || current.table().id().equals(planned.table().id())) {
-      asked.answer(new Reply.Many(first));
+      context.reply(new Reply.Many(first));
       return;
     }
     ResponseCollector<Reply> replies =
-        new ResponseCollector<>(calls.size(), all -> asked.answer(new Reply.Many(all)));
+        new ResponseCollector<>(calls.size(), all -> context.reply(new Reply.Many(all)));
     for (int i = 0; i < calls.size(); i++) {
       Reply reply = first.get(i);
       answered(
-          asked.part(calls.get(i), replies.part(i)),
-          ClientCore.isRejectedByTable(reply) ? OperationDispatcher.TABLE_GONE : reply);
+          context.part(calls.get(i), replies.part(i)),
+          ClientCore.isRejectedByTable(reply) ? OperationDispatcher.TABLE_DROPPED : reply);
     }
   }
 
   /// Starts a write with a caller-supplied operation ID. Each item of a batch passes through here
   /// again, and has its own reply.
-  private void writeNamed(Asked asked, Call.Named named, TableView table) {
+  private void writeNamed(CallContext context, Call.Named named, TableView table) {
     CatalogView checked = dispatcher.catalog().view();
     repeated.unlessInFormerTable(
-        asked,
+        context,
         named,
         () -> {
           if (dispatcher.catalog().view() == checked && !RESTART.isTaken()) {
-            write(asked, named.write(), table, named);
+            write(context, named.write(), table, named);
           } else {
-            beginAgain.accept(asked);
+            restart.accept(context);
           }
         });
   }
 
-  private void write(Asked asked, Call write, TableView table, Call.@Nullable Named name) {
-    Reply.Failed outdated = outdated(asked);
+  private void write(CallContext context, Call write, TableView table, Call.@Nullable Named name) {
+    Reply.Failed outdated = outdated(context);
     if (outdated != null) {
-      asked.answer(outdated);
+      context.reply(outdated);
       return;
     }
     switch (write) {
       case Call.Transact transact ->
-          transactions.begin(asked, transact, name == null ? null : name.operation());
-      case Call.PutMany many when name != null && asked.scope() != null -> {
+          transactions.start(context, transact, name == null ? null : name.operation());
+      case Call.PutMany many when name != null && context.scope() != null -> {
         if (ConfinedBatches.admits(
-            dispatcher, requireNonNull(asked.scope()), table, many, name.age())) {
-          Asked whole = asked.with(reply -> asked.answer(ConfinedBatches.summarize(reply)));
-          each(whole, table, puts(many, name));
+            dispatcher, requireNonNull(context.scope()), table, many, name.age())) {
+          CallContext batch =
+              context.with(reply -> context.reply(ConfinedBatches.summarize(reply)));
+          startEach(batch, table, puts(many, name));
         } else {
-          asked.answer(ConfinedCall.REJECTED);
+          context.reply(ConfinedCall.REJECTED);
         }
       }
-      case Call.PutMany many -> each(asked, table, puts(many, name));
+      case Call.PutMany many -> startEach(context, table, puts(many, name));
       case Call.ItemWrite one -> {
-        Reply.Failed refused = refusal(one, table);
+        Reply.Failed refused = validateWrite(one, table);
         if (refused != null) {
-          asked.answer(refused);
+          context.reply(refused);
         } else if (name == null) {
-          write(asked, table, operation(one, table), one.terms(), null);
+          write(context, table, operation(one, table), one.terms(), null);
         } else {
           repeated.lookUp(
-              asked,
+              context,
               name,
               table,
-              () -> write(asked, table, operation(one, table), one.terms(), name));
+              () -> write(context, table, operation(one, table), one.terms(), name));
         }
       }
       default -> throw Invariant.unreachable("no call for items: " + write);
@@ -270,7 +273,7 @@ final class ItemCalls {
   }
 
   /// Returns the error for a write that must not be sent, or null.
-  static Reply.@Nullable Failed refusal(Call.ItemWrite write, TableView table) {
+  static Reply.@Nullable Failed validateWrite(Call.ItemWrite write, TableView table) {
     if (TableState.of(table.table()).isTarget()) {
       return Reply.Failed.of(
           Failure.Reason.BAD_REQUEST,
@@ -325,20 +328,20 @@ final class ItemCalls {
   }
 
   private void write(
-      Asked asked,
+      CallContext context,
       TableView table,
       Operation.Write write,
       WriteTerms terms,
       Call.@Nullable Named name) {
     PendingOperation.Spec spec =
-        table.spec(write.encodedKey(), write, terms.inRequest(), asked.deadlineNanos());
+        table.spec(write.encodedKey(), write, terms.inRequest(), context.deadlineNanos());
     if (name != null && name.age().equals(AttemptAge.UNKNOWN)) {
       spec = spec.statedAs(RequestShape.of(write, Level.OF_TABLE, terms.quorum()).undated());
     }
     OperationId id = name == null ? null : name.operation();
-    spec = spec.named(id, age(asked, table, name)).until(asked.cancellation());
-    PendingOperation pending = dispatcher.prepare(spec, reply -> answered(asked, reply));
-    pending.scope = asked.scope();
+    spec = spec.named(id, age(context, table, name)).until(context.cancellation());
+    PendingOperation pending = dispatcher.prepare(spec, reply -> answered(context, reply));
+    pending.scope = context.scope();
     dispatcher.submit(pending);
   }
 
@@ -347,15 +350,16 @@ final class ItemCalls {
   /// Counter replicas always need it; no other client retries a write whose ID this client has
   /// assigned. Other tables without totally ordered writes search further for an unknown write if
   /// its caller states that it is a retry.
-  private @Nullable AttemptAge age(Asked asked, TableView table, Call.@Nullable Named name) {
+  private @Nullable AttemptAge age(
+      CallContext context, TableView table, Call.@Nullable Named name) {
     TableSpec spec = table.table().spec();
     if (spec.quorums().conflict() == ConflictPolicy.COUNTER) {
-      return name == null ? AttemptAge.first(0) : repeated.age(asked, name);
+      return name == null ? AttemptAge.first(0) : repeated.age(context, name);
     }
     if (name == null || spec.strategy().ordersWrites()) {
       return null;
     }
-    AttemptAge age = repeated.age(asked, name);
+    AttemptAge age = repeated.age(context, name);
     return age.isFirst() || age.equals(AttemptAge.UNKNOWN) ? null : age;
   }
 
@@ -377,20 +381,20 @@ final class ItemCalls {
         first.client(), first.sequence() + index, first.lowestUnfinished(), first.expires());
   }
 
-  private void query(Asked asked, Call.Query query, TableView table) {
+  private void query(CallContext context, Call.Query query, TableView table) {
     IndexRange range = query.range();
     IndexSpec index = table.table().index(range.index());
     if (index == null) {
-      asked.answer(ErrorMessages.noSuchIndex(range.index(), table.table()));
+      context.reply(ErrorMessages.noSuchIndex(range.index(), table.table()));
       return;
     }
     if (range.fieldCount() > index.fields().size()) {
-      asked.answer(ErrorMessages.tooManyFields(index, range.fieldCount()));
+      context.reply(ErrorMessages.tooManyFields(index, range.fieldCount()));
       return;
     }
     if (index.scope() == IndexSpec.Scope.GLOBAL) {
       read(
-          asked,
+          context,
           table,
           query.terms(),
           (given, once) -> {
@@ -399,7 +403,7 @@ final class ItemCalls {
             if (rejection == null) {
               GlobalQuery.start(globalQueries, once, table, index, part);
             } else {
-              once.answer(rejection);
+              once.reply(rejection);
             }
           });
       return;
@@ -408,7 +412,7 @@ final class ItemCalls {
     try {
       QueryPlan.Position start = plan.resume(query.page().resume());
       read(
-          asked,
+          context,
           table,
           query.terms().resolvedFor(table.table().spec(), false),
           (given, once) -> {
@@ -416,7 +420,7 @@ final class ItemCalls {
             new QueryRun(dispatcher, plan, part, once).start(start, query.page().without());
           });
     } catch (MalformedException e) {
-      asked.answer(ErrorMessages.resumeRefused(e));
+      context.reply(ErrorMessages.invalidResumeToken(e));
     }
   }
 
@@ -435,16 +439,16 @@ final class ItemCalls {
         rejection.response().message());
   }
 
-  private void scan(Asked asked, SliceScan sliced, TableView table) {
+  private void scan(CallContext context, SliceScan sliced, TableView table) {
     Call.Scan scan = sliced.scan();
     switch (ScanPlan.of(table, scan.range())) {
-      case ScanPlan.Made.Refused(Reply.Failed reply) -> asked.answer(reply);
-      case ScanPlan.Made.Plan(ScanPlan whole) -> {
-        ScanPlan plan = whole.within(sliced.slice());
+      case ScanPlan.Made.Refused(Reply.Failed reply) -> context.reply(reply);
+      case ScanPlan.Made.Plan(ScanPlan unsliced) -> {
+        ScanPlan plan = unsliced.within(sliced.slice());
         try {
           ScanPlan.Position position = plan.resume(scan.page().resume());
           read(
-              asked,
+              context,
               table,
               scan.terms().resolvedFor(table.table().spec(), false),
               (given, once) -> {
@@ -452,7 +456,7 @@ final class ItemCalls {
                 new ScanRun(dispatcher, plan, part, sliced.keysOnly(), once).start(position);
               });
         } catch (MalformedException e) {
-          asked.answer(ErrorMessages.resumeRefused(e));
+          context.reply(ErrorMessages.invalidResumeToken(e));
         }
       }
     }

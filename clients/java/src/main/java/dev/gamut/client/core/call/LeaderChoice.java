@@ -33,7 +33,7 @@ final class LeaderChoice extends TimedTask {
 
   private final ClientCore core;
   private final OperationDispatcher dispatcher;
-  private final ClientCore.Asked asked;
+  private final ClientCore.CallContext context;
   private final NodeId leader;
   private final Table table;
 
@@ -51,28 +51,28 @@ final class LeaderChoice extends TimedTask {
   private LeaderChoice(
       ClientCore core,
       OperationDispatcher dispatcher,
-      ClientCore.Asked asked,
+      ClientCore.CallContext context,
       NodeId leader,
       Table table) {
     this.core = core;
     this.dispatcher = dispatcher;
-    this.asked = asked;
+    this.context = context;
     this.leader = leader;
     this.table = table;
   }
 
   static void start(
       OperationDispatcher dispatcher,
-      ClientCore.Asked asked,
+      ClientCore.CallContext context,
       Call.ChooseLeader call,
       TableView table,
       ClientCore core) {
     String rejection = rejection(call, table);
     if (rejection != null) {
-      asked.answer(Reply.Failed.of(Failure.Reason.BAD_REQUEST, rejection));
+      context.reply(Reply.Failed.of(Failure.Reason.BAD_REQUEST, rejection));
       return;
     }
-    new LeaderChoice(core, dispatcher, asked, call.node(), table.table())
+    new LeaderChoice(core, dispatcher, context, call.node(), table.table())
         .askOn(table.table().partitions());
   }
 
@@ -118,11 +118,11 @@ final class LeaderChoice extends TimedTask {
               Failure.Reason.UNAVAILABLE, node + " is no longer a member of the cluster"));
       return;
     }
-    dispatcher.askNode(
+    dispatcher.sendToNode(
         channel,
         new Operation.ChooseLeader(partition.id(), leader),
         attemptDeadlineNanos(),
-        reply -> dispatcher.steps().run(asked.done(), () -> done.accept(reply)));
+        reply -> dispatcher.steps().run(context.done(), () -> done.accept(reply)));
   }
 
   private void answered(PartitionDescriptor partition, Reply reply) {
@@ -136,11 +136,11 @@ final class LeaderChoice extends TimedTask {
       return;
     }
     if (forbidden != null) {
-      asked.answer(forbidden);
+      context.reply(forbidden);
     } else if (waiting.isEmpty()) {
       CatalogView view = dispatcher.catalog().view();
-      asked.answer(new Reply.Changed(view == null ? 0 : view.catalog().version()));
-    } else if (dispatcher.now() + PAUSE_NANOS < asked.deadlineNanos()) {
+      context.reply(new Reply.Changed(view == null ? 0 : view.catalog().version()));
+    } else if (dispatcher.now() + PAUSE_NANOS < context.deadlineNanos()) {
       refreshCatalog();
       dispatcher.queue().set(this, dispatcher.now() + PAUSE_NANOS);
     } else {
@@ -153,26 +153,26 @@ final class LeaderChoice extends TimedTask {
     if (!isRefreshing) {
       isRefreshing = true;
       PendingOperation unused =
-          CatalogRefresh.askLeader(
+          CatalogRefresh.fetchFromLeader(
               dispatcher, attemptDeadlineNanos(), isNewest -> isRefreshing = false);
     }
   }
 
   private long attemptDeadlineNanos() {
     long nanos = dispatcher.channels().withRoundTrips(dispatcher.config().attemptTimeoutNanos(), 2);
-    return Math.min(asked.deadlineNanos(), dispatcher.now() + nanos);
+    return Math.min(context.deadlineNanos(), dispatcher.now() + nanos);
   }
 
   @Override
   public void fire(long nowNanos) {
     CatalogView view = requireNonNull(dispatcher.catalog().view());
-    TableView named = asked.in(view);
+    TableView named = context.findTable(view);
     // A concurrent rename does not end the failover.
     Table current = named == null ? view.catalog().table(table.id()) : named.table();
     if (current != null && placement(current).equals(placement(table))) {
       askOn(waiting);
     } else {
-      core.startAnew(asked);
+      core.restart(context);
     }
   }
 
@@ -182,7 +182,7 @@ final class LeaderChoice extends TimedTask {
 
   @Override
   public void abandon() {
-    asked.answer(
+    context.reply(
         Reply.Failed.of(
             Failure.Reason.UNAVAILABLE,
             Text.format(

@@ -3,7 +3,7 @@ package dev.gamut.client.core.call;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
-import dev.gamut.client.core.call.ClientCore.Asked;
+import dev.gamut.client.core.call.ClientCore.CallContext;
 import dev.gamut.model.Level;
 import dev.gamut.model.Receipt;
 import java.util.ArrayList;
@@ -17,7 +17,7 @@ import java.util.function.LongSupplier;
 /// node cannot consume the time of later rungs. A rung is skipped only if it is unavailable or
 /// overloaded; an invalid request fails immediately.
 final class LevelChain {
-  private final Asked asked;
+  private final CallContext context;
   private final ReadTerms terms;
   private final LongSupplier nanoClock;
   private final Rung rung;
@@ -26,11 +26,11 @@ final class LevelChain {
   /// Performs the read of one rung.
   interface Rung {
     /// @param once the call with this rung's deadline and reply callback
-    void read(ReadTerms terms, Asked once);
+    void read(ReadTerms terms, CallContext once);
   }
 
-  LevelChain(Asked asked, ReadTerms terms, LongSupplier nanoClock, Rung rung) {
-    this.asked = asked;
+  LevelChain(CallContext context, ReadTerms terms, LongSupplier nanoClock, Rung rung) {
+    this.context = context;
     this.terms = terms;
     this.nanoClock = nanoClock;
     this.rung = rung;
@@ -45,10 +45,10 @@ final class LevelChain {
     List<Level.Rung> left = terms.level().rungs();
     left = left.subList(skipped.size(), left.size());
     long now = nanoClock.getAsLong();
-    long time = timeFor(left, asked.deadlineNanos() - now);
+    long time = timeFor(left, context.deadlineNanos() - now);
     // The node validates all remaining rungs, so that an invalid one is rejected immediately.
     ReadTerms once = terms.with(new Level(left), Math.max(1, time));
-    rung.read(once, asked.with(now + time, this::answered));
+    rung.read(once, context.with(now + time, this::answered));
   }
 
   private static long timeFor(List<Level.Rung> left, long nanos) {
@@ -60,8 +60,8 @@ final class LevelChain {
     switch (reply) {
       case Reply.Failed(Failure failure) -> failed(failure);
       case Reply.Read(var item, Receipt receipt) when receipt != null && !skipped.isEmpty() ->
-          asked.answer(new Reply.Read(item, receipt(receipt)));
-      default -> asked.answer(reply);
+          context.reply(new Reply.Read(item, receipt(receipt)));
+      default -> context.reply(reply);
     }
   }
 
@@ -74,7 +74,7 @@ final class LevelChain {
         failure.reason() == Failure.Reason.UNAVAILABLE
             || failure.reason() == Failure.Reason.OVERLOADED;
     if (!isPassedOver) {
-      asked.answer(new Reply.Failed(failure));
+      context.reply(new Reply.Failed(failure));
       return;
     }
     skipped.add(terms.level().rungs().get(skipped.size()) + ": " + failure.message());
@@ -82,7 +82,7 @@ final class LevelChain {
       readNext();
     } else {
       String message = String.join("; ", skipped);
-      asked.answer(Reply.Failed.of(failure.reason(), message));
+      context.reply(Reply.Failed.of(failure.reason(), message));
     }
   }
 }

@@ -7,7 +7,7 @@ import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.LockCall;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
-import dev.gamut.client.core.call.ClientCore.Asked;
+import dev.gamut.client.core.call.ClientCore.CallContext;
 import dev.gamut.client.core.operation.CatalogView;
 import dev.gamut.client.core.operation.CatalogView.TableView;
 import dev.gamut.client.core.operation.OperationDispatcher;
@@ -60,23 +60,23 @@ final class LockCalls {
   }
 
   /// Nobody has asked for a lock before: their table is made now.
-  private void beginWithoutTable(Asked asked, CatalogView view) {
-    switch ((LockCall) asked.call()) {
-      case LockCall.Acquire unused -> makeTable(asked, view);
+  private void beginWithoutTable(CallContext context, CatalogView view) {
+    switch ((LockCall) context.call()) {
+      case LockCall.Acquire unused -> makeTable(context, view);
       case LockCall.Renew unused ->
-          asked.answer(new Reply.LockIs(LockAnswer.of(LockAnswer.State.GONE), dispatcher.now()));
+          context.reply(new Reply.LockIs(LockAnswer.of(LockAnswer.State.GONE), dispatcher.now()));
       case LockCall.Release unused ->
-          asked.answer(new Reply.LockIs(LockAnswer.of(LockAnswer.State.GONE), dispatcher.now()));
+          context.reply(new Reply.LockIs(LockAnswer.of(LockAnswer.State.GONE), dispatcher.now()));
       case LockCall.ListLocks unused ->
-          asked.answer(new Reply.Locks(new LockPage(List.of(), true)));
+          context.reply(new Reply.Locks(new LockPage(List.of(), true)));
     }
   }
 
   /// In as much time as a change of the catalog can have: a claim may wait for much longer.
-  private void makeTable(Asked asked, CatalogView view) {
+  private void makeTable(CallContext context, CatalogView view) {
     TableSpec spec = LocksTable.spec().forMembers(view.catalog().members());
     long now = dispatcher.now();
-    long deadline = Math.min(asked.deadlineNanos(), now + dispatcher.config().timeoutNanosMax());
+    long deadline = Math.min(context.deadlineNanos(), now + dispatcher.config().timeoutNanosMax());
     Consumer<Reply> done =
         reply -> {
           boolean isThere =
@@ -84,53 +84,53 @@ final class LockCalls {
                   || (reply instanceof Reply.Failed(Failure failure)
                       && failure.reason() == Failure.Reason.TABLE_EXISTS);
           boolean isTimeUp = dispatcher.now() - now >= (deadline - now) / 2;
-          if (isThere || (isTimeUp && deadline < asked.deadlineNanos())) {
-            core.startAnew(asked);
+          if (isThere || (isTimeUp && deadline < context.deadlineNanos())) {
+            core.restart(context);
           } else {
-            asked.answer(reply);
+            context.reply(reply);
           }
         };
-    changes.make(asked.with(deadline, done), new CatalogChange.CreateTable(spec));
+    changes.execute(context.with(deadline, done), new CatalogChange.CreateTable(spec));
   }
 
   /// @param table null when nobody has asked for a lock before
-  void begin(Asked asked, CatalogView view, @Nullable TableView table) {
+  void begin(CallContext context, CatalogView view, @Nullable TableView table) {
     if (table == null) {
-      beginWithoutTable(asked, view);
+      beginWithoutTable(context, view);
       return;
     }
-    switch ((LockCall) asked.call()) {
-      case LockCall.Acquire acquire -> new Acquisition(asked, table, acquire).ask();
+    switch ((LockCall) context.call()) {
+      case LockCall.Acquire acquire -> new Acquisition(context, table, acquire).ask();
       case LockCall.Renew(ClaimId claim, var unused) ->
-          ask(asked, table, new LockRequest.Renew(claim, 0));
+          ask(context, table, new LockRequest.Renew(claim, 0));
       case LockCall.Release(ClaimId claim, var unused) -> {
         // Callers allow a release little time, because the lease is the fallback.
         long earliestNanos = dispatcher.channels().withRoundTrips(dispatcher.now(), ROUND_TRIPS);
         ask(
-            asked.with(Math.max(asked.deadlineNanos(), earliestNanos), asked.done()),
+            context.with(Math.max(context.deadlineNanos(), earliestNanos), context.done()),
             table,
             new LockRequest.Release(claim));
       }
       case LockCall.ListLocks(String from, int countMax, var unused) ->
-          ask(asked, table, new LockRequest.List(from, countMax));
+          ask(context, table, new LockRequest.List(from, countMax));
     }
   }
 
-  private void ask(Asked asked, TableView table, LockRequest request) {
+  private void ask(CallContext context, TableView table, LockRequest request) {
     long askedNanos = dispatcher.now();
     Operation question = new Operation.OfLocks(request);
     dispatcher.submit(
         table
-            .spec(Bytes.EMPTY, question, ReadTerms.NONE, asked.deadlineNanos())
-            .until(asked.cancellation()),
+            .spec(Bytes.EMPTY, question, ReadTerms.NONE, context.deadlineNanos())
+            .until(context.cancellation()),
         reply -> {
           // A restore drops a lock table whose fencing tokens are too low.
-          if (!OperationDispatcher.TABLE_GONE.equals(reply)) {
-            asked.answer(reply(reply, askedNanos));
+          if (!OperationDispatcher.TABLE_DROPPED.equals(reply)) {
+            context.reply(reply(reply, askedNanos));
           } else if (request instanceof LockRequest.Release) {
-            asked.answer(new Reply.LockIs(LockAnswer.of(LockAnswer.State.GONE), askedNanos));
+            context.reply(new Reply.LockIs(LockAnswer.of(LockAnswer.State.GONE), askedNanos));
           } else {
-            core.startAnew(asked);
+            core.restart(context);
           }
         });
   }
@@ -159,7 +159,7 @@ final class LockCalls {
 
   /// One claim on its way to its lock.
   private final class Acquisition extends TimedTask {
-    private final Asked asked;
+    private final CallContext context;
     private final TableView table;
     private final Claim claim;
     private final boolean waits;
@@ -183,32 +183,32 @@ final class LockCalls {
     /// request. Neither knows which of them the caller still listens to.
     private boolean isShared;
 
-    Acquisition(Asked asked, TableView table, LockCall.Acquire acquire) {
-      this.asked = asked;
+    Acquisition(CallContext context, TableView table, LockCall.Acquire acquire) {
+      this.context = context;
       this.table = table;
       this.claim = acquire.claim();
       this.waits = acquire.waitNanos() > 0;
-      this.untilNanos = asked.deadlineNanos() - acquire.timeoutNanos() + acquire.waitNanos();
+      this.untilNanos = context.deadlineNanos() - acquire.timeoutNanos() + acquire.waitNanos();
     }
 
     void ask() {
-      ask(new LockRequest.Acquire(claim, waits), asked.deadlineNanos());
+      ask(new LockRequest.Acquire(claim, waits), context.deadlineNanos());
     }
 
     private void ask(LockRequest request, long deadlineNanos) {
       questionNanos = dispatcher.now();
-      LockCalls.this.ask(asked.with(deadlineNanos, this::answered), table, request);
+      LockCalls.this.ask(context.with(deadlineNanos, this::answered), table, request);
     }
 
     private void answered(Reply reply) {
       if (!(reply instanceof Reply.LockIs(LockAnswer answer, var unused))) {
-        asked.answer(reply);
+        context.reply(reply);
         return;
       }
       switch (answer.state()) {
         case HELD -> {
           if (isGrantRecent()) {
-            asked.answer(reply);
+            context.reply(reply);
           } else {
             // The question was repeated for long, as when another node began to lead. Whether the
             // claim holds the lock still is asked anew, and its lease counts from then.
@@ -216,7 +216,7 @@ final class LockCalls {
             renew(0);
           }
         }
-        case BUSY, GONE -> asked.answer(reply);
+        case BUSY, GONE -> context.reply(reply);
         case WAITING -> {
           others = answer.lock() == null ? others : answer.lock();
           isShared |=
@@ -247,17 +247,18 @@ final class LockCalls {
       long failoverNanos =
           dispatcher.channels().withRoundTrips(FAILOVER_NANOS, FAILOVER_ROUND_TRIPS);
       return Math.max(
-          asked.deadlineNanos(), untilNanos + Math.min(failoverNanos, asked.call().timeoutNanos()));
+          context.deadlineNanos(),
+          untilNanos + Math.min(failoverNanos, context.call().timeoutNanos()));
     }
 
     @Override
     public void fire(long nowNanos) {
-      dispatcher.steps().run(asked.done(), this::waitOrGiveUp);
+      dispatcher.steps().run(context.done(), this::waitOrGiveUp);
     }
 
     @Override
     public void abandon() {
-      asked.answer(Reply.Failed.of(Failure.Reason.CLOSED, "the client is closed"));
+      context.reply(Reply.Failed.of(Failure.Reason.CLOSED, "the client is closed"));
     }
 
     private void waitOrGiveUp() {
@@ -287,7 +288,7 @@ final class LockCalls {
     private void renew(long waitMillis) {
       pollMillis = waitMillis;
       long soon = dispatcher.now() + (waitMillis + POLL_MILLIS_MAX) * MILLI;
-      if (dispatcher.now() < asked.deadlineNanos()) {
+      if (dispatcher.now() < context.deadlineNanos()) {
         soon = dispatcher.channels().withRoundTrips(soon, ROUND_TRIPS);
       }
       ask(new LockRequest.Renew(claim.id(), (int) waitMillis), Math.max(renewalDeadline(), soon));
@@ -303,11 +304,12 @@ final class LockCalls {
           new Reply.LockIs(new LockAnswer(LockAnswer.State.BUSY, 0, others), dispatcher.now());
       if (isShared) {
         // The other request may get the lock just before a release. The lease ends the claim.
-        asked.answer(busy);
+        context.reply(busy);
         return;
       }
       LockCalls.this.ask(
-          new Asked(asked.call(), null, null, giveUpDeadline(), null, unused -> asked.answer(busy)),
+          new CallContext(
+              context.call(), null, null, giveUpDeadline(), null, unused -> context.reply(busy)),
           table,
           new LockRequest.Release(claim.id()));
     }

@@ -26,7 +26,7 @@ final class MigrationCalls {
 
   static void ask(
       OperationDispatcher dispatcher,
-      ClientCore.Asked asked,
+      ClientCore.CallContext context,
       MigrationCall.SendRequest call,
       TableView table) {
     for (PartitionDescriptor partition : table.table().partitions()) {
@@ -35,17 +35,17 @@ final class MigrationCalls {
         dispatcher.submit(
             at(
                 call.replica(),
-                table.spec(partition.from(), step, ReadTerms.NONE, asked.deadlineNanos())),
-            reply -> asked.answer(isGone(reply) ? gone(call.table()) : reply));
+                table.spec(partition.from(), step, ReadTerms.NONE, context.deadlineNanos())),
+            reply -> context.reply(isGone(reply) ? gone(call.table()) : reply));
         return;
       }
     }
-    asked.answer(ChangesRun.noPartition(table.table(), call.partition()));
+    context.reply(ChangesRun.noPartition(table.table(), call.partition()));
   }
 
   static void scan(
       OperationDispatcher dispatcher,
-      ClientCore.Asked asked,
+      ClientCore.CallContext context,
       MigrationCall.ScanStored call,
       TableView table) {
     PartitionDescriptor partition = table.table().locate(call.from());
@@ -55,16 +55,16 @@ final class MigrationCalls {
             .findFirst()
             .orElse(null);
     if (partition.isLeaderless() && replica == null) {
-      asked.answer(Reply.Failed.of(Failure.Reason.UNAVAILABLE, "the replica no longer exists"));
+      context.reply(Reply.Failed.of(Failure.Reason.UNAVAILABLE, "the replica no longer exists"));
       return;
     }
     Level level = replica == null ? Level.linearizable() : Level.eventual();
     ReadTerms terms = new ReadTerms(level, false, call.timeoutNanos());
     Operation scan = new Operation.ScanStored(call.from(), call.countMax(), call.sizeMax());
     dispatcher.submit(
-        at(replica, table.spec(call.from(), scan, terms, asked.deadlineNanos())),
+        at(replica, table.spec(call.from(), scan, terms, context.deadlineNanos())),
         reply ->
-            asked.answer(
+            context.reply(
                 switch (reply) {
                   case Reply.Part(Result.Page page) -> page(page, table.table(), partition);
                   case Reply.Part unused -> gone(call.table());
@@ -92,7 +92,7 @@ final class MigrationCalls {
   }
 
   private static boolean isGone(Reply reply) {
-    return OperationDispatcher.TABLE_GONE.equals(reply);
+    return OperationDispatcher.TABLE_DROPPED.equals(reply);
   }
 
   private static Reply gone(String table) {

@@ -7,7 +7,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
-import dev.gamut.client.core.call.ClientCore.Asked;
+import dev.gamut.client.core.call.ClientCore.CallContext;
 import dev.gamut.client.core.operation.ErrorMessages;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.model.Catalog;
@@ -44,7 +44,7 @@ final class NameChange {
 
   private final OperationDispatcher dispatcher;
   private final CatalogCalls calls;
-  private final Asked asked;
+  private final CallContext context;
   private final CatalogChange change;
   private List<NodeId> unreachable = List.of();
 
@@ -54,10 +54,13 @@ final class NameChange {
   private boolean hasAskedAgain;
 
   NameChange(
-      OperationDispatcher dispatcher, CatalogCalls calls, Asked asked, CatalogChange change) {
+      OperationDispatcher dispatcher,
+      CatalogCalls calls,
+      CallContext context,
+      CatalogChange change) {
     this.dispatcher = dispatcher;
     this.calls = calls;
-    this.asked = asked;
+    this.context = context;
     this.change = change;
   }
 
@@ -82,7 +85,7 @@ final class NameChange {
     long wanted = dispatcher.channels().withRoundTrips(PauseLimit.NANOS, PauseLimit.ROUND_TRIPS);
     long nanos = Math.min(wanted, deadlineNanos() - now);
     long millis = Math.clamp(nanos / 1_000_000, 1L, PrepareNameChange.LOCK_MILLIS_MAX);
-    Asked locked = asked.with(now + millis * 1_000_000, asked.done());
+    CallContext locked = context.with(now + millis * 1_000_000, context.done());
     prepare(
         locked,
         millis,
@@ -92,7 +95,7 @@ final class NameChange {
         });
   }
 
-  private void prepare(Asked step, long lockMillis, Runnable next) {
+  private void prepare(CallContext step, long lockMillis, Runnable next) {
     calls.submit(
         step,
         new PrepareNameChange(change, lockMillis),
@@ -100,12 +103,12 @@ final class NameChange {
           switch (reply) {
             case Reply.Changed(long version) -> requireQuorums(step, version, next);
             case Reply.Written unused -> fail("the catalog leader did not respond in time");
-            default -> asked.answer(reply);
+            default -> context.reply(reply);
           }
         });
   }
 
-  private void requireQuorums(Asked step, long version, Runnable next) {
+  private void requireQuorums(CallContext step, long version, Runnable next) {
     long now = dispatcher.now();
     await(
         version,
@@ -133,7 +136,7 @@ final class NameChange {
         });
   }
 
-  private void commit(Asked step) {
+  private void commit(CallContext step) {
     // A repeat changes nothing, but unreachable nodes may have missed the earlier commit.
     Stream<Table> renamed =
         NameChanges.alreadyRenamed(change, catalog()).stream()
@@ -146,14 +149,14 @@ final class NameChange {
             await(
                 version,
                 deadlineNanos(),
-                () -> asked.answer(new Reply.Confirmed(version, unreachable, exposed() == null))));
+                () -> context.reply(new Reply.Confirmed(version, unreachable, exposed() == null))));
   }
 
   private void await(long version, long deadlineNanos, Runnable next) {
     Consumer<List<NodeId>> done =
         nodes -> {
           unreachable = nodes;
-          dispatcher.steps().run(asked.done(), next);
+          dispatcher.steps().run(context.done(), next);
         };
     new CatalogBarrier(dispatcher, version, deadlineNanos, done).await(unreachable);
   }
@@ -173,13 +176,13 @@ final class NameChange {
 
   /// A caller that allows the default time also gets the round trips to distant nodes.
   private long deadlineNanos() {
-    return asked.call().timeoutNanos() < DEFAULT_TIMEOUT_NANOS
-        ? asked.deadlineNanos()
-        : dispatcher.channels().withRoundTrips(asked.deadlineNanos(), ROUND_TRIPS);
+    return context.call().timeoutNanos() < DEFAULT_TIMEOUT_NANOS
+        ? context.deadlineNanos()
+        : dispatcher.channels().withRoundTrips(context.deadlineNanos(), ROUND_TRIPS);
   }
 
-  private Asked extended() {
-    return asked.with(deadlineNanos(), asked.done());
+  private CallContext extended() {
+    return context.with(deadlineNanos(), context.done());
   }
 
   private Catalog catalog() {
@@ -191,7 +194,7 @@ final class NameChange {
   }
 
   private void fail(Failure.Reason reason, String cause) {
-    asked.answer(
+    context.reply(
         dispatcher.isClosed()
             ? ErrorMessages.closed()
             : Reply.Failed.of(reason, "not applied: " + cause));

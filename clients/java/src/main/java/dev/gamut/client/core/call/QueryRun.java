@@ -44,7 +44,7 @@ final class QueryRun {
   private final int countMax;
   private final int sizeMax;
   private long sizeLeft;
-  private int asking;
+  private int inFlightCount;
   private boolean isDone;
   private @Nullable Bytes last;
 
@@ -69,18 +69,21 @@ final class QueryRun {
       this.start = start;
     }
 
-    boolean isWanted() {
+    boolean needsFetch() {
       return found.isEmpty() && !isComplete;
     }
   }
 
   QueryRun(
-      OperationDispatcher dispatcher, QueryPlan plan, Call.Query query, ClientCore.Asked asked) {
+      OperationDispatcher dispatcher,
+      QueryPlan plan,
+      Call.Query query,
+      ClientCore.CallContext context) {
     this.dispatcher = dispatcher;
     this.plan = plan;
     this.terms = query.terms();
-    this.deadlineNanos = asked.deadlineNanos();
-    this.done = asked.done();
+    this.deadlineNanos = context.deadlineNanos();
+    this.done = context.done();
     this.countMax = query.page().countMax();
     this.sizeMax = query.page().sizeMax();
     this.sizeLeft = sizeMax;
@@ -113,7 +116,7 @@ final class QueryRun {
 
   /// Merges matches in index order, as long as the next match of every partition is known.
   private void proceed() {
-    while (!isDone && !askWhoIsWanted()) {
+    while (!isDone && !fetchMissingMatches()) {
       Part next = null;
       for (Part part : parts) {
         Result.Match match = part.found.peek();
@@ -138,17 +141,17 @@ final class QueryRun {
   }
 
   /// Queries the partitions whose next match is unknown, and returns whether the merge must stop.
-  private boolean askWhoIsWanted() {
-    boolean isAnyWanted = false;
+  private boolean fetchMissingMatches() {
+    boolean isAnyMissing = false;
     for (Part part : parts) {
-      if (part.isWanted() && !isFull()) {
-        isAnyWanted = true;
-        if (part.pending == null && !WIDTH.isReachedBy(asking) && !isDone) {
+      if (part.needsFetch() && !isFull()) {
+        isAnyMissing = true;
+        if (part.pending == null && !WIDTH.isReachedBy(inFlightCount) && !isDone) {
           ask(part);
         }
       }
     }
-    return isAnyWanted || isDone;
+    return isAnyMissing || isDone;
   }
 
   private void ask(Part part) {
@@ -169,7 +172,7 @@ final class QueryRun {
             reply -> dispatcher.steps().run(done, () -> answered(part, reply)));
     part.pending = pending;
     part.askedNanos = dispatcher.now();
-    asking++;
+    inFlightCount++;
     dispatcher.submit(pending);
   }
 
@@ -180,7 +183,7 @@ final class QueryRun {
     Route by = part.pending == null ? null : part.pending.answeredBy;
     part.pending = null;
     part.nanos += dispatcher.now() - part.askedNanos;
-    asking--;
+    inFlightCount--;
     if (!(reply instanceof Reply.Part(Result.Matches matches))) {
       end(reply);
       return;

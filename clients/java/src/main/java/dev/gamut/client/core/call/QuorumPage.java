@@ -54,7 +54,7 @@ final class QuorumPage {
 
   private final OperationDispatcher dispatcher;
   private final ScanPlan plan;
-  private final Asked asked;
+  private final PageRead pageRead;
   private final int readers;
   private final List<PendingOperation> pending = new ArrayList<>();
   private final List<Result.Page> pages = new ArrayList<>();
@@ -94,14 +94,14 @@ final class QuorumPage {
   private boolean isLate;
 
   /// The parameters of the page's requests.
-  record Asked(Operation.Scan scan, ReadTerms terms, long deadlineNanos, RequestShape stated) {}
+  record PageRead(Operation.Scan scan, ReadTerms terms, long deadlineNanos, RequestShape stated) {}
 
-  QuorumPage(OperationDispatcher dispatcher, ScanPlan plan, Asked asked, int readers) {
+  QuorumPage(OperationDispatcher dispatcher, ScanPlan plan, PageRead pageRead, int readers) {
     this.dispatcher = dispatcher;
     this.plan = plan;
-    this.asked = asked;
+    this.pageRead = pageRead;
     this.readers = readers;
-    this.epoch = new EpochCheck(dispatcher, plan.table().table().locate(asked.scan().from()));
+    this.epoch = new EpochCheck(dispatcher, plan.table().table().locate(pageRead.scan().from()));
   }
 
   /// Returns how many replicas the client must query for a scan at this level, or 0 if one replica
@@ -143,13 +143,13 @@ final class QuorumPage {
     }
     // An unresponsive replica must not consume the time that is needed to read single keys.
     long now = dispatcher.now();
-    long deadline = isLate ? asked.deadlineNanos() : now + (asked.deadlineNanos() - now) / 2;
+    long deadline = isLate ? pageRead.deadlineNanos() : now + (pageRead.deadlineNanos() - now) / 2;
     for (NodeId replica : complete) {
       PendingOperation.Spec spec =
           plan.table()
-              .spec(asked.scan().from(), asked.scan(), each, deadline)
+              .spec(pageRead.scan().from(), pageRead.scan(), each, deadline)
               .at(replica)
-              .statedAs(asked.stated());
+              .statedAs(pageRead.stated());
       int index = pending.size();
       pending.add(dispatcher.prepare(spec, reply -> step(() -> answered(index, replica, reply))));
     }
@@ -161,7 +161,7 @@ final class QuorumPage {
 
   /// A quorum can miss what a session wrote in another site or with fewer copies.
   private boolean needsSessionPast(PartitionDescriptor partition) {
-    SessionView session = asked.terms().session();
+    SessionView session = pageRead.terms().session();
     SessionMark mark = session == null ? null : session.markOf(partition.id());
     return level() == Level.Kind.SESSION
         || (level() != Level.Kind.EVENTUAL && mark != null && !mark.isEmpty());
@@ -169,7 +169,7 @@ final class QuorumPage {
 
   /// Whether the quorum includes every node that can have a write that the session has seen.
   private boolean readsEveryCopy(PartitionDescriptor partition) {
-    SessionView session = asked.terms().session();
+    SessionView session = pageRead.terms().session();
     SessionMark mark = session == null ? null : session.markOf(partition.id());
     boolean mayBeLost =
         mark != null
@@ -187,7 +187,7 @@ final class QuorumPage {
   }
 
   private ReadTerms terms(Level level, int quorum) {
-    ReadTerms terms = asked.terms();
+    ReadTerms terms = pageRead.terms();
     return new ReadTerms(level, false, quorum, terms.timeoutNanos(), terms.session());
   }
 
@@ -262,7 +262,7 @@ final class QuorumPage {
     } else if (pages.size() >= needed) {
       epoch.confirm(
           needed < readers,
-          asked.deadlineNanos(),
+          pageRead.deadlineNanos(),
           () -> unlessDone(this::compare),
           () -> unlessDone(this::ask),
           failed -> unlessDone(() -> end(failed)));
@@ -306,7 +306,7 @@ final class QuorumPage {
       return page.next();
     }
     PartitionDescriptor partition = by.answeredBy == null ? null : by.answeredBy.descriptor();
-    return ScanPlan.earlier(asked.scan().to(), partition == null ? null : partition.to());
+    return ScanPlan.earlier(pageRead.scan().to(), partition == null ? null : partition.to());
   }
 
   /// Returns an action that records the responses in the session, and retains no items. Run it only
@@ -359,8 +359,8 @@ final class QuorumPage {
       PendingOperation read =
           dispatcher.prepare(
               plan.table()
-                  .spec(key, new Operation.Get(key), terms, asked.deadlineNanos())
-                  .statedAs(asked.stated()),
+                  .spec(key, new Operation.Get(key), terms, pageRead.deadlineNanos())
+                  .statedAs(pageRead.stated()),
               reply -> step(() -> read(key, reply)));
       pending.add(read);
       waiting++;
@@ -374,7 +374,7 @@ final class QuorumPage {
   }
 
   private Level.Kind level() {
-    return asked.terms().level().rungs().getFirst().kind();
+    return pageRead.terms().level().rungs().getFirst().kind();
   }
 
   private Level levelOfKeys() {

@@ -26,7 +26,7 @@ import java.util.function.Consumer;
 /// cutover needs no such lookup.
 final class RepeatedWrite {
   /// The minimum retention of a replaced table, which also exceeds the clock skew.
-  private static final long ASKED_MILLIS = 60_000;
+  private static final long LOOKUP_WINDOW_MILLIS = 60_000;
 
   private static final long MARGIN_MILLIS = 2_000;
 
@@ -48,26 +48,26 @@ final class RepeatedWrite {
 
   /// Returns the present age of a write. Its caller stated the age when it submitted the call,
   /// which may since have waited for the catalog or for another table.
-  AttemptAge age(ClientCore.Asked asked, Call.Named named) {
-    long submittedNanos = asked.deadlineNanos() - asked.call().timeoutNanos();
+  AttemptAge age(ClientCore.CallContext context, Call.Named named) {
+    long submittedNanos = context.deadlineNanos() - context.call().timeoutNanos();
     return named.age().plus(Math.max(0, dispatcher.now() - submittedNanos));
   }
 
   /// Continues with a write, unless another table with the name of one of its tables may have
   /// applied an earlier attempt.
-  void unlessInFormerTable(ClientCore.Asked asked, Call.Named named, Runnable proceed) {
-    AttemptAge age = age(asked, named);
+  void unlessInFormerTable(ClientCore.CallContext context, Call.Named named, Runnable proceed) {
+    AttemptAge age = age(context, named);
     if (named.write() instanceof Call.PutMany) {
       proceed.run();
     } else if ((isRetry(age) || age.equals(AttemptAge.UNKNOWN))
         && former.predatesHistory(named, isRetry(age) ? earliestMillis(age) : 0)) {
-      asked.answer(FormerTables.EXPIRED);
+      context.reply(FormerTables.EXPIRED);
     } else if (!isRetry(age)) {
-      former.requireNew(asked, named, 0, proceed);
+      former.requireNew(context, named, 0, proceed);
     } else if (former.haveChangedSince(named, earliestMillis(age))) {
-      asked.answer(UNKNOWN);
+      context.reply(UNKNOWN);
     } else {
-      former.requireNew(asked, named, earliestMillis(age), proceed);
+      former.requireNew(context, named, earliestMillis(age), proceed);
     }
   }
 
@@ -159,40 +159,43 @@ final class RepeatedWrite {
 
   /// Looks up a retry in the replaced table, if that may have applied it. Runs `otherwise` if the
   /// write is known to be new.
-  void lookUp(ClientCore.Asked asked, Call.Named named, TableView table, Runnable otherwise) {
-    AttemptAge age = age(asked, named);
+  void lookUp(
+      ClientCore.CallContext context, Call.Named named, TableView table, Runnable otherwise) {
+    AttemptAge age = age(context, named);
     TableSpec spec = table.table().spec();
     if (!isRetry(age)
         || !(named.write() instanceof Call.ItemWrite write)
         || !TableState.of(spec).wasLeaderless()
         || wasKnownBefore(table, age)
-        || (asked.scope() != null && asked.scope().includes(table.table()))) {
+        || (context.scope() != null && context.scope().includes(table.table()))) {
       otherwise.run();
       return;
     }
     long sinceMillis = sentMillis(age) - TableState.of(spec).cutoverMillis();
     CatalogView view = dispatcher.catalog().view();
-    Table left = view == null ? null : view.catalog().replacedBy(table.table().id());
-    TableView replaced = view == null || left == null ? null : view.table(left.name());
-    if (replaced != null && sinceMillis < ASKED_MILLIS) {
-      Operation.Write there = ItemCalls.operation(write, replaced);
+    Table predecessor = view == null ? null : view.catalog().replacedBy(table.table().id());
+    TableView replaced =
+        view == null || predecessor == null ? null : view.table(predecessor.name());
+    if (replaced != null && sinceMillis < LOOKUP_WINDOW_MILLIS) {
+      Operation.Write lookup = ItemCalls.operation(write, replaced);
       dispatcher.submit(
           replaced
-              .spec(there.encodedKey(), there, write.terms().inRequest(), asked.deadlineNanos())
+              .spec(lookup.encodedKey(), lookup, write.terms().inRequest(), context.deadlineNanos())
               .named(named.operation(), age),
           reply -> {
             // The replaced table cannot have applied a write that it does not support. Its size
             // limit may have been higher, but the new table has inherited the used write numbers.
             boolean isNew =
-                OperationDispatcher.TABLE_GONE.equals(reply) || ClientCore.isRejectedByTable(reply);
+                OperationDispatcher.TABLE_DROPPED.equals(reply)
+                    || ClientCore.isRejectedByTable(reply);
             if (isNew) {
-              dispatcher.steps().run(asked.done(), otherwise);
+              dispatcher.steps().run(context.done(), otherwise);
             } else {
-              asked.answer(reply);
+              context.reply(reply);
             }
           });
     } else if (sinceMillis < MARGIN_MILLIS) {
-      asked.answer(UNKNOWN);
+      context.reply(UNKNOWN);
     } else {
       otherwise.run();
     }

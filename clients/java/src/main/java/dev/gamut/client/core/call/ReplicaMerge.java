@@ -68,34 +68,36 @@ final class ReplicaMerge {
 
   static void start(
       OperationDispatcher dispatcher,
-      ClientCore.Asked asked,
+      ClientCore.CallContext context,
       BackupCall.ScanReplicas call,
       CatalogView view) {
-    TableView table = find(asked, call.table(), view);
+    TableView table = find(context, call.table(), view);
     if (table != null) {
       ReplicaMerge merge = new ReplicaMerge(dispatcher, call, table);
       long start = dispatcher.now();
       dispatcher
           .steps()
           .start(
-              () -> merge.read(start, asked.deadlineNanos()), reply -> merge.answer(asked, reply));
+              () -> merge.read(start, context.deadlineNanos()),
+              reply -> merge.answer(context, reply));
     }
   }
 
-  private void answer(ClientCore.Asked asked, Reply reply) {
+  private void answer(ClientCore.CallContext context, Reply reply) {
     CatalogView view = dispatcher.catalog().view();
     if (view != null && epoch.hasChanged()) {
       // A node that was asked as a replica may have responded as an empty handoff node.
-      start(dispatcher, asked, call, view);
+      start(dispatcher, context, call, view);
     } else if (reply instanceof Reply.MergedPage page && page.isComplete() && dependsOnEpoch()) {
       epoch.confirm(
           new ReplicaCoverage(spec, partition).needsRebuiltReplica(),
-          asked.deadlineNanos(),
-          () -> asked.answer(reply),
-          () -> answer(asked, reply),
-          unused -> asked.answer(new Reply.MergedPage(page.page(), unread, page.settled(), false)));
+          context.deadlineNanos(),
+          () -> context.reply(reply),
+          () -> answer(context, reply),
+          unused ->
+              context.reply(new Reply.MergedPage(page.page(), unread, page.settled(), false)));
     } else {
-      asked.answer(reply);
+      context.reply(reply);
     }
   }
 
@@ -111,10 +113,10 @@ final class ReplicaMerge {
 
   static void listChangedKeys(
       OperationDispatcher dispatcher,
-      ClientCore.Asked asked,
+      ClientCore.CallContext context,
       BackupCall.ListChangedKeys call,
       CatalogView view) {
-    TableView table = find(asked, call.table(), view);
+    TableView table = find(context, call.table(), view);
     if (table == null) {
       return;
     }
@@ -130,14 +132,14 @@ final class ReplicaMerge {
         new ReplicaRound(
             dispatcher,
             () -> isDispensable(call, table.table(), dispatcher),
-            omitted -> omitted.forEach(node -> asked.answer(silent)));
+            omitted -> omitted.forEach(node -> context.reply(silent)));
     round.start(
         List.of(call.node()),
-        node -> table.spec(call.from(), call.read(), terms, asked.deadlineNanos()).at(node),
+        node -> table.spec(call.from(), call.read(), terms, context.deadlineNanos()).at(node),
         (node, reply) -> {
-          Runnable answer = () -> asked.answer(epoch.isAt(call.epoch()) ? reply : moved);
+          Runnable answer = () -> context.reply(epoch.isAt(call.epoch()) ? reply : moved);
           if (reply instanceof Reply.Part && dependsOnEpoch) {
-            epoch.confirm(needsRebuilt, asked.deadlineNanos(), answer, answer, asked::answer);
+            epoch.confirm(needsRebuilt, context.deadlineNanos(), answer, answer, context::reply);
           } else {
             answer.run();
           }
@@ -159,14 +161,15 @@ final class ReplicaMerge {
   }
 
   /// Returns a leaderless table, or null after rejecting the call.
-  private static @Nullable TableView find(ClientCore.Asked asked, TableId id, CatalogView view) {
+  private static @Nullable TableView find(
+      ClientCore.CallContext context, TableId id, CatalogView view) {
     Table current = view.catalog().table(id);
     TableView table = current == null ? null : view.table(current.name());
     if (table == null || !view.catalog().isInPlace(table.table())) {
-      asked.answer(
+      context.reply(
           Reply.Failed.of(Failure.Reason.NO_SUCH_TABLE, "the table was dropped or replaced"));
     } else if (!table.table().isCut() || !table.table().spec().strategy().hasQuorums()) {
-      asked.answer(
+      context.reply(
           Reply.Failed.of(Failure.Reason.BAD_REQUEST, "the table has no leaderless partitions"));
     } else {
       return table;

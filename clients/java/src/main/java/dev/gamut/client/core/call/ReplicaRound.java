@@ -85,7 +85,7 @@ final class ReplicaRound extends TimedTask {
       responded.accept(false);
       return;
     }
-    dispatcher.askNode(
+    dispatcher.sendToNode(
         channel,
         new Operation.GetCatalog(view.catalog().version()),
         fromNow(PROBE_NANOS, channel.isOpen() ? 2 : 4),

@@ -68,21 +68,21 @@ final class ScanRun {
 
   /// A range of encoded keys, and the progress of reading it.
   private static final class Step {
-    final Bytes begin;
+    final Bytes start;
 
     /// The next key to read. All keys from `begin` to here have been read.
     Bytes from;
 
     final @Nullable Bytes to;
     final List<Result.EncodedItem> items = new ArrayList<>();
-    @Nullable PendingOperation asking;
+    @Nullable PendingOperation inFlight;
     @Nullable QuorumPage quorum;
     @Nullable UntrackedPartition untracked;
     @Nullable Reply failure;
     boolean isComplete;
 
-    Step(Bytes begin, Bytes from, @Nullable Bytes to) {
-      this.begin = begin;
+    Step(Bytes start, Bytes from, @Nullable Bytes to) {
+      this.start = start;
       this.from = from;
       this.to = to;
     }
@@ -94,7 +94,7 @@ final class ScanRun {
     }
 
     boolean isOpen() {
-      return asking == null
+      return inFlight == null
           && quorum == null
           && untracked == null
           && failure == null
@@ -107,7 +107,7 @@ final class ScanRun {
       ScanPlan plan,
       Call.Scan scan,
       boolean keysOnly,
-      ClientCore.Asked asked) {
+      ClientCore.CallContext context) {
     this.dispatcher = dispatcher;
     this.plan = plan;
     this.terms = scan.terms();
@@ -118,8 +118,8 @@ final class ScanRun {
     this.stated = RequestShape.of(kind, RequestShape.Guard.NONE, terms.level(), terms.quorum());
     this.readers = QuorumPage.readers(plan.table().table(), scan.terms());
     this.startNanos = dispatcher.now();
-    this.deadlineNanos = asked.deadlineNanos();
-    this.done = asked.done();
+    this.deadlineNanos = context.deadlineNanos();
+    this.done = context.done();
     this.without = scan.page().without();
     this.keysOnly = keysOnly;
     this.countLeft = scan.page().countMax();
@@ -152,7 +152,7 @@ final class ScanRun {
     for (Step step : List.copyOf(steps)) {
       // A later step reads ahead only until it has items, because more may not fit on this page.
       if (step.isOpen() && (step == head || step.items.isEmpty())) {
-        ask(step);
+        request(step);
       }
       if (isDone) {
         return;
@@ -172,7 +172,7 @@ final class ScanRun {
     Bytes to = ScanPlan.earlier(partition.to(), plan.to());
     boolean isLast = to == null || to.equals(plan.to());
     unplanned = isLast ? null : to;
-    Bytes start = searched.behind(from);
+    Bytes start = searched.nextUnread(from);
     if (start == null || (to != null && start.compareTo(to) >= 0)) {
       return;
     }
@@ -181,7 +181,7 @@ final class ScanRun {
     }
   }
 
-  private void ask(Step step) {
+  private void request(Step step) {
     step.untracked = UntrackedPartition.find(plan.table(), step.from, terms);
     if (step.untracked == null) {
       read(step);
@@ -207,7 +207,10 @@ final class ScanRun {
     if (readers > 0) {
       QuorumPage page =
           new QuorumPage(
-              dispatcher, plan, new QuorumPage.Asked(scan, terms, deadlineNanos, stated), readers);
+              dispatcher,
+              plan,
+              new QuorumPage.PageRead(scan, terms, deadlineNanos, stated),
+              readers);
       step.quorum = page;
       page.start(reply -> dispatcher.steps().run(done, () -> answered(step, reply)));
       return;
@@ -217,13 +220,13 @@ final class ScanRun {
     PendingOperation pending =
         dispatcher.prepare(
             spec, reply -> dispatcher.steps().run(done, () -> checkEpoch(step, reply)));
-    step.asking = pending;
+    step.inFlight = pending;
     dispatcher.submit(pending);
   }
 
   /// With W = N, a single replica has every acknowledged write, but only in the current epoch.
   private void checkEpoch(Step step, Reply reply) {
-    Route by = step.asking == null ? null : step.asking.answeredBy;
+    Route by = step.inFlight == null ? null : step.inFlight.answeredBy;
     PartitionDescriptor partition = by == null ? null : by.descriptor();
     boolean readsAll = terms.intent() == Intent.ALL_ACKNOWLEDGED && reply instanceof Reply.Part;
     EpochCheck epoch =
@@ -238,7 +241,7 @@ final class ScanRun {
         false,
         deadlineNanos,
         () -> unlessDone(() -> answered(step, reply)),
-        () -> unlessDone(() -> ask(step)),
+        () -> unlessDone(() -> request(step)),
         failed -> unlessDone(() -> answered(step, failed)));
   }
 
@@ -249,11 +252,11 @@ final class ScanRun {
   }
 
   private void answered(Step step, Reply reply) {
-    Route by = step.asking == null ? null : step.asking.answeredBy;
+    Route by = step.inFlight == null ? null : step.inFlight.answeredBy;
     if (step.quorum != null && reply instanceof Reply.Part) {
       sessionUpdates.add(step.quorum.sessionUpdate());
     }
-    step.asking = null;
+    step.inFlight = null;
     step.quorum = null;
     step.untracked = null;
     if (reply instanceof Reply.Part(Result.Page page)) {
@@ -286,7 +289,7 @@ final class ScanRun {
         return;
       }
       if (isFull()) {
-        finish(head.isComplete ? behind(head) : head.from);
+        finish(head.isComplete ? keyAfter(head) : head.from);
         return;
       }
       if (head.failure != null) {
@@ -304,12 +307,12 @@ final class ScanRun {
 
   /// Moves a step's items to the page, and returns false if that has ended the page.
   private boolean takeItems(Step head) {
-    for (Result.EncodedItem placed : head.items) {
+    for (Result.EncodedItem item : head.items) {
       if (isFull()) {
-        finish(placed.encodedKey());
+        finish(item.encodedKey());
         return false;
       }
-      if (!add(placed)) {
+      if (!add(item)) {
         return false;
       }
     }
@@ -334,20 +337,20 @@ final class ScanRun {
   }
 
   /// Returns the first key after a step, or null if the range ends there.
-  private @Nullable Bytes behind(Step step) {
+  private @Nullable Bytes keyAfter(Step step) {
     return step.to == null || step.to.equals(plan.to()) ? null : step.to;
   }
 
-  private boolean add(Result.EncodedItem placed) {
+  private boolean add(Result.EncodedItem item) {
     try {
-      Key key = Key.fromEncodedKey(plan.table().table().spec().partitionBy(), placed.encodedKey());
+      Key key = Key.fromEncodedKey(plan.table().table().spec().partitionBy(), item.encodedKey());
       if (reordered != null) {
-        if (!reordered.offer(placed.encodedKey(), new Reply.Row(key, placed.item()))) {
-          finish(placed.encodedKey());
+        if (!reordered.offer(item.encodedKey(), new Reply.Row(key, item.item()))) {
+          finish(item.encodedKey());
         }
         return !isDone;
       }
-      rows.add(new Reply.Row(key, placed.item()));
+      rows.add(new Reply.Row(key, item.item()));
     } catch (MalformedException e) {
       end(
           Reply.Failed.of(
@@ -355,7 +358,7 @@ final class ScanRun {
       return false;
     }
     countLeft--;
-    sizeLeft -= placed.encodedKey().length() + placed.item().sizeBytes();
+    sizeLeft -= item.encodedKey().length() + item.item().sizeBytes();
     return true;
   }
 
@@ -371,18 +374,18 @@ final class ScanRun {
   /// Returns the resume position, with the progress of the steps that were read concurrently.
   private ScanPlan.Position position(Bytes next) {
     for (Step step : steps.stream().limit(plan.width()).toList()) {
-      if (step.begin.compareTo(next) >= 0) {
-        searched.add(step.begin, step.searchedTo());
+      if (step.start.compareTo(next) >= 0) {
+        searched.add(step.start, step.searchedTo());
       }
     }
-    searched.forgetBefore(next);
+    searched.removeBefore(next);
     return new ScanPlan.Position(next, searched, Bytes.EMPTY);
   }
 
   private void end(Reply reply) {
     isDone = true;
     for (Step step : steps) {
-      PendingOperation asking = step.asking;
+      PendingOperation asking = step.inFlight;
       if (asking != null) {
         dispatcher.cancel(asking);
       }

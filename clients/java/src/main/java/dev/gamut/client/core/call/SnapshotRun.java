@@ -94,11 +94,11 @@ final class SnapshotRun {
   static void start(
       OperationDispatcher dispatcher,
       Loop loop,
-      ClientCore.Asked asked,
+      ClientCore.CallContext context,
       BackupCall.OpenViews call,
       BiConsumer<Call, Consumer<Reply>> client) {
-    SnapshotRun run = new SnapshotRun(dispatcher, loop, call, asked.deadlineNanos(), client);
-    dispatcher.steps().start(run::open, asked.done());
+    SnapshotRun run = new SnapshotRun(dispatcher, loop, call, context.deadlineNanos(), client);
+    dispatcher.steps().start(run::open, context.done());
   }
 
   private Reply open() {
@@ -474,7 +474,7 @@ final class SnapshotRun {
     CatalogView view = dispatcher.catalog().view();
     TableView table = view == null ? null : view.table(partition.table().name());
     if (table == null || !table.table().id().equals(partition.table().id())) {
-      answer.accept(OperationDispatcher.TABLE_GONE);
+      answer.accept(OperationDispatcher.TABLE_DROPPED);
     } else {
       ReadTerms terms = new ReadTerms(Level.linearizable(), false, call.timeoutNanos());
       dispatcher.submit(table.spec(partition.descriptor().from(), step, terms, deadline), answer);

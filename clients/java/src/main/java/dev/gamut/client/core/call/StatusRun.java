@@ -20,22 +20,23 @@ final class StatusRun {
 
   private StatusRun() {}
 
-  static void start(OperationDispatcher dispatcher, ClientCore.Asked asked, CatalogView view) {
+  static void start(
+      OperationDispatcher dispatcher, ClientCore.CallContext context, CatalogView view) {
     List<Member> members = view.catalog().members();
     ResponseCollector<Reply.MemberStatus> statuses =
-        new ResponseCollector<>(members.size(), all -> asked.answer(new Reply.Statuses(all)));
+        new ResponseCollector<>(members.size(), all -> context.reply(new Reply.Statuses(all)));
     for (int i = 0; i < members.size(); i++) {
       Member member = members.get(i);
       Consumer<Reply.MemberStatus> part = statuses.part(i);
       RequestChannel channel = dispatcher.channels().at(member.address());
       boolean isInReach = channel.isInReach(dispatcher.now());
       boolean isNew = !channel.isOpen() && isInReach;
-      long deadline = asked.deadlineNanos();
-      if (asked.call() instanceof BackupCall.ProbeMembers) {
+      long deadline = context.deadlineNanos();
+      if (context.call() instanceof BackupCall.ProbeMembers) {
         long nanos = isInReach ? PROBE_NANOS : REPEATED_PROBE_NANOS;
         deadline = Math.min(deadline, dispatcher.now() + nanos);
       }
-      dispatcher.askNode(
+      dispatcher.sendToNode(
           channel,
           new Operation.GetStatus(),
           // Callers choose a short timeout for unresponsive nodes, which distant ones would miss.

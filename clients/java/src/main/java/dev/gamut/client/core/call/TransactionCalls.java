@@ -10,7 +10,7 @@ import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.SessionView;
-import dev.gamut.client.core.call.ClientCore.Asked;
+import dev.gamut.client.core.call.ClientCore.CallContext;
 import dev.gamut.client.core.operation.CatalogView;
 import dev.gamut.client.core.operation.CatalogView.TableView;
 import dev.gamut.client.core.operation.OperationDispatcher;
@@ -42,15 +42,15 @@ import org.jspecify.annotations.Nullable;
 /// partition is unavailable, it is therefore retried under a new operation ID until its deadline.
 final class TransactionCalls {
   private final OperationDispatcher dispatcher;
-  private final Consumer<Asked> beginAgain;
+  private final Consumer<CallContext> restart;
 
-  TransactionCalls(OperationDispatcher dispatcher, Consumer<Asked> beginAgain) {
+  TransactionCalls(OperationDispatcher dispatcher, Consumer<CallContext> restart) {
     this.dispatcher = dispatcher;
-    this.beginAgain = beginAgain;
+    this.restart = restart;
   }
 
   /// @param name the caller's operation ID; null if this client assigns one
-  void begin(Asked asked, Call.Transact transact, @Nullable OperationId name) {
+  void start(CallContext context, Call.Transact transact, @Nullable OperationId name) {
     CatalogView view = requireNonNull(dispatcher.catalog().view());
     boolean isBatch = transact.terms().intent().isBatch();
     List<Step> steps = new ArrayList<>();
@@ -60,23 +60,26 @@ final class TransactionCalls {
       TableView table = requireNonNull(view.table(part.table()), "looked for before");
       String fault = isBatch ? null : TransactionTables.fault(table.table().spec());
       if (fault != null) {
-        asked.answer(Reply.Failed.of(Failure.Reason.BAD_REQUEST, "not sent: " + fault));
+        context.reply(Reply.Failed.of(Failure.Reason.BAD_REQUEST, "not sent: " + fault));
         return;
       }
       Call.ItemWrite write = part.write();
       if (refusal == null && write != null) {
-        refusal = ItemCalls.refusal(write, table);
+        refusal = ItemCalls.validateWrite(write, table);
       }
       Bytes encodedKey = table.encodedKey(part.key());
       partitions.add(table.table().locate(encodedKey));
       steps.add(step(steps.size(), part, table, encodedKey));
     }
     if (refusal != null && !(isBatch && RedisItems.advancesCommit(steps))) {
-      asked.answer(refusal);
+      context.reply(refusal);
       return;
     }
     // A write with the caller's ID may have been sent before, when the replica counts differed.
-    int home = name == null ? home(transact, view) : transact.parts().indexOf(transact.home());
+    int home =
+        name == null
+            ? selectCoordinator(transact, view)
+            : transact.parts().indexOf(transact.home());
     TableView table = requireNonNull(view.table(transact.parts().get(home).table()));
     PendingOperation.Spec spec =
         table
@@ -87,10 +90,10 @@ final class TransactionCalls {
                         ? new TransactionRequest.Batch(steps)
                         : new TransactionRequest.Commit(steps)),
                 transact.terms().inRequest(),
-                asked.deadlineNanos())
+                context.deadlineNanos())
             .named(name, null)
-            .until(asked.cancellation());
-    long began = dispatcher.now();
+            .until(context.cancellation());
+    long startNanos = dispatcher.now();
     dispatcher.submit(
         spec,
         reply -> {
@@ -100,16 +103,20 @@ final class TransactionCalls {
                   ? outcome.written()
                   : null;
           if (session != null && decided != null) {
-            tell(session, partitions.get(home), decided, partitions);
+            recordInSession(session, partitions.get(home), decided, partitions);
           }
           observeAbort(
-              asked, transact, reply, () -> answered(asked, transact, reply, name != null, began));
+              context,
+              transact,
+              reply,
+              () -> answered(context, transact, reply, name != null, startNanos));
         });
   }
 
   /// Makes a session as current as the conditions that may have failed. The response to an aborted
   /// transaction has no positions of its participants, so their leaders are asked.
-  private void observeAbort(Asked asked, Call.Transact transact, Reply reply, Runnable then) {
+  private void observeAbort(
+      CallContext context, Call.Transact transact, Reply reply, Runnable then) {
     SessionView session = transact.terms().session();
     if (session == null
         || !session.isSession()
@@ -131,7 +138,7 @@ final class TransactionCalls {
         Bytes key = table.encodedKey(part.key());
         reads.put(
             table.table().locate(key).id(),
-            table.spec(key, new Operation.Get(key), terms, asked.deadlineNanos()));
+            table.spec(key, new Operation.Get(key), terms, context.deadlineNanos()));
       }
     }
     ResponseCollector<Reply> all = new ResponseCollector<>(reads.size(), replies -> then.run());
@@ -152,7 +159,7 @@ final class TransactionCalls {
   }
 
   /// Records in a session the partitions that a transaction has read or written.
-  private static void tell(
+  private static void recordInSession(
       SessionView session,
       PartitionDescriptor home,
       Version decided,
@@ -166,7 +173,7 @@ final class TransactionCalls {
   /// If the tables differ in their replica counts, it selects one with the most replicas, so that a
   /// node failure does not block the participants. For the same reason, a watched table coordinates
   /// the batch of a local table.
-  private static int home(Call.Transact transact, CatalogView view) {
+  private static int selectCoordinator(Call.Transact transact, CatalogView view) {
     int home = transact.parts().indexOf(transact.home());
     boolean isLocal = spec(transact, view, home).strategy() == StrategyKind.LOCAL;
     if (transact.terms().intent().isBatch() && !isLocal) {
@@ -190,25 +197,25 @@ final class TransactionCalls {
   }
 
   private void answered(
-      Asked asked, Call.Transact transact, Reply reply, boolean isNamed, long beganNanos) {
+      CallContext context, Call.Transact transact, Reply reply, boolean isNamed, long beganNanos) {
     Outcome.Aborted aborted =
         reply instanceof Reply.Written(Outcome.Aborted outcome, var unused) ? outcome : null;
-    boolean isForNow = aborted != null && (aborted.isCollision() || aborted.isUnavailable());
+    boolean isTransient = aborted != null && (aborted.isCollision() || aborted.isUnavailable());
     Reply last =
         aborted != null && aborted.isUnavailable()
             ? unavailable(transact.why(aborted), isNamed)
             : reply;
     boolean isDropped = Outcome.Aborted.DROPPED.equals(aborted);
     if (isDropped && isNamed) {
-      asked.answer(
+      context.reply(
           Reply.Failed.of(
               Failure.Reason.NO_SUCH_TABLE, "not applied: a table of the transaction was dropped"));
-    } else if (isDropped || OperationDispatcher.TABLE_GONE.equals(reply)) {
-      dispatcher.steps().run(asked.done(), () -> beginAgain.accept(asked));
-    } else if (isForNow && !isNamed && transact.readsNothing()) {
-      new Pause(asked, last).begin(beganNanos);
+    } else if (isDropped || OperationDispatcher.TABLE_DROPPED.equals(reply)) {
+      dispatcher.steps().run(context.done(), () -> restart.accept(context));
+    } else if (isTransient && !isNamed && transact.readsNothing()) {
+      new Pause(context, last).schedule(beganNanos);
     } else {
-      asked.answer(last);
+      context.reply(last);
     }
   }
 
@@ -229,23 +236,24 @@ final class TransactionCalls {
     /// Suffices for an attempt, because the coordinator shortens its waits to fit the deadline.
     private static final long ATTEMPT_NANOS = 1_000_000_000;
 
-    private final Asked asked;
+    private final CallContext context;
     private final Reply reply;
 
-    Pause(Asked asked, Reply reply) {
-      this.asked = asked;
+    Pause(CallContext context, Reply reply) {
+      this.context = context;
       this.reply = reply;
     }
 
     /// Schedules another attempt, unless it would probably time out with an unknown outcome.
-    void begin(long lastBeganNanos) {
+    void schedule(long lastBeganNanos) {
       long now = dispatcher.now();
-      long taken = now - (asked.deadlineNanos() - asked.call().timeoutNanos());
+      long taken = now - (context.deadlineNanos() - context.call().timeoutNanos());
       long ceiling = Math.clamp(taken / 4, SHORT_NANOS, NANOS_MAX);
       long until = now + dispatcher.channels().backoff().delayNanos(Integer.MAX_VALUE) % ceiling;
       long enough = dispatcher.channels().withRoundTrips(ATTEMPT_NANOS, 6);
-      if (until + Math.clamp(now - lastBeganNanos, SHORT_NANOS, enough) >= asked.deadlineNanos()) {
-        asked.answer(reply);
+      if (until + Math.clamp(now - lastBeganNanos, SHORT_NANOS, enough)
+          >= context.deadlineNanos()) {
+        context.reply(reply);
       } else {
         dispatcher.queue().set(this, until);
       }
@@ -253,12 +261,12 @@ final class TransactionCalls {
 
     @Override
     public void fire(long nowNanos) {
-      dispatcher.steps().run(asked.done(), () -> beginAgain.accept(asked));
+      dispatcher.steps().run(context.done(), () -> restart.accept(context));
     }
 
     @Override
     public void abandon() {
-      asked.answer(reply);
+      context.reply(reply);
     }
   }
 

@@ -39,64 +39,65 @@ final class UnsplitTables {
     this.dispatcher = dispatcher;
   }
 
-  void handle(ClientCore.Asked asked, Call.OfTable call, Table table) {
+  void handle(ClientCore.CallContext context, Call.OfTable call, Table table) {
     switch (call) {
       case Call.Explain unused ->
-          asked.answer(new Reply.Explained(ErrorMessages.unsplitTables(table)));
+          context.reply(new Reply.Explained(ErrorMessages.unsplitTables(table)));
       case Call.CutTable(var unused, List<Bytes> splitAt, var unused2) ->
-          changes.make(asked, new CatalogChange.PreSplitTable(table.id(), splitAt));
-      case Call.GetTable unused -> asked.answer(new Reply.TableIs(table));
-      case Call.RecallTable unused -> asked.answer(new Reply.TableIs(table));
-      case Call.Get unused -> readUncut(asked, table, new Reply.Read(null, null));
+          changes.execute(context, new CatalogChange.PreSplitTable(table.id(), splitAt));
+      case Call.GetTable unused -> context.reply(new Reply.TableIs(table));
+      case Call.RecallTable unused -> context.reply(new Reply.TableIs(table));
+      case Call.Get unused -> readUnsplit(context, table, new Reply.Read(null, null));
       case Call.GetMany(var unused, List<Key> keys, var unused2) -> {
         Reply none = new Reply.Read(null, null);
-        readUncut(asked, table, new Reply.Many(Collections.nCopies(keys.size(), none)));
+        readUnsplit(context, table, new Reply.Many(Collections.nCopies(keys.size(), none)));
       }
-      case Call.Scan unused -> readUncut(asked, table, new Reply.Page(List.of(), null));
-      case SliceScan unused -> readUncut(asked, table, new Reply.Page(List.of(), null));
+      case Call.Scan unused -> readUnsplit(context, table, new Reply.Page(List.of(), null));
+      case SliceScan unused -> readUnsplit(context, table, new Reply.Page(List.of(), null));
       case MigrationCall.ScanStored unused ->
-          readUncut(asked, table, new Reply.Page(List.of(), null));
+          readUnsplit(context, table, new Reply.Page(List.of(), null));
       case Call.Query(var unused, IndexRange range, var unused2, var unused3)
           when table.index(range.index()) == null ->
-          asked.answer(ErrorMessages.noSuchIndex(range.index(), table));
+          context.reply(ErrorMessages.noSuchIndex(range.index(), table));
       case Call.Query unused ->
-          readUncut(asked, table, new Reply.Queried(List.of(), null, List.of()));
+          readUnsplit(context, table, new Reply.Queried(List.of(), null, List.of()));
       case Call.ReadChanges read when read.waitMillis() == ConfirmedRead.WAIT ->
-          readUncut(asked, table, new Reply.PartitionChanges(List.of(), read.after(), false, ""));
-      case Call.ReadChanges read -> asked.answer(ChangesRun.noPartition(table, read.partition()));
+          readUnsplit(
+              context, table, new Reply.PartitionChanges(List.of(), read.after(), false, ""));
+      case Call.ReadChanges read -> context.reply(ChangesRun.noPartition(table, read.partition()));
       case MigrationCall.SendRequest(
               var unused,
               var partition,
               var unused2,
               var unused3,
               var unused4) ->
-          asked.answer(ChangesRun.noPartition(table, partition));
-      case Call.ChooseLeader unused -> readUncut(asked, table, new Reply.Changed(0));
+          context.reply(ChangesRun.noPartition(table, partition));
+      case Call.ChooseLeader unused -> readUnsplit(context, table, new Reply.Changed(0));
       case MigrationCall.RefreshLoss unused ->
-          readUncut(asked, table, new Reply.Conflicts(List.of(), List.of(), List.of()));
+          readUnsplit(context, table, new Reply.Conflicts(List.of(), List.of(), List.of()));
       case Call.GetConflicts unused ->
-          readUncut(asked, table, new Reply.Conflicts(List.of(), List.of(), List.of()));
-      case Call.ItemWrite unused -> preSplit(asked, table, List.of(), null);
+          readUnsplit(context, table, new Reply.Conflicts(List.of(), List.of(), List.of()));
+      case Call.ItemWrite unused -> preSplit(context, table, List.of(), null);
       case ConfinedCall unused -> throw Invariant.unreachable("not unwrapped: " + call);
-      case Call.Named unused -> preSplit(asked, table, List.of(), null);
+      case Call.Named unused -> preSplit(context, table, List.of(), null);
     }
   }
 
-  private void readUncut(ClientCore.Asked asked, Table table, Reply nothing) {
-    if (!(asked.call() instanceof Call.ItemRead read)
+  private void readUnsplit(ClientCore.CallContext context, Table table, Reply nothing) {
+    if (!(context.call() instanceof Call.ItemRead read)
         || read.terms().level().rungs().getFirst().kind() != Level.Kind.EVENTUAL) {
-      preSplit(asked, table, null, nothing);
+      preSplit(context, table, null, nothing);
       return;
     }
     // An eventual read needs no majority, so the catalog of any node suffices.
     refresh.find(
-        asked,
+        context,
         unused -> {
-          var current = asked.in(requireNonNull(dispatcher.catalog().view()));
+          var current = context.findTable(requireNonNull(dispatcher.catalog().view()));
           if (current == null || current.table().isCut()) {
-            core.startAnew(asked);
+            core.restart(context);
           } else {
-            asked.answer(nothing);
+            context.reply(nothing);
           }
         });
   }
@@ -104,29 +105,29 @@ final class UnsplitTables {
   /// @param splitAt the split points; null only to check that the table still has no partitions
   /// @param unchanged the reply if that check succeeds; null to restart the call in any case
   private void preSplit(
-      ClientCore.Asked asked,
+      ClientCore.CallContext context,
       Table table,
       @Nullable List<Bytes> splitAt,
       @Nullable Reply unchanged) {
-    dispatcher.askCatalog(
+    dispatcher.sendToCatalog(
         new CatalogChange.PreSplitTable(table.id(), splitAt),
-        asked.deadlineNanos(),
+        context.deadlineNanos(),
         reply -> {
           if (reply instanceof Reply.Changed && unchanged != null) {
-            asked.answer(unchanged);
+            context.reply(unchanged);
             return;
           }
           if (reply instanceof Reply.Changed(long version)) {
             dispatcher.catalog().wantVersion(version);
           }
-          boolean isElse =
+          boolean isOtherFailure =
               reply instanceof Reply.Failed(Failure failure)
                   && failure.reason() != Failure.Reason.TABLE_EXISTS
                   && failure.reason() != Failure.Reason.NO_SUCH_TABLE;
-          if (isElse) {
-            asked.answer(reply);
+          if (isOtherFailure) {
+            context.reply(reply);
           } else {
-            core.startAnew(asked);
+            core.restart(context);
           }
         });
   }

@@ -24,10 +24,10 @@ final class ViewCalls {
   private ViewCalls() {}
 
   static void read(
-      OperationDispatcher dispatcher, ClientCore.Asked asked, BackupCall.ReadView call) {
+      OperationDispatcher dispatcher, ClientCore.CallContext context, BackupCall.ReadView call) {
     read(
         dispatcher,
-        asked,
+        context,
         new BackupCall.ReadViewAt(
             ViewAddress.of(call.view()),
             call.from(),
@@ -37,22 +37,24 @@ final class ViewCalls {
   }
 
   static void read(
-      OperationDispatcher dispatcher, ClientCore.Asked asked, BackupCall.ReadViewAt call) {
+      OperationDispatcher dispatcher, ClientCore.CallContext context, BackupCall.ReadViewAt call) {
     ViewAddress view = call.view();
     ask(
         dispatcher,
-        asked,
+        context,
         view,
         new Operation.ReadView(
             view.partition(), view.view(), call.from(), call.countMax(), call.sizeMax()));
   }
 
   static void readChanges(
-      OperationDispatcher dispatcher, ClientCore.Asked asked, BackupCall.ReadChangedItems call) {
+      OperationDispatcher dispatcher,
+      ClientCore.CallContext context,
+      BackupCall.ReadChangedItems call) {
     ViewAddress view = ViewAddress.of(call.view());
     ask(
         dispatcher,
-        asked,
+        context,
         view,
         new ReadViewChanges(
             view.partition(),
@@ -65,11 +67,15 @@ final class ViewCalls {
 
   private static void ask(
       OperationDispatcher dispatcher,
-      ClientCore.Asked asked,
+      ClientCore.CallContext context,
       ViewAddress view,
       Operation.NodeRead read) {
     new ViewRead(
-            dispatcher, view, read, asked.deadlineNanos(), reply -> asked.answer(page(view, reply)))
+            dispatcher,
+            view,
+            read,
+            context.deadlineNanos(),
+            reply -> context.reply(page(view, reply)))
         .start();
   }
 
@@ -103,7 +109,7 @@ final class ViewCalls {
     RequestChannel node = node(dispatcher, view.node());
     if (node != null) {
       var unused =
-          dispatcher.askNode(
+          dispatcher.sendToNode(
               node,
               new Operation.CloseView(view.partition(), view.view()),
               dispatcher.now() + CLOSE_NANOS,

@@ -114,7 +114,7 @@ final class ViewRead extends TimedTask {
         awaited.remove(node);
       } else {
         pending.add(
-            dispatcher.askNode(channel, read, deadlineNanos, reply -> answered(node, reply)));
+            dispatcher.sendToNode(channel, read, deadlineNanos, reply -> answered(node, reply)));
       }
     }
     proceed();

@@ -25,7 +25,7 @@ final class WriteQuorumChange extends TimedTask {
 
   private final OperationDispatcher dispatcher;
   private final CatalogCalls calls;
-  private final ClientCore.Asked asked;
+  private final ClientCore.CallContext context;
   private final String tableName;
   private final Reply.Confirmed altered;
   private final long untilNanos;
@@ -33,22 +33,22 @@ final class WriteQuorumChange extends TimedTask {
   WriteQuorumChange(
       OperationDispatcher dispatcher,
       CatalogCalls calls,
-      ClientCore.Asked asked,
+      ClientCore.CallContext context,
       String tableName,
       Reply.Confirmed altered) {
     this.dispatcher = dispatcher;
     this.calls = calls;
-    this.asked = asked;
+    this.context = context;
     this.tableName = tableName;
     this.altered = altered;
-    this.untilNanos = dispatcher.now() + (asked.deadlineNanos() - dispatcher.now()) / 2;
+    this.untilNanos = dispatcher.now() + (context.deadlineNanos() - dispatcher.now()) / 2;
   }
 
   void proceed() {
     Catalog catalog = requireNonNull(dispatcher.catalog().view()).catalog();
     Table table = catalog.table(tableName);
     if (table == null || dispatcher.isClosed()) {
-      asked.answer(altered);
+      context.reply(altered);
       return;
     }
     GuaranteedCopies state = GuaranteedCopies.of(table.spec());
@@ -57,14 +57,15 @@ final class WriteQuorumChange extends TimedTask {
       confirm(catalog.version());
     } else if (!state.isLoweringBlocked(table, absent)) {
       poll(table, absent);
-    } else if (asked.call() instanceof AdminCall admin && admin.isForced()) {
+    } else if (context.call() instanceof AdminCall admin && admin.isForced()) {
       // The alteration is committed, so a failure of this step must not be the call's reply.
       calls.commit(
-          asked.with(reply -> asked.answer(reply instanceof Reply.Failed ? notInForce() : reply)),
+          context.with(
+              reply -> context.reply(reply instanceof Reply.Failed ? notInForce() : reply)),
           new CatalogChange.ForceWriteQuorum(tableName, state.since()),
           this::confirm);
     } else {
-      asked.answer(notInForce());
+      context.reply(notInForce());
     }
   }
 
@@ -79,25 +80,25 @@ final class WriteQuorumChange extends TimedTask {
             .allMatch(each -> Collections.disjoint(each.participants(), absent))) {
       dispatcher.queue().set(this, nextNanos);
     } else {
-      asked.answer(altered);
+      context.reply(altered);
     }
   }
 
   private void confirm(long version) {
     Consumer<List<NodeId>> done =
-        nodes -> asked.answer(new Reply.Confirmed(altered.catalogVersion(), nodes, true));
-    new CatalogBarrier(dispatcher, version, asked.deadlineNanos(), done)
+        nodes -> context.reply(new Reply.Confirmed(altered.catalogVersion(), nodes, true));
+    new CatalogBarrier(dispatcher, version, context.deadlineNanos(), done)
         .await(altered.unreachable());
   }
 
   @Override
   public void fire(long nowNanos) {
-    CatalogRefresh.askLeader(
-        dispatcher, untilNanos, unused -> dispatcher.steps().run(asked.done(), this::proceed));
+    CatalogRefresh.fetchFromLeader(
+        dispatcher, untilNanos, unused -> dispatcher.steps().run(context.done(), this::proceed));
   }
 
   @Override
   public void abandon() {
-    asked.answer(altered);
+    context.reply(altered);
   }
 }

@@ -26,17 +26,17 @@ public final class CatalogCache extends TimedTask {
   private final OperationDispatcher dispatcher;
   private final SiteChoice sites;
   private @Nullable CatalogView view;
-  private Consumer<Catalog> news = unused -> {};
+  private Consumer<Catalog> catalogListener = unused -> {};
 
   /// The waiters that arrived before the current request was sent. `next` has the later ones, for
   /// which its response may be too old.
-  private List<CatalogWaiter> asked = new ArrayList<>();
+  private List<CatalogWaiter> currentWaiters = new ArrayList<>();
 
-  private List<CatalogWaiter> next = new ArrayList<>();
-  private boolean isAsking;
-  private @Nullable PendingOperation question;
+  private List<CatalogWaiter> nextWaiters = new ArrayList<>();
+  private boolean isFetching;
+  private @Nullable PendingOperation request;
   private long versionWanted;
-  private @Nullable RequestChannel informed;
+  private @Nullable RequestChannel preferredSource;
 
   /// The time since which all nodes have refused connections.
   private long refusedSinceNanos;
@@ -57,8 +57,8 @@ public final class CatalogCache extends TimedTask {
 
   /// Sets the listener, which immediately receives the cached catalog, if any, and then each new
   /// one.
-  public void tell(Consumer<Catalog> listener) {
-    news = listener;
+  public void setListener(Consumer<Catalog> listener) {
+    catalogListener = listener;
     if (view != null) {
       listener.accept(view.catalog());
     }
@@ -102,76 +102,76 @@ public final class CatalogCache extends TimedTask {
   }
 
   /// Notes a node that has a newer catalog. The catalog leader may be distant or unreachable.
-  void askFirst(RequestChannel node) {
-    informed = node;
+  void preferSource(RequestChannel node) {
+    preferredSource = node;
   }
 
   public void await(CatalogWaiter waiter, long nowNanos) {
-    if (isAsking && isUnsent(question)) {
-      asked.add(waiter);
+    if (isFetching && isUnsent(request)) {
+      currentWaiters.add(waiter);
       return;
     }
-    next.add(waiter);
-    if (!isAsking) {
-      ask(nowNanos);
+    nextWaiters.add(waiter);
+    if (!isFetching) {
+      fetch(nowNanos);
     }
   }
 
-  private static boolean isUnsent(@Nullable PendingOperation question) {
-    OperationAttempt attempt = question == null ? null : question.latest;
+  private static boolean isUnsent(@Nullable PendingOperation request) {
+    OperationAttempt attempt = request == null ? null : request.latest;
     return attempt != null && attempt.isWaiting();
   }
 
   /// Retries after all nodes have failed.
   @Override
   public void fire(long nowNanos) {
-    isAsking = false;
-    ask(nowNanos);
+    isFetching = false;
+    fetch(nowNanos);
   }
 
-  private void ask(long nowNanos) {
+  private void fetch(long nowNanos) {
     if (dispatcher.isClosed()) {
       return;
     }
-    next.removeIf(waiter -> !waiter.awaitsCatalog());
-    asked.removeIf(waiter -> !waiter.awaitsCatalog());
-    asked.addAll(next);
-    next.clear();
-    if (asked.isEmpty()) {
+    nextWaiters.removeIf(waiter -> !waiter.awaitsCatalog());
+    currentWaiters.removeIf(waiter -> !waiter.awaitsCatalog());
+    currentWaiters.addAll(nextWaiters);
+    nextWaiters.clear();
+    if (currentWaiters.isEmpty()) {
       return;
     }
-    isAsking = true;
-    RequestChannel first = informed;
-    informed = null;
+    isFetching = true;
+    RequestChannel first = preferredSource;
+    preferredSource = null;
     if (first != null && first.isOpen()) {
-      ask(first, nowNanos);
+      fetch(first, nowNanos);
       return;
     }
     List<RequestChannel> sources = sources(nowNanos);
     for (RequestChannel source : sources) {
       if (failures == 0 && source.isOpen() && source.isInReach(nowNanos)) {
-        ask(source, nowNanos);
+        fetch(source, nowNanos);
         return;
       }
     }
     for (int i = 0; i < sources.size(); i++) {
       RequestChannel source = sources.get((failures + i) % sources.size());
       if (source.isUsable(nowNanos)) {
-        ask(source, nowNanos);
+        fetch(source, nowNanos);
         return;
       }
     }
-    rest(nowNanos);
+    scheduleRetry(nowNanos);
   }
 
-  private void ask(RequestChannel source, long nowNanos) {
+  private void fetch(RequestChannel source, long nowNanos) {
     CatalogView known = view;
     long knownVersion = known == null ? -1 : known.catalog().version();
     long deadline =
         nowNanos
             + dispatcher.channels().withRoundTrips(dispatcher.config().attemptTimeoutNanos(), 2);
-    question =
-        dispatcher.askNode(
+    request =
+        dispatcher.sendToNode(
             source, new Operation.GetCatalog(knownVersion), deadline, this::answered);
   }
 
@@ -192,17 +192,17 @@ public final class CatalogCache extends TimedTask {
   }
 
   private void answered(Reply reply) {
-    PendingOperation answered = question;
-    question = null;
+    PendingOperation answered = request;
+    request = null;
     long now = dispatcher.now();
     if (reply instanceof Reply.Failed failed) {
       lastError = lastError(failed.failure(), answered);
       boolean isForbidden = failed.failure().reason() == Failure.Reason.FORBIDDEN;
       forbidden = isForbidden ? forbidden + 1 : 0;
       if (isForbidden && forbidden >= Math.min(FORBIDDEN_COUNT_MAX, sources(now).size())) {
-        refuse(failed);
-      } else if (view == null && isInVain(now)) {
-        refuse(unavailable());
+        failWaiters(failed);
+      } else if (view == null && shouldStopWaiting(now)) {
+        failWaiters(unavailable());
       } else {
         failed(now);
         RequestChannel source = answered == null ? null : answered.node;
@@ -224,22 +224,22 @@ public final class CatalogCache extends TimedTask {
     }
   }
 
-  /// Contacts all nodes concurrently, and redirects the question to the first that responds. Behind
+  /// Contacts all nodes concurrently, and redirects the request to the first that responds. Behind
   /// a network partition, dialing them in turn would take one timeout for each.
   private void probeAll(long nowNanos) {
     Operation.NodeRead probe =
         new Operation.GetCatalog(view == null ? -1 : view.catalog().version());
     long deadline = nowNanos + dispatcher.config().attemptTimeoutNanos();
     for (RequestChannel source : sources(nowNanos)) {
-      if (isUnsent(question) && source.isUsable(nowNanos) && source.isInReach(nowNanos)) {
-        dispatcher.askNode(
+      if (isUnsent(request) && source.isUsable(nowNanos) && source.isInReach(nowNanos)) {
+        dispatcher.sendToNode(
             source,
             probe,
             deadline,
             reply -> {
-              if (reply instanceof Reply.Part && question != null && isUnsent(question)) {
-                dispatcher.cancel(question);
-                ask(source, dispatcher.now());
+              if (reply instanceof Reply.Part && request != null && isUnsent(request)) {
+                dispatcher.cancel(request);
+                fetch(source, dispatcher.now());
               }
             });
       }
@@ -254,21 +254,21 @@ public final class CatalogCache extends TimedTask {
       return;
     }
     failures = 0;
-    isAsking = false;
-    List<CatalogWaiter> ready = asked;
-    asked = new ArrayList<>();
+    isFetching = false;
+    List<CatalogWaiter> ready = currentWaiters;
+    currentWaiters = new ArrayList<>();
     for (CatalogWaiter waiter : ready) {
       if (waiter.awaitsCatalog()) {
         waiter.catalogRefreshed(now);
       }
     }
-    if (!isAsking) {
-      ask(now);
+    if (!isFetching) {
+      fetch(now);
     }
   }
 
   /// Returns whether a client that has never reached a node should stop waiting.
-  private boolean isInVain(long nowNanos) {
+  private boolean shouldStopWaiting(long nowNanos) {
     List<RequestChannel> sources = sources(nowNanos);
     if (!sources.stream().allMatch(peer -> peer.isRefusing())) {
       refusedSinceNanos = nowNanos;
@@ -277,28 +277,28 @@ public final class CatalogCache extends TimedTask {
         || sources.stream().allMatch(peer -> peer.isUnknownHost());
   }
 
-  private static String lastError(Failure failure, @Nullable PendingOperation question) {
-    if (question == null || failure.reason() != Failure.Reason.UNAVAILABLE) {
+  private static String lastError(Failure failure, @Nullable PendingOperation request) {
+    if (request == null || failure.reason() != Failure.Reason.UNAVAILABLE) {
       return failure.message();
     }
-    RequestChannel node = question.node;
-    return question.lastError.isEmpty() && node != null
-        ? ErrorMessages.noAnswer(node, node.isOpen())
-        : question.lastError;
+    RequestChannel node = request.node;
+    return request.lastError.isEmpty() && node != null
+        ? ErrorMessages.noResponse(node, node.isOpen())
+        : request.lastError;
   }
 
   /// Fails the current waiters, because waiting longer would not help.
-  private void refuse(Reply.Failed why) {
-    isAsking = false;
-    List<CatalogWaiter> refused = asked;
-    asked = new ArrayList<>();
+  private void failWaiters(Reply.Failed why) {
+    isFetching = false;
+    List<CatalogWaiter> refused = currentWaiters;
+    currentWaiters = new ArrayList<>();
     for (CatalogWaiter waiter : refused) {
       if (waiter.awaitsCatalog()) {
         waiter.catalogRefused(why);
       }
     }
-    if (!isAsking) {
-      ask(dispatcher.now());
+    if (!isFetching) {
+      fetch(dispatcher.now());
     }
   }
 
@@ -306,14 +306,14 @@ public final class CatalogCache extends TimedTask {
   private void failed(long nowNanos) {
     failures++;
     if (failures % sources(nowNanos).size() == 0) {
-      rest(nowNanos);
+      scheduleRetry(nowNanos);
     } else {
-      isAsking = false;
-      ask(nowNanos);
+      isFetching = false;
+      fetch(nowNanos);
     }
   }
 
-  private void rest(long nowNanos) {
+  private void scheduleRetry(long nowNanos) {
     dispatcher
         .queue()
         .set(this, nowNanos + 1 + dispatcher.channels().backoff().delayNanos(failures));
@@ -358,16 +358,16 @@ public final class CatalogCache extends TimedTask {
     if (view == null && sites.isProbing()) {
       return;
     }
-    if (view == null && sites.isToBeFound(catalog)) {
+    if (view == null && sites.needsProbing(catalog)) {
       dispatcher.channels().follow(catalog, dispatcher.config().seeds());
       sites.find(
           catalog,
           () -> {
-            place(catalog);
+            activate(catalog);
             settle(dispatcher.now());
           });
     } else {
-      place(catalog);
+      activate(catalog);
     }
   }
 
@@ -379,19 +379,19 @@ public final class CatalogCache extends TimedTask {
           () -> {
             CatalogView known = view;
             if (known != null && !known.site().equals(sites.site(known.catalog()))) {
-              place(known.catalog());
+              activate(known.catalog());
             }
           });
     }
   }
 
-  private void place(Catalog catalog) {
+  private void activate(Catalog catalog) {
     view = new CatalogView(catalog, dispatcher.channels(), sites.site(catalog), view);
     dispatcher.channels().follow(catalog, dispatcher.config().seeds());
     Set<String> addresses = new HashSet<>();
     catalog.members().stream().map(Member::address).forEach(addresses::add);
     dispatcher.channels().retain(addresses);
-    news.accept(catalog);
+    catalogListener.accept(catalog);
   }
 
   /// Returns whether the cached catalog includes every change that this client knows of.

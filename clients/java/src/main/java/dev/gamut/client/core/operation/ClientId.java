@@ -48,7 +48,7 @@ final class ClientId {
   }
 
   /// Starts a write and returns its sequence number.
-  long begin() {
+  long nextSequence() {
     if (spread() == (long) finished.length * Long.SIZE) {
       grow();
     }

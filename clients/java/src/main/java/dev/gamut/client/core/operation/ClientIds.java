@@ -32,11 +32,11 @@ public final class ClientIds extends TimedTask {
   private @Nullable ClientId own;
   private List<PendingOperation> waiting = new ArrayList<>();
   private @Nullable ClientId current;
-  private boolean isAsking;
-  private long askedAtNanos;
+  private boolean isRequesting;
+  private long requestedAtNanos;
 
   /// When the current ID was requested.
-  private long grantAskedAtNanos;
+  private long grantRequestedAtNanos;
 
   private int failures;
 
@@ -47,7 +47,7 @@ public final class ClientIds extends TimedTask {
 
   /// Returns a random client ID above all that the catalog grants. Among 2^55 values, collisions
   /// are negligible.
-  private ClientId selfMade() {
+  private ClientId randomId() {
     long random =
         WriteName.OWN_CLIENT_MIN | dispatcher.channels().random().below(WriteName.OWN_CLIENT_MIN);
     return new ClientId(random, HybridTime.ZERO, Long.MAX_VALUE);
@@ -55,36 +55,36 @@ public final class ClientIds extends TimedTask {
 
   /// Assigns an operation ID to a write. Returns false if the write must wait for a client ID that
   /// is valid until its deadline.
-  boolean name(PendingOperation write, Route route, long nowNanos) {
+  boolean assignId(PendingOperation write, Route route, long nowNanos) {
     if (route.isLeaderless()) {
-      nameAlone(write);
+      assignRandomId(write);
       return true;
     }
-    return name(write, nowNanos);
+    return assignId(write, nowNanos);
   }
 
-  private void nameAlone(PendingOperation write) {
+  private void assignRandomId(PendingOperation write) {
     ClientId id = own;
     if (id == null || SPREAD_RENEWED.isReachedBy(id.spread())) {
-      id = selfMade();
+      id = randomId();
       own = id;
     }
     write.client = id;
-    write.sequence = id.begin();
+    write.sequence = id.nextSequence();
   }
 
-  private boolean name(PendingOperation write, long nowNanos) {
+  private boolean assignId(PendingOperation write, long nowNanos) {
     ClientId id = current;
     boolean isOutlived = id != null && id.expiresAtNanos() <= write.deadlineNanos;
-    if (id == null || isOutlived || isWorn(id, nowNanos)) {
-      ask(nowNanos);
+    if (id == null || isOutlived || needsRenewal(id, nowNanos)) {
+      requestGrant(nowNanos);
     }
     if (id == null || isOutlived || id.spread() >= SPREAD_MAX) {
       waiting.add(write);
       return false;
     }
     write.client = id;
-    write.sequence = id.begin();
+    write.sequence = id.nextSequence();
     return true;
   }
 
@@ -96,29 +96,29 @@ public final class ClientIds extends TimedTask {
     }
   }
 
-  private boolean isWorn(ClientId id, long nowNanos) {
-    return nowNanos >= grantAskedAtNanos + lifetimeNanos / 2
+  private boolean needsRenewal(ClientId id, long nowNanos) {
+    return nowNanos >= grantRequestedAtNanos + lifetimeNanos / 2
         || SPREAD_RENEWED.isReachedBy(id.spread());
   }
 
   /// Retries a failed request for a client ID.
   @Override
   public void fire(long nowNanos) {
-    isAsking = false;
+    isRequesting = false;
     waiting.removeIf(PendingOperation::isDone);
     if (!waiting.isEmpty()) {
-      ask(nowNanos);
+      requestGrant(nowNanos);
     }
   }
 
-  private void ask(long nowNanos) {
-    if (isAsking) {
+  private void requestGrant(long nowNanos) {
+    if (isRequesting) {
       return;
     }
-    isAsking = true;
-    askedAtNanos = nowNanos;
+    isRequesting = true;
+    requestedAtNanos = nowNanos;
     Operation grant = new CatalogChange.GrantClient(dispatcher.config().clientLifetimeMillis());
-    dispatcher.askCatalog(
+    dispatcher.sendToCatalog(
         grant,
         nowNanos
             + dispatcher
@@ -136,11 +136,11 @@ public final class ClientIds extends TimedTask {
       return;
     }
     failures = 0;
-    isAsking = false;
-    grantAskedAtNanos = askedAtNanos;
+    isRequesting = false;
+    grantRequestedAtNanos = requestedAtNanos;
     // The ID expires earlier on nodes whose clocks are ahead of the granting node's.
     long usableNanos = lifetimeNanos - lifetimeNanos / 10;
-    current = new ClientId(granted.client(), granted.expires(), askedAtNanos + usableNanos);
+    current = new ClientId(granted.client(), granted.expires(), requestedAtNanos + usableNanos);
     List<PendingOperation> ready = waiting;
     waiting = new ArrayList<>();
     for (PendingOperation write : ready) {

@@ -37,7 +37,7 @@ final class CoordinatorFailover {
         && pending.state == PendingOperation.State.RETRY
         && hasFailed(chosen, route, latest)) {
       // A replica that was unreachable is avoided until it responds.
-      route.unreachable(nowNanos).forEach(node -> pending.dispatcher.tryAgain(node, nowNanos));
+      route.unreachable(nowNanos).forEach(node -> pending.dispatcher.probeIfDue(node, nowNanos));
     }
     if (chosen == null
         || latest == null
@@ -90,7 +90,7 @@ final class CoordinatorFailover {
   static boolean isHarmedByRetry(OperationAttempt attempt) {
     PendingOperation pending = attempt.pending;
     return pending.operation instanceof Operation.Write
-        && (!pending.isNamed || mayReadFirst(pending))
+        && (!pending.needsOperationId || mayReadFirst(pending))
         && pending.isCallersFirst()
         && attempt.isSent()
         && !attempt.followsOwnAttempt
@@ -123,7 +123,7 @@ final class CoordinatorFailover {
     }
     if (FORGOTTEN.equals(result)) {
       // A first attempt also starts a lookup if the lookup of a later one has overtaken it.
-      return (attempt.followsOwnAttempt || attempt.pending.isNamed)
+      return (attempt.followsOwnAttempt || attempt.pending.needsOperationId)
           && !attempt.pending.outcome.hasLostAttempt();
     }
     return attempt.followsOwnAttempt && NOT_FOUND_YET.equals(result) && isConditional(attempt);
@@ -170,7 +170,7 @@ final class CoordinatorFailover {
       pending.blockedLookupNanos = Math.max(pending.blockedLookupNanos, nanos);
     }
     // A node that forwarded the attempt can report an unknown outcome while it is still in transit.
-    pending.hasSoleAttempt &= attempt.passOn && !(result instanceof Result.Refused);
+    pending.hasSoleAttempt &= attempt.isForwarded && !(result instanceof Result.Refused);
     return isBlocked && !pending.isCallersFirst() ? NOT_FOUND_YET : meant;
   }
 }

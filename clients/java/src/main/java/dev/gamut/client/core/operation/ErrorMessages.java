@@ -47,7 +47,7 @@ public final class ErrorMessages {
             "%d of %d nodes %s reachable; ", count, nodes.size(), count == 1 ? "is" : "are");
   }
 
-  static String noAnswer(RequestChannel peer, boolean wasSent) {
+  static String noResponse(RequestChannel peer, boolean wasSent) {
     return peer.address()
         + (wasSent ? " did not respond" : " did not accept a connection")
         + " in time";
@@ -88,7 +88,7 @@ public final class ErrorMessages {
     return Reply.Failed.of(Reason.UNAVAILABLE, "not executed: " + why);
   }
 
-  public static Reply resumeRefused(MalformedException problem) {
+  public static Reply invalidResumeToken(MalformedException problem) {
     return Reply.Failed.of(
         Reason.BAD_REQUEST,
         "the resume token is not valid for this scan: "
@@ -155,12 +155,13 @@ public final class ErrorMessages {
   ///
   /// @param answering a description of how many nodes are reachable; empty if all are
   static Reply unavailable(PendingOperation pending, String answering, String catalogTrouble) {
-    boolean isOverloaded = pending.retryCharged && pending.lastRefusal == Result.Reason.OVERLOADED;
-    if (pending.isLasting) {
+    boolean isOverloaded =
+        pending.retryCharged && pending.lastRejection == Result.Reason.OVERLOADED;
+    if (pending.isPermanentError) {
       Reason lasting = isOverloaded ? Reason.OVERLOADED : Reason.UNAVAILABLE;
       return Reply.Failed.of(lasting, "not executed: " + pending.lastError);
     }
-    boolean isReadOnly = pending.lastRefusal == Result.Reason.READ_ONLY;
+    boolean isReadOnly = pending.lastRejection == Result.Reason.READ_ONLY;
     String why =
         switch (pending.state) {
           case CATALOG ->
@@ -201,7 +202,7 @@ public final class ErrorMessages {
     return Reply.Failed.of(reason, message.isEmpty() ? lastError(peer, result) : message);
   }
 
-  public static Reply cutAlready(Table table) {
+  public static Reply alreadySplit(Table table) {
     return Reply.Failed.of(
         Reason.TABLE_EXISTS,
         "table '" + table.name() + "' is already partitioned: another import or write came first");

@@ -52,7 +52,7 @@ final class OperationAttempt extends ChannelRequest {
   final @Nullable OperationAttempt earlier;
 
   /// Whether the node is asked to forward the request to a node that can execute it.
-  final boolean passOn;
+  final boolean isForwarded;
 
   /// Whether it was sent as a retry only because of this client's earlier attempts.
   boolean followsOwnAttempt;
@@ -70,11 +70,11 @@ final class OperationAttempt extends ChannelRequest {
   private Frontier sentGaps = Frontier.EMPTY;
 
   OperationAttempt(
-      PendingOperation pending, RequestChannel peer, @Nullable Route route, boolean passOn) {
+      PendingOperation pending, RequestChannel peer, @Nullable Route route, boolean isForwarded) {
     this.pending = pending;
     this.peer = peer;
     this.route = route;
-    this.passOn = passOn;
+    this.isForwarded = isForwarded;
     this.earlier = pending.latest;
   }
 
@@ -113,7 +113,7 @@ final class OperationAttempt extends ChannelRequest {
   }
 
   /// Reports to the call's observer why another attempt is needed.
-  void inVain(Enum<?> reason, long pauseMillis) {
+  void reportRetry(Enum<?> reason, long pauseMillis) {
     SessionView session = pending.terms.session();
     if (session != null) {
       session.retried(peer.address(), reason, pauseMillis);
@@ -160,7 +160,7 @@ final class OperationAttempt extends ChannelRequest {
             pending.ageNanos(nowNanos),
             pending.transitNanos(nowNanos),
             SiteConfinement.isOfSite(this, nowNanos)),
-        passOn);
+        isForwarded);
   }
 
   /// Returns the session state to send. If the table may have been replaced, a follower that has
@@ -333,7 +333,7 @@ final class OperationAttempt extends ChannelRequest {
 
   @Override
   protected boolean needsProbe() {
-    return passOn || pending.needsNewId || CoordinatorFailover.isIrreplaceable(this);
+    return isForwarded || pending.needsNewId || CoordinatorFailover.isIrreplaceable(this);
   }
 
   @Override

@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
 /// outcome may be reported.
 public final class OperationDispatcher {
   /// The reply to an item operation whose table was dropped before the operation was executed.
-  public static final Reply TABLE_GONE =
+  public static final Reply TABLE_DROPPED =
       new Reply.Part(Result.Refused.of(Result.Reason.NOT_FOUND, "the table was dropped"));
 
   /// After this time, an operation checks for cancellation before it is retried.
-  private static final long WANTED_NANOS = 300_000_000;
+  private static final long CANCELLATION_CHECK_NANOS = 300_000_000;
 
   /// How long that check waits for a cancellation to arrive.
   private static final long CANCELLATION_NANOS = 50_000_000;
@@ -140,29 +140,29 @@ public final class OperationDispatcher {
       return;
     }
     budget.earn();
-    pending.wantedAtNanos = channels.now();
+    pending.cancellationCheckNanos = channels.now();
     Cancellation cancellation = pending.cancellation;
     if (cancellation != null && cancellation.isCancelled()) {
-      giveUp(pending);
+      abort(pending);
       return;
     }
     if (cancellation != null) {
       cancellation.add(pending);
     }
-    route(pending, pending.wantedAtNanos);
+    route(pending, pending.cancellationCheckNanos);
   }
 
   /// Sends one attempt to one node. Such internal requests are exempt from the pending size limit.
-  public PendingOperation askNode(
-      RequestChannel node, Operation.NodeRead question, long deadlineNanos, Consumer<Reply> done) {
-    PendingOperation pending = prepare(spec(question, deadlineNanos), done);
+  public PendingOperation sendToNode(
+      RequestChannel node, Operation.NodeRead request, long deadlineNanos, Consumer<Reply> done) {
+    PendingOperation pending = prepare(spec(request, deadlineNanos), done);
     pending.node = node;
     begin(pending);
     return pending;
   }
 
   /// Sends an internal request to the catalog's Raft group, exempt from the pending size limit.
-  public PendingOperation askCatalog(
+  public PendingOperation sendToCatalog(
       Operation operation, long deadlineNanos, Consumer<Reply> done) {
     PendingOperation pending = prepare(spec(operation, deadlineNanos), done);
     begin(pending);
@@ -189,7 +189,7 @@ public final class OperationDispatcher {
 
   void route(PendingOperation pending, long nowNanos) {
     if (isClosed) {
-      giveUp(pending);
+      abort(pending);
       return;
     }
     RequestChannel node = pending.node;
@@ -208,7 +208,9 @@ public final class OperationDispatcher {
       noTable(pending);
       return;
     }
-    if (pending.isNamed && pending.client == null && !clientIds.name(pending, route, nowNanos)) {
+    if (pending.needsOperationId
+        && pending.client == null
+        && !clientIds.assignId(pending, route, nowNanos)) {
       pending.state = State.CLIENT_ID;
       queue.set(pending, pending.deadlineNanos);
       return;
@@ -224,7 +226,7 @@ public final class OperationDispatcher {
     if (peer == null) {
       pending.retryCharged = false;
       long usableAt = replica == null ? route.usableAtNanos() : replica.usableAtNanos();
-      rest(pending, Math.max(1, usableAt - nowNanos), nowNanos);
+      scheduleRetry(pending, Math.max(1, usableAt - nowNanos), nowNanos);
       return;
     }
     send(pending, peer, route, nowNanos);
@@ -237,7 +239,7 @@ public final class OperationDispatcher {
     }
     if (pending.cancellation != null
         && !pending.cancellation.isLocal()
-        && nowNanos - pending.wantedAtNanos > WANTED_NANOS) {
+        && nowNanos - pending.cancellationCheckNanos > CANCELLATION_CHECK_NANOS) {
       awaitCancellation(pending, nowNanos);
       return;
     }
@@ -245,21 +247,21 @@ public final class OperationDispatcher {
       SiteConfinement.divert(pending, route, peer, nowNanos);
       return;
     }
-    boolean passOn = route != null && route.passesOn(pending, peer, nowNanos);
-    OperationAttempt attempt = new OperationAttempt(pending, peer, route, passOn);
+    boolean isForwarded = route != null && route.mustForward(pending, peer, nowNanos);
+    OperationAttempt attempt = new OperationAttempt(pending, peer, route, isForwarded);
     pending.latest = attempt;
     pending.state = State.ANSWER;
     timeouts.begin(pending, route, nowNanos);
     peer.enqueue(attempt);
-    if (route != null && passOn) {
-      route.missing(peer).forEach(missed -> tryAgain(missed, nowNanos));
+    if (route != null && isForwarded) {
+      route.forwardingTargets(peer).forEach(missed -> probeIfDue(missed, nowNanos));
     }
   }
 
   /// Delays a retry so that a cancellation can arrive. If this process was paused, as by SIGSTOP,
   /// the caller's disconnect is processed only after the timers and responses that trigger retries.
   private void awaitCancellation(PendingOperation pending, long nowNanos) {
-    pending.wantedAtNanos = nowNanos;
+    pending.cancellationCheckNanos = nowNanos;
     pending.retryCharged = false;
     pending.state = State.RETRY;
     waitUntil(pending, nowNanos + CANCELLATION_NANOS);
@@ -267,7 +269,7 @@ public final class OperationDispatcher {
 
   /// Probes an unreachable node, if a probe is due. Once the node responds, requests go to it
   /// directly instead of being forwarded by other nodes.
-  public void tryAgain(RequestChannel missed, long nowNanos) {
+  public void probeIfDue(RequestChannel missed, long nowNanos) {
     if (missed.isToBeTried(nowNanos)) {
       probe(missed, nowNanos);
     }
@@ -277,7 +279,7 @@ public final class OperationDispatcher {
     CatalogView view = catalog.view();
     long known = view == null ? 0 : view.catalog().version();
     long deadline = nowNanos + 3 * config.attemptTimeoutNanos();
-    askNode(node, new Operation.GetCatalog(known), deadline, unused -> {});
+    sendToNode(node, new Operation.GetCatalog(known), deadline, unused -> {});
   }
 
   void waitUntil(PendingOperation pending, long atNanos) {
@@ -297,8 +299,8 @@ public final class OperationDispatcher {
     if (route != null && latest != null && route.isSameAs(latest.route)) {
       // Either the rejecting node and the catalog's source disagree, and will converge, or the node
       // has no such replica and another node does.
-      route.turnFrom(latest.peer, nowNanos);
-      rest(pending, 0, nowNanos);
+      route.avoidNode(latest.peer, nowNanos);
+      scheduleRetry(pending, 0, nowNanos);
     } else {
       route(pending, nowNanos);
     }
@@ -309,7 +311,7 @@ public final class OperationDispatcher {
   /// Schedules the next attempt after `atLeastNanos` plus a random backoff. The delay is limited to
   /// half of the remaining time, unless a node requested more. No attempt is sent just before the
   /// deadline, because its response would be late and leave the outcome unknown.
-  void rest(PendingOperation pending, long atLeastNanos, long nowNanos) {
+  void scheduleRetry(PendingOperation pending, long atLeastNanos, long nowNanos) {
     long left = pending.deadlineNanos - nowNanos;
     long delay = atLeastNanos + channels.backoff().delayNanos(pending.backoffs++);
     delay = Math.max(atLeastNanos, Math.min(delay, left / 2));
@@ -327,13 +329,13 @@ public final class OperationDispatcher {
       pending.state = State.ANSWER;
       queue.set(pending, pending.deadlineNanos);
     } else {
-      giveUp(pending);
+      abort(pending);
     }
   }
 
   /// Ends an operation with a failure, or with an unknown outcome if it may have been applied.
-  void giveUp(PendingOperation pending) {
-    switch (pending.outcome.giveUp()) {
+  void abort(PendingOperation pending) {
+    switch (pending.outcome.finalVerdict()) {
       case FAILED -> finish(pending, isClosed ? ErrorMessages.closed() : unavailable(pending));
       case UNKNOWN, SETTLED, TRY_AGAIN, WAIT -> finish(pending, unknown(pending));
     }
@@ -354,7 +356,7 @@ public final class OperationDispatcher {
 
   private void noTable(PendingOperation pending) {
     if (pending.outcome.isCertain()) {
-      finish(pending, TABLE_GONE);
+      finish(pending, TABLE_DROPPED);
       return;
     }
     if (pending.operation instanceof Operation.OfTransaction && pending.outcome.outstanding() > 0) {
@@ -364,8 +366,8 @@ public final class OperationDispatcher {
       return;
     }
     CatalogView view = catalog.view();
-    PendingOperation.Spec again = view == null ? null : view.afterReplacement(pending);
-    if (again == null) {
+    PendingOperation.Spec retry = view == null ? null : view.afterReplacement(pending);
+    if (retry == null) {
       // An attempt that is still in flight can report that it was applied or rejected.
       endWithoutRetry(pending);
       return;
@@ -373,11 +375,11 @@ public final class OperationDispatcher {
     if (timeouts.awaitsReplacedTable(pending, now())) {
       pending.retryCharged = false;
       pending.backoffs = 0;
-      rest(pending, 0, now());
+      scheduleRetry(pending, 0, now());
       return;
     }
-    PendingOperation next = prepare(again, pending.done);
-    next.takeOver(pending);
+    PendingOperation next = prepare(retry, pending.done);
+    next.continueFrom(pending);
     release(pending);
     begin(next);
   }

@@ -92,7 +92,7 @@ public final class OutcomeTracker {
   }
 
   /// Returns the verdict when no further attempt is possible.
-  Verdict giveUp() {
+  Verdict finalVerdict() {
     return isCertain() ? Verdict.FAILED : Verdict.UNKNOWN;
   }
 

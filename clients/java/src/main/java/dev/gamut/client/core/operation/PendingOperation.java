@@ -49,7 +49,7 @@ public final class PendingOperation extends CatalogWaiter {
 
   /// Whether this client must assign an operation ID, because the operation is not idempotent and
   /// its caller has supplied none.
-  final boolean isNamed;
+  final boolean needsOperationId;
 
   /// The table and key; null if the operation does not address an item.
   final @Nullable Where where;
@@ -92,7 +92,7 @@ public final class PendingOperation extends CatalogWaiter {
   /// need it.
   private final @Nullable AttemptAge age;
 
-  long begunNanos;
+  long submittedNanos;
   private long firstSentNanos;
 
   /// The route whose leader this operation is waiting for, if any.
@@ -102,7 +102,7 @@ public final class PendingOperation extends CatalogWaiter {
   long attemptAtNanos;
 
   /// When the operation was submitted, or last waited for a cancellation.
-  long wantedAtNanos;
+  long cancellationCheckNanos;
 
   int backoffs;
   int hintsFollowed;
@@ -147,21 +147,21 @@ public final class PendingOperation extends CatalogWaiter {
   boolean missedSessionPast;
 
   /// The reason for `lastError` if it was a rejection; otherwise null.
-  Result.@Nullable Reason lastRefusal;
+  Result.@Nullable Reason lastRejection;
 
   /// Whether a retry would fail with the same error.
-  boolean isLasting;
+  boolean isPermanentError;
 
   PendingOperation(OperationDispatcher dispatcher, Spec spec, Consumer<Reply> done) {
     this.dispatcher = dispatcher;
     this.operation = spec.operation();
-    this.isNamed = operation.kind().isNamed() && spec.name() == null;
+    this.needsOperationId = operation.kind().isNamed() && spec.name() == null;
     this.terms = spec.terms();
     this.deadlineNanos = spec.deadlineNanos();
     this.where = spec.where();
     this.name = spec.name();
     this.age = spec.age();
-    this.begunNanos = dispatcher.now();
+    this.submittedNanos = dispatcher.now();
     this.replica = spec.replica();
     this.cancellation = spec.cancellation();
     RequestShape stated = spec.stated();
@@ -218,8 +218,8 @@ public final class PendingOperation extends CatalogWaiter {
   public record Where(String table, TableId id, PartitionBy order, Bytes encodedKey) {}
 
   /// Returns this operation's properties with another operation and location.
-  Spec spec(Operation other, Where there) {
-    return new Spec(other, terms, deadlineNanos, there, name, age, null, cancellation, shape);
+  Spec spec(Operation other, Where location) {
+    return new Spec(other, terms, deadlineNanos, location, name, age, null, cancellation, shape);
   }
 
   /// Adopts the TTLs of the catalog that routes the next attempt. A write that may have been
@@ -259,12 +259,12 @@ public final class PendingOperation extends CatalogWaiter {
   }
 
   /// Continues a write that may have been applied, under the same operation ID.
-  void takeOver(PendingOperation earlier) {
+  void continueFrom(PendingOperation earlier) {
     scope = earlier.scope;
     client = earlier.client;
     sequence = earlier.sequence;
-    wantedAtNanos = earlier.wantedAtNanos;
-    begunNanos = earlier.begunNanos;
+    cancellationCheckNanos = earlier.cancellationCheckNanos;
+    submittedNanos = earlier.submittedNanos;
     firstSentNanos = earlier.firstSentNanos;
     outcome.sent();
     outcome.lost(earlier.outcome.cause());
@@ -307,7 +307,7 @@ public final class PendingOperation extends CatalogWaiter {
     }
     return age == null || name == null
         ? Math.max(1, nowNanos - firstSentNanos)
-        : Math.max(1, age.nanos() + nowNanos - begunNanos);
+        : Math.max(1, age.nanos() + nowNanos - submittedNanos);
   }
 
   /// Returns how long a first attempt has been in transit, during which another caller may have
@@ -322,7 +322,7 @@ public final class PendingOperation extends CatalogWaiter {
     if (age == null) {
       return blockedLookupNanos > 0 ? 1 : 0;
     }
-    return name == null ? 1 : Math.max(1, age.nanos() + nowNanos - begunNanos);
+    return name == null ? 1 : Math.max(1, age.nanos() + nowNanos - submittedNanos);
   }
 
   /// Returns the table whose share of the client's capacity this operation uses.
@@ -350,14 +350,14 @@ public final class PendingOperation extends CatalogWaiter {
         || (attempt.earlier != null && Defect.RETRY_WITH_NEW_OPERATION_ID.isPlanted())) {
       needsNewId = false;
       id.finish(sequence);
-      sequence = id.begin();
+      sequence = id.nextSequence();
     }
     return id.name(sequence);
   }
 
   @Override
   public void fire(long nowNanos) {
-    dispatcher.steps().run(this, () -> dispatcher.timeouts().timeHasCome(this, nowNanos));
+    dispatcher.steps().run(this, () -> dispatcher.timeouts().timerFired(this, nowNanos));
   }
 
   /// Ends the operation as if its deadline had passed.
@@ -369,7 +369,7 @@ public final class PendingOperation extends CatalogWaiter {
 
   @Override
   public void abandon() {
-    dispatcher.giveUp(this);
+    dispatcher.abort(this);
   }
 
   @Override

@@ -55,7 +55,7 @@ final class RetryHandler {
       dispatcher.clientIds().expired(client);
     }
     if (Result.Refused.NEVER_CARRIED_OUT.equals(result)) {
-      dispatcher.finish(pending, OperationDispatcher.TABLE_GONE);
+      dispatcher.finish(pending, OperationDispatcher.TABLE_DROPPED);
       return;
     }
     OutcomeTracker.Verdict verdict = pending.outcome.answered(result);
@@ -65,7 +65,7 @@ final class RetryHandler {
     }
     if (mayLackUser(pending, result)) {
       pending.unknownUserRetries++;
-      tryAgain(attempt, result);
+      retry(attempt, result);
       return;
     }
     switch (verdict) {
@@ -73,18 +73,18 @@ final class RetryHandler {
       case FAILED -> {
         boolean mayBeRenamed = mayUsePreviousName(attempt, result);
         if (mayBeRenamed && !isCurrent(attempt)) {
-          tryAgain(attempt, result);
+          retry(attempt, result);
         } else if (mayBeRenamed && !pending.hasVerifiedName) {
           pending.hasVerifiedName = true;
-          note(attempt, result);
-          catalog.askFirst(attempt.peer);
+          recordError(attempt, result);
+          catalog.preferSource(attempt.peer);
           dispatcher.awaitCatalog(pending, dispatcher.now());
         } else {
           dispatcher.finish(pending, ErrorMessages.refused(pending, attempt.peer, result));
         }
       }
       case UNKNOWN -> dispatcher.finish(pending, OperationDispatcher.unknown(pending));
-      case TRY_AGAIN -> tryAgain(attempt, result);
+      case TRY_AGAIN -> retry(attempt, result);
       case WAIT -> dispatcher.endWithoutRetry(pending);
     }
   }
@@ -145,8 +145,8 @@ final class RetryHandler {
     pending.outcome.lost(Outcome.Cause.DISCONNECTED);
     if (isCurrent(attempt)) {
       pending.lastError = lastError;
-      attempt.inVain(Outcome.Cause.DISCONNECTED, 0);
-      elsewhere(attempt, true);
+      attempt.reportRetry(Outcome.Cause.DISCONNECTED, 0);
+      retryElsewhere(attempt, true);
     }
   }
 
@@ -156,16 +156,16 @@ final class RetryHandler {
     PendingOperation pending = attempt.pending;
     boolean isAwaited = dispatcher.timeouts().awaitsRejection(attempt, dispatcher.now());
     if (!pending.isDone()
-        && (isAwaited || attempt.passOn || CoordinatorFailover.isIrreplaceable(attempt))) {
+        && (isAwaited || attempt.isForwarded || CoordinatorFailover.isIrreplaceable(attempt))) {
       // The node may only be waiting for others. Any response keeps the connection open.
       dispatcher.probe(attempt.peer, dispatcher.now());
     }
     if (pending.isDone() || isAwaited || !isCurrent(attempt) || pending.node != null) {
       return;
     }
-    pending.lastError = ErrorMessages.noAnswer(attempt.peer, true);
-    attempt.inVain(Outcome.Cause.TIMED_OUT, 0);
-    turnFrom(attempt);
+    pending.lastError = ErrorMessages.noResponse(attempt.peer, true);
+    attempt.reportRetry(Outcome.Cause.TIMED_OUT, 0);
+    avoidNode(attempt);
     dispatcher.route(pending, dispatcher.now());
   }
 
@@ -173,8 +173,8 @@ final class RetryHandler {
   void unsent(OperationAttempt attempt, String lastError) {
     if (!attempt.pending.isDone() && isCurrent(attempt)) {
       attempt.pending.lastError = lastError;
-      attempt.inVain(Result.Reason.NOT_REACHED, 0);
-      elsewhere(attempt, false);
+      attempt.reportRetry(Result.Reason.NOT_REACHED, 0);
+      retryElsewhere(attempt, false);
       if (attempt.route != null) {
         findEntryNode(dispatcher.now());
       }
@@ -185,7 +185,7 @@ final class RetryHandler {
   private void findEntryNode(long nowNanos) {
     CatalogView view = catalog.view();
     if (view != null && view.members().stream().noneMatch(node -> node.isInReach(nowNanos))) {
-      view.members().forEach(node -> dispatcher.tryAgain(node, nowNanos));
+      view.members().forEach(node -> dispatcher.probeIfDue(node, nowNanos));
     }
   }
 
@@ -198,60 +198,60 @@ final class RetryHandler {
     return pending.state == State.ANSWER && (latest == attempt || haveAllEnded);
   }
 
-  private void elsewhere(OperationAttempt attempt, boolean afterRest) {
+  private void retryElsewhere(OperationAttempt attempt, boolean withBackoff) {
     PendingOperation pending = attempt.pending;
     if (pending.node != null) {
-      dispatcher.giveUp(pending);
+      dispatcher.abort(pending);
       return;
     }
-    turnFrom(attempt);
+    avoidNode(attempt);
     pending.retryCharged = false;
-    if (afterRest) {
-      search(pending, 0, dispatcher.now());
+    if (withBackoff) {
+      awaitLeader(pending, 0, dispatcher.now());
     } else {
       dispatcher.route(pending, dispatcher.now());
     }
   }
 
-  void turnFrom(OperationAttempt attempt) {
+  void avoidNode(OperationAttempt attempt) {
     CatalogView view = catalog.view();
     Route route = view == null ? null : view.locate(attempt.pending);
     if (route != null) {
-      route.turnFrom(attempt.peer, dispatcher.now());
+      route.avoidNode(attempt.peer, dispatcher.now());
     }
   }
 
-  private void tryAgain(OperationAttempt attempt, Result result) {
+  private void retry(OperationAttempt attempt, Result result) {
     PendingOperation pending = attempt.pending;
     pending.hasIgnoredRejection = !isCurrent(attempt);
     if (pending.hasIgnoredRejection) {
       DefensiveBranch.SUPERSEDED_ATTEMPT_IGNORED.taken();
       return;
     }
-    note(attempt, result);
+    recordError(attempt, result);
     if (pending.node != null) {
       rejectedByOnlyNode(pending, result);
       return;
     }
     long now = dispatcher.now();
     if (!(result instanceof Result.Refused refused)) {
-      attempt.inVain(pending.outcome.cause(), 0);
-      elsewhere(attempt, true);
+      attempt.reportRetry(pending.outcome.cause(), 0);
+      retryElsewhere(attempt, true);
       return;
     }
-    attempt.inVain(refused.reason(), refused.retryAfterMillis());
+    attempt.reportRetry(refused.reason(), refused.retryAfterMillis());
     switch (refused.reason()) {
       case NOT_LEADER -> followLeader(attempt, refused, now);
       case STALE_EPOCH, NOT_FOUND -> {
         DefensiveBranch.STALE_ROUTE_REFRESHED.taken();
         if (refused.equals(Result.Refused.ALTERED)) {
-          catalog.askFirst(attempt.peer);
+          catalog.preferSource(attempt.peer);
         }
         dispatcher.awaitCatalog(pending, now);
       }
       case OVERLOADED, TOO_LATE -> {
         pending.retryCharged = true;
-        dispatcher.rest(pending, nanos(refused.retryAfterMillis()), now);
+        dispatcher.scheduleRetry(pending, nanos(refused.retryAfterMillis()), now);
       }
       case READ_ONLY,
           RECOVERING,
@@ -265,8 +265,8 @@ final class RetryHandler {
           CONDITION_REQUIRED,
           FENCED,
           OPERATION_ID_REUSED -> {
-        turnFrom(attempt);
-        dispatcher.rest(pending, nanos(refused.retryAfterMillis()), now);
+        avoidNode(attempt);
+        dispatcher.scheduleRetry(pending, nanos(refused.retryAfterMillis()), now);
       }
     }
   }
@@ -280,24 +280,24 @@ final class RetryHandler {
     if (isListing
         && result instanceof Result.Refused refused
         && refused.reason() == Result.Reason.OVERLOADED) {
-      dispatcher.rest(pending, nanos(refused.retryAfterMillis()), dispatcher.now());
+      dispatcher.scheduleRetry(pending, nanos(refused.retryAfterMillis()), dispatcher.now());
     } else {
-      dispatcher.giveUp(pending);
+      dispatcher.abort(pending);
     }
   }
 
   /// Records the error to report after a timeout. A leader hint or an expired deadline does not
   /// replace an earlier error, which is more likely to show the cause.
-  private static void note(OperationAttempt attempt, Result result) {
+  private static void recordError(OperationAttempt attempt, Result result) {
     PendingOperation pending = attempt.pending;
     Result.Refused refused = result instanceof Result.Refused it ? it : null;
     pending.missedSessionPast |= Result.Refused.BEHIND_SESSION.equals(refused);
-    boolean saysLittle =
+    boolean isUninformative =
         refused != null && (refused.leader() != null || refused.reason() == Result.Reason.TOO_LATE);
-    if (!saysLittle || pending.lastError.isEmpty()) {
+    if (!isUninformative || pending.lastError.isEmpty()) {
       pending.lastError = ErrorMessages.lastError(attempt.peer, result);
-      pending.lastRefusal = refused == null ? null : refused.reason();
-      pending.isLasting = refused != null && refused.isLasting();
+      pending.lastRejection = refused == null ? null : refused.reason();
+      pending.isPermanentError = refused != null && refused.isLasting();
     }
   }
 
@@ -312,8 +312,8 @@ final class RetryHandler {
       return;
     }
     if (route != null && hinted != null && hinted != attempt.peer) {
-      route.leads(pending, hinted);
-      if (!attempt.passOn
+      route.recordLeaderHint(pending, hinted);
+      if (!attempt.isForwarded
           && !hinted.isInReach(nowNanos)
           && !HINTS_MAX.isReachedBy(pending.hintsFollowed)) {
         // The node that sent the hint can forward the request to the unreachable leader.
@@ -332,30 +332,30 @@ final class RetryHandler {
       }
       // Nodes whose hints point at each other need time to agree on a leader.
       route.addSearching(pending);
-      dispatcher.rest(pending, nanos(refused.retryAfterMillis()), nowNanos);
+      dispatcher.scheduleRetry(pending, nanos(refused.retryAfterMillis()), nowNanos);
       return;
     }
     if (route != null) {
-      route.turnFrom(attempt.peer, nowNanos);
+      route.avoidNode(attempt.peer, nowNanos);
     }
-    search(pending, nanos(refused.retryAfterMillis()), nowNanos);
+    awaitLeader(pending, nanos(refused.retryAfterMillis()), nowNanos);
   }
 
   /// Backs off until the delay ends or another operation finds the leader, since a node requests
   /// this delay only for lack of a leader. A few operations retry frequently, so that the end of an
   /// election is noticed soon. If all did, they would overload the nodes that hold the election.
-  private void search(PendingOperation pending, long atLeastNanos, long nowNanos) {
+  private void awaitLeader(PendingOperation pending, long atLeastNanos, long nowNanos) {
     CatalogView view = catalog.view();
     Route route = view == null ? null : view.locate(pending);
     if (route == null) {
-      dispatcher.rest(pending, atLeastNanos, nowNanos);
+      dispatcher.scheduleRetry(pending, atLeastNanos, nowNanos);
       return;
     }
     route.addSearching(pending);
     if (route.isScout(pending)) {
       pending.backoffs = Math.min(pending.backoffs, SCOUT_BACKOFFS_MAX);
     }
-    dispatcher.rest(pending, atLeastNanos, nowNanos);
+    dispatcher.scheduleRetry(pending, atLeastNanos, nowNanos);
   }
 
   private static long nanos(long millis) {

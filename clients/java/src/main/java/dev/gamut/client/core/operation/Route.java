@@ -35,7 +35,7 @@ public final class Route {
   private final List<RequestChannel> replicas;
 
   /// The replicas that store the whole partition, which excludes handoff nodes and rebuilds.
-  private final List<RequestChannel> whole;
+  private final List<RequestChannel> completeReplicas;
 
   /// The replicas in the client's site, or all replicas if it has none. `far` has the others.
   private final List<RequestChannel> near;
@@ -43,12 +43,12 @@ public final class Route {
   private final List<RequestChannel> far;
 
   /// The replicas among which `preferred` rotates.
-  private final List<RequestChannel> home;
+  private final List<RequestChannel> rotation;
 
   private final boolean isOfSites;
 
   /// The complete replicas that are also in `near`.
-  private final List<RequestChannel> wholeNear;
+  private final List<RequestChannel> completeNear;
 
   /// All members of the cluster. Any of them can forward a request to a replica.
   private final List<RequestChannel> members;
@@ -59,7 +59,7 @@ public final class Route {
   private @Nullable RequestChannel leader;
 
   /// When a replica last failed an operation.
-  private long turnedAtNanos;
+  private long failedAtNanos;
 
   private final LatencyEstimate latency = new LatencyEstimate(0.98);
 
@@ -87,7 +87,8 @@ public final class Route {
       Nearness nearness) {
     this.descriptor = descriptor;
     this.replicas = List.copyOf(replicas);
-    this.whole = descriptor == null ? this.replicas : whole(descriptor, this.replicas);
+    this.completeReplicas =
+        descriptor == null ? this.replicas : completeReplicas(descriptor, this.replicas);
     this.members = List.copyOf(members);
     List<RequestChannel> inSite =
         coordinators(descriptor, this.replicas).stream()
@@ -95,23 +96,23 @@ public final class Route {
             .toList();
     this.near = inSite.isEmpty() ? this.replicas : inSite;
     this.far = this.replicas.stream().filter(peer -> !near.contains(peer)).toList();
-    this.home = isLeaderless() ? near : this.replicas;
+    this.rotation = isLeaderless() ? near : this.replicas;
     this.isOfSites = nearness.isOfSites();
-    this.wholeNear = whole.stream().filter(near::contains).toList();
-    this.preferred = home.getFirst();
+    this.completeNear = completeReplicas.stream().filter(near::contains).toList();
+    this.preferred = rotation.getFirst();
     this.relay = (int) (partition().value() % members.size());
   }
 
   /// @param participants the channels in the order of the descriptor, replicas first
-  private static List<RequestChannel> whole(
+  private static List<RequestChannel> completeReplicas(
       PartitionDescriptor descriptor, List<RequestChannel> participants) {
-    List<RequestChannel> whole = new ArrayList<>();
+    List<RequestChannel> complete = new ArrayList<>();
     for (int i = 0; i < Math.min(descriptor.replicas().size(), participants.size()); i++) {
       if (!descriptor.isRebuilding(descriptor.replicas().get(i))) {
-        whole.add(participants.get(i));
+        complete.add(participants.get(i));
       }
     }
-    return whole;
+    return complete;
   }
 
   /// Returns the participants that accept requests.
@@ -157,9 +158,9 @@ public final class Route {
 
   /// Adopts the preferred replica of the route from an older catalog.
   void learnFrom(Route older) {
-    if (home.contains(older.preferred)) {
+    if (rotation.contains(older.preferred)) {
       preferred = older.preferred;
-      turnedAtNanos = older.turnedAtNanos;
+      failedAtNanos = older.failedAtNanos;
     }
   }
 
@@ -169,7 +170,7 @@ public final class Route {
 
   /// Records a leader hint. In a leaderless partition it applies only to the given operation, so
   /// that the others stay in their site.
-  void leads(PendingOperation pending, RequestChannel peer) {
+  void recordLeaderHint(PendingOperation pending, RequestChannel peer) {
     if (isLeaderless()) {
       pending.leader = peer;
     } else {
@@ -178,7 +179,7 @@ public final class Route {
   }
 
   void prefer(RequestChannel peer) {
-    if (!isLeaderless() || home.contains(peer)) {
+    if (!isLeaderless() || rotation.contains(peer)) {
       preferred = peer;
     }
   }
@@ -192,26 +193,29 @@ public final class Route {
 
   /// Returns whether a node must forward the operation, because it has no usable replica or the
   /// client cannot reach the leader.
-  boolean passesOn(PendingOperation pending, RequestChannel peer, long nowNanos) {
-    RequestChannel leads = isLeaderless() ? pending.leader : leader;
+  boolean mustForward(PendingOperation pending, RequestChannel peer, long nowNanos) {
+    RequestChannel knownLeader = isLeaderless() ? pending.leader : leader;
     return !replicas.contains(peer)
-        || (leads != null && leads != peer && !leads.isInReach(nowNanos))
+        || (knownLeader != null && knownLeader != peer && !knownLeader.isInReach(nowNanos))
         || isOnlyEntry(pending, peer, nowNanos);
   }
 
   /// Returns whether a node whose replica is joining or being rebuilt is the only one in reach.
   private boolean isOnlyEntry(PendingOperation pending, RequestChannel peer, long nowNanos) {
-    if (descriptor == null || !isLeaderless() || pending.replica != null || whole.contains(peer)) {
+    if (descriptor == null
+        || !isLeaderless()
+        || pending.replica != null
+        || completeReplicas.contains(peer)) {
       return false;
     }
     NodeId node = descriptor.participants().get(replicas.indexOf(peer));
     return (descriptor.isRebuilding(node) || descriptor.isGuest(node))
-        && whole.stream().noneMatch(other -> other.isInReach(nowNanos));
+        && completeReplicas.stream().noneMatch(other -> other.isInReach(nowNanos));
   }
 
   /// Returns the unreachable nodes on whose behalf the given node forwards requests.
-  List<RequestChannel> missing(RequestChannel passingOn) {
-    return replicas.contains(passingOn) && leader != null ? List.of(leader) : replicas;
+  List<RequestChannel> forwardingTargets(RequestChannel forwarder) {
+    return replicas.contains(forwarder) && leader != null ? List.of(leader) : replicas;
   }
 
   List<RequestChannel> unreachable(long nowNanos) {
@@ -219,14 +223,14 @@ public final class Route {
   }
 
   /// Prefers the next replica, unless another operation has already moved on from this one.
-  void turnFrom(RequestChannel peer, long nowNanos) {
-    turnedAtNanos = nowNanos;
+  void avoidNode(RequestChannel peer, long nowNanos) {
+    failedAtNanos = nowNanos;
     if (members.get(relay) == peer) {
       relay = (relay + 1) % members.size();
     }
     // An unreachable preferred replica is skipped, so the request went to another one.
-    if (preferred == peer || (!preferred.isInReach(nowNanos) && home.contains(peer))) {
-      preferred = home.get((home.indexOf(peer) + 1) % home.size());
+    if (preferred == peer || (!preferred.isInReach(nowNanos) && rotation.contains(peer))) {
+      preferred = rotation.get((rotation.indexOf(peer) + 1) % rotation.size());
     }
   }
 
@@ -265,10 +269,10 @@ public final class Route {
       return nearest;
     }
     if (isForAnyReplica(pending)) {
-      RequestChannel first = home.getFirst();
+      RequestChannel first = rotation.getFirst();
       if (isLeaderless()
           && preferred != first
-          && RETURN_NANOS.isReachedBy(nowNanos - turnedAtNanos)
+          && RETURN_NANOS.isReachedBy(nowNanos - failedAtNanos)
           && first.isFit(nowNanos)) {
         preferred = first;
         return first;
@@ -283,25 +287,27 @@ public final class Route {
 
   /// Returns a healthy replica with low latency, preferably in the client's site, or null.
   private @Nullable RequestChannel nearest(long nowNanos) {
-    RequestChannel inSite = nearest(wholeNear, nowNanos);
-    return inSite != null || staysInSite(nowNanos) ? inSite : nearest(whole, nowNanos);
+    RequestChannel inSite = nearest(completeNear, nowNanos);
+    return inSite != null || staysInSite(nowNanos) ? inSite : nearest(completeReplicas, nowNanos);
   }
 
   /// Rotates among the healthy replicas whose latency is close to the lowest. Occasionally it
   /// selects any healthy replica, in case that one has become faster.
   private @Nullable RequestChannel nearest(List<RequestChannel> among, long nowNanos) {
     turn++;
-    long soonest = Long.MAX_VALUE;
+    long lowestNanos = Long.MAX_VALUE;
     for (RequestChannel replica : among) {
       if (replica.isInReach(nowNanos) && replica.isUsable(nowNanos)) {
-        soonest = Math.min(soonest, replica.latencyNanos());
+        lowestNanos = Math.min(lowestNanos, replica.latencyNanos());
       }
     }
-    long most =
-        turn % ANY_ONE_IN.getInt() == 0 ? Long.MAX_VALUE : soonest + soonest / 2 + EQUAL_NANOS;
+    long limitNanos =
+        turn % ANY_ONE_IN.getInt() == 0
+            ? Long.MAX_VALUE
+            : lowestNanos + lowestNanos / 2 + EQUAL_NANOS;
     for (int i = 0; i < among.size(); i++) {
       RequestChannel replica = among.get(Math.floorMod(turn + i, among.size()));
-      if (replica.latencyNanos() <= most && replica.isFit(nowNanos)) {
+      if (replica.latencyNanos() <= limitNanos && replica.isFit(nowNanos)) {
         return replica;
       }
     }
@@ -354,14 +360,14 @@ public final class Route {
     }
     if (!preferred.isInReach(nowNanos)
         && replicas.stream().noneMatch(peer -> peer.isInReach(nowNanos))) {
-      RequestChannel passingOn = forwarding(nowNanos);
-      if (passingOn != null) {
-        return passingOn;
+      RequestChannel forwarder = forwarding(nowNanos);
+      if (forwarder != null) {
+        return forwarder;
       }
     }
-    RequestChannel heard =
+    RequestChannel reachable =
         next(nowNanos, peer -> peer.isInReach(nowNanos) && peer.isUsable(nowNanos));
-    return heard != null ? heard : next(nowNanos, peer -> peer.isUsable(nowNanos));
+    return reachable != null ? reachable : next(nowNanos, peer -> peer.isUsable(nowNanos));
   }
 
   /// Returns the first replica that satisfies the condition, starting at the preferred one.

@@ -31,36 +31,36 @@ final class SiteChoice {
   private static final long EQUAL_NANOS = 1_000_000;
 
   private final OperationDispatcher dispatcher;
-  private final String named;
+  private final String configuredSite;
   private String site = "";
   private boolean isProbing;
   private long againAtNanos = Long.MIN_VALUE;
-  private String rival = "";
+  private String candidate = "";
   private int rounds;
 
   SiteChoice(OperationDispatcher dispatcher) {
     this.dispatcher = dispatcher;
-    this.named = dispatcher.config().site();
+    this.configuredSite = dispatcher.config().site();
   }
 
   /// Returns the client's site, or an empty string if it is unknown or the cluster has no sites.
   String site(Catalog catalog) {
-    String wanted = named(catalog);
+    String wanted = configuredSite(catalog);
     return isIn(catalog, wanted) ? wanted : isIn(catalog, site) ? site : "";
   }
 
   /// Returns the configured site. A node address is resolved through the catalog, because the
   /// node's own configuration may differ.
-  private String named(Catalog catalog) {
+  private String configuredSite(Catalog catalog) {
     return catalog.members().stream()
-        .filter(member -> member.address().equals(named))
+        .filter(member -> member.address().equals(configuredSite))
         .findFirst()
         .map(Member::site)
-        .orElse(named);
+        .orElse(configuredSite);
   }
 
   /// Returns whether the cluster has several sites and the client's site is unknown.
-  boolean isToBeFound(Catalog catalog) {
+  boolean needsProbing(Catalog catalog) {
     return site(catalog).isEmpty() && sites(catalog).size() > 1;
   }
 
@@ -96,7 +96,7 @@ final class SiteChoice {
   void find(Catalog catalog, Runnable done) {
     againAtNanos = dispatcher.now() + PAUSE_NANOS.get();
     SortedMap<String, List<RequestChannel>> sites = sites(catalog);
-    if (isIn(catalog, named(catalog)) || sites.size() < 2) {
+    if (isIn(catalog, configuredSite(catalog)) || sites.size() < 2) {
       return;
     }
     isProbing = true;
@@ -123,7 +123,7 @@ final class SiteChoice {
 
     void ask(String name, List<RequestChannel> nodes, int index, boolean isConnected) {
       long begin = dispatcher.now();
-      dispatcher.askNode(
+      dispatcher.sendToNode(
           nodes.get(index),
           new Operation.GetCatalog(version),
           begin + dispatcher.channels().withRoundTrips(PROBE_NANOS_MAX, 3),
@@ -163,8 +163,8 @@ final class SiteChoice {
           nanos.entrySet().stream().min(Map.Entry.comparingByValue());
       boolean isNearer = nearest.isPresent() && 2 * nearest.get().getValue() + EQUAL_NANOS < own;
       String nearer = isNearer ? nearest.orElseThrow().getKey() : "";
-      rounds = nearer.equals(rival) ? rounds + 1 : 1;
-      rival = nearer;
+      rounds = nearer.equals(candidate) ? rounds + 1 : 1;
+      candidate = nearer;
       if (isNearer && rounds >= ROUNDS) {
         site = nearer;
       }

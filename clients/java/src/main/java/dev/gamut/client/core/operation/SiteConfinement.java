@@ -48,7 +48,7 @@ final class SiteConfinement {
   static boolean permits(PendingOperation pending, Route route, RequestChannel peer, long now) {
     SiteScope.Replicas site = replicas(pending, route);
     return site == null
-        || (channels(pending, site).contains(peer) && !route.passesOn(pending, peer, now));
+        || (channels(pending, site).contains(peer) && !route.mustForward(pending, peer, now));
   }
 
   /// Continues with a write whose route has chosen a node that it may not use.
@@ -60,14 +60,14 @@ final class SiteConfinement {
       if (chosen.isOpen()) {
         dispatcher.probe(chosen, now);
       } else {
-        dispatcher.tryAgain(chosen, now);
+        dispatcher.probeIfDue(chosen, now);
       }
       site.stream()
           .filter(peer -> peer.isUsable(now) && permits(pending, route, peer, now))
           .findFirst()
           .ifPresentOrElse(
               peer -> dispatcher.send(pending, peer, route, now),
-              () -> dispatcher.rest(pending, 0, now));
+              () -> dispatcher.scheduleRetry(pending, 0, now));
     } else if (pending.outcome.isCertain()) {
       dispatcher.finish(pending, ConfinedCall.REJECTED);
     } else {
@@ -83,8 +83,8 @@ final class SiteConfinement {
       return false;
     }
     int share = site.stream().anyMatch(peer -> peer.isInReach(now)) ? 2 : 4;
-    long budgetNanos = Math.min(BUDGET_NANOS_MAX, pending.deadlineNanos - pending.begunNanos);
-    boolean isEarly = now - pending.begunNanos < budgetNanos / share;
+    long budgetNanos = Math.min(BUDGET_NANOS_MAX, pending.deadlineNanos - pending.submittedNanos);
+    boolean isEarly = now - pending.submittedNanos < budgetNanos / share;
     return !(chosen.isOpen() && chosen.isInReach(now)) || (pending.leader == null && isEarly);
   }
 
@@ -106,7 +106,7 @@ final class SiteConfinement {
     for (OperationAttempt each = pending.latest; each != null; each = each.earlier) {
       boolean wasSent = !each.name.isNone();
       boolean isLocal = route.isInSite(each.peer) || (needsOneCopy && each.peer == attempt.peer);
-      if (wasSent && (each.passOn || !isLocal)) {
+      if (wasSent && (each.isForwarded || !isLocal)) {
         return false;
       }
     }

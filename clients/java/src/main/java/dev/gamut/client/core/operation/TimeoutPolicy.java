@@ -62,14 +62,14 @@ final class TimeoutPolicy {
     dispatcher.waitUntil(pending, nowNanos + waitNanos);
   }
 
-  void timeHasCome(PendingOperation pending, long nowNanos) {
+  void timerFired(PendingOperation pending, long nowNanos) {
     if (nowNanos >= pending.deadlineNanos) {
       expire(pending, nowNanos);
       return;
     }
     switch (pending.state) {
       case RETRY -> retry(pending, nowNanos);
-      case ANSWER -> lookAtAttempt(pending, nowNanos);
+      case ANSWER -> checkAttempt(pending, nowNanos);
       case CATALOG, CLIENT_ID, DONE -> dispatcher.waitUntil(pending, pending.deadlineNanos);
     }
   }
@@ -80,9 +80,9 @@ final class TimeoutPolicy {
     OperationAttempt attempt = pending.latest;
     boolean isSilent =
         attempt != null && !attempt.isEnded() && attempt.peer.isUnresponsiveFor(attempt);
-    dispatcher.giveUp(pending);
+    dispatcher.abort(pending);
     if (attempt != null && isSilent) {
-      dispatcher.retries().turnFrom(attempt);
+      dispatcher.retries().avoidNode(attempt);
       attempt.peer.suspect(nowNanos);
     }
   }
@@ -111,16 +111,16 @@ final class TimeoutPolicy {
         && winner.pending.isOfLeaderless()
         && winner.pending.operation.isQuick()
         && nowNanos - slow.sentAtNanos() >= silence.quietNanos()) {
-      dispatcher.retries().turnFrom(slow);
+      dispatcher.retries().avoidNode(slow);
     }
   }
 
   private void retry(PendingOperation pending, long nowNanos) {
     if (pending.retryCharged && !budget.take(nowNanos)) {
       if (pending.outcome.isCertain()) {
-        dispatcher.giveUp(pending);
+        dispatcher.abort(pending);
       } else {
-        dispatcher.rest(pending, 0, nowNanos);
+        dispatcher.scheduleRetry(pending, 0, nowNanos);
       }
       return;
     }
@@ -131,7 +131,7 @@ final class TimeoutPolicy {
     dispatcher.route(pending, nowNanos);
   }
 
-  private void lookAtAttempt(PendingOperation pending, long nowNanos) {
+  private void checkAttempt(PendingOperation pending, long nowNanos) {
     OperationAttempt attempt = pending.latest;
     if (attempt == null || attempt.isEnded() || pending.node != null) {
       dispatcher.waitUntil(pending, pending.deadlineNanos);
@@ -156,17 +156,17 @@ final class TimeoutPolicy {
       // A rejected write can start again only at a moment when none of its attempts is in flight.
       boolean isDraining = pending.hasLackedQuorum && !pending.outcome.isCertain();
       if (attempt.peer.isUnresponsiveFor(attempt) && !isDraining && !pending.hasIgnoredRejection) {
-        askAnother(pending, attempt, budget, nowNanos);
+        sendToAnotherReplica(pending, attempt, budget, nowNanos);
       }
     } else {
       dispatcher.waitUntil(pending, pending.attemptAtNanos + silence.quietNanos());
-      askAnother(pending, attempt, hedging.budget(), nowNanos);
+      sendToAnotherReplica(pending, attempt, hedging.budget(), nowNanos);
     }
   }
 
   /// Sends an additional attempt to another healthy replica, if the budget permits. Replacing an
   /// attempt that is still queued uses no budget.
-  private void askAnother(
+  private void sendToAnotherReplica(
       PendingOperation pending, OperationAttempt attempt, RetryBudget spent, long nowNanos) {
     Route route = attempt.route;
     if (route == null
@@ -220,12 +220,12 @@ final class TimeoutPolicy {
     if (wasSent
         ? pending.outcome.outstanding() < OUTSTANDING_MAX && (isSilent || budget.take(nowNanos))
         : !attempt.peer.isOpen()) {
-      pending.lastError = ErrorMessages.noAnswer(attempt.peer, wasSent);
-      attempt.inVain(Outcome.Cause.TIMED_OUT, 0);
+      pending.lastError = ErrorMessages.noResponse(attempt.peer, wasSent);
+      attempt.reportRetry(Outcome.Cause.TIMED_OUT, 0);
       if (!wasSent) {
         attempt.peer.forget(attempt);
       }
-      dispatcher.retries().turnFrom(attempt);
+      dispatcher.retries().avoidNode(attempt);
       dispatcher.route(pending, nowNanos);
     }
   }

@@ -73,7 +73,7 @@ final class FeedFormatsTest {
     String fields = PageToken.wrap(Bytes.EMPTY, table(7), "", Bytes.EMPTY).toHex();
     assertEquals("02" + plain.slice(1, 10).toHex() + "010c" + fields + "01006b", token.toHex());
     ScanPlan.Position position = ScanPlan.read(token, new ScanRange.All(), Bytes.EMPTY);
-    assertEquals(next, position.searched().behind(position.next()));
+    assertEquals(next, position.searched().nextUnread(position.next()));
     assertThrows(MalformedException.class, () -> PageToken.readScan(token, table(8), ""));
   }
 

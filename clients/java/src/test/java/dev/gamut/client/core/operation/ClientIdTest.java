@@ -27,7 +27,7 @@ final class ClientIdTest {
       for (int step = 0; step < 3_000; step++) {
         boolean isFilling = step / 500 % 2 == 0;
         if (unfinished.isEmpty() || entropy.chance(isFilling ? 0.7 : 0.3)) {
-          long begun = id.begin();
+          long begun = id.nextSequence();
           assertEquals(expectedNext++, begun);
           unfinished.add(begun);
         } else {
@@ -46,8 +46,8 @@ final class ClientIdTest {
   @Test
   void aWriteIsNamedWithWhatIsUnfinishedNow() {
     ClientId id = new ClientId(3, EXPIRES, 0);
-    long first = id.begin();
-    long second = id.begin();
+    long first = id.nextSequence();
+    long second = id.nextSequence();
     assertEquals(new OperationId(3, 2, 1, EXPIRES), id.name(second), "write 1 is unfinished");
     id.finish(first);
     assertEquals(new OperationId(3, 2, 2, EXPIRES), id.name(second));
@@ -56,7 +56,7 @@ final class ClientIdTest {
   @Test
   void aWriteFinishesOnce() {
     ClientId id = new ClientId(3, EXPIRES, 0);
-    id.finish(id.begin());
+    id.finish(id.nextSequence());
     assertThrows(Invariant.Violation.class, () -> id.finish(1));
     assertThrows(Invariant.Violation.class, () -> id.finish(2));
   }

@@ -135,12 +135,12 @@ final class OutcomeTrackerTest {
           return Said.UNKNOWN;
         }
         case WAIT -> {
-          return said(outcome.giveUp());
+          return said(outcome.finalVerdict());
         }
         case TRY_AGAIN -> {}
       }
     }
-    return said(outcome.giveUp());
+    return said(outcome.finalVerdict());
   }
 
   private static Said said(Verdict verdict) {
@@ -215,7 +215,7 @@ final class OutcomeTrackerTest {
     assertFalse(outcome.isCertain());
     assertEquals(Verdict.TRY_AGAIN, outcome.answered(ToyCluster.refused(Reason.NOT_LEADER)));
     assertTrue(outcome.isCertain());
-    assertEquals(Verdict.FAILED, outcome.giveUp());
+    assertEquals(Verdict.FAILED, outcome.finalVerdict());
   }
 
   @Test
@@ -224,7 +224,7 @@ final class OutcomeTrackerTest {
     outcome.sent();
     outcome.lost(Outcome.Cause.DISCONNECTED);
     outcome.sent();
-    assertEquals(Verdict.FAILED, outcome.giveUp());
+    assertEquals(Verdict.FAILED, outcome.finalVerdict());
   }
 
   @Test
