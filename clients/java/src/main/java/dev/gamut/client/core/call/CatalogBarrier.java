@@ -30,11 +30,12 @@ import org.jspecify.annotations.Nullable;
 /// Requests then need not check with the catalog leader.
 ///
 /// A node counts as unreachable if it cannot be connected to, or makes no progress for a few
-/// attempt timeouts. This includes a node that responds but is cut off from the catalog leader. A
-/// node that was declared lost receives no catalogs, so it is reported without being asked.
+/// attempt timeouts. This includes a node that responds but is partitioned from the catalog leader.
+/// A node that was declared lost receives no catalogs, so it is reported without being queried.
 ///
-/// A node stops when it is removed from the cluster, so the catalog leader is asked whether a node
-/// that refuses connections is still a member. A silent node may still be serving other clients.
+/// A node stops when it is removed from the cluster, so the catalog leader is queried whether a
+/// node that refuses connections is still a member. An unresponsive node may still be serving other
+/// clients.
 final class CatalogBarrier {
   private static final long PAUSE_NANOS_MIN = 2_000_000;
   private static final long PAUSE_NANOS_MAX = 8_000_000;

@@ -20,14 +20,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The next changes of a table, of several partitions together, up to the size that a message to a
-/// caller may have. There each change has a position of the whole table, which is long where there
-/// are many partitions.
+/// Assembles a page of changes from several partitions, up to the size limit of a response. The
+/// size includes each change's table-wide position, which is long if there are many partitions.
 final class ChangePage {
-  /// The first record is taken whatever it has.
+  /// The size limit of a page. Its first record is included whatever its size.
   static final int SIZE_MAX = 1 << 20;
 
-  /// What comes with each change, beside its values and its position.
+  /// The overhead of each change, apart from its values and position.
   private static final int FIELDS_SIZE = 256;
 
   private static final RarePath EARLY_END = new RarePath("client.feed-short-page");
@@ -50,12 +49,12 @@ final class ChangePage {
     return changes;
   }
 
-  /// Behind the last change.
+  /// Returns the position after the last change.
   ChangePosition position() {
     return changes.isEmpty() ? position : changes.getLast().position();
   }
 
-  /// Takes as many records of a partition as there is room for.
+  /// Adds as many records of a partition as fit.
   void take(FollowedPartition partition) throws MalformedException {
     List<Result.EncodedChange> records = partition.page;
     ChangePosition before = position;
@@ -66,7 +65,8 @@ final class ChangePage {
         break;
       }
       if (record.changes().size() > 1) {
-        // All but the last of them have the position of before. Others can share an earlier one.
+        // All changes but the last use the position before the record. Records with one change can
+        // share an earlier position.
         before = position();
       }
       add(partition, record, before, encoded.position());
@@ -113,14 +113,14 @@ final class ChangePage {
     }
   }
 
-  /// Leaderless tables keep the delete.
+  /// Leaderless tables store a deletion as a tombstone.
   private static boolean isGone(@Nullable Item item) {
     return item == null || item.live().isEmpty();
   }
 
-  /// A removal has no stored version where writes have one order: it is made from the entry. When
-  /// the same entry puts another item, that one has the entry's version, and the expiry before it
-  /// the moment until which the old item was good.
+  /// Returns the version of a change. With totally ordered writes, a deletion has no stored
+  /// version, so it is derived from the log entry. If the same entry replaces an expired item, the
+  /// new item has the entry's version, and the expiry has the old item's expiration time.
   private static Version version(ChangeRecord record, int index, Dot dot) {
     ItemChange change = record.changes().get(index);
     Item after = change.after();
@@ -135,7 +135,7 @@ final class ChangePage {
         : new Version(record.time(), dot);
   }
 
-  /// Whether the same entry goes on to put an item with the key, perhaps in its next record.
+  /// Returns whether the same log entry then writes the key, possibly in its next record.
   private static boolean isReplaced(ChangeRecord record, int index) {
     List<ItemChange> all = record.changes();
     return index + 1 == all.size()

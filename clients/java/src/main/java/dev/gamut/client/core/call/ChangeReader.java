@@ -19,19 +19,20 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Follows the changes of a table in all its partitions at once. Those of a partition come in the
-/// order in which they were made, those of different ones as they arrive.
+/// Reads a table's change feed from all its partitions concurrently. Changes are ordered within a
+/// partition, and interleaved across partitions as they arrive. Used only on the client's event
+/// loop.
 ///
-/// Of each partition one page is read ahead, so that a slow reader holds back nobody. While a
-/// partition is not reached the others go on, and it does when it is back. On the client's loop.
+/// Only one page of each partition is read ahead, so a slow reader holds no resources on the nodes.
+/// While a partition is unreachable, the others continue, and it resumes when it recovers.
 ///
-/// A copy may take the place of the table. What is left of that is read to its end first, in all
-/// partitions: so the changes of a key stay in their order.
+/// If a migration replaces the table, all its partitions are read to their end before those of the
+/// successor, which preserves the order of each key's changes.
 public final class ChangeReader {
-  /// How long a node waits for a change: less than makes it look silent.
+  /// How long a node waits for a change. A longer wait would make it appear unresponsive.
   private static final int WAIT_MILLIS = 500;
 
-  /// So long before the reader's time is up a node answers that there is none.
+  /// How long before the reader's deadline a node reports that it has no changes.
   private static final int ANSWER_MILLIS = 50;
 
   private static final long TIMEOUT_NANOS = 5_000_000_000L;
@@ -45,7 +46,7 @@ public final class ChangeReader {
   private final Clock clock;
   private final String name;
 
-  /// Which partition, by its place in the table; -1 for all.
+  /// The index of the only partition to read; -1 for all.
   private final int only;
 
   private final TableSearch search;
@@ -62,10 +63,10 @@ public final class ChangeReader {
 
   private boolean hasAnswered;
 
-  /// Whether the table was not split yet when it was last looked at, and so has no items.
+  /// Whether the table had no partitions, and thus no items, when it was last checked.
   private boolean isUncut;
 
-  /// Whether the reader waits for changes, until then, or only for what there is.
+  /// Whether the reader waits for new changes until `untilNanos`, or takes only existing ones.
   private boolean isPatient;
 
   private long untilNanos;
@@ -81,8 +82,8 @@ public final class ChangeReader {
   private int pageSizeMax = ChangePage.SIZE_MAX;
   private Confirmation confirmation = Confirmation.EVERY_POLL;
 
-  /// @param client takes calls of the core
-  /// @param only the number of the one partition to follow, from 0; -1 for all
+  /// @param client submits calls to the core
+  /// @param only the zero-based index of the only partition to read; -1 for all
   public ChangeReader(
       BiConsumer<Call, Consumer<Reply>> client,
       Loop loop,
@@ -100,18 +101,19 @@ public final class ChangeReader {
     this.search = new TableSearch(client, name, only);
   }
 
-  /// Answers with the next changes, as [Reply.Changes], as soon as there are some; with none when
-  /// the time is up and that is confirmed, or a partition has failed. One request at a time.
+  /// Delivers the next changes as a [Reply.Changes] as soon as there are any. The reply is empty if
+  /// the wait expires and that is confirmed, or if a partition has failed. Only one request may be
+  /// outstanding.
   ///
-  /// @param waitNanos 0 for no longer than it takes to ask all partitions
+  /// @param waitNanos how long to wait; 0 to wait only until all partitions were queried
   public void next(long waitNanos, Consumer<Reply> done) {
     isExact = false;
     begin(waitNanos, done);
   }
 
-  /// The same for who takes an empty page for the end, or begins anew at its position: there are
-  /// none only once each partition has said where it begins and that it has nothing more. If one
-  /// does not, the reply is that it is unavailable, after the timeout of five seconds.
+  /// Like [#next], for a caller that treats an empty page as the end, or opens a new reader at its
+  /// position. A page is empty only if every partition has reported its start and that it has no
+  /// more changes. Otherwise the call fails as unavailable after five seconds.
   ///
   /// A page is returned only after every partition has responded, or a second has passed. Otherwise
   /// a caller that opens a reader for each page would only ever see the fastest partitions.
@@ -221,7 +223,7 @@ public final class ChangeReader {
         });
   }
 
-  /// The table has no items yet, and so from now on means from the start.
+  /// Waits for the table to be split. It has no items yet, so "from now" equals "from the start".
   private void awaitCut(Table found) {
     begin = ChangePosition.of(found.id());
     position = begin;
@@ -257,7 +259,7 @@ public final class ChangeReader {
     proceed();
   }
 
-  /// Hands out a page if there is one, and asks for those that are missing.
+  /// Delivers a page if one is ready, and requests the pages that are missing.
   private void proceed() {
     if (isClosed) {
       return;
@@ -377,7 +379,7 @@ public final class ChangeReader {
     }
     boolean isLost = page.isGone() && !source.isUnproven();
     if (isLost && !page.doubt().isEmpty()) {
-      // Whoever was not reached may have it, and is waited for until it is given up for lost.
+      // An unreachable replica may retain the changes, so wait until it is declared lost.
       source.trouble = page.doubt();
       pause(() -> askAgain(source));
       return;
@@ -412,12 +414,12 @@ public final class ChangeReader {
     proceed();
   }
 
-  /// Tries again what may go better, and ends with what cannot.
+  /// Retries after a transient failure, and ends the feed after a permanent one.
   private void later(Reply reply, Runnable again) {
     if (TableSearch.isTransient(reply)) {
       pause(again);
     } else if (reply instanceof Reply.Failed && !search.isNewest() && !hasAnswered) {
-      // The table may be another one by now, or keep its changes since.
+      // The table may have been replaced, or its change feed enabled, since it was cached.
       openAt(begin);
     } else if (reply instanceof Reply.Failed failed && table != null) {
       findOther(table, failed);
@@ -428,7 +430,7 @@ public final class ChangeReader {
     }
   }
 
-  /// Goes on in what is left of the table if a copy has taken its place; otherwise it is over.
+  /// Continues in the replaced table if a migration has renamed it, and otherwise fails.
   private void findOther(Table of, Reply.Failed failed) {
     search.findAgain(
         of,
@@ -446,7 +448,7 @@ public final class ChangeReader {
         });
   }
 
-  /// Begins anew, in the table that the catalog's leader has for a position.
+  /// Reopens the feed at a position, in the table that the catalog leader has for it.
   private void openAt(ChangePosition from) {
     sources.clear();
     table = null;

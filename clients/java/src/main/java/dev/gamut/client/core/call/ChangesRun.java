@@ -35,11 +35,11 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a page of the changes of one partition.
+/// Reads a page of one partition's change feed.
 ///
-/// Where each replica has changes of its own, the one that was read before is asked first, because
-/// another one repeats some. And another one may still have what this one has no more, or never
-/// had: all are asked before a position is given up.
+/// If each replica has its own feed, the replica of the previous page is queried first, because
+/// another would repeat some changes. Another replica may retain changes that this one has
+/// discarded or never had, so all are queried before a position is reported as expired.
 ///
 /// A reader that switched replicas with every page might never advance. It therefore returns from
 /// another site to its own only after it has read all changes there.
@@ -52,21 +52,21 @@ final class ChangesRun {
   private final TableView table;
   private PartitionDescriptor partition;
 
-  /// Longer than a node waits for a change, the one that was read before may take.
+  /// The timeout for the replica of the previous page, in addition to its wait for a change.
   private static final long LAST_READ_NANOS = 1_500_000_000L;
 
   private static final RarePath OTHER_REPLICA = new RarePath("client.feed-other-replica");
 
-  /// Whether only the replica is asked that was read before.
+  /// Whether the request is restricted to the replica of the previous page.
   private boolean isAtLastRead;
 
-  /// Replicas that are still to be asked whether they have what another one has not.
+  /// The replicas that remain to be queried for changes that another one lacks.
   private final ArrayDeque<NodeId> others = new ArrayDeque<>();
 
-  /// The oldest start among the replicas that do not have what was asked for; null while all do.
+  /// The oldest start among the replicas that lack the requested position; null if none does.
   private Reply.@Nullable PartitionChanges gone;
 
-  /// Why some replica did not say whether it has it; empty when all did.
+  /// Why a replica did not report whether it has the position; empty if all did.
   private String doubt = "";
 
   /// The replicas that lack the position, and may have the later states in a backfill.
@@ -155,8 +155,8 @@ final class ChangesRun {
   }
 
   private PendingOperation.Spec spec(Bytes after, int waitMillis, long deadlineNanos) {
-    // From now on means: after all that anybody was told of before. Where no log has it all, each
-    // replica says it for itself: what it lacks comes later.
+    // "From now" means after every acknowledged write. Without a single log, each replica reports
+    // its own end, and delivers the writes that it lacks later.
     boolean isFromNow = after.equals(ReadChanges.FROM_NOW) && !partition.isLeaderless();
     Level level = isFromNow ? Level.linearizable() : Level.eventual();
     Operation operation = new ReadChanges(after, Limits.PAGE_COUNT_MAX, call.sizeMax(), waitMillis);
@@ -199,7 +199,7 @@ final class ChangesRun {
               context.with(
                   dispatcher.channels().withRoundTrips(context.deadlineNanos(), trips),
                   context.done());
-          // Those that have left would never answer.
+          // Refresh the catalog, because replicas that have left would never respond.
           newerCatalog.find(context, unused -> askAll(changes));
         } else {
           starts++;
@@ -280,8 +280,8 @@ final class ChangesRun {
     return spec(after, 0, Math.min(context.deadlineNanos(), until)).at(replica);
   }
 
-  /// Of two starts the one that has more behind it: a replica that was built lately had seen nearly
-  /// all writes before it began to keep changes.
+  /// Returns the earlier of two feed starts. A recently built replica had nearly all writes before
+  /// it started to retain changes.
   private static Reply.PartitionChanges older(
       Reply.PartitionChanges one, Reply.PartitionChanges other) {
     try {
@@ -289,7 +289,7 @@ final class ChangesRun {
       boolean isOlder = PartitionPosition.read(other.next()).seen().dotCount() < seenByOne;
       return isOlder ? other : one;
     } catch (MalformedException unused) {
-      // A node will say so when it is sent back.
+      // The node that receives the position rejects it.
       return one;
     }
   }
@@ -323,7 +323,7 @@ final class ChangesRun {
               Failure.Reason.UNAVAILABLE,
               "an unreachable replica may retain older changes: " + doubt));
     } else {
-      // From the start means: with the oldest that there are.
+      // "From the start" means from the oldest retained change.
       boolean isGone = !call.after().equals(ReadChanges.FROM_START);
       context.reply(new Reply.PartitionChanges(oldest.records(), oldest.next(), isGone, doubt));
     }
@@ -363,8 +363,8 @@ final class ChangesRun {
         && starts < ConfirmedRead.quorum(table.table().spec(), partition);
   }
 
-  /// The replica that was read before; null where it does not matter, for one that is gone, and for
-  /// one in another site that does not respond.
+  /// Returns the replica of the previous page. Returns null if it is irrelevant, has left, or is in
+  /// another site and unreachable.
   private @Nullable NodeId lastRead() {
     Bytes after = call.after();
     CatalogView view = dispatcher.catalog().view();

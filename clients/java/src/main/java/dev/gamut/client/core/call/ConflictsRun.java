@@ -42,18 +42,18 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Merges the conflict ledgers of a table's replicas, handoff nodes too: most losses are found by
-/// several of them, and one that answers with few pages may hold what nobody else does. It includes
-/// the tables that this one has replaced, see [LossReports].
+/// Merges the conflict ledgers of a table's replicas and handoff nodes. Most conflicts are recorded
+/// by several nodes, but even a short ledger may have entries that no other has. It includes the
+/// tables that this one has replaced; see [LossReports].
 ///
-/// Every ledger is read newest first, so the next of all is the newest of what each has next, and
-/// no more than a page of each is in memory. A loss that several note counts as their latest.
+/// Every ledger is read newest first, so a merge needs only one page of each in memory. A conflict
+/// that several nodes have recorded is listed with the latest time.
 final class ConflictsRun {
   private static final int PAGES_BYTES_MAX = 8 << 20;
   private static final int PAGE_BYTES_MIN = 4 << 10;
   private static final int PAGE_BYTES_MAX = 256 << 10;
 
-  /// A node that is silent takes no more than this part of the time left.
+  /// An unresponsive node can use at most the remaining time divided by this.
   private static final int PATIENCE_PARTS = 4;
 
   private static final Limit FIRST_PAGE_BYTES_MAX =
@@ -72,16 +72,16 @@ final class ConflictsRun {
   private final Map<TableId, Optional<Version>> laterWrites =
       new TreeMap<>(Comparator.comparingInt(TableId::value));
 
-  /// Whether a node has let the caller read its ledger.
+  /// Whether any node has permitted the caller to read its ledger.
   private boolean isAllowed;
 
-  /// That none of them may, which is no silence.
+  /// A missing privilege, which fails the call unless some node has permitted the read.
   private Reply.@Nullable Failed forbidden;
 
-  /// What makes two notes the same loss.
+  /// Identifies a lost value across ledgers.
   private record Loss(Bytes encodedKey, Dot dot) {}
 
-  /// The ledger of one replica, as far as it is read.
+  /// The read position and current page of one replica's ledger.
   private static final class Source {
     final NodeId node;
     final PartitionId partition;
@@ -89,7 +89,7 @@ final class ConflictsRun {
     final Table table;
     final ArrayDeque<Result.ConflictEntry> page = new ArrayDeque<>();
 
-    /// What the next page is asked with; 0 when there is none.
+    /// The cursor for the next page; 0 after the last page.
     long below = Long.MAX_VALUE;
 
     Source(NodeId node, PartitionId partition, Table table) {
@@ -296,7 +296,7 @@ final class ConflictsRun {
               withLaterWrites(source.table, noted.value()).lost(),
               noted.value().winner(),
               noted.millis());
-      // A replica that is behind has not heard of the delete yet.
+      // A lagging replica has not received the delete yet.
       if (known == null || conflict.wasDeletedSince()) {
         found.put(loss, conflict);
       } else if (isMoreExact(conflict, known)) {

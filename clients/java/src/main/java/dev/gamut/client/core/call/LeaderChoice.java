@@ -25,9 +25,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Has one node lead every partition of a table: tells all replicas which is wanted, and then asks
-/// that one until it leads. The present leader hands over once the other has all that it has. The
-/// call starts again if the table's partitions or replicas change in the meantime.
+/// Transfers the leadership of every partition of a table to one node. It notifies all replicas of
+/// the choice, and polls the chosen node until it leads. The current leader hands over once that
+/// node has caught up. The call restarts if the table's partitions or replicas change.
 final class LeaderChoice extends TimedTask {
   private static final long PAUSE_NANOS = 20_000_000;
 
@@ -37,7 +37,7 @@ final class LeaderChoice extends TimedTask {
   private final NodeId leader;
   private final Table table;
 
-  /// Which are not led by it yet, as far as the answers of this round say.
+  /// The partitions that the node does not lead yet, according to this round's responses.
   private List<PartitionDescriptor> waiting = new ArrayList<>();
 
   private final Set<Map.Entry<PartitionId, NodeId>> notifying = new HashSet<>();
@@ -45,7 +45,7 @@ final class LeaderChoice extends TimedTask {
   private boolean isRefreshing;
   private String trouble = "the node is not responding";
 
-  /// That the caller may not choose, which no further round changes.
+  /// A missing privilege, which no further round can change.
   private Reply.@Nullable Failed forbidden;
 
   private LeaderChoice(

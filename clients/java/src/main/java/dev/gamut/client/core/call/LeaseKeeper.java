@@ -12,17 +12,17 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps a claim that holds its lock alive, and knows until when it does for certain. On the
-/// client's loop.
+/// Renews the lease of a claim that holds its lock, and tracks until when the lock is certainly
+/// held. Used only on the client's event loop.
 ///
-/// The lease lasts at least from when a request was sent that found the claim alive. The leader
-/// counts from later, by a clock of its own; as that may run a little faster, this one ends a
-/// little sooner.
+/// The lease lasts at least from the sending of a request that found the claim alive. The leader
+/// starts counting later, but its clock may run faster, so the client ends the lease slightly
+/// early.
 public final class LeaseKeeper {
-  /// The clocks of the leader and of the holder may run so much apart, as a part of a lease.
+  /// The clocks of the leader and the holder may drift apart by a lease divided by this.
   private static final int DRIFT_PARTS = 8;
 
-  /// Attempts to keep a claim alive in the time of a lease.
+  /// The number of renewals per lease period.
   private static final int RENEWALS = 3;
 
   private final BiConsumer<Call, Consumer<Reply>> client;
@@ -37,16 +37,16 @@ public final class LeaseKeeper {
   private Loop.@Nullable Timer renewal;
   private Loop.@Nullable Timer end;
 
-  /// Hears how the lease goes.
+  /// Receives the changes of the lease.
   public interface Listener {
-    /// The claim holds its lock for certain until then, by the monotonic clock.
+    /// Called when the lock is certainly held until the given monotonic time.
     void lasts(long untilNanos);
 
-    /// It may not hold it any more.
+    /// Called when the lock may no longer be held.
     void lost(String why);
   }
 
-  /// @param client takes calls of the core
+  /// @param client submits calls to the core
   public LeaseKeeper(
       BiConsumer<Call, Consumer<Reply>> client,
       Loop loop,
@@ -60,14 +60,14 @@ public final class LeaseKeeper {
     this.listener = listener;
   }
 
-  /// Begins with a lock that was just got.
+  /// Starts renewing a lock that was just granted.
   ///
-  /// @param askedNanos when the request was sent whose answer said so
+  /// @param askedNanos when the request that was granted was sent
   public void start(long askedNanos) {
     extend(askedNanos);
   }
 
-  /// Ends, because the claim is given up; nothing is heard of it any more.
+  /// Stops renewing because the claim is released. The listener receives no further calls.
   public void stop() {
     isEnded = true;
     cancel(renewal);
@@ -109,7 +109,7 @@ public final class LeaseKeeper {
       return;
     }
     isAsking = true;
-    // A question that got lost must leave time for another one.
+    // A lost request must leave time for a retry.
     long timeout = Math.clamp(Math.max(leaseNanos() / RENEWALS, 2 * responseNanos), 1, left);
     client.accept(new LockCall.Renew(claim.id(), timeout), this::answered);
   }

@@ -28,16 +28,15 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Carries out calls for locks. A claim that waits asks again and again whether it has its lock,
-/// each time for so short a while that a silent leader is soon noticed, and is told at once when it
-/// has.
+/// Executes lock calls. A waiting claim long-polls the leader, which responds as soon as it grants
+/// the lock. Each poll is short, so that an unresponsive leader is detected soon.
 final class LockCalls {
   private static final long MILLI = 1_000_000;
 
-  /// The longest that one question waits at the leader.
+  /// The longest time that one poll waits at the leader.
   private static final long POLL_MILLIS_MAX = 500;
 
-  /// For how long a claim that is not wanted any more is given up.
+  /// The timeout for releasing a claim whose wait has expired.
   private static final long GIVE_UP_NANOS = 2_000 * MILLI;
 
   /// A request can pass through two nodes to the leader, which finishes one round with its
@@ -59,7 +58,7 @@ final class LockCalls {
     this.changes = changes;
   }
 
-  /// Nobody has asked for a lock before: their table is made now.
+  /// Handles a call before the lock table exists. The first acquisition creates it.
   private void beginWithoutTable(CallContext context, CatalogView view) {
     switch ((LockCall) context.call()) {
       case LockCall.Acquire unused -> makeTable(context, view);
@@ -72,7 +71,8 @@ final class LockCalls {
     }
   }
 
-  /// In as much time as a change of the catalog can have: a claim may wait for much longer.
+  /// Creates the lock table within the timeout limit of a catalog change, which the wait of a claim
+  /// can far exceed.
   private void makeTable(CallContext context, CatalogView view) {
     TableSpec spec = LocksTable.spec().forMembers(view.catalog().members());
     long now = dispatcher.now();
@@ -93,7 +93,7 @@ final class LockCalls {
     changes.execute(context.with(deadline, done), new CatalogChange.CreateTable(spec));
   }
 
-  /// @param table null when nobody has asked for a lock before
+  /// @param table the lock table; null if it does not exist yet
   void begin(CallContext context, CatalogView view, @Nullable TableView table) {
     if (table == null) {
       beginWithoutTable(context, view);
@@ -144,7 +144,7 @@ final class LockCalls {
     };
   }
 
-  /// What had passed of the lease of a claim that held its lock before it was asked about.
+  /// Returns the elapsed part of the lease of a claim that held its lock before this request.
   private static long usedNanos(LockAnswer answer) {
     LockView lock = answer.lock();
     if (answer.state() != LockAnswer.State.HELD
@@ -157,30 +157,30 @@ final class LockCalls {
     return Math.max(0, holder.leaseMillis() - holder.leftMillis()) * MILLI;
   }
 
-  /// One claim on its way to its lock.
+  /// The acquisition of a lock by one claim.
   private final class Acquisition extends TimedTask {
     private final CallContext context;
     private final TableView table;
     private final Claim claim;
     private final boolean waits;
 
-    /// When it has waited for long enough.
+    /// When the wait expires.
     private final long untilNanos;
 
-    /// When the question was sent that is not answered yet.
+    /// When the request in flight was sent.
     private long questionNanos;
 
-    /// What was said last of who holds the lock instead.
+    /// The lock's holders according to the latest response that listed them.
     private @Nullable LockView others;
 
-    /// For how long the leader was asked to delay its answer to that question.
+    /// How long the leader may delay its response to the request in flight.
     private long pollMillis;
 
     private boolean hasAskedAfterLateAnswer;
     private boolean isConfirmingGrant;
 
-    /// Whether another request waits with the same claim, because a gateway's caller repeated its
-    /// request. Neither knows which of them the caller still listens to.
+    /// Whether another request waits with the same claim, because a gateway's caller has retried.
+    /// Neither knows which of them the caller is still waiting for.
     private boolean isShared;
 
     Acquisition(CallContext context, TableView table, LockCall.Acquire acquire) {
@@ -210,8 +210,8 @@ final class LockCalls {
           if (isGrantRecent()) {
             context.reply(reply);
           } else {
-            // The question was repeated for long, as when another node began to lead. Whether the
-            // claim holds the lock still is asked anew, and its lease counts from then.
+            // The request was retried for a long time, as during a failover. Confirm that the claim
+            // still holds the lock; its lease then counts from the new request.
             isConfirmingGrant = true;
             renew(0);
           }
@@ -284,7 +284,7 @@ final class LockCalls {
       }
     }
 
-    /// The answer may come a little after the time is up, and is wanted still.
+    /// Renews the claim. The response is still needed if it arrives shortly after the deadline.
     private void renew(long waitMillis) {
       pollMillis = waitMillis;
       long soon = dispatcher.now() + (waitMillis + POLL_MILLIS_MAX) * MILLI;
@@ -298,7 +298,8 @@ final class LockCalls {
       return dispatcher.now() + dispatcher.channels().withRoundTrips(GIVE_UP_NANOS, ROUND_TRIPS);
     }
 
-    /// Answers once the claim is released, so that its caller may ask for the lock again at once.
+    /// Releases the claim before it replies, so that the caller can request the lock again
+    /// immediately.
     private void giveUp() {
       Reply busy =
           new Reply.LockIs(new LockAnswer(LockAnswer.State.BUSY, 0, others), dispatcher.now());

@@ -20,7 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Takes the steps to partitions by which a table is replaced by its copy.
+/// Executes the calls with which an online migration addresses single partitions.
 final class MigrationCalls {
   private MigrationCalls() {}
 

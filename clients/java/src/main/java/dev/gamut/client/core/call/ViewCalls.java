@@ -100,7 +100,7 @@ final class ViewCalls {
     };
   }
 
-  /// Nobody waits for that: a view that is not closed ends by itself.
+  /// Closes a view without waiting for the response. A view that remains open expires.
   static void close(OperationDispatcher dispatcher, Reply.PartitionView view) {
     ViewAddress.replicasOf(view).forEach(replica -> close(dispatcher, replica));
   }
