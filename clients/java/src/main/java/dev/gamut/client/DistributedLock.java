@@ -101,9 +101,15 @@ public final class DistributedLock {
     Duration longest = wait.compareTo(WAIT_MAX) < 0 ? wait : WAIT_MAX;
     Attempt attempt = attempt(longest.toNanos());
     if (attempt.lock == null) {
-      throw new GamutException.LockBusyException(LockTexts.busy(name, attempt.answer.lock()));
+      throw new GamutException.LockBusyException(busyMessage(name, attempt.answer.lock()));
     }
     return attempt.lock;
+  }
+
+  private static String busyMessage(String name, @Nullable LockView lock) {
+    return lock == null || lock.holders().isEmpty()
+        ? "'" + name + "' did not become available in time; gamut locks shows its holder"
+        : "'" + name + "' is " + lock.heldBy(System.currentTimeMillis());
   }
 
   /// Acquires the lock if it is available now.

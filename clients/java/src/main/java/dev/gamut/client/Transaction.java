@@ -2,13 +2,18 @@ package dev.gamut.client;
 
 import static dev.gamut.base.Invariant.requireGiven;
 
+import dev.gamut.base.Dot;
+import dev.gamut.base.Frontier;
 import dev.gamut.base.Invariant;
+import dev.gamut.base.PartitionId;
 import dev.gamut.base.Text;
 import dev.gamut.base.Version;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.DelegatingSessionView;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.SessionView;
 import dev.gamut.client.core.WriteTerms;
+import dev.gamut.model.CausalPast;
 import dev.gamut.model.Condition;
 import dev.gamut.model.DocumentChange;
 import dev.gamut.model.Item;
@@ -16,6 +21,7 @@ import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.Limits;
 import dev.gamut.model.Outcome;
+import dev.gamut.model.Receipt;
 import dev.gamut.model.TransactionTables;
 import dev.gamut.model.Value;
 import java.time.Duration;
@@ -333,5 +339,49 @@ public final class Transaction {
   private Duration remainingTime() {
     long longest = gamut.longestDeadline().toNanos();
     return Duration.ofNanos(Math.clamp(endNanos - gamut.scheduler().nanoTime(), 1, longest));
+  }
+
+  /// Records a transaction in two sessions, because it has used tables of both.
+  private record SessionPair(SessionView session, SessionView other)
+      implements DelegatingSessionView {
+    @Override
+    public void enter(long instance) {
+      session.enter(instance);
+      other.enter(instance);
+    }
+
+    @Override
+    public void sawTable(dev.gamut.model.Table table) {
+      session.sawTable(table);
+      other.sawTable(table);
+    }
+
+    @Override
+    public CausalPast causalPast() {
+      return session.causalPast().and(other.causalPast());
+    }
+
+    @Override
+    public void updateCausalPast(CausalPast removed, CausalPast added) {
+      session.updateCausalPast(removed, added);
+      other.updateCausalPast(removed, added);
+    }
+
+    @Override
+    public Frontier gaps() {
+      return session.gaps().meet(other.gaps());
+    }
+
+    @Override
+    public void saw(Receipt receipt) {
+      session.saw(receipt);
+      other.saw(receipt);
+    }
+
+    @Override
+    public void sawTransaction(PartitionId home, Dot decided, Map<PartitionId, Long> origins) {
+      session.sawTransaction(home, decided, origins);
+      other.sawTransaction(home, decided, origins);
+    }
   }
 }

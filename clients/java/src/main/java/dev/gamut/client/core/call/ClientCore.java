@@ -2,6 +2,7 @@ package dev.gamut.client.core.call;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.gamut.base.Bytes;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.RandomSource;
 import dev.gamut.channel.ChannelStatus;
@@ -13,10 +14,12 @@ import dev.gamut.client.core.Defects;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.LockCall;
 import dev.gamut.client.core.MigrationCall;
+import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ScanRange;
 import dev.gamut.client.core.SessionView;
 import dev.gamut.client.core.SiteScope;
+import dev.gamut.client.core.SliceScan;
 import dev.gamut.client.core.TableBoundCall;
 import dev.gamut.client.core.call.CatalogRefresh.Knowledge;
 import dev.gamut.client.core.operation.CallSteps;
@@ -30,6 +33,8 @@ import dev.gamut.io.Connection;
 import dev.gamut.io.Loop;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.IndexSpec;
+import dev.gamut.model.Level;
+import dev.gamut.model.Limits;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
@@ -41,8 +46,11 @@ import dev.gamut.rpc.RequestChannels;
 import dev.gamut.wire.ClientApi;
 import dev.gamut.wire.Operation;
 import dev.gamut.world.Steps;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -506,5 +514,63 @@ public final class ClientCore {
   /// Restarts a call with the latest catalog that is available.
   void restart(CallContext context) {
     newerCatalog.find(context, it -> steps.run(context.done(), () -> start(context, it)));
+  }
+
+  /// The clients through which a gateway acts on behalf of its most recently active users.
+  ///
+  /// There is room for all users, because a new client needs a client ID, which changes the
+  /// catalog.
+  private static final class PrincipalClients {
+    private final LinkedHashMap<String, ClientCore> clients = new LinkedHashMap<>(16, 0.75f, true);
+
+    ClientCore get(String principal, Function<String, ClientCore> create) {
+      ClientCore client = clients.computeIfAbsent(principal, create);
+      if (clients.size() > Limits.USER_COUNT_MAX) {
+        clients.pollFirstEntry();
+      }
+      return client;
+    }
+
+    Collection<ClientCore> all() {
+      return clients.values();
+    }
+  }
+
+  /// Handles reads of range tables whose split points the cached catalog hides from its user. A
+  /// plan made from the placeholders would read the wrong partitions once the user is granted the
+  /// table.
+  private static final class HiddenTables {
+    private HiddenTables() {}
+
+    /// Returns whether a call needs split points that are hidden.
+    static boolean blocks(Call call, TableView table) {
+      return table.table().hidesKeys()
+          && (call instanceof Call.Scan
+              || call instanceof SliceScan
+              || call instanceof Call.Query
+              || call instanceof Call.ReadChanges
+              || call instanceof MigrationCall.RefreshLoss
+              || call instanceof Call.GetConflicts);
+    }
+
+    /// Sends a minimal read, which a node either forbids, or serves only after the client has
+    /// fetched the real split points. The call then fails or restarts.
+    static void probe(
+        OperationDispatcher dispatcher,
+        ClientCore.CallContext context,
+        TableView table,
+        Consumer<ClientCore.CallContext> restart) {
+      Operation scan = new Operation.Scan(Bytes.EMPTY, null, Bytes.EMPTY, 1, 1, true);
+      ReadTerms terms = new ReadTerms(Level.eventual(), false, context.call().timeoutNanos());
+      dispatcher.submit(
+          table.spec(Bytes.EMPTY, scan, terms, context.deadlineNanos()),
+          reply -> {
+            if (reply instanceof Reply.Failed && !OperationDispatcher.TABLE_DROPPED.equals(reply)) {
+              context.reply(reply);
+            } else {
+              dispatcher.steps().run(context.done(), () -> restart.accept(context));
+            }
+          });
+    }
   }
 }
