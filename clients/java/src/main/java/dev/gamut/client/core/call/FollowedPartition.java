@@ -16,51 +16,51 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A partition whose changes are followed, as far as it is read.
+/// The read position and buffered changes of one partition's change feed.
 ///
-/// Whoever goes on from an earlier position begins at the last change that was read then, its
-/// witness. If another change is there, or none, the log is not the one that was read: a backup was
-/// put back since. Whoever begins now takes the last change that there is.
+/// A reader that resumes from a position first rereads the last change before it, its *witness*. If
+/// that change is different or missing, the log was replaced by a restore from a backup. A reader
+/// that starts from now uses the latest existing change as its witness.
 final class FollowedPartition {
   final PartitionId id;
   final long origin;
   final boolean isOrdered;
   final FeedConfirmation confirmation = new FeedConfirmation();
 
-  /// Behind the page that is here.
+  /// The position after the buffered page.
   Bytes next;
 
   List<EncodedChange> page = List.of();
   boolean isAsking;
 
-  /// Whether it had nothing more since the reader last asked.
+  /// Whether the partition has reported no more changes since the reader's latest poll.
   boolean isIdle;
 
-  /// Why it was not reached the last time; empty when it was.
+  /// Why the last request failed; empty if it succeeded.
   String trouble = "";
 
-  /// Of a witness that is not known yet.
+  /// The time of a witness that has not been read yet.
   private static final long UNKNOWN = -1;
 
   /// In place of a witness while a partition has had no change.
   private static final ChangeWitness NONE = new ChangeWitness(0, 0, 0, 0);
 
-  /// The change that must be at its place still; null once that is known.
+  /// The change that must still be at its log index; null once that is verified.
   private @Nullable ChangeWitness witness;
 
-  /// The position that the witness is behind.
+  /// The position just before the witness.
   private Bytes before = Bytes.EMPTY;
 
-  /// The witness once it is proven.
+  /// The verified witness.
   private @Nullable ChangeWitness last;
 
-  /// Whether the log is asked for its end: a replica did not have the witness, and may be behind.
+  /// Whether the end of the log is being read, because a replica lacked the witness and may lag.
   private boolean isAskingForEnd;
 
-  /// Whether the log is not the one that was read.
+  /// Whether a restore has replaced the log that the reader was reading.
   private boolean isReplaced;
 
-  /// Whether the log has more, and the replica that was asked does not have it yet.
+  /// Whether the log has more changes than the queried replica.
   private boolean isLagging;
 
   FollowedPartition(PartitionDescriptor partition, Bytes next, @Nullable ChangeWitness witness) {
@@ -72,13 +72,13 @@ final class FollowedPartition {
       try {
         expect(witness, PartitionPosition.read(next));
       } catch (MalformedException unused) {
-        // A node will say so.
+        // The node that receives the position rejects it.
       }
     }
   }
 
-  /// Begins at a witness, if the position is behind it in the same log. Earlier releases hand on an
-  /// old witness with a position that may be of another replica.
+  /// Starts by verifying a witness, if the position follows it in the same log. Earlier releases
+  /// can preserve an old witness together with a position from another replica.
   private void expect(ChangeWitness change, PartitionPosition position) throws MalformedException {
     boolean isBefore = change.index() <= position.lastRead();
     if (isBefore && position.origin() == change.origin()) {
@@ -90,7 +90,7 @@ final class FollowedPartition {
     }
   }
 
-  /// Whether it is still to say where its start is, or now was.
+  /// Returns whether the partition has yet to report the reader's starting position.
   boolean isOpening() {
     return !isReplaced && (isOpening(next) || (witness != null && witness.millis() == UNKNOWN));
   }
@@ -101,29 +101,29 @@ final class FollowedPartition {
         || next.equals(ReadChanges.FROM_FIRST);
   }
 
-  /// Whether it is still to be found whether the log is the one that was read, or where to go on in
-  /// another one.
+  /// Returns whether the witness is unverified, or the resume position in a replaced log is
+  /// unknown.
   boolean isUnproven() {
     return witness != null;
   }
 
-  /// Whether the log is not the one that was read, because a backup was put back.
+  /// Returns whether a restore has replaced the log that the reader was reading.
   boolean isReplaced() {
     return isReplaced;
   }
 
-  /// Until when the reader knows the changes of a log that was replaced.
+  /// Returns the time of the last change that was read from a replaced log.
   long readMillis() {
     return witness == null ? 0 : witness.millis();
   }
 
-  /// Found is where to go on in the other log.
+  /// Sets the position at which to resume in the restored log.
   void resumeAt(Bytes start) {
     next = start;
     witness = null;
   }
 
-  /// Where a reader is that has taken the page.
+  /// Returns the table-wide position of a reader that has consumed the buffered page.
   ChangePosition in(ChangePosition position) {
     ChangeWitness read = position.witnesses().get(id);
     ChangeWitness now = read == null ? last : read;
@@ -131,7 +131,7 @@ final class FollowedPartition {
     try {
       return position.with(id, next, now == null ? null : extend(now, previous));
     } catch (MalformedException unused) {
-      // A node will say so.
+      // The node that receives the position rejects it.
       return position.with(id, next, now);
     }
   }
@@ -146,7 +146,7 @@ final class FollowedPartition {
     return isSameLog && from.lastRead() == change.readTo() ? change.readTo(to) : change;
   }
 
-  /// What the next page is asked with.
+  /// Returns the position with which to request the next page.
   Bytes after() {
     if (isReplaced) {
       return ReadChanges.FROM_START;
@@ -179,7 +179,7 @@ final class FollowedPartition {
     }
   }
 
-  /// Reads a page that should begin with the witness.
+  /// Processes a page that should start with the witness.
   private void prove(ChangeWitness expected, Reply.PartitionChanges found)
       throws MalformedException {
     isLagging = false;
@@ -190,10 +190,10 @@ final class FollowedPartition {
       isLagging = reached.index() > expected.index();
       isReplaced = reached.index() < expected.index();
     } else if (found.isGone()) {
-      // The witness is not kept any more. What comes next may be.
+      // The witness is no longer retained, but the changes after it may be.
       witness = null;
     } else if (reached.origin() != expected.origin()) {
-      // Another replica goes on by what was seen.
+      // Another replica resumes from the position's frontier of seen writes.
       witness = null;
       read(found.next(), found.records());
     } else if (found.records().isEmpty() && expected.origin() == 0 && !isOpening()) {
@@ -218,7 +218,7 @@ final class FollowedPartition {
     }
   }
 
-  /// Whether there are changes where the reader had found none.
+  /// Returns whether the page has changes in a range where the reader had found none.
   private boolean hasOthers(ChangeWitness expected, List<EncodedChange> records)
       throws MalformedException {
     if (isOpening() || expected.readTo() != PartitionPosition.read(next).lastRead()) {
@@ -238,7 +238,7 @@ final class FollowedPartition {
         && (found.millis() == expected.millis() || expected.millis() == UNKNOWN);
   }
 
-  /// Leaves out what was read before. If there is no more on the page, the partition is asked again
+  /// Drops the changes that were already read. If none remain, the partition is queried again
   /// unless the page has reached the end of the log.
   private void readOn(List<EncodedChange> records, Bytes upTo) throws MalformedException {
     PartitionPosition position = PartitionPosition.read(next);
@@ -262,7 +262,7 @@ final class FollowedPartition {
     return ChangeWitness.of(change.position(), ChangeRecord.decode(change.record()).time());
   }
 
-  /// Whether the replica that was asked is behind, and should be asked again after a moment.
+  /// Returns whether the queried replica lags, and should be queried again after a delay.
   boolean isLagging() {
     return isLagging;
   }

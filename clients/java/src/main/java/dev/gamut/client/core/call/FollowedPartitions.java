@@ -24,9 +24,9 @@ final class FollowedPartitions {
 
   private final List<FollowedPartition> partitions = new ArrayList<>();
 
-  /// Follows partitions of a table from a position on.
+  /// Adds partitions of a table, to be read from a position.
   ///
-  /// @param begin where the reader began
+  /// @param begin the position at which the reader started
   void add(
       Table table,
       List<PartitionDescriptor> followed,
@@ -45,7 +45,7 @@ final class FollowedPartitions {
     }
   }
 
-  /// These as they are now: an answer may come at once, and be that there is another table.
+  /// Returns a copy, because a synchronous reply can switch the reader to another table.
   List<FollowedPartition> all() {
     return List.copyOf(partitions);
   }
@@ -65,7 +65,7 @@ final class FollowedPartitions {
     partitions.clear();
   }
 
-  /// A reader asks again whether there is more.
+  /// Starts a new poll, for which every partition must report again.
   void wake() {
     for (FollowedPartition partition : partitions) {
       partition.isIdle = false;
@@ -78,24 +78,24 @@ final class FollowedPartitions {
     return partitions.stream().allMatch(partition -> partition.confirmation.isConfirmed());
   }
 
-  /// Whether each has said that it had nothing more, since the reader last asked.
+  /// Returns whether every partition has reported no more changes since [#wake].
   boolean haveNone() {
     return haveBegun() && partitions.stream().allMatch(partition -> partition.isIdle);
   }
 
-  /// Whether each has said where it begins.
+  /// Returns whether every partition has reported its starting position.
   boolean haveBegun() {
     return partitions.stream().noneMatch(FollowedPartition::isOpening);
   }
 
-  /// Whether a backup was put back, and each has said where its changes since then begin. All
-  /// partitions together, because each has its own backup.
+  /// Returns whether a backup was restored, and every partition has found its resume position. All
+  /// partitions are awaited, because each was restored separately.
   boolean areRestored() {
     return partitions.stream().anyMatch(FollowedPartition::isReplaced)
         && partitions.stream().noneMatch(FollowedPartition::isUnproven);
   }
 
-  /// Why one was not reached the last time; empty when all were.
+  /// Returns the latest failure of some partition, or an empty string if none has failed.
   String trouble() {
     return partitions.stream()
         .flatMap(partition -> Stream.of(partition.trouble, partition.confirmation.failure()))
@@ -114,8 +114,8 @@ final class FollowedPartitions {
         .allMatch(each -> !each.page.isEmpty() || each.isIdle || !each.trouble.isEmpty());
   }
 
-  /// Hands over as many changes as the page has room for. The partition with the oldest change
-  /// comes first, so that none is left behind, even if each page is read by a new reader.
+  /// Adds as many changes as fit on the page. The partition with the oldest change comes first, so
+  /// that none is starved, even if each page is read by a new reader.
   void fill(ChangePage page) throws MalformedException {
     record Waiting(HybridTime since, FollowedPartition partition) {}
     List<Waiting> waiting = new ArrayList<>();

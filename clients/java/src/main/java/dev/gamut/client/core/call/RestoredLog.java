@@ -11,24 +11,24 @@ import dev.gamut.wire.Result.EncodedChange;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/// Finds where a reader goes on after a partition was returned to a backup: behind the changes that
-/// are as old as the last one that it has read. It knows those, as they were copied from the log
-/// that it read; what came later was written since.
+/// Finds the position at which a reader resumes after a partition was restored from a backup. It
+/// follows all changes that are no newer than the last one read. Those were copied from the log
+/// that the reader has read; later ones were written after the restore.
 ///
-/// The times in a log rise, so half of it can be left out each time.
+/// The times in a log increase, so this is a binary search.
 final class RestoredLog {
   private final BiConsumer<Bytes, Consumer<Reply>> changes;
   private final long readMillis;
   private final Consumer<Bytes> found;
 
-  /// Up to here the reader knows all changes.
+  /// The log index up to which the reader has all changes.
   private long known;
 
-  /// Behind this there are only new ones.
+  /// The log index after which all changes are new.
   private long end;
 
-  /// @param changes reads those behind a position
-  /// @param readMillis when the last change was made that the reader has read
+  /// @param changes reads the changes after a position
+  /// @param readMillis the time of the last change that the reader has read
   private RestoredLog(
       BiConsumer<Bytes, Consumer<Reply>> changes, long readMillis, Consumer<Bytes> found) {
     this.changes = changes;
@@ -36,8 +36,8 @@ final class RestoredLog {
     this.found = found;
   }
 
-  /// @param start before the first change that is kept
-  /// @param found gets the position; an earlier one if the partition cannot be reached meanwhile
+  /// @param start the position before the first retained change
+  /// @param found receives the position, or an earlier one if the partition becomes unreachable
   static void search(
       BiConsumer<Bytes, Consumer<Reply>> changes,
       Bytes start,
@@ -47,7 +47,7 @@ final class RestoredLog {
     try {
       PartitionPosition from = PartitionPosition.read(start);
       if (from.isOfReplica()) {
-        // Its changes may be repeated anyway.
+        // The feed of a single replica may repeat changes anyway.
         found.accept(start);
         return;
       }

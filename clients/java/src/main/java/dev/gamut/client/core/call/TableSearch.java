@@ -19,8 +19,8 @@ import dev.gamut.model.internal.TableState;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/// Finds the table in which a reader of changes goes on: the one that has the name, or an earlier
-/// one whose place it has taken, as long as that has changes which the reader has not had.
+/// Finds the table in which a change feed reader continues: the one that has the name, or a
+/// predecessor that still has unread changes.
 final class TableSearch {
   private static final long TIMEOUT_NANOS = 5_000_000_000L;
 
@@ -28,8 +28,8 @@ final class TableSearch {
   private final String name;
   private final int only;
 
-  /// Whether the table is to be as the catalog's leader has it. First it is as this client knows
-  /// it, so that readers begin also while nobody leads the catalog.
+  /// Whether searches use the leader's catalog. The first uses the cached one, so that a reader can
+  /// start while the catalog has no leader.
   private boolean isNewest;
 
   /// The [UndoMark#millis] of the table that had the name in the last search.
@@ -49,7 +49,7 @@ final class TableSearch {
   /// Whether the client's catalog is known to be at least as new as the reader's position.
   private boolean isConfirmed;
 
-  /// @param only the number of the one partition to follow, from 0; -1 for all
+  /// @param only the zero-based index of the only partition to read; -1 for all
   TableSearch(BiConsumer<Call, Consumer<Reply>> client, String name, int only) {
     this.client = client;
     this.name = name;
@@ -65,7 +65,7 @@ final class TableSearch {
     return isNewest;
   }
 
-  /// From now on the catalog's leader is asked.
+  /// Makes all further searches use the leader's catalog.
   void askLeader() {
     isNewest = true;
   }
@@ -79,7 +79,7 @@ final class TableSearch {
     isContinuing = true;
   }
 
-  /// Answers with [Reply.TableIs], also for a table that is not cut yet, or why there is none.
+  /// Replies with a [Reply.TableIs], even for a table without partitions, or with an error.
   void find(ChangePosition position, Consumer<Reply> done) {
     recall(
         position,
@@ -156,7 +156,7 @@ final class TableSearch {
     }
   }
 
-  /// Looks for what had the name before: where the position is, or where the changes begin.
+  /// Searches the table's predecessors for the one that contains the position or the feed's start.
   private void findEarlier(Table found, ChangePosition position, Consumer<Reply> done) {
     client.accept(
         new Call.GetCatalog(TIMEOUT_NANOS),
@@ -246,18 +246,18 @@ final class TableSearch {
     };
   }
 
-  /// For a reader of a table that was replaced, and is not there any more.
+  /// Returns the error for a reader of a replaced table that no longer exists.
   Reply.ChangesGone gone() {
     return new Reply.ChangesGone(
         new Failure(Failure.Reason.CHANGES_GONE, TableLineage.gone(name)), ChangePosition.START);
   }
 
-  /// Asks what became of a table that a reader cannot read any more, until that is known. Answers
-  /// with the table that has the name if that is another one by now, and otherwise with what ends
-  /// the reader.
+  /// Looks up a table that a reader can no longer read, retrying transient failures. Replies with
+  /// the table that has the name if that has changed, and otherwise with the error that ends the
+  /// feed.
   ///
-  /// @param failed what the reader was told
-  /// @param later runs something after a pause
+  /// @param failed the error that the reader received
+  /// @param later runs a task after a delay
   void findAgain(Table table, Reply.Failed failed, Consumer<Runnable> later, Consumer<Reply> done) {
     boolean wasReplaced = TableState.of(table).isReplaced();
     if (wasReplaced && failed.failure().reason() == Failure.Reason.NO_SUCH_TABLE) {
@@ -279,7 +279,7 @@ final class TableSearch {
         });
   }
 
-  /// Whether the same question may be answered later.
+  /// Returns whether a retry of the same request may succeed.
   static boolean isTransient(Reply reply) {
     return reply instanceof Reply.Failed(Failure why)
         && switch (why.reason()) {
