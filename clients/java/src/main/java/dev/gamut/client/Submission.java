@@ -6,61 +6,62 @@ import dev.gamut.client.core.operation.Cancellation;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A call on its way from its thread to the loop, and its reply on the way back.
+/// A call that an application thread passes to the event loop, and the receiver of its reply.
 abstract class Submission implements Consumer<Reply> {
   final Call call;
 
-  /// Null when nobody follows the call.
+  /// Null if the call has no observer.
   final ObservedCalls.@Nullable Observed observed;
 
   /// Stops the writes of the call. Set before it is submitted.
   Cancellation cancellation = Cancellation.local();
 
-  /// In whose name; null for the client itself. Set before it is submitted.
+  /// The user on whose behalf the call runs; null for the client's own. Set before submission.
   @Nullable String principal;
 
-  /// The one submitted before it, while both wait in the mailbox.
-  @Nullable Submission before;
+  /// The link to the adjacent submission while both are queued in the mailbox.
+  @Nullable Submission queueLink;
 
-  /// Its neighbours among those that the core has and has not answered; touched by the loop only.
+  /// The links in the mailbox's list of calls in progress. Accessed only on the loop.
   @Nullable Submission earlier;
 
   @Nullable Submission later;
 
-  /// Where it is one of those; null before and after.
-  @Nullable Mailbox heldBy;
+  /// The mailbox that tracks this call while it is in progress; otherwise null.
+  @Nullable Mailbox trackedBy;
 
-  private boolean isAnswered;
+  private boolean hasReply;
 
   Submission(Call call, ObservedCalls.@Nullable Observed observed) {
     this.call = observed == null ? call : observed.follow(call);
     this.observed = observed;
   }
 
-  /// Takes the first reply: what is left of a call that a defect ended may bring another.
+  /// Delivers the first reply and ignores later ones. A call that an unexpected exception has ended
+  /// can still produce another reply.
   @Override
   public final void accept(Reply reply) {
-    if (isAnswered) {
+    if (hasReply) {
       return;
     }
-    isAnswered = true;
+    hasReply = true;
     if (reply instanceof Reply.Broken(Throwable defect)) {
       fail(new Breakage(defect, false));
     } else {
       if (observed != null) {
         observed.ended(reply, null);
       }
-      answer(reply);
+      deliver(reply);
     }
-    if (heldBy != null) {
-      heldBy.release(this);
+    if (trackedBy != null) {
+      trackedBy.release(this);
     }
   }
 
-  /// Hands the reply to whoever waits.
-  abstract void answer(Reply reply);
+  /// Delivers the reply to the caller.
+  abstract void deliver(Reply reply);
 
-  /// There will be no reply.
+  /// Ends the call without a reply, and notifies its observer.
   final void fail(Breakage breakage) {
     if (observed != null) {
       observed.ended(null, breakage.exception());
@@ -68,15 +69,15 @@ abstract class Submission implements Consumer<Reply> {
     end(breakage);
   }
 
-  /// Says to whoever waits that there will be no reply.
+  /// Notifies the caller that no reply will arrive.
   abstract void end(Breakage breakage);
 
-  /// A defect of the client.
+  /// An unexpected exception in the client.
   ///
-  /// @param isWhole whether it ended the client, and not only this call
-  record Breakage(Throwable defect, boolean isWhole) {
+  /// @param isFatal whether it stopped the whole client, and not only this call
+  record Breakage(Throwable defect, boolean isFatal) {
     GamutException.BrokenException exception() {
-      return new GamutException.BrokenException(defect, isWhole);
+      return new GamutException.BrokenException(defect, isFatal);
     }
   }
 }

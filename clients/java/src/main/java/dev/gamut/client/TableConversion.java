@@ -8,6 +8,7 @@ import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Intent;
 import java.time.Duration;
@@ -38,7 +39,7 @@ final class TableConversion {
     }
     Catalog catalog = gamut.catalog();
     var members = catalog.members();
-    // An alteration says keys as text, in which a comma divides them.
+    // An alteration encodes split keys as comma-separated text, so it cannot carry all of them.
     TableSpec copy =
         wanted.splitAt().isEmpty() ? alteration.ofCopy(now, members) : wanted.forMembers(members);
     TableSpec target = copy.isCutLater() ? split(copy) : copy;
@@ -90,10 +91,10 @@ final class TableConversion {
       return false;
     }
     boolean isSame = found.id().equals(before);
-    if (!isSame && TableCopy.switchedMillis(found.spec()) != 0) {
+    if (!isSame && TableState.of(found).cutoverMillis() != 0) {
       return true;
     }
-    if (!isSame || TableCopy.copy(found.spec()) == null) {
+    if (!isSame || !TableState.of(found).isMigrating()) {
       throw new GamutException.BadRequestException(
           "table "
               + table.name()

@@ -2,12 +2,18 @@ package dev.gamut.client;
 
 import static dev.gamut.base.Invariant.requireGiven;
 
+import dev.gamut.base.Dot;
+import dev.gamut.base.Frontier;
+import dev.gamut.base.Invariant;
+import dev.gamut.base.PartitionId;
 import dev.gamut.base.Text;
 import dev.gamut.base.Version;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.DelegatingSessionView;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.SessionView;
 import dev.gamut.client.core.WriteTerms;
+import dev.gamut.model.CausalPast;
 import dev.gamut.model.Condition;
 import dev.gamut.model.DocumentChange;
 import dev.gamut.model.Item;
@@ -15,6 +21,7 @@ import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.Limits;
 import dev.gamut.model.Outcome;
+import dev.gamut.model.Receipt;
 import dev.gamut.model.TransactionTables;
 import dev.gamut.model.Value;
 import java.time.Duration;
@@ -44,25 +51,25 @@ public final class Transaction {
   private final Set<SessionView> sessions = new LinkedHashSet<>();
   private int writeCount;
   private boolean isEnded;
-  private @Nullable GamutException trouble;
+  private @Nullable GamutException retryCause;
 
   private record ItemKey(String table, Key key) {}
 
-  /// A key as this transaction has seen and changed it.
+  /// The reads and buffered writes of this transaction for one key.
   private static final class Touched {
-    /// What must still hold of it; nothing if it was not read.
+    /// The condition that validates the read at commit; `ALWAYS` if the key was not read.
     Condition read = ALWAYS;
 
     Item.@Nullable Sibling found;
     Call.@Nullable ItemWrite write;
 
-    /// What its first write wants of the item.
+    /// The condition of the first write to the key.
     Condition condition = ALWAYS;
 
-    /// Where it stands among those that are written.
+    /// The position of the key in the order of writes.
     int writeOrder = Integer.MAX_VALUE;
 
-    void saw(ReadResult result) {
+    void recordRead(ReadResult result) {
       found = result.siblings().isEmpty() ? null : result.siblings().getFirst();
       read = found == null ? new Condition.Absent() : new Condition.VersionIs(found.version());
     }
@@ -123,7 +130,7 @@ public final class Transaction {
     return items.computeIfAbsent(new ItemKey(table.name(), key), unused -> new Touched());
   }
 
-  /// A key that is about to be written.
+  /// Returns the state of a key that is about to be written.
   private Touched write(Table table, Key key, Condition condition) {
     Touched item = touch(table, key);
     if (item.write == null) {
@@ -133,8 +140,8 @@ public final class Transaction {
     return item;
   }
 
-  /// One whose value is about to be replaced. A change that was asked for before is tried here, so
-  /// that it is not lost when it is not possible.
+  /// Returns the state of a key whose value is about to be replaced. A buffered document change is
+  /// evaluated first, so that its failure is still reported.
   private Touched replace(Table table, Key key, Condition condition) {
     Touched item = write(table, key, condition);
     if (item.write instanceof Call.Update) {
@@ -147,30 +154,32 @@ public final class Transaction {
     Touched item = touch(table, key);
     return switch (item.write) {
       case Call.Put put -> Optional.of(put.value());
-      // It is still changed where it is kept: only there is known for how long it has yet to stay.
+      // The change is still applied on the server, because only the server knows the remaining TTL.
       case Call.Update update -> Optional.of(changed(update, read(table, key, item)));
       case null -> Optional.ofNullable(read(table, key, item)).map(Item.Sibling::value);
-      default -> Optional.empty();
+      case Call.Delete unused -> Optional.empty();
+      case Call.PutMany unused -> throw Invariant.unreachable("not of one item: " + item.write);
+      case Call.Transact unused -> throw Invariant.unreachable("not of one item: " + item.write);
     };
   }
 
   private Item.@Nullable Sibling read(Table table, Key key, Touched item) {
     if (item.read.equals(ALWAYS)) {
-      ReadOptions options = ReadOptions.DEFAULT.at(Level.linearizable()).within(left());
-      item.saw(table.get(key, options));
+      ReadOptions options = ReadOptions.DEFAULT.at(Level.linearizable()).within(remainingTime());
+      item.recordRead(table.get(key, options));
     }
     return item.found;
   }
 
-  /// The same of several keys, of which those that are not known yet are read at once.
+  /// Reads several keys, fetching those that have not been read yet in one batch.
   List<Optional<Value>> getAll(Table table, List<Key> keys) {
     List<Key> unread =
         keys.stream().distinct().filter(key -> touch(table, key).read.equals(ALWAYS)).toList();
     if (!unread.isEmpty()) {
-      ReadOptions options = ReadOptions.DEFAULT.at(Level.linearizable()).within(left());
+      ReadOptions options = ReadOptions.DEFAULT.at(Level.linearizable()).within(remainingTime());
       List<PerItem<ReadResult>> found = table.getAll(unread, options);
       for (int i = 0; i < unread.size(); i++) {
-        touch(table, unread.get(i)).saw(found.get(i).get());
+        touch(table, unread.get(i)).recordRead(found.get(i).get());
       }
     }
     return keys.stream().map(key -> get(table, key)).toList();
@@ -178,8 +187,17 @@ public final class Transaction {
 
   void put(Table table, Key key, Value value, Condition condition) {
     Touched item = replace(table, key, condition);
-    boolean isThere = item.write instanceof Call.Put || item.write instanceof Call.Update;
-    if (condition instanceof Condition.Absent && isThere) {
+    boolean hasWrittenValue =
+        switch (item.write) {
+          case null -> false;
+          case Call.Put unused -> true;
+          case Call.Update unused -> true;
+          case Call.Delete unused -> false;
+          case Call.PutMany unused -> throw Invariant.unreachable("not of one item: " + item.write);
+          case Call.Transact unused ->
+              throw Invariant.unreachable("not of one item: " + item.write);
+        };
+    if (condition instanceof Condition.Absent && hasWrittenValue) {
       throw refused(table.name(), key, "the transaction has already written this key");
     }
     item.write = new Call.Put(table.name(), key, value, item.condition, terms());
@@ -200,7 +218,10 @@ public final class Transaction {
               new Call.Update(table.name(), key, joined(before.change(), change), ALWAYS, terms());
           case Call.Put put ->
               put(item, update, changed(update, new Item.Sibling(Version.NONE, put.value())));
-          default -> put(item, update, changed(update, null));
+          case Call.Delete unused -> put(item, update, changed(update, null));
+          case Call.PutMany unused -> throw Invariant.unreachable("not of one item: " + item.write);
+          case Call.Transact unused ->
+              throw Invariant.unreachable("not of one item: " + item.write);
         };
   }
 
@@ -211,16 +232,16 @@ public final class Transaction {
     return new DocumentChange(steps, first.initial(), ttl);
   }
 
-  /// Puts what a change has made of what this transaction wrote before.
+  /// Returns a put of the document that results from applying a change to a buffered write.
   private Call.Put put(Touched item, Call.Update update, Value document) {
-    boolean isForEver = update.change().ttlMillis() == Value.FOREVER;
-    Value kept = isForEver ? document.withTtl(Value.FOREVER) : document;
+    boolean isPermanent = update.change().ttlMillis() == Value.FOREVER;
+    Value kept = isPermanent ? document.withTtl(Value.FOREVER) : document;
     return new Call.Put(update.table(), update.key(), kept, item.condition, terms());
   }
 
-  private static Value changed(Call.Update update, Item.@Nullable Sibling held) {
-    long atMillis = held == null ? 0 : held.version().time().millis();
-    return switch (update.change().apply(held, atMillis, Limits.VALUE_SIZE_MAX)) {
+  private static Value changed(Call.Update update, Item.@Nullable Sibling current) {
+    long atMillis = current == null ? 0 : current.version().time().millis();
+    return switch (update.change().apply(current, atMillis, Limits.VALUE_SIZE_MAX)) {
       case DocumentChange.Changed(Value document, var unused) -> document;
       case DocumentChange.Impossible(String why) ->
           throw refused(update.table(), update.key(), why);
@@ -233,26 +254,26 @@ public final class Transaction {
   }
 
   private static GamutException refused(Call.Transact transact, Outcome.Aborted aborted) {
-    boolean isOfOne = aborted.step() >= 0 && aborted.step() < transact.parts().size();
-    Call.Part part = isOfOne ? transact.parts().get(aborted.step()) : null;
+    boolean hasFailedPart = aborted.step() >= 0 && aborted.step() < transact.parts().size();
+    Call.Part part = hasFailedPart ? transact.parts().get(aborted.step()) : null;
     return new GamutException.TransactionRefusedException(
         "transaction aborted: " + transact.why(aborted),
         part == null ? "" : part.table(),
         part == null ? null : part.key());
   }
 
-  /// Whether what was read was so at one moment, as far as can be found out: after a refusal, at
-  /// the moment of that.
+  /// Validates the reads without writing. Returns false only if they are found to be inconsistent.
+  /// After an abort, they are validated as of that abort.
   boolean wasConsistent() {
     items.values().forEach(item -> item.write = null);
     try {
-      return commit() || trouble != null;
+      return commit() || retryCause != null;
     } catch (GamutException unused) {
       return true;
     }
   }
 
-  /// What it has read or written so far.
+  /// Returns the keys that were read or written so far.
   Set<?> keys() {
     return Set.copyOf(items.keySet());
   }
@@ -261,13 +282,14 @@ public final class Transaction {
     return writeCount > 0;
   }
 
-  /// Why it is worth running anew; null if others were in the way.
-  @Nullable GamutException trouble() {
-    return trouble;
+  /// Returns the failure that requires a retry, or null if the cause was a conflict.
+  @Nullable GamutException retryCause() {
+    return retryCause;
   }
 
-  /// @return false if others were in the way or a partition was away, so that it is worth running
-  ///   anew
+  /// Commits the transaction.
+  ///
+  /// @return false if it should be retried, after a conflict or because a partition is unavailable
   boolean commit() {
     boolean isRefused = isEnded;
     isEnded = true;
@@ -286,16 +308,16 @@ public final class Transaction {
             parts, sessions.stream().reduce(SessionPair::new).map(terms::in).orElse(terms));
     Reply reply = gamut.call(transact);
     if (!(reply instanceof Reply.Written(Outcome outcome, var unused))) {
-      trouble = Results.failure(reply);
-      if (trouble instanceof GamutException.UnavailableException) {
+      retryCause = Results.failure(reply);
+      if (retryCause instanceof GamutException.UnavailableException) {
         return false;
       }
-      throw trouble;
+      throw retryCause;
     }
     return switch (outcome) {
       case Outcome.Applied unused2 -> true;
       case Outcome.Aborted aborted when aborted.isCollision() -> false;
-      // Whatever became of it, nothing was to be done.
+      // A read-only transaction can be retried whatever its outcome was.
       case Outcome.Unknown unused2 when !isWritten -> false;
       case Outcome.Aborted aborted -> throw refused(transact, aborted);
       case Outcome.Rejected unused2 -> throw Results.failure(reply);
@@ -310,12 +332,56 @@ public final class Transaction {
   }
 
   private WriteTerms terms() {
-    return WriteTerms.within(left().toNanos());
+    return WriteTerms.within(remainingTime().toNanos());
   }
 
-  /// For one call: a transaction may have more time than a call is given.
-  private Duration left() {
+  /// Returns the timeout of the next call. A transaction may have more time than one call can.
+  private Duration remainingTime() {
     long longest = gamut.longestDeadline().toNanos();
     return Duration.ofNanos(Math.clamp(endNanos - gamut.scheduler().nanoTime(), 1, longest));
+  }
+
+  /// Records a transaction in two sessions, because it has used tables of both.
+  private record SessionPair(SessionView session, SessionView other)
+      implements DelegatingSessionView {
+    @Override
+    public void enter(long instance) {
+      session.enter(instance);
+      other.enter(instance);
+    }
+
+    @Override
+    public void sawTable(dev.gamut.model.Table table) {
+      session.sawTable(table);
+      other.sawTable(table);
+    }
+
+    @Override
+    public CausalPast causalPast() {
+      return session.causalPast().and(other.causalPast());
+    }
+
+    @Override
+    public void updateCausalPast(CausalPast removed, CausalPast added) {
+      session.updateCausalPast(removed, added);
+      other.updateCausalPast(removed, added);
+    }
+
+    @Override
+    public Frontier gaps() {
+      return session.gaps().meet(other.gaps());
+    }
+
+    @Override
+    public void saw(Receipt receipt) {
+      session.saw(receipt);
+      other.saw(receipt);
+    }
+
+    @Override
+    public void sawTransaction(PartitionId home, Dot decided, Map<PartitionId, Long> origins) {
+      session.sawTransaction(home, decided, origins);
+      other.sawTransaction(home, decided, origins);
+    }
   }
 }

@@ -6,9 +6,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Runs a transaction until others were not in its way, or its time is up.
+/// Runs a transaction, and retries it after conflicts until it commits or its deadline passes.
 final class TransactionLoop {
-  /// What a try may need at the most: one that met a failing node says nothing of the next.
+  /// The most time that is reserved for a retry. An attempt that a failing node has delayed does
+  /// not predict the duration of the next.
   private static final long TRY_NANOS_MAX = 500_000_000;
 
   private static final RarePath RERUN = new RarePath("client.transaction-rerun");
@@ -45,11 +46,11 @@ final class TransactionLoop {
     RerunQueue.Entry entry = null;
     try {
       while (true) {
-        long began = gamut.scheduler().nanoTime();
+        long startNanos = gamut.scheduler().nanoTime();
         Transaction transaction = new Transaction(gamut, endNanos);
         try {
           T result = body.apply(transaction);
-          // Those that run again come first.
+          // Transactions that are already retrying take precedence.
           boolean isLate =
               entry == null
                   && transaction.writes()
@@ -58,25 +59,25 @@ final class TransactionLoop {
             return result;
           }
         } catch (RuntimeException | Error e) {
-          if (isOfCall(e) || transaction.wasConsistent()) {
+          if (isCallOutcome(e) || transaction.wasConsistent()) {
             throw e;
           }
         } finally {
           transaction.end();
         }
         if (observed != null) {
-          observed.runsAnew(transaction.trouble());
+          observed.reportRetry(transaction.retryCause());
         }
         boolean isTimeLeft;
         if (entry == null) {
           entry = queue.add(transaction.keys());
-          long tryNanos = Math.min(TRY_NANOS_MAX, gamut.scheduler().nanoTime() - began);
+          long tryNanos = Math.min(TRY_NANOS_MAX, gamut.scheduler().nanoTime() - startNanos);
           isTimeLeft = queue.await(entry, endNanos - tryNanos);
         } else {
-          isTimeLeft = pauses.isTimeLeft(began, endNanos);
+          isTimeLeft = pauses.sleepBeforeRetry(startNanos, endNanos);
         }
         if (!isTimeLeft) {
-          throw gaveUp(transaction);
+          throw timeoutError(transaction);
         }
       }
     } finally {
@@ -86,19 +87,19 @@ final class TransactionLoop {
     }
   }
 
-  private static GamutException gaveUp(Transaction last) {
-    GamutException trouble = last.trouble();
-    return trouble != null
-        ? trouble
+  private static GamutException timeoutError(Transaction last) {
+    GamutException cause = last.retryCause();
+    return cause != null
+        ? cause
         : new GamutException.TransactionConflictException(
             "not applied: every attempt of the transaction conflicted with"
                 + " concurrent writes; increase the deadline, or spread the writes over"
                 + " more keys");
   }
 
-  /// Whether it says what became of a call. All else may come of what was read, and that may not
-  /// fit together: then it counts for nothing.
-  private static boolean isOfCall(Throwable thrown) {
+  /// Returns whether an exception reports the outcome of a call. Any other exception may result
+  /// from inconsistent reads, and is then discarded.
+  private static boolean isCallOutcome(Throwable thrown) {
     return thrown instanceof GamutException
         && !(thrown instanceof GamutException.TransactionRefusedException);
   }

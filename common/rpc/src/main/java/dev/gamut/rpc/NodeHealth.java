@@ -4,10 +4,10 @@ import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.channel.ChannelStatus;
 import dev.gamut.resilience.CircuitBreaker;
 
-/// How a node is, seen from the end of a channel: whether it can be connected to, whether anything
-/// is heard from it, and what its circuit breaker says of its answers.
+/// Tracks the health of a node as seen from one channel: its connection failures, its
+/// responsiveness, and its circuit breaker.
 final class NodeHealth {
-  private static final long HEARD = Long.MAX_VALUE;
+  private static final long NOT_WAITING = Long.MAX_VALUE;
   private static final int SMOOTHING = 8;
   private static final RarePath BREAKER_OPENS = new RarePath("rpc.breaker-opens");
 
@@ -16,19 +16,19 @@ final class NodeHealth {
   private final String address;
   private final CircuitBreaker breaker;
   private final RoundTripEstimate roundTrip = new RoundTripEstimate();
-  private CircuitBreaker.State toldState = CircuitBreaker.State.CLOSED;
+  private CircuitBreaker.State reportedState = CircuitBreaker.State.CLOSED;
   private String reason = "";
 
-  /// Connections that ended since it was last heard.
+  /// The number of connection failures since the node last sent anything.
   private int failures;
 
   private long usableAtNanos = Long.MIN_VALUE;
 
-  /// Since when something has been asked of it, a connection or an answer, and nothing was heard;
-  /// [#HEARD] when nothing was asked since it was last heard.
-  private long silentSinceNanos = HEARD;
+  /// When the client started waiting for a connection or response, with nothing received since;
+  /// [#NOT_WAITING] if nothing has been requested since the node last sent anything.
+  private long silentSinceNanos = NOT_WAITING;
 
-  private boolean isCalledSilent;
+  private boolean isMarkedSilent;
 
   /// The smoothed latency of reads that the node serves alone; 0 before the first response.
   private long latencyNanos;
@@ -42,10 +42,10 @@ final class NodeHealth {
 
   ChannelStatus status(long nowNanos) {
     long pause =
-        toldState == CircuitBreaker.State.OPEN
+        reportedState == CircuitBreaker.State.OPEN
             ? Math.max(0, breaker.openUntilNanos() - nowNanos)
             : 0;
-    return new ChannelStatus(address, toldState, reason, pause);
+    return new ChannelStatus(address, reportedState, reason, pause);
   }
 
   long usableAtNanos() {
@@ -61,14 +61,16 @@ final class NodeHealth {
   }
 
   boolean isSlow(long nowNanos) {
-    return toldState != CircuitBreaker.State.CLOSED && isInReach(nowNanos) && !isQuiet(nowNanos);
+    return reportedState != CircuitBreaker.State.CLOSED
+        && isInReach(nowNanos)
+        && !isQuiet(nowNanos);
   }
 
   boolean isQuiet(long nowNanos) {
     return isSilentFor(config.quietNanos(), nowNanos);
   }
 
-  /// Whether a link to it must be taken for dead.
+  /// Returns whether the node has been unresponsive for so long that its connection must be closed.
   boolean isLost(long nowNanos) {
     long nanos = 3 * config.silentNanos();
     // Connecting takes several round trips, and their duration is unknown until it has succeeded.
@@ -94,53 +96,53 @@ final class NodeHealth {
     if (!roundTrip.isKnown()) {
       roundTrip.addUpperBound(elapsedNanos);
     }
-    askedNothing();
+    stopWaiting();
   }
 
   private boolean isSilentFor(long nanos, long nowNanos) {
-    return silentSinceNanos != HEARD && nowNanos - silentSinceNanos >= nanos;
+    return silentSinceNanos != NOT_WAITING && nowNanos - silentSinceNanos >= nanos;
   }
 
   boolean isSilentSince(long sinceNanos) {
     return silentSinceNanos <= sinceNanos;
   }
 
-  /// Whether a request may be sent that others can serve as well; the trial of a half-open breaker
-  /// is then the caller's.
+  /// Returns whether the breaker admits a request that other nodes can also serve. If the breaker
+  /// is half-open, that request becomes its trial.
   boolean tryCall(long nowNanos) {
     boolean may = breaker.tryCall(nowNanos);
-    tellState(nowNanos);
+    reportState(nowNanos);
     return may;
   }
 
-  /// Something is asked of it.
-  void asked(long nowNanos) {
+  /// Records that a connection or response is awaited.
+  void startWaiting(long nowNanos) {
     silentSinceNanos = Math.min(silentSinceNanos, nowNanos);
   }
 
-  /// A connection to it is open or over, and nothing is asked on it yet, or any more. That it
-  /// opened says little: a node that accepts connections only to end them must rest too.
-  void askedNothing() {
-    silentSinceNanos = HEARD;
+  /// Records that nothing is awaited, because a connection has just opened or closed. This does not
+  /// reset the failures: a node that accepts connections and then closes them needs backoff too.
+  void stopWaiting() {
+    silentSinceNanos = NOT_WAITING;
   }
 
-  void heard(long nowNanos) {
-    silentSinceNanos = HEARD;
-    if (failures > 0 || isCalledSilent) {
+  void received(long nowNanos) {
+    silentSinceNanos = NOT_WAITING;
+    if (failures > 0 || isMarkedSilent) {
       failures = 0;
-      isCalledSilent = false;
+      isMarkedSilent = false;
       breaker.close(nowNanos);
-      tellState(nowNanos);
+      reportState(nowNanos);
     }
   }
 
-  /// A single read or write was answered.
+  /// Records a response. Only quick requests affect the breaker and the smoothed latency.
   void answered(ChannelRequest request, long nowNanos) {
     roundTrip.addUpperBound(nowNanos - request.sentAtNanos());
     if (request.isQuick()) {
       roundTrip.add(nowNanos - request.sentAtNanos(), nowNanos);
       breaker.answered(request.sentAtNanos(), nowNanos);
-      if (toldState == CircuitBreaker.State.CLOSED && BREAKER_OPENS.isTaken()) {
+      if (reportedState == CircuitBreaker.State.CLOSED && BREAKER_OPENS.isTaken()) {
         breaker.open(nowNanos);
       }
       long latency = nowNanos - request.sentAtNanos();
@@ -149,29 +151,29 @@ final class NodeHealth {
       } else if (latency < latencyNanos || !request.awaitsReplicas()) {
         latencyNanos += (latency - latencyNanos) / SMOOTHING;
       }
-      tellState(nowNanos);
+      reportState(nowNanos);
     }
   }
 
-  /// The answer of a request is no longer waited for.
-  void forgotten(ChannelRequest request, long nowNanos) {
+  /// Records that a request was abandoned, which counts as a failure if it was slow.
+  void abandoned(ChannelRequest request, long nowNanos) {
     if (request.isQuick() && nowNanos - request.sentAtNanos() >= config.breaker().slowNanos()) {
       breaker.failed(request.sentAtNanos(), nowNanos);
-      tellState(nowNanos);
+      reportState(nowNanos);
     }
   }
 
-  /// Whether it has just become silent: true once, until it is heard again.
+  /// Returns true once when the node becomes unresponsive, and then not until it has responded.
   boolean becomesSilent(long nowNanos) {
-    if (isCalledSilent || !isSilent(nowNanos)) {
+    if (isMarkedSilent || !isSilent(nowNanos)) {
       return false;
     }
-    isCalledSilent = true;
+    isMarkedSilent = true;
     open("it is unresponsive", nowNanos);
     return true;
   }
 
-  /// A connection to it has ended, or could not be made.
+  /// Records that a connection was lost or could not be opened.
   void failed(String why, long nowNanos) {
     usableAtNanos = nowNanos + (failures == 0 ? 0 : channels.backoff().delayNanos(failures - 1));
     failures++;
@@ -181,15 +183,15 @@ final class NodeHealth {
   private void open(String why, long nowNanos) {
     reason = why;
     breaker.open(nowNanos);
-    tellState(nowNanos);
+    reportState(nowNanos);
   }
 
-  private void tellState(long nowNanos) {
+  private void reportState(long nowNanos) {
     CircuitBreaker.State state = breaker.state(nowNanos);
-    if (state == toldState) {
+    if (state == reportedState) {
       return;
     }
-    toldState = state;
+    reportedState = state;
     if (state == CircuitBreaker.State.CLOSED) {
       reason = "";
     } else if (reason.isEmpty()) {

@@ -8,83 +8,83 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Requests that wait for room on a channel. Those of each table stand in a line of their own, and
-/// the lines take turns, so that a flooded table holds up itself alone.
+/// The requests that wait for capacity on a channel. Each table has its own queue, and the queues
+/// are served round-robin, so that an overloaded table delays only its own requests.
 ///
-/// As long as there is room for all, which is nearly always, they leave in the order in which they
-/// came and there are no lines.
+/// While all requests fit, as they nearly always do, they are sent in order of arrival and no table
+/// queues exist.
 final class WaitingRequests {
-  /// Bytes that leave a line before it is the next one's turn.
+  /// The bytes that one table's queue may send in each round.
   private static final Limit TURN_SIZE = new Limit("rpc.turn-bytes", 16 << 10, 1, 200);
 
   private final ArrayDeque<ChannelRequest> arrived = new ArrayDeque<>();
-  private final Map<TableId, ArrayDeque<ChannelRequest>> lines = new LinkedHashMap<>();
+  private final Map<TableId, ArrayDeque<ChannelRequest>> tableQueues = new LinkedHashMap<>();
 
-  /// The function that sends a request if there is room for it.
+  /// Sends a request if the channel has capacity for it.
   interface Sender {
     boolean trySend(ChannelRequest request);
   }
 
   void add(ChannelRequest request) {
-    if (lines.isEmpty()) {
+    if (tableQueues.isEmpty()) {
       arrived.add(request);
     } else {
-      line(request);
+      addToTableQueue(request);
     }
   }
 
-  private void line(ChannelRequest request) {
-    lines.computeIfAbsent(request.table(), unused -> new ArrayDeque<>()).add(request);
+  private void addToTableQueue(ChannelRequest request) {
+    tableQueues.computeIfAbsent(request.table(), unused -> new ArrayDeque<>()).add(request);
   }
 
   boolean isEmpty() {
-    return arrived.isEmpty() && lines.isEmpty();
+    return arrived.isEmpty() && tableQueues.isEmpty();
   }
 
-  /// Sends as many as there is room for.
+  /// Sends as many requests as capacity permits.
   void send(Sender sender) {
     for (ChannelRequest next = arrived.poll(); next != null; next = arrived.poll()) {
       if (next.isWaiting() && !sender.trySend(next)) {
-        line(next);
-        arrived.forEach(this::line);
+        addToTableQueue(next);
+        arrived.forEach(this::addToTableQueue);
         arrived.clear();
       }
     }
-    boolean isMoving = !lines.isEmpty();
+    boolean isMoving = !tableQueues.isEmpty();
     while (isMoving) {
       isMoving = false;
-      for (TableId table : List.copyOf(lines.keySet())) {
+      for (TableId table : List.copyOf(tableQueues.keySet())) {
         isMoving |= sendTurn(table, sender);
       }
     }
   }
 
-  /// Returns whether any has left this line.
+  /// Serves one table's queue for one round, and returns whether any request has left it.
   private boolean sendTurn(TableId table, Sender sender) {
-    ArrayDeque<ChannelRequest> line = lines.get(table);
-    if (line == null) {
+    ArrayDeque<ChannelRequest> queue = tableQueues.get(table);
+    if (queue == null) {
       return false;
     }
     long sent = 0;
     boolean moved = false;
-    for (ChannelRequest next = line.poll(); next != null; next = line.poll()) {
+    for (ChannelRequest next = queue.poll(); next != null; next = queue.poll()) {
       if (next.isWaiting() && (TURN_SIZE.isReachedBy(sent) || !sender.trySend(next))) {
-        line.addFirst(next);
+        queue.addFirst(next);
         return moved;
       }
       sent += next.size();
       moved = true;
     }
-    lines.remove(table, line);
+    tableQueues.remove(table, queue);
     return moved;
   }
 
-  /// Takes out all that still wait.
+  /// Removes and returns all requests that are still waiting.
   List<ChannelRequest> drain() {
     List<ChannelRequest> all = new ArrayList<>(arrived);
-    lines.values().forEach(all::addAll);
+    tableQueues.values().forEach(all::addAll);
     arrived.clear();
-    lines.clear();
+    tableQueues.clear();
     all.removeIf(request -> !request.isWaiting());
     return all;
   }

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Gets calls a catalog that is newer than they are.
+/// Fetches a catalog that is at least as recent as the start of a call.
 public final class CatalogRefresh {
   /// For this long after a futile search for the leader, searches are brief. An operation of
   /// several steps in an isolated site then waits only once.
@@ -25,77 +25,78 @@ public final class CatalogRefresh {
   private final OperationDispatcher dispatcher;
   private long briefUntilNanos = Long.MIN_VALUE;
 
-  /// How new the client's catalog is, beside a call.
+  /// How recent the cached catalog is, relative to the start of a call.
   public enum Knowledge {
-    /// Perhaps from before the call.
-    OLD,
-    /// Some node's since: it may have been behind the others.
-    HEARD,
-    /// The catalog's leader's since: what is not in it is not there.
-    NEWEST
+    /// It may predate the call.
+    CACHED,
+    /// A node has returned it since, but that node may be lagging.
+    FROM_ANY_NODE,
+    /// The catalog leader has returned it since, so a table that it lacks does not exist.
+    FROM_LEADER
   }
 
   CatalogRefresh(OperationDispatcher dispatcher) {
     this.dispatcher = dispatcher;
   }
 
-  /// Asks the catalog's leader, and when nobody leads it, whoever answers: in a minority, what its
-  /// nodes know must do.
-  void find(ClientCore.Asked asked, Consumer<Knowledge> found) {
+  /// Fetches the catalog from its leader, or from any node if there is no leader. A client on the
+  /// minority side of a network partition must rely on the nodes that it can reach.
+  void find(ClientCore.CallContext context, Consumer<Knowledge> found) {
     CatalogView view = dispatcher.catalog().view();
     if (view == null) {
-      await(asked, () -> found.accept(Knowledge.OLD), asked.done());
+      await(context, () -> found.accept(Knowledge.CACHED), context.done());
       return;
     }
     long now = dispatcher.now();
-    // The first that is asked may be frozen, and another one lead by now.
+    // Allow for a second attempt: the first node may be frozen and have lost its leadership.
     long attemptNanos = dispatcher.config().attemptTimeoutNanos();
     long fullNanos = attemptNanos / 2 * 3;
     boolean isBrief = now < briefUntilNanos;
     long nanos =
         Math.min(
             dispatcher.channels().withRoundTrips(isBrief ? attemptNanos / 4 : fullNanos, 3),
-            (asked.deadlineNanos() - now) / 2);
+            (context.deadlineNanos() - now) / 2);
     List<PendingOperation> search = new ArrayList<>(1);
     Consumer<Boolean> ended =
         isNewest -> {
           if (isNewest) {
             briefUntilNanos = Long.MIN_VALUE;
-            found.accept(Knowledge.NEWEST);
+            found.accept(Knowledge.FROM_LEADER);
           } else {
             if (!isBrief && nanos >= fullNanos) {
               briefUntilNanos = dispatcher.now() + NO_LEADER_NANOS;
             }
             boolean isSlow = search.stream().anyMatch(PendingOperation::hasUnansweredAttempt);
-            await(asked, () -> heard(asked, isSlow, found), asked.done());
+            await(context, () -> confirmMissingTable(context, isSlow, found), context.done());
           }
         };
-    search.add(askLeader(dispatcher, now + nanos, ended));
+    search.add(fetchFromLeader(dispatcher, now + nanos, ended));
   }
 
   /// Only the leader can confirm that a table is missing, so a slow one gets more time for that.
-  private void heard(ClientCore.Asked asked, boolean isLeaderSlow, Consumer<Knowledge> found) {
+  private void confirmMissingTable(
+      ClientCore.CallContext context, boolean isLeaderSlow, Consumer<Knowledge> found) {
     CatalogView view = requireNonNull(dispatcher.catalog().view());
     boolean lacksTable =
-        (ClientCore.tableOf(asked.call()) != null && asked.in(view) == null)
-            || ClientCore.otherTablesOf(asked.call()).stream()
+        (ClientCore.tableOf(context.call()) != null && context.findTable(view) == null)
+            || ClientCore.otherTablesOf(context.call()).stream()
                 .anyMatch(name -> view.table(name) == null);
     if (!isLeaderSlow || !lacksTable) {
-      found.accept(Knowledge.HEARD);
+      found.accept(Knowledge.FROM_ANY_NODE);
       return;
     }
     long limit = dispatcher.now() + dispatcher.channels().withRoundTrips(SLOW_LEADER_NANOS, 20);
-    askLeader(
+    fetchFromLeader(
         dispatcher,
-        Math.min(limit, asked.deadlineNanos()),
-        isNewest -> found.accept(isNewest ? Knowledge.NEWEST : Knowledge.HEARD));
+        Math.min(limit, context.deadlineNanos()),
+        isNewest -> found.accept(isNewest ? Knowledge.FROM_LEADER : Knowledge.FROM_ANY_NODE));
   }
 
   /// Updates the client's catalog from the catalog leader, and reports whether that succeeded.
-  static PendingOperation askLeader(
+  static PendingOperation fetchFromLeader(
       OperationDispatcher dispatcher, long deadlineNanos, Consumer<Boolean> succeeded) {
     CatalogView view = dispatcher.catalog().view();
-    return dispatcher.askCatalog(
+    return dispatcher.sendToCatalog(
         new Operation.NewestCatalog(view == null ? 0 : view.catalog().version()),
         deadlineNanos,
         reply ->
@@ -104,10 +105,10 @@ public final class CatalogRefresh {
                     && dispatcher.catalog().take(encoded)));
   }
 
-  /// Waits for the catalog of any node, since this moment.
-  void await(ClientCore.Asked asked, Runnable refreshed, Consumer<Reply> failed) {
+  /// Waits until any node returns its catalog for a request that is sent after this call.
+  void await(ClientCore.CallContext context, Runnable refreshed, Consumer<Reply> failed) {
     Waiting waiting = new Waiting(refreshed, failed);
-    dispatcher.queue().set(waiting, asked.deadlineNanos());
+    dispatcher.queue().set(waiting, context.deadlineNanos());
     dispatcher.catalog().await(waiting, dispatcher.now());
   }
 

@@ -13,19 +13,18 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the client's catalog as new as the nodes', for what must be known without being asked for:
-/// flags, members and the settings of tables.
+/// Polls the nodes for catalog changes that no request would reveal, such as those to flags,
+/// members and table settings.
 ///
-/// It asks one node after the other, and does not wait for an answer before it asks the next: a
-/// node that is frozen, or cut off from the others and unaware of what they have decided, delays
-/// news by one turn.
+/// It polls the nodes in rotation and does not wait for a response before the next poll. A node
+/// that is frozen, or partitioned and out of date, thus delays an update by only one interval.
 final class CatalogWatch extends TimedTask {
   private static final long INTERVAL_NANOS = 2_000_000_000;
 
-  /// Where somebody listens to what changes.
+  /// The polling interval while a listener is registered.
   private static final long SHORT_INTERVAL_NANOS = 300_000_000;
 
-  /// After so long without an answer the cluster counts as out of reach.
+  /// The time without a response after which the cluster counts as unreachable.
   private static final long SILENCE_NANOS = 3_000_000_000L;
 
   /// Each open connection is used at least this often. A write on a dead one can end as unknown.
@@ -37,8 +36,8 @@ final class CatalogWatch extends TimedTask {
   private final OperationDispatcher dispatcher;
   private long intervalNanos = INTERVAL_NANOS;
   private int turn;
-  private Consumer<Boolean> contact = unused -> {};
-  private boolean isInContact;
+  private Consumer<Boolean> reachability = unused -> {};
+  private boolean isReachable;
   private long answeredNanos;
   private long nextRefreshNanos;
   private long keptAliveNanos;
@@ -53,12 +52,12 @@ final class CatalogWatch extends TimedTask {
     keptAliveNanos = dispatcher.now();
   }
 
-  /// Asks from now on, now and then.
+  /// Starts polling.
   void start() {
     dispatcher.queue().set(this, dispatcher.now() + intervalNanos);
   }
 
-  /// Asks from now on, several times a second.
+  /// Starts polling several times per second.
   void startForListener() {
     intervalNanos = SHORT_INTERVAL_NANOS;
     dispatcher.queue().set(this, dispatcher.now());
@@ -107,11 +106,11 @@ final class CatalogWatch extends TimedTask {
     return view == null ? -1 : view.catalog().version();
   }
 
-  /// @param listener hears from now on whether the cluster is in reach, whenever that changes
-  /// @param isAnswered whether a node has answered just now
-  void tell(Consumer<Boolean> listener, boolean isAnswered) {
-    contact = listener;
-    isInContact = false;
+  /// @param listener is notified whenever the cluster becomes reachable or unreachable
+  /// @param isAnswered whether a node has just responded
+  void setReachabilityListener(Consumer<Boolean> listener, boolean isAnswered) {
+    reachability = listener;
+    isReachable = false;
     if (isAnswered) {
       answered();
     }
@@ -119,17 +118,17 @@ final class CatalogWatch extends TimedTask {
 
   private void answered() {
     answeredNanos = dispatcher.now();
-    if (!isInContact) {
-      isInContact = true;
-      contact.accept(true);
+    if (!isReachable) {
+      isReachable = true;
+      reachability.accept(true);
     }
   }
 
   @Override
   public void fire(long nowNanos) {
-    if (isInContact && nowNanos - answeredNanos >= SILENCE_NANOS) {
-      isInContact = false;
-      contact.accept(false);
+    if (isReachable && nowNanos - answeredNanos >= SILENCE_NANOS) {
+      isReachable = false;
+      reachability.accept(false);
     }
     poll(nowNanos);
     keepAlive(nowNanos);
@@ -173,7 +172,7 @@ final class CatalogWatch extends TimedTask {
   }
 
   private void ask(RequestChannel node, long deadlineNanos, Runnable then) {
-    dispatcher.askNode(
+    dispatcher.sendToNode(
         node,
         new Operation.GetCatalog(version()),
         deadlineNanos,

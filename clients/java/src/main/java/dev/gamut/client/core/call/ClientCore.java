@@ -2,6 +2,7 @@ package dev.gamut.client.core.call;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.gamut.base.Bytes;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.RandomSource;
 import dev.gamut.channel.ChannelStatus;
@@ -13,10 +14,12 @@ import dev.gamut.client.core.Defects;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.LockCall;
 import dev.gamut.client.core.MigrationCall;
+import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ScanRange;
 import dev.gamut.client.core.SessionView;
 import dev.gamut.client.core.SiteScope;
+import dev.gamut.client.core.SliceScan;
 import dev.gamut.client.core.TableBoundCall;
 import dev.gamut.client.core.call.CatalogRefresh.Knowledge;
 import dev.gamut.client.core.operation.CallSteps;
@@ -30,6 +33,8 @@ import dev.gamut.io.Connection;
 import dev.gamut.io.Loop;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.IndexSpec;
+import dev.gamut.model.Level;
+import dev.gamut.model.Limits;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
@@ -41,8 +46,11 @@ import dev.gamut.rpc.RequestChannels;
 import dev.gamut.wire.ClientApi;
 import dev.gamut.wire.Operation;
 import dev.gamut.world.Steps;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -81,11 +89,10 @@ public final class ClientCore {
   private final CatalogWatch watch;
   private boolean isClosed;
 
-  /// This client for others than its own principal, over the same connections: those that were
-  /// asked for last.
+  /// The clients that act for recently active principals, and share this client's connections.
   private final PrincipalClients principals = new PrincipalClients();
 
-  /// For tests and the simulator, which defects escape to.
+  /// Creates a core for tests and the simulator, to which unexpected exceptions propagate.
   public ClientCore(
       Loop loop,
       Clock clock,
@@ -134,7 +141,7 @@ public final class ClientCore {
     this.queue = queue;
     dispatcher = new OperationDispatcher(config, api, channels, queue, steps);
     newerCatalog = new CatalogRefresh(dispatcher);
-    items = new ItemCalls(dispatcher, this::submit, this::startAnew);
+    items = new ItemCalls(dispatcher, this::submit, this::restart);
     changes = new CatalogCalls(dispatcher, newerCatalog);
     locks = new LockCalls(this, dispatcher, changes);
     watch = new CatalogWatch(dispatcher);
@@ -150,12 +157,12 @@ public final class ClientCore {
         CircuitBreaker.Config.defaults().withSlowNanos(config.attemptTimeoutNanos()));
   }
 
-  /// Takes a call. The reply may come before this returns, and comes on the loop.
+  /// Submits a call. The reply is delivered on the loop, possibly before this method returns.
   public void submit(Call call, Consumer<Reply> done) {
     submit(call, null, done);
   }
 
-  /// The same for a call that may be given up.
+  /// Submits a call that can be canceled; see [#submit(Call, Consumer)].
   public void submit(Call call, @Nullable Cancellation cancellation, Consumer<Reply> done) {
     assert loop.isCurrent();
     if (isClosed) {
@@ -165,7 +172,7 @@ public final class ClientCore {
     steps.run(done, () -> check(call, cancellation, done));
   }
 
-  /// The same client for a principal, who may do less than it.
+  /// Returns a client that shares these connections and acts with another principal's privileges.
   public ClientCore of(String principal) {
     assert loop.isCurrent();
     if (isClosed || principal.equals(dispatcher.config().principal())) {
@@ -182,9 +189,9 @@ public final class ClientCore {
   }
 
   private void check(Call call, @Nullable Cancellation cancellation, Consumer<Reply> done) {
-    Reply.Failed wrong = CallLimits.check(call, dispatcher.config());
-    if (wrong != null) {
-      done.accept(wrong);
+    Reply.Failed error = CallLimits.check(call, dispatcher.config());
+    if (error != null) {
+      done.accept(error);
       return;
     }
     long deadline = channels.now() + call.timeoutNanos();
@@ -193,34 +200,36 @@ public final class ClientCore {
     Call plain = call instanceof ConfinedCall confined ? confined.call() : call;
     Consumer<Reply> answer =
         plain instanceof Call.Named named ? items.retries().reporting(named, done) : done;
-    start(new Asked(TableBoundCall.unbound(plain), only, scope, deadline, cancellation, answer));
+    start(
+        new CallContext(
+            TableBoundCall.unbound(plain), only, scope, deadline, cancellation, answer));
   }
 
-  /// Keeps the catalog as new as the nodes', from now on.
+  /// Starts polling the nodes for catalog changes.
   ///
-  /// @param news hears each catalog that the client gets to know
-  public void watchCatalog(Consumer<Catalog> news) {
+  /// @param listener receives each catalog that the client learns
+  public void watchCatalog(Consumer<Catalog> listener) {
     assert loop.isCurrent();
     if (!isClosed) {
-      dispatcher.catalog().tell(news);
+      dispatcher.catalog().setListener(listener);
       watch.startForListener();
     }
   }
 
-  /// The same for somebody who has to know how new that is.
+  /// Starts polling the nodes for catalog changes, and reports whether the catalog is current.
   ///
-  /// @param contact hears whether the cluster is in reach, whenever that changes: `true` for the
-  ///   first time once the client knows what the catalog's leader does now, or if nobody leads,
-  ///   what some node does
-  public void watchCatalog(Consumer<Catalog> news, Consumer<Boolean> contact) {
-    watchCatalog(news);
+  /// @param reachability is notified whenever the cluster becomes reachable or unreachable. It
+  ///   first receives `true` once the client has the leader's catalog, or any node's if there is no
+  ///   leader
+  public void watchCatalog(Consumer<Catalog> listener, Consumer<Boolean> reachability) {
+    watchCatalog(listener);
     submit(
         new Call.GetCatalog(FIRST_CONTACT_NANOS),
-        reply -> watch.tell(contact, reply instanceof Reply.CatalogIs));
+        reply -> watch.setReachabilityListener(reachability, reply instanceof Reply.CatalogIs));
   }
 
-  /// Finds a node and gets the catalog from it, so that the first call need not. From then on that
-  /// is renewed every two seconds.
+  /// Connects to a node and fetches the catalog ahead of the first call. The catalog is then
+  /// refreshed every two seconds.
   public void prepare() {
     assert loop.isCurrent();
     if (!isClosed) {
@@ -229,8 +238,8 @@ public final class ClientCore {
     }
   }
 
-  /// Ends all connections. Calls under way are answered first: as unknown when they may have taken
-  /// effect, otherwise as failed.
+  /// Closes all connections. Calls in flight end first: with an unknown outcome if they may have
+  /// been applied, and otherwise with a failure.
   public void close() {
     if (!isClosed) {
       isClosed = true;
@@ -244,14 +253,14 @@ public final class ClientCore {
     }
   }
 
-  /// Bytes of all operations that are not finished.
+  /// Returns the total size of the unfinished operations in bytes.
   public long pendingSize() {
     return dispatcher.pendingSize();
   }
 
   /// The interfaces that a client needs.
   ///
-  /// @param changes hears of the nodes' circuit breakers
+  /// @param changes receives the state changes of the nodes' circuit breakers
   public record Dependencies(
       Loop loop,
       Clock clock,
@@ -260,141 +269,151 @@ public final class ClientCore {
       Steps steps,
       Consumer<ChannelStatus> changes) {}
 
-  /// How the nodes look that this client has to do with.
+  /// Returns the status of the channel to each node that this client has used.
   public List<ChannelStatus> channels() {
     return channels.statuses();
   }
 
-  /// A call that was accepted.
+  /// An accepted call with its deadline and reply callback.
   ///
-  /// @param only the table that it means; null for whichever has the name
-  /// @param cancellation what gives up its writes before their time; null for nothing
-  record Asked(
+  /// @param boundTable the ID of the table to which the call is bound; null for any table with its
+  ///   name
+  /// @param cancellation cancels its writes before the deadline; null if it cannot be canceled
+  record CallContext(
       Call call,
-      @Nullable TableId only,
+      @Nullable TableId boundTable,
       @Nullable SiteScope scope,
       long deadlineNanos,
       @Nullable Cancellation cancellation,
       Consumer<Reply> done) {
-    void answer(Reply reply) {
+    void reply(Reply reply) {
       done.accept(reply);
     }
 
-    /// The table that it is for; null when there is none.
-    @Nullable TableView in(CatalogView view) {
+    /// Returns the table that the call addresses, or null if the catalog has no such table.
+    @Nullable TableView findTable(CatalogView view) {
       String name = tableOf(call);
       TableView table = name == null ? null : view.table(name);
       if (table == null) {
         return null;
       }
       // A staged table is reached only by its id.
-      boolean isMeant =
-          only == null
+      boolean isAddressed =
+          boundTable == null
               ? !TableRestore.isStaged(table.table().spec())
-              : table.table().id().equals(only);
-      return isMeant ? table : null;
+              : table.table().id().equals(boundTable);
+      return isAddressed ? table : null;
     }
 
-    /// One of the calls that it consists of.
-    Asked part(Call one, Consumer<Reply> other) {
+    /// Returns the context for one item of this batch.
+    CallContext part(Call one, Consumer<Reply> other) {
       SiteScope ofItem = scope == null ? null : scope.forBatch();
-      return new Asked(one, only, ofItem, deadlineNanos, cancellation, other);
+      return new CallContext(one, boundTable, ofItem, deadlineNanos, cancellation, other);
     }
 
-    Asked with(Consumer<Reply> other) {
-      return new Asked(call, only, scope, deadlineNanos, cancellation, other);
+    CallContext with(Consumer<Reply> other) {
+      return new CallContext(call, boundTable, scope, deadlineNanos, cancellation, other);
     }
 
-    Asked with(long otherDeadlineNanos, Consumer<Reply> other) {
-      return new Asked(call, only, scope, otherDeadlineNanos, cancellation, other);
+    CallContext with(long otherDeadlineNanos, Consumer<Reply> other) {
+      return new CallContext(call, boundTable, scope, otherDeadlineNanos, cancellation, other);
     }
   }
 
-  private void start(Asked asked) {
+  private void start(CallContext context) {
     if (isClosed) {
-      asked.answer(ErrorMessages.closed());
+      context.reply(ErrorMessages.closed());
     } else if (watch.isOutdated()) {
-      watch.refresh(() -> steps.run(asked.done(), () -> start(asked)));
+      watch.refresh(() -> steps.run(context.done(), () -> start(context)));
     } else {
-      start(asked, Knowledge.OLD);
+      start(context, Knowledge.CACHED);
     }
   }
 
-  private void start(Asked asked, Knowledge knowledge) {
+  private void start(CallContext context, Knowledge knowledge) {
     CatalogView view = dispatcher.catalog().view();
-    Call call = asked.call();
-    TableView table = view == null ? null : asked.in(view);
+    Call call = context.call();
+    TableView table = view == null ? null : context.findTable(view);
 
-    if (view == null || (knowledge == Knowledge.OLD && !suffices(view, call, table))) {
-      startAnew(asked);
+    if (view == null
+        || (knowledge == Knowledge.CACHED && !canUseCachedCatalog(view, call, table))) {
+      restart(context);
       return;
     }
     SessionCheck.enter(call, view);
     String name = tableOf(call);
     if (name != null && table == null && !(call instanceof LockCall)) {
-      asked.answer(ErrorMessages.noSuchTable(name, view.catalog(), knowledge));
+      context.reply(missingTable(name, view, knowledge));
       return;
     }
     for (String other : otherTablesOf(call)) {
       TableView found = view.table(other);
-      if (found == null && knowledge == Knowledge.OLD) {
-        startAnew(asked);
+      if (found == null && knowledge == Knowledge.CACHED) {
+        restart(context);
         return;
       }
       if (found == null) {
-        asked.answer(ErrorMessages.noSuchTable(other, view.catalog(), knowledge));
+        context.reply(missingTable(other, view, knowledge));
         return;
       }
       if (!found.table().isCut()) {
-        unsplitTables.handle(asked, (Call.OfTable) call, found.table());
+        unsplitTables.handle(context, (Call.OfTable) call, found.table());
         return;
       }
     }
     switch (call) {
-      case LockCall unused -> locks.begin(asked, view, table);
-      case Call.OfCatalog of -> changes.make(asked, of.change());
-      case Call.OfItems of when knowledge == Knowledge.OLD ->
-          inTable(asked.with(reply -> confirm(asked, view, reply)), of, requireNonNull(table));
-      case Call.OfTable of -> inTable(asked, of, requireNonNull(table));
+      case LockCall unused -> locks.begin(context, view, table);
+      case Call.OfCatalog of -> changes.execute(context, of.change());
+      case Call.OfItems of when knowledge == Knowledge.CACHED ->
+          startOnTable(
+              context.with(reply -> confirm(context, view, reply)), of, requireNonNull(table));
+      case Call.OfTable of -> startOnTable(context, of, requireNonNull(table));
       case TableBoundCall unused -> throw Invariant.unreachable("asked for by its id: " + call);
-      case Call.GetCatalog unused -> asked.answer(new Reply.CatalogIs(view.catalog()));
-      case Call.RecallCatalog unused -> asked.answer(new Reply.CatalogIs(view.catalog()));
-      case Call.GetUsers unused -> changes.readUsers(asked, 0);
+      case Call.GetCatalog unused -> context.reply(new Reply.CatalogIs(view.catalog()));
+      case Call.RecallCatalog unused -> context.reply(new Reply.CatalogIs(view.catalog()));
+      case Call.GetUsers unused -> changes.readUsers(context, 0);
       case BackupCall.GetUsers unused ->
-          changes.readUsers(asked, Operation.NewestCatalog.WITH_TOKENS);
+          changes.readUsers(context, Operation.NewestCatalog.WITH_TOKENS);
       case BackupCall.GetSchedule unused ->
-          changes.readUsers(asked, Operation.NewestCatalog.WITH_BACKUPS);
-      case Call.GetStatus unused -> StatusRun.start(dispatcher, asked, view);
-      case BackupCall.ProbeMembers unused -> StatusRun.start(dispatcher, asked, view);
-      case BackupCall.OpenViews of -> SnapshotRun.start(dispatcher, loop, asked, of, this::submit);
-      case BackupCall.ReadView of -> ViewCalls.read(dispatcher, asked, of);
-      case BackupCall.ReadViewAt of -> ViewCalls.read(dispatcher, asked, of);
-      case BackupCall.ReadChangedItems of -> ViewCalls.readChanges(dispatcher, asked, of);
+          changes.readUsers(context, Operation.NewestCatalog.WITH_BACKUPS);
+      case Call.GetStatus unused -> StatusRun.start(dispatcher, context, view);
+      case BackupCall.ProbeMembers unused -> StatusRun.start(dispatcher, context, view);
+      case BackupCall.OpenViews of ->
+          SnapshotRun.start(dispatcher, loop, context, of, this::submit);
+      case BackupCall.ReadView of -> ViewCalls.read(dispatcher, context, of);
+      case BackupCall.ReadViewAt of -> ViewCalls.read(dispatcher, context, of);
+      case BackupCall.ReadChangedItems of -> ViewCalls.readChanges(dispatcher, context, of);
       case BackupCall.ListChangedKeys of ->
-          ReplicaMerge.listChangedKeys(dispatcher, asked, of, view);
-      case BackupCall.ScanReplicas of -> ReplicaMerge.start(dispatcher, asked, of, view);
+          ReplicaMerge.listChangedKeys(dispatcher, context, of, view);
+      case BackupCall.ScanReplicas of -> ReplicaMerge.start(dispatcher, context, of, view);
       case BackupCall.CloseViews of -> {
         of.views().forEach(each -> ViewCalls.close(dispatcher, each));
-        asked.answer(new Reply.Changed(view.catalog().version()));
+        context.reply(new Reply.Changed(view.catalog().version()));
       }
     }
   }
 
+  private static Reply missingTable(String name, CatalogView view, Knowledge knowledge) {
+    return knowledge == Knowledge.FROM_LEADER
+        ? ErrorMessages.noSuchTable(name, view.catalog())
+        : ErrorMessages.unconfirmedTable(name);
+  }
+
   /// Passes a reply on. A rejection may come from a table that was changed since the catalog was
   /// fetched, so the call then starts again if the newest catalog defines the table differently.
-  private void confirm(Asked asked, CatalogView used, Reply reply) {
+  private void confirm(CallContext context, CatalogView used, Reply reply) {
     if (isClosed || !isRejectedByTable(reply)) {
-      asked.answer(reply);
+      context.reply(reply);
       return;
     }
     newerCatalog.find(
-        asked.with(unused -> asked.answer(reply)),
+        context.with(unused -> context.reply(reply)),
         knowledge -> {
           CatalogView newest = requireNonNull(dispatcher.catalog().view());
-          if (definitions(asked.call(), newest).equals(definitions(asked.call(), used))) {
-            asked.answer(reply);
+          if (definitions(context.call(), newest).equals(definitions(context.call(), used))) {
+            context.reply(reply);
           } else {
-            steps.run(asked.done(), () -> start(asked, knowledge));
+            steps.run(context.done(), () -> start(context, knowledge));
           }
         });
   }
@@ -421,16 +440,17 @@ public final class ClientCore {
         .toList();
   }
 
-  /// Whether a call can go by a catalog that may be old.
-  private static boolean suffices(CatalogView view, Call call, @Nullable TableView table) {
+  /// Returns whether a call can use the cached catalog, which may be stale.
+  private static boolean canUseCachedCatalog(
+      CatalogView view, Call call, @Nullable TableView table) {
     SessionView session = call instanceof Call.ItemRead read ? read.terms().session() : null;
     if ((session != null && view.needsRefreshFor(session, table))
         || SessionCheck.refusal(call, view) != null) {
       return false;
     }
     return switch (call) {
-      // These are about the catalog, or rare: they never learn from a node that their table is
-      // gone.
+      // These calls read the catalog or are rare, and no node would tell them that their table was
+      // dropped.
       case Call.GetCatalog unused -> false;
       case BackupCall.ReadViewAt read -> view.nodeOrNull(read.view().node()) != null;
       case Call.GetTable unused -> false;
@@ -444,7 +464,7 @@ public final class ClientCore {
     };
   }
 
-  /// The table that must be there for a call; null for none.
+  /// Returns the name of the table that a call requires, or null if it requires none.
   static @Nullable String tableOf(Call call) {
     return switch (call) {
       case Call.OfTable of -> of.table();
@@ -456,7 +476,7 @@ public final class ClientCore {
     };
   }
 
-  /// Those of a transaction besides [#tableOf].
+  /// Returns the table of each part of a transaction, or an empty list for any other call.
   static List<String> otherTablesOf(Call call) {
     return switch (call) {
       case Call.Named(Call write, var unused, var unused2) -> otherTablesOf(write);
@@ -465,34 +485,92 @@ public final class ClientCore {
     };
   }
 
-  private void inTable(Asked asked, Call.OfTable call, TableView table) {
+  private void startOnTable(CallContext context, Call.OfTable call, TableView table) {
     if (!table.table().isCut()) {
-      unsplitTables.handle(asked, call, table.table());
+      unsplitTables.handle(context, call, table.table());
       return;
     }
     if (HiddenTables.blocks(call, table)) {
-      HiddenTables.probe(dispatcher, asked, table, this::start);
+      HiddenTables.probe(dispatcher, context, table, this::start);
       return;
     }
     switch (call) {
-      case Call.OfItems unused -> items.begin(asked, table);
-      case Call.ChooseLeader of -> LeaderChoice.start(dispatcher, asked, of, table, this);
+      case Call.OfItems unused -> items.start(context, table);
+      case Call.ChooseLeader of -> LeaderChoice.start(dispatcher, context, of, table, this);
       case Call.Explain(var unused, ScanRange range, var unused2) ->
-          asked.answer(ScanPlan.explain(table, range));
-      case Call.CutTable unused -> asked.answer(ErrorMessages.cutAlready(table.table()));
-      case Call.GetTable unused -> asked.answer(new Reply.TableIs(table.table()));
-      case Call.RecallTable unused -> asked.answer(new Reply.TableIs(table.table()));
-      case Call.ReadChanges of -> ChangesRun.start(dispatcher, loop, asked, of, table);
-      case Call.GetConflicts of -> ConflictsRun.start(dispatcher, asked, of, table);
-      case MigrationCall.SendRequest of -> MigrationCalls.ask(dispatcher, asked, of, table);
-      case MigrationCall.RefreshLoss of -> ConflictsRun.refresh(dispatcher, asked, of, table);
+          context.reply(ScanPlan.explain(table, range));
+      case Call.CutTable unused -> context.reply(ErrorMessages.alreadySplit(table.table()));
+      case Call.GetTable unused -> context.reply(new Reply.TableIs(table.table()));
+      case Call.RecallTable unused -> context.reply(new Reply.TableIs(table.table()));
+      case Call.ReadChanges of -> ChangesRun.start(dispatcher, loop, context, of, table);
+      case Call.GetConflicts of -> ConflictsRun.start(dispatcher, context, of, table);
+      case MigrationCall.SendRequest of -> MigrationCalls.ask(dispatcher, context, of, table);
+      case MigrationCall.RefreshLoss of -> ConflictsRun.refresh(dispatcher, context, of, table);
       case ConfinedCall unused -> throw Invariant.unreachable("not unwrapped: " + call);
-      case MigrationCall.ScanStored of -> MigrationCalls.scan(dispatcher, asked, of, table);
+      case MigrationCall.ScanStored of -> MigrationCalls.scan(dispatcher, context, of, table);
     }
   }
 
-  /// Begins a call again with the newest catalog that can be had.
-  void startAnew(Asked asked) {
-    newerCatalog.find(asked, it -> steps.run(asked.done(), () -> start(asked, it)));
+  /// Restarts a call with the latest catalog that is available.
+  void restart(CallContext context) {
+    newerCatalog.find(context, it -> steps.run(context.done(), () -> start(context, it)));
+  }
+
+  /// The clients through which a gateway acts on behalf of its most recently active users.
+  ///
+  /// There is room for all users, because a new client needs a client ID, which changes the
+  /// catalog.
+  private static final class PrincipalClients {
+    private final LinkedHashMap<String, ClientCore> clients = new LinkedHashMap<>(16, 0.75f, true);
+
+    ClientCore get(String principal, Function<String, ClientCore> create) {
+      ClientCore client = clients.computeIfAbsent(principal, create);
+      if (clients.size() > Limits.USER_COUNT_MAX) {
+        clients.pollFirstEntry();
+      }
+      return client;
+    }
+
+    Collection<ClientCore> all() {
+      return clients.values();
+    }
+  }
+
+  /// Handles reads of range tables whose split points the cached catalog hides from its user. A
+  /// plan made from the placeholders would read the wrong partitions once the user is granted the
+  /// table.
+  private static final class HiddenTables {
+    private HiddenTables() {}
+
+    /// Returns whether a call needs split points that are hidden.
+    static boolean blocks(Call call, TableView table) {
+      return table.table().hidesKeys()
+          && (call instanceof Call.Scan
+              || call instanceof SliceScan
+              || call instanceof Call.Query
+              || call instanceof Call.ReadChanges
+              || call instanceof MigrationCall.RefreshLoss
+              || call instanceof Call.GetConflicts);
+    }
+
+    /// Sends a minimal read, which a node either forbids, or serves only after the client has
+    /// fetched the real split points. The call then fails or restarts.
+    static void probe(
+        OperationDispatcher dispatcher,
+        ClientCore.CallContext context,
+        TableView table,
+        Consumer<ClientCore.CallContext> restart) {
+      Operation scan = new Operation.Scan(Bytes.EMPTY, null, Bytes.EMPTY, 1, 1, true);
+      ReadTerms terms = new ReadTerms(Level.eventual(), false, context.call().timeoutNanos());
+      dispatcher.submit(
+          table.spec(Bytes.EMPTY, scan, terms, context.deadlineNanos()),
+          reply -> {
+            if (reply instanceof Reply.Failed && !OperationDispatcher.TABLE_DROPPED.equals(reply)) {
+              context.reply(reply);
+            } else {
+              dispatcher.steps().run(context.done(), () -> restart.accept(context));
+            }
+          });
+    }
   }
 }

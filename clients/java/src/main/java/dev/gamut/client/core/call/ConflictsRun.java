@@ -26,8 +26,8 @@ import dev.gamut.model.LostValue;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.rpc.RequestChannel;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
@@ -42,18 +42,18 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Merges the conflict ledgers of a table's replicas, handoff nodes too: most losses are found by
-/// several of them, and one that answers with few pages may hold what nobody else does. It includes
-/// the tables that this one has replaced, see [LossReports].
+/// Merges the conflict ledgers of a table's replicas and handoff nodes. Most conflicts are recorded
+/// by several nodes, but even a short ledger may have entries that no other has. It includes the
+/// tables that this one has replaced; see [LossReports].
 ///
-/// Every ledger is read newest first, so the next of all is the newest of what each has next, and
-/// no more than a page of each is in memory. A loss that several note counts as their latest.
+/// Every ledger is read newest first, so a merge needs only one page of each in memory. A conflict
+/// that several nodes have recorded is listed with the latest time.
 final class ConflictsRun {
   private static final int PAGES_BYTES_MAX = 8 << 20;
   private static final int PAGE_BYTES_MIN = 4 << 10;
   private static final int PAGE_BYTES_MAX = 256 << 10;
 
-  /// A node that is silent takes no more than this part of the time left.
+  /// An unresponsive node can use at most the remaining time divided by this.
   private static final int PATIENCE_PARTS = 4;
 
   private static final Limit FIRST_PAGE_BYTES_MAX =
@@ -72,16 +72,16 @@ final class ConflictsRun {
   private final Map<TableId, Optional<Version>> laterWrites =
       new TreeMap<>(Comparator.comparingInt(TableId::value));
 
-  /// Whether a node has let the caller read its ledger.
+  /// Whether any node has permitted the caller to read its ledger.
   private boolean isAllowed;
 
-  /// That none of them may, which is no silence.
+  /// A missing privilege, which fails the call unless some node has permitted the read.
   private Reply.@Nullable Failed forbidden;
 
-  /// What makes two notes the same loss.
+  /// Identifies a lost value across ledgers.
   private record Loss(Bytes encodedKey, Dot dot) {}
 
-  /// The ledger of one replica, as far as it is read.
+  /// The read position and current page of one replica's ledger.
   private static final class Source {
     final NodeId node;
     final PartitionId partition;
@@ -89,7 +89,7 @@ final class ConflictsRun {
     final Table table;
     final ArrayDeque<Result.ConflictEntry> page = new ArrayDeque<>();
 
-    /// What the next page is asked with; 0 when there is none.
+    /// The cursor for the next page; 0 after the last page.
     long below = Long.MAX_VALUE;
 
     Source(NodeId node, PartitionId partition, Table table) {
@@ -106,11 +106,11 @@ final class ConflictsRun {
 
   private ConflictsRun(
       OperationDispatcher dispatcher,
-      ClientCore.Asked asked,
+      ClientCore.CallContext context,
       Call.GetConflicts call,
       List<Table> tables) {
     this.dispatcher = dispatcher;
-    this.deadlineNanos = asked.deadlineNanos();
+    this.deadlineNanos = context.deadlineNanos();
     this.catalog = requireNonNull(dispatcher.catalog().view()).catalog();
     this.tables = tables;
     this.countMax = call.countMax();
@@ -119,26 +119,26 @@ final class ConflictsRun {
 
   static void start(
       OperationDispatcher dispatcher,
-      ClientCore.Asked asked,
+      ClientCore.CallContext context,
       Call.GetConflicts call,
       TableView table) {
-    start(dispatcher, asked, call, table, null);
+    start(dispatcher, context, call, table, null);
   }
 
   static void refresh(
       OperationDispatcher dispatcher,
-      ClientCore.Asked asked,
+      ClientCore.CallContext context,
       MigrationCall.RefreshLoss call,
       TableView table) {
     var list =
         new Call.GetConflicts(
             call.table(), call.known().key(), Integer.MAX_VALUE, call.timeoutNanos());
-    start(dispatcher, asked, list, table, call.known());
+    start(dispatcher, context, list, table, call.known());
   }
 
   private static void start(
       OperationDispatcher dispatcher,
-      ClientCore.Asked asked,
+      ClientCore.CallContext context,
       Call.GetConflicts call,
       TableView table,
       Reply.@Nullable Conflict known) {
@@ -146,10 +146,12 @@ final class ConflictsRun {
     List<Table> tables = LossReports.ofNewestKind(catalog, table.table());
     Reply.Failed wrong = tables.isEmpty() ? ErrorMessages.noLedger(table.table().spec()) : null;
     if (wrong == null) {
-      ConflictsRun run = new ConflictsRun(dispatcher, asked, call, tables);
-      dispatcher.steps().start(() -> known == null ? run.merge() : run.update(known), asked.done());
+      ConflictsRun run = new ConflictsRun(dispatcher, context, call, tables);
+      dispatcher
+          .steps()
+          .start(() -> known == null ? run.merge() : run.update(known), context.done());
     } else {
-      asked.answer(wrong);
+      context.reply(wrong);
     }
   }
 
@@ -166,7 +168,7 @@ final class ConflictsRun {
   private Reply update(Reply.Conflict known) {
     long origin = known.lost().dot().origin();
     for (Table table : tables) {
-      if (TableCopy.isReplaced(table.spec())
+      if (TableState.of(table).isReplaced()
           && table.partitions().stream().anyMatch(each -> each.origin() == origin)) {
         Bytes encodedKey = known.key().encodedKey(table.spec().partitionBy());
         LostValue value =
@@ -245,7 +247,7 @@ final class ConflictsRun {
     long share = Math.max(1, (deadlineNanos - now) / PATIENCE_PARTS);
     // A new TLS connection and its first response take four round trips.
     long deadline = Math.min(deadlineNanos, dispatcher.channels().withRoundTrips(now + share, 4));
-    dispatcher.askNode(peer, question, deadline, answer);
+    dispatcher.sendToNode(peer, question, deadline, answer);
   }
 
   private void answered(Source source, Reply reply) {
@@ -294,7 +296,7 @@ final class ConflictsRun {
               withLaterWrites(source.table, noted.value()).lost(),
               noted.value().winner(),
               noted.millis());
-      // A replica that is behind has not heard of the delete yet.
+      // A lagging replica has not received the delete yet.
       if (known == null || conflict.wasDeletedSince()) {
         found.put(loss, conflict);
       } else if (isMoreExact(conflict, known)) {
@@ -315,7 +317,7 @@ final class ConflictsRun {
   /// Completes an entry of a replaced table. A restore lists one key, so other lists skip the
   /// lookup.
   private LostValue withLaterWrites(Table table, LostValue value) {
-    if (!TableCopy.isReplaced(table.spec())
+    if (!TableState.of(table).isReplaced()
         || LostValue.Absence.of(value.lost()) == LostValue.Absence.LATER_WRITE
         || !catalog.clusterVersion().isAtLeast(ClusterVersion.V0_6)) {
       return value;

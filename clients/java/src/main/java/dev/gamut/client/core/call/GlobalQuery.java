@@ -16,7 +16,7 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ScanRange;
 import dev.gamut.client.core.SessionView;
 import dev.gamut.client.core.TableBoundCall;
-import dev.gamut.client.core.call.ClientCore.Asked;
+import dev.gamut.client.core.call.ClientCore.CallContext;
 import dev.gamut.client.core.index.IndexHeader;
 import dev.gamut.client.core.index.IndexRows;
 import dev.gamut.client.core.index.IndexState;
@@ -38,19 +38,20 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Gathers one page of a query by a global index: reads which documents that names in the one
-/// partition that knows, and then the documents. One that has changed since is left out.
+/// Collects one page of a query on a global index. It reads the matching entries from the one index
+/// partition that stores them, and then their documents. A document that no longer matches is
+/// omitted.
 ///
-/// While the index is built the query waits, and in a session until the index has all that the
-/// session has written. At a stronger level, it waits for every acknowledged write. See
-/// [IndexBacklog] and [SmallTableScan].
+/// The query waits while the index is being built, and in a session until the index has all of the
+/// session's writes. At a stronger level, it waits for every acknowledged write. See [IndexBacklog]
+/// and [SmallTableScan].
 final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
   private static final long PAUSE_NANOS = 10_000_000;
 
   /// How long a query without a level waits for a leader, which covers a failover.
   private static final long LEADER_WAIT_NANOS = 3_000_000_000L;
 
-  /// Documents are read so many at once.
+  /// The maximum number of documents in one batch of reads.
   private static final Limit COUNT = new Limit("client.index-rows", 64, 2, 4);
 
   private static final Limit FIRST_COUNT = new Limit("client.index-first-documents", 16, 1, 2);
@@ -59,8 +60,8 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
 
   private final OperationDispatcher dispatcher;
   private final BiConsumer<Call, Consumer<Reply>> client;
-  private final Consumer<Asked> beginAgain;
-  private final Asked asked;
+  private final Consumer<CallContext> restart;
+  private final CallContext context;
   private final TableView table;
   private final IndexSpec index;
   private final Call.Query query;
@@ -91,15 +92,15 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
 
   private GlobalQuery(
       Calls calls,
-      Asked asked,
+      CallContext context,
       TableView table,
       GlobalCursor of,
       Call.Query query,
       ScanRange range) {
     this.dispatcher = calls.dispatcher();
     this.client = calls.client();
-    this.beginAgain = calls.beginAgain();
-    this.asked = asked;
+    this.restart = calls.restart();
+    this.context = context;
     this.table = table;
     this.cursor = of;
     this.index = of.index();
@@ -123,17 +124,18 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
     this.sizeLeft = query.page().sizeMax();
   }
 
-  /// @param client takes the calls that a query consists of
-  /// @param beginAgain takes a query whose index is gone: another may have its name
+  /// @param client submits the calls of which a query consists
+  /// @param restart restarts a query whose index was dropped, because another may have its name
   record Calls(
       OperationDispatcher dispatcher,
       BiConsumer<Call, Consumer<Reply>> client,
-      Consumer<Asked> beginAgain) {}
+      Consumer<CallContext> restart) {}
 
-  static void start(Calls calls, Asked asked, TableView table, IndexSpec index, Call.Query query) {
+  static void start(
+      Calls calls, CallContext context, TableView table, IndexSpec index, Call.Query query) {
     ScanRange range = IndexRows.range(query.range());
     if (range == null) {
-      asked.answer(
+      context.reply(
           Reply.Failed.of(
               Failure.Reason.BAD_REQUEST,
               Text.format(
@@ -146,19 +148,19 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
     Table ofIndex = view == null ? null : view.catalog().tableOf(table.table(), index);
     TableView rows = view == null || ofIndex == null ? null : view.table(ofIndex.name());
     if (rows == null) {
-      calls.beginAgain().accept(asked);
+      calls.restart().accept(context);
       return;
     }
     try {
       GlobalCursor cursor =
           GlobalCursor.of(table.table(), index, rows, range, query.page().resume());
-      new GlobalQuery(calls, asked, table, cursor, query, range).start();
+      new GlobalQuery(calls, context, table, cursor, query, range).start();
     } catch (MalformedException e) {
-      asked.answer(ErrorMessages.resumeRefused(e));
+      context.reply(ErrorMessages.invalidResumeToken(e));
     }
   }
 
-  /// Asks the table of the index, and no other that has its name by now.
+  /// Submits a call that is bound to the index's table, even if another table has taken its name.
   private void askRows(Call.OfTable call, Consumer<Reply> done) {
     client.accept(new TableBoundCall(rows.id(), call), done);
   }
@@ -170,20 +172,20 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
   private void fail(Reply reply) {
     if (reply instanceof Reply.Failed(Failure why)
         && why.reason() == Failure.Reason.NO_SUCH_TABLE) {
-      beginAgain.accept(asked);
+      restart.accept(context);
     } else if (hasFallback()
-        && dispatcher.now() < asked.deadlineNanos()
+        && dispatcher.now() < context.deadlineNanos()
         && reply instanceof Reply.Failed(Failure why)
         && why.reason() == Failure.Reason.UNAVAILABLE) {
       ReadTerms eventual = terms.with(Level.eventual(), terms.timeoutNanos());
       start(
-          new Calls(dispatcher, client, beginAgain),
-          asked,
+          new Calls(dispatcher, client, restart),
+          context,
           table,
           index,
           new Call.Query(query.table(), query.range(), query.page(), eventual));
     } else {
-      asked.answer(reply);
+      context.reply(reply);
     }
   }
 
@@ -235,7 +237,7 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
   }
 
   private ReadTerms within(Level level) {
-    long nanos = asked.deadlineNanos() - dispatcher.now();
+    long nanos = context.deadlineNanos() - dispatcher.now();
     if (hasFallback()) {
       long leaderNanos = dispatcher.channels().withRoundTrips(LEADER_WAIT_NANOS, 6);
       nanos = Math.min(nanos, Math.min(terms.timeoutNanos() / 2, leaderNanos));
@@ -243,7 +245,7 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
     return new ReadTerms(level, false, Math.max(1, nanos));
   }
 
-  /// Of the index's own table.
+  /// Returns the terms for reading the index's own table.
   private ReadTerms ofRows() {
     return within(readsAnyReplica() ? Level.eventual() : Level.OF_TABLE);
   }
@@ -292,7 +294,7 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
   }
 
   private void answerUnreadable(MalformedException why) {
-    asked.answer(
+    context.reply(
         Reply.Failed.of(
             Failure.Reason.UNAVAILABLE,
             "the index " + index.name() + " cannot be read: " + why.getMessage()));
@@ -300,12 +302,12 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
 
   private void waitFor(String why) {
     long now = dispatcher.now();
-    long left = asked.deadlineNanos() - now;
+    long left = context.deadlineNanos() - now;
     if (left > 2 * PAUSE_NANOS) {
       long pause = Math.clamp((now - startNanos) / 10, PAUSE_NANOS, 20 * PAUSE_NANOS);
       dispatcher.queue().set(this, now + Math.min(pause, left / 2));
     } else {
-      asked.answer(
+      context.reply(
           Reply.Failed.of(
               Failure.Reason.UNAVAILABLE, "the global index '" + index.name() + "' " + why));
     }
@@ -318,7 +320,7 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
 
   @Override
   public void abandon() {
-    asked.answer(Reply.Failed.of(Failure.Reason.CLOSED, "the client is closed"));
+    context.reply(Reply.Failed.of(Failure.Reason.CLOSED, "the client is closed"));
   }
 
   private void askForNeed(@Nullable SessionView session) {
@@ -366,8 +368,8 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
     take(page, 0, page.rows().stream().map(row -> requireNonNull(byRow.get(row.key()))).toList());
   }
 
-  /// Reads documents of a page of rows from one on: at first few, as nobody knows how large they
-  /// are.
+  /// Reads the documents for a page of index rows, starting at row `from`. The first batch is
+  /// small, because the size of the documents is unknown.
   private void read(Reply.Page page, int from) {
     int to = Math.min(page.rows().size(), from + documentCount());
     if (from == to) {
@@ -431,7 +433,7 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
         sizeLeft -= documents.get(i).item().sizeBytes();
         if (sizeLeft <= 0 || found.size() >= query.page().countMax()) {
           boolean isLast = from + i + 1 == page.rows().size();
-          answer(isLast ? page.resume() : behind(row));
+          answer(isLast ? page.resume() : tokenAfter(row));
           return;
         }
       }
@@ -442,7 +444,7 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
   private void answer(@Nullable Bytes next) {
     Bytes token = next == null ? null : cursor.token(next);
     if (isFromTable) {
-      asked.answer(new Reply.Queried(found, token, List.of(), knownMillis));
+      context.reply(new Reply.Queried(found, token, List.of(), knownMillis));
     } else {
       result.part(1).accept(new Reply.Queried(found, token, reads(), knownMillis));
     }
@@ -465,14 +467,14 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
         IndexObservation.record(
             requireNonNull(terms.session()), table.table(), state, after.horizon());
       }
-      asked.answer(replies.getLast());
+      context.reply(replies.getLast());
     } catch (MalformedException e) {
       answerUnreadable(e);
     }
   }
 
-  /// Where the next page begins when this one ends with a row.
-  private Bytes behind(Key row) {
+  /// Returns the token of the page that starts after a row.
+  private Bytes tokenAfter(Key row) {
     return ScanPlan.tokenAt(rows.id(), range, rowsView.encodedKey(row).successor());
   }
 

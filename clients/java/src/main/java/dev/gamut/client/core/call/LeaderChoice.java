@@ -25,19 +25,19 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Has one node lead every partition of a table: tells all replicas which is wanted, and then asks
-/// that one until it leads. The present leader hands over once the other has all that it has. The
-/// call starts again if the table's partitions or replicas change in the meantime.
+/// Transfers the leadership of every partition of a table to one node. It notifies all replicas of
+/// the choice, and polls the chosen node until it leads. The current leader hands over once that
+/// node has caught up. The call restarts if the table's partitions or replicas change.
 final class LeaderChoice extends TimedTask {
   private static final long PAUSE_NANOS = 20_000_000;
 
   private final ClientCore core;
   private final OperationDispatcher dispatcher;
-  private final ClientCore.Asked asked;
+  private final ClientCore.CallContext context;
   private final NodeId leader;
   private final Table table;
 
-  /// Which are not led by it yet, as far as the answers of this round say.
+  /// The partitions that the node does not lead yet, according to this round's responses.
   private List<PartitionDescriptor> waiting = new ArrayList<>();
 
   private final Set<Map.Entry<PartitionId, NodeId>> notifying = new HashSet<>();
@@ -45,34 +45,34 @@ final class LeaderChoice extends TimedTask {
   private boolean isRefreshing;
   private String trouble = "the node is not responding";
 
-  /// That the caller may not choose, which no further round changes.
+  /// A missing privilege, which no further round can change.
   private Reply.@Nullable Failed forbidden;
 
   private LeaderChoice(
       ClientCore core,
       OperationDispatcher dispatcher,
-      ClientCore.Asked asked,
+      ClientCore.CallContext context,
       NodeId leader,
       Table table) {
     this.core = core;
     this.dispatcher = dispatcher;
-    this.asked = asked;
+    this.context = context;
     this.leader = leader;
     this.table = table;
   }
 
   static void start(
       OperationDispatcher dispatcher,
-      ClientCore.Asked asked,
+      ClientCore.CallContext context,
       Call.ChooseLeader call,
       TableView table,
       ClientCore core) {
     String rejection = rejection(call, table);
     if (rejection != null) {
-      asked.answer(Reply.Failed.of(Failure.Reason.BAD_REQUEST, rejection));
+      context.reply(Reply.Failed.of(Failure.Reason.BAD_REQUEST, rejection));
       return;
     }
-    new LeaderChoice(core, dispatcher, asked, call.node(), table.table())
+    new LeaderChoice(core, dispatcher, context, call.node(), table.table())
         .askOn(table.table().partitions());
   }
 
@@ -118,11 +118,11 @@ final class LeaderChoice extends TimedTask {
               Failure.Reason.UNAVAILABLE, node + " is no longer a member of the cluster"));
       return;
     }
-    dispatcher.askNode(
+    dispatcher.sendToNode(
         channel,
         new Operation.ChooseLeader(partition.id(), leader),
         attemptDeadlineNanos(),
-        reply -> dispatcher.steps().run(asked.done(), () -> done.accept(reply)));
+        reply -> dispatcher.steps().run(context.done(), () -> done.accept(reply)));
   }
 
   private void answered(PartitionDescriptor partition, Reply reply) {
@@ -136,11 +136,11 @@ final class LeaderChoice extends TimedTask {
       return;
     }
     if (forbidden != null) {
-      asked.answer(forbidden);
+      context.reply(forbidden);
     } else if (waiting.isEmpty()) {
       CatalogView view = dispatcher.catalog().view();
-      asked.answer(new Reply.Changed(view == null ? 0 : view.catalog().version()));
-    } else if (dispatcher.now() + PAUSE_NANOS < asked.deadlineNanos()) {
+      context.reply(new Reply.Changed(view == null ? 0 : view.catalog().version()));
+    } else if (dispatcher.now() + PAUSE_NANOS < context.deadlineNanos()) {
       refreshCatalog();
       dispatcher.queue().set(this, dispatcher.now() + PAUSE_NANOS);
     } else {
@@ -153,26 +153,26 @@ final class LeaderChoice extends TimedTask {
     if (!isRefreshing) {
       isRefreshing = true;
       PendingOperation unused =
-          CatalogRefresh.askLeader(
+          CatalogRefresh.fetchFromLeader(
               dispatcher, attemptDeadlineNanos(), isNewest -> isRefreshing = false);
     }
   }
 
   private long attemptDeadlineNanos() {
     long nanos = dispatcher.channels().withRoundTrips(dispatcher.config().attemptTimeoutNanos(), 2);
-    return Math.min(asked.deadlineNanos(), dispatcher.now() + nanos);
+    return Math.min(context.deadlineNanos(), dispatcher.now() + nanos);
   }
 
   @Override
   public void fire(long nowNanos) {
     CatalogView view = requireNonNull(dispatcher.catalog().view());
-    TableView named = asked.in(view);
+    TableView named = context.findTable(view);
     // A concurrent rename does not end the failover.
     Table current = named == null ? view.catalog().table(table.id()) : named.table();
     if (current != null && placement(current).equals(placement(table))) {
       askOn(waiting);
     } else {
-      core.startAnew(asked);
+      core.restart(context);
     }
   }
 
@@ -182,7 +182,7 @@ final class LeaderChoice extends TimedTask {
 
   @Override
   public void abandon() {
-    asked.answer(
+    context.reply(
         Reply.Failed.of(
             Failure.Reason.UNAVAILABLE,
             Text.format(

@@ -3,39 +3,40 @@ package dev.gamut.client.core.call;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
-import dev.gamut.client.core.call.ClientCore.Asked;
+import dev.gamut.client.core.call.ClientCore.CallContext;
 import dev.gamut.model.Level;
 import dev.gamut.model.Receipt;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
 
-/// Reads at the first rung of a level that answers in its time.
+/// Executes a read whose consistency level has fallbacks, called *rungs*. It returns the result of
+/// the first rung that responds in time.
 ///
-/// Each rung is a read of its own with a deadline of its own, which this client keeps: a node that
-/// is frozen cannot use up the time of the rungs that follow. A rung is passed over when nobody
-/// could serve it, never because of what was asked: a wrong request fails at once.
+/// Each rung is a separate read with its own deadline, which the client enforces, so that a frozen
+/// node cannot consume the time of later rungs. A rung is skipped only if it is unavailable or
+/// overloaded; an invalid request fails immediately.
 final class LevelChain {
-  private final Asked asked;
+  private final CallContext context;
   private final ReadTerms terms;
   private final LongSupplier nanoClock;
   private final Rung rung;
   private final List<String> skipped = new ArrayList<>();
 
-  /// Reads once.
+  /// Performs the read of one rung.
   interface Rung {
-    /// @param once what is asked now, with the deadline of this rung and who gets its reply
-    void read(ReadTerms terms, Asked once);
+    /// @param once the call with this rung's deadline and reply callback
+    void read(ReadTerms terms, CallContext once);
   }
 
-  LevelChain(Asked asked, ReadTerms terms, LongSupplier nanoClock, Rung rung) {
-    this.asked = asked;
+  LevelChain(CallContext context, ReadTerms terms, LongSupplier nanoClock, Rung rung) {
+    this.context = context;
     this.terms = terms;
     this.nanoClock = nanoClock;
     this.rung = rung;
   }
 
-  /// Whether a level needs more than one read.
+  /// Returns whether a level has fallbacks or a time limit of its own.
   static boolean isNeeded(Level level) {
     return level.rungs().size() > 1 || level.rungs().getFirst().withinNanos() > 0;
   }
@@ -44,10 +45,10 @@ final class LevelChain {
     List<Level.Rung> left = terms.level().rungs();
     left = left.subList(skipped.size(), left.size());
     long now = nanoClock.getAsLong();
-    long time = timeFor(left, asked.deadlineNanos() - now);
-    // The node that is asked checks all that are left, so that a wrong one is refused at once.
+    long time = timeFor(left, context.deadlineNanos() - now);
+    // The node validates all remaining rungs, so that an invalid one is rejected immediately.
     ReadTerms once = terms.with(new Level(left), Math.max(1, time));
-    rung.read(once, asked.with(now + time, this::answered));
+    rung.read(once, context.with(now + time, this::answered));
   }
 
   private static long timeFor(List<Level.Rung> left, long nanos) {
@@ -59,8 +60,8 @@ final class LevelChain {
     switch (reply) {
       case Reply.Failed(Failure failure) -> failed(failure);
       case Reply.Read(var item, Receipt receipt) when receipt != null && !skipped.isEmpty() ->
-          asked.answer(new Reply.Read(item, receipt(receipt)));
-      default -> asked.answer(reply);
+          context.reply(new Reply.Read(item, receipt(receipt)));
+      default -> context.reply(reply);
     }
   }
 
@@ -73,7 +74,7 @@ final class LevelChain {
         failure.reason() == Failure.Reason.UNAVAILABLE
             || failure.reason() == Failure.Reason.OVERLOADED;
     if (!isPassedOver) {
-      asked.answer(new Reply.Failed(failure));
+      context.reply(new Reply.Failed(failure));
       return;
     }
     skipped.add(terms.level().rungs().get(skipped.size()) + ": " + failure.message());
@@ -81,7 +82,7 @@ final class LevelChain {
       readNext();
     } else {
       String message = String.join("; ", skipped);
-      asked.answer(Reply.Failed.of(failure.reason(), message));
+      context.reply(Reply.Failed.of(failure.reason(), message));
     }
   }
 }

@@ -23,12 +23,12 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Gathers one page of a query: any partition may have some of the items, so all are asked, some at
-/// once, and what they find is merged in the order of the index.
+/// Collects one page of a query on a local index. Any partition may have matches, so it queries all
+/// of them, several at a time, and merges their results in index order.
 final class QueryRun {
   private static final Limit WIDTH = new Limit("client.query-width", 16, 1, 3);
 
-  /// What a partition is asked for at least: most pages need a little of each.
+  /// The minimum size of a request to a partition. Most pages need a little from each.
   private static final int SIZE_MIN = 4 << 10;
 
   private static final Limit COUNT_MIN = new Limit("client.query-rows-min", 16, 1, 2);
@@ -44,14 +44,14 @@ final class QueryRun {
   private final int countMax;
   private final int sizeMax;
   private long sizeLeft;
-  private int asking;
+  private int inFlightCount;
   private boolean isDone;
   private @Nullable Bytes last;
 
   /// See [PageToken].
   private Bytes other = Bytes.EMPTY;
 
-  /// What one partition has.
+  /// The buffered matches and progress of one partition.
   private static final class Part {
     final PartitionDescriptor partition;
     final ArrayDeque<Result.Match> found = new ArrayDeque<>();
@@ -69,24 +69,27 @@ final class QueryRun {
       this.start = start;
     }
 
-    boolean isWanted() {
+    boolean needsFetch() {
       return found.isEmpty() && !isComplete;
     }
   }
 
   QueryRun(
-      OperationDispatcher dispatcher, QueryPlan plan, Call.Query query, ClientCore.Asked asked) {
+      OperationDispatcher dispatcher,
+      QueryPlan plan,
+      Call.Query query,
+      ClientCore.CallContext context) {
     this.dispatcher = dispatcher;
     this.plan = plan;
     this.terms = query.terms();
-    this.deadlineNanos = asked.deadlineNanos();
-    this.done = asked.done();
+    this.deadlineNanos = context.deadlineNanos();
+    this.done = context.done();
     this.countMax = query.page().countMax();
     this.sizeMax = query.page().sizeMax();
     this.sizeLeft = sizeMax;
   }
 
-  /// @param start where the page begins in every partition
+  /// @param start the start of the page in every partition
   void start(QueryPlan.Position start, List<PartitionId> without) {
     other = start.other();
     for (PartitionDescriptor partition : plan.table().table().partitions()) {
@@ -111,9 +114,9 @@ final class QueryRun {
     }
   }
 
-  /// Takes what is next in the index, once every partition has said what it has next.
+  /// Merges matches in index order, as long as the next match of every partition is known.
   private void proceed() {
-    while (!isDone && !askWhoIsWanted()) {
+    while (!isDone && !fetchMissingMatches()) {
       Part next = null;
       for (Part part : parts) {
         Result.Match match = part.found.peek();
@@ -137,18 +140,18 @@ final class QueryRun {
     return rows.size() >= countMax || sizeLeft <= 0;
   }
 
-  /// Returns whether somebody has not said what comes next.
-  private boolean askWhoIsWanted() {
-    boolean isAnyWanted = false;
+  /// Queries the partitions whose next match is unknown, and returns whether the merge must stop.
+  private boolean fetchMissingMatches() {
+    boolean isAnyMissing = false;
     for (Part part : parts) {
-      if (part.isWanted() && !isFull()) {
-        isAnyWanted = true;
-        if (part.pending == null && !WIDTH.isReachedBy(asking) && !isDone) {
+      if (part.needsFetch() && !isFull()) {
+        isAnyMissing = true;
+        if (part.pending == null && !WIDTH.isReachedBy(inFlightCount) && !isDone) {
           ask(part);
         }
       }
     }
-    return isAnyWanted || isDone;
+    return isAnyMissing || isDone;
   }
 
   private void ask(Part part) {
@@ -169,7 +172,7 @@ final class QueryRun {
             reply -> dispatcher.steps().run(done, () -> answered(part, reply)));
     part.pending = pending;
     part.askedNanos = dispatcher.now();
-    asking++;
+    inFlightCount++;
     dispatcher.submit(pending);
   }
 
@@ -180,7 +183,7 @@ final class QueryRun {
     Route by = part.pending == null ? null : part.pending.answeredBy;
     part.pending = null;
     part.nanos += dispatcher.now() - part.askedNanos;
-    asking--;
+    inFlightCount--;
     if (!(reply instanceof Reply.Part(Result.Matches matches))) {
       end(reply);
       return;

@@ -40,20 +40,21 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// One page of a leaderless partition as a quorum of its replicas has it.
+/// Reads one page of a leaderless partition from a quorum of its replicas.
 ///
-/// All that answer are asked for the same stretch. What they agree on is on the page as it is. Of a
-/// key that some lack, or hold otherwise, none of them can tell whether it is newer or deleted: it
-/// is read by itself, by a quorum, which repairs it too.
+/// Every replica is queried for the same key range. Items on which the responses agree go on the
+/// page directly. If a key is missing from some responses or differs between them, the pages do not
+/// show whether it is newer or deleted. It is then read separately from a quorum, which also
+/// repairs it.
 final class QuorumPage {
-  /// Keys read at a time on which the replicas do not agree.
+  /// The maximum number of concurrent reads of keys on which the replicas disagree.
   private static final Limit WIDTH = new Limit("client.scan-repair-width", 64, 1, 4);
 
   private static final RarePath DISAGREEMENT = new RarePath("client.scan-disagreement");
 
   private final OperationDispatcher dispatcher;
   private final ScanPlan plan;
-  private final Asked asked;
+  private final PageRead pageRead;
   private final int readers;
   private final List<PendingOperation> pending = new ArrayList<>();
   private final List<Result.Page> pages = new ArrayList<>();
@@ -92,19 +93,20 @@ final class QuorumPage {
   /// Whether half of the time has passed without a quorum, as during a cutover.
   private boolean isLate;
 
-  /// What the page is asked with.
-  record Asked(Operation.Scan scan, ReadTerms terms, long deadlineNanos, RequestShape stated) {}
+  /// The parameters of the page's requests.
+  record PageRead(Operation.Scan scan, ReadTerms terms, long deadlineNanos, RequestShape stated) {}
 
-  QuorumPage(OperationDispatcher dispatcher, ScanPlan plan, Asked asked, int readers) {
+  QuorumPage(OperationDispatcher dispatcher, ScanPlan plan, PageRead pageRead, int readers) {
     this.dispatcher = dispatcher;
     this.plan = plan;
-    this.asked = asked;
+    this.pageRead = pageRead;
     this.readers = readers;
-    this.epoch = new EpochCheck(dispatcher, plan.table().table().locate(asked.scan().from()));
+    this.epoch = new EpochCheck(dispatcher, plan.table().table().locate(pageRead.scan().from()));
   }
 
-  /// How many replicas have to answer a scan whose level says so; 0 where a replica by itself
-  /// answers it or refuses it. With one, too, it is the client that knows that one is enough.
+  /// Returns how many replicas the client must query for a scan at this level, or 0 if one replica
+  /// serves or rejects the scan on its own. A quorum of one is also handled here, because only the
+  /// client knows that one replica suffices.
   static int readers(Table table, ReadTerms terms) {
     Level.Kind level = terms.level().rungs().getFirst().kind();
     return RequestRules.scanReaders(table.spec(), level, terms.quorum());
@@ -139,15 +141,15 @@ final class QuorumPage {
           new ReadTerms(each.level(), false, 0, each.timeoutNanos(), marks)
               .withIntent(each.intent());
     }
-    // One that is silent must not use up the time that reading single keys takes.
+    // An unresponsive replica must not consume the time that is needed to read single keys.
     long now = dispatcher.now();
-    long deadline = isLate ? asked.deadlineNanos() : now + (asked.deadlineNanos() - now) / 2;
+    long deadline = isLate ? pageRead.deadlineNanos() : now + (pageRead.deadlineNanos() - now) / 2;
     for (NodeId replica : complete) {
       PendingOperation.Spec spec =
           plan.table()
-              .spec(asked.scan().from(), asked.scan(), each, deadline)
+              .spec(pageRead.scan().from(), pageRead.scan(), each, deadline)
               .at(replica)
-              .statedAs(asked.stated());
+              .statedAs(pageRead.stated());
       int index = pending.size();
       pending.add(dispatcher.prepare(spec, reply -> step(() -> answered(index, replica, reply))));
     }
@@ -159,7 +161,7 @@ final class QuorumPage {
 
   /// A quorum can miss what a session wrote in another site or with fewer copies.
   private boolean needsSessionPast(PartitionDescriptor partition) {
-    SessionView session = asked.terms().session();
+    SessionView session = pageRead.terms().session();
     SessionMark mark = session == null ? null : session.markOf(partition.id());
     return level() == Level.Kind.SESSION
         || (level() != Level.Kind.EVENTUAL && mark != null && !mark.isEmpty());
@@ -167,7 +169,7 @@ final class QuorumPage {
 
   /// Whether the quorum includes every node that can have a write that the session has seen.
   private boolean readsEveryCopy(PartitionDescriptor partition) {
-    SessionView session = asked.terms().session();
+    SessionView session = pageRead.terms().session();
     SessionMark mark = session == null ? null : session.markOf(partition.id());
     boolean mayBeLost =
         mark != null
@@ -179,17 +181,17 @@ final class QuorumPage {
         && !plan.table().table().spec().quorums().sloppy();
   }
 
-  /// A defect ends this call and no other.
+  /// Runs a step so that an unexpected exception ends only this call.
   private void step(Runnable step) {
     dispatcher.steps().run(done, step);
   }
 
   private ReadTerms terms(Level level, int quorum) {
-    ReadTerms terms = asked.terms();
+    ReadTerms terms = pageRead.terms();
     return new ReadTerms(level, false, quorum, terms.timeoutNanos(), terms.session());
   }
 
-  /// The replicas of the client's site; those of another one while too few of them answer.
+  /// Returns the replicas of the client's site, or of another site if too few are reachable.
   private List<NodeId> nearest(List<List<NodeId>> sites) {
     CatalogView view = dispatcher.catalog().view();
     List<List<NodeId>> order = new ArrayList<>(sites);
@@ -260,7 +262,7 @@ final class QuorumPage {
     } else if (pages.size() >= needed) {
       epoch.confirm(
           needed < readers,
-          asked.deadlineNanos(),
+          pageRead.deadlineNanos(),
           () -> unlessDone(this::compare),
           () -> unlessDone(this::ask),
           failed -> unlessDone(() -> end(failed)));
@@ -298,13 +300,13 @@ final class QuorumPage {
             pages.size(), pages.size() == 1 ? "replica" : "replicas", readers, failed.message()));
   }
 
-  /// Up to where a replica has told what it has; null for the end of the table.
+  /// Returns the exclusive end of the range that a response covers; null for the end of the table.
   private @Nullable Bytes endOf(PendingOperation by, Result.Page page) {
     if (page.next() != null) {
       return page.next();
     }
     PartitionDescriptor partition = by.answeredBy == null ? null : by.answeredBy.descriptor();
-    return ScanPlan.earlier(asked.scan().to(), partition == null ? null : partition.to());
+    return ScanPlan.earlier(pageRead.scan().to(), partition == null ? null : partition.to());
   }
 
   /// Returns an action that records the responses in the session, and retains no items. Run it only
@@ -338,8 +340,8 @@ final class QuorumPage {
     readDoubtful();
   }
 
-  /// What two replicas have alike if they hold the same. Of a counter they show a sum, with the
-  /// dots of what it is made of.
+  /// Returns a value that is equal for two replicas if they store the same item. A counter is
+  /// returned as a sum, so the dots of its increments are compared.
   private Object versions(Item item) {
     if (plan.table().table().spec().quorums().conflict() == ConflictPolicy.COUNTER) {
       return item.context();
@@ -357,8 +359,8 @@ final class QuorumPage {
       PendingOperation read =
           dispatcher.prepare(
               plan.table()
-                  .spec(key, new Operation.Get(key), terms, asked.deadlineNanos())
-                  .statedAs(asked.stated()),
+                  .spec(key, new Operation.Get(key), terms, pageRead.deadlineNanos())
+                  .statedAs(pageRead.stated()),
               reply -> step(() -> read(key, reply)));
       pending.add(read);
       waiting++;
@@ -372,7 +374,7 @@ final class QuorumPage {
   }
 
   private Level.Kind level() {
-    return asked.terms().level().rungs().getFirst().kind();
+    return pageRead.terms().level().rungs().getFirst().kind();
   }
 
   private Level levelOfKeys() {
@@ -402,7 +404,7 @@ final class QuorumPage {
     done.accept(reply);
   }
 
-  /// Ends it without a reply.
+  /// Cancels the read without a reply.
   void cancel() {
     isDone = true;
     dispatcher.queue().remove(patience);

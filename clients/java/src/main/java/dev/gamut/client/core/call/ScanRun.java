@@ -26,12 +26,12 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Gathers one page of a scan: asks partition after partition, or some at once, and takes their
-/// items in the order of places until the page is full or the range is done.
+/// Collects one page of a scan. It reads partitions sequentially or several at a time, and takes
+/// their items in key order until the page is full or the range is exhausted.
 ///
-/// A step is one stretch of the range, a partition as it was known when the step began. The catalog
-/// may change meanwhile: a step goes on where the partition that answered ended, so that one that
-/// was split or merged is read whole and once.
+/// A step covers the part of the range that was in one partition when the step was planned. The
+/// catalog can change concurrently, so a step continues from the end of the partition that actually
+/// responded. A partition that was split or merged is thus read completely and only once.
 final class ScanRun {
   /// The rows per request when those from before a reordering are skipped.
   private static final int FILTERED_COUNT_MIN = 1_000;
@@ -63,37 +63,38 @@ final class ScanRun {
 
   private @Nullable ReorderedRows reordered;
 
-  /// Where the first step that has not begun will begin; null when all have.
+  /// The start of the first step that has not been planned; null if all have been.
   private @Nullable Bytes unplanned;
 
-  /// A stretch of places and what is known of it.
+  /// A range of encoded keys, and the progress of reading it.
   private static final class Step {
-    final Bytes begin;
+    final Bytes start;
 
-    /// What lies before it, from the beginning on, is searched.
+    /// The next key to read. All keys from `begin` to here have been read.
     Bytes from;
 
     final @Nullable Bytes to;
     final List<Result.EncodedItem> items = new ArrayList<>();
-    @Nullable PendingOperation asking;
+    @Nullable PendingOperation inFlight;
     @Nullable QuorumPage quorum;
     @Nullable UntrackedPartition untracked;
     @Nullable Reply failure;
     boolean isComplete;
 
-    Step(Bytes begin, Bytes from, @Nullable Bytes to) {
-      this.begin = begin;
+    Step(Bytes start, Bytes from, @Nullable Bytes to) {
+      this.start = start;
       this.from = from;
       this.to = to;
     }
 
-    /// Up to where there is nothing that is not on a page yet; null for the end of the table.
+    /// Returns the first key that may have an item not yet on a page; null for the end of the
+    /// table.
     @Nullable Bytes searchedTo() {
       return items.isEmpty() ? (isComplete ? to : from) : items.getFirst().encodedKey();
     }
 
     boolean isOpen() {
-      return asking == null
+      return inFlight == null
           && quorum == null
           && untracked == null
           && failure == null
@@ -106,7 +107,7 @@ final class ScanRun {
       ScanPlan plan,
       Call.Scan scan,
       boolean keysOnly,
-      ClientCore.Asked asked) {
+      ClientCore.CallContext context) {
     this.dispatcher = dispatcher;
     this.plan = plan;
     this.terms = scan.terms();
@@ -117,15 +118,15 @@ final class ScanRun {
     this.stated = RequestShape.of(kind, RequestShape.Guard.NONE, terms.level(), terms.quorum());
     this.readers = QuorumPage.readers(plan.table().table(), scan.terms());
     this.startNanos = dispatcher.now();
-    this.deadlineNanos = asked.deadlineNanos();
-    this.done = asked.done();
+    this.deadlineNanos = context.deadlineNanos();
+    this.done = context.done();
     this.without = scan.page().without();
     this.keysOnly = keysOnly;
     this.countLeft = scan.page().countMax();
     this.sizeLeft = scan.page().sizeMax();
   }
 
-  /// @param position where the page begins
+  /// @param position the start of the page
   void start(ScanPlan.Position position) {
     pageFrom = position.next();
     searched = position.searched();
@@ -149,9 +150,9 @@ final class ScanRun {
     }
     Step head = steps.getFirst();
     for (Step step : List.copyOf(steps)) {
-      // One behind the first asks once; what more it has may not be wanted on this page.
+      // A later step reads ahead only until it has items, because more may not fit on this page.
       if (step.isOpen() && (step == head || step.items.isEmpty())) {
-        ask(step);
+        request(step);
       }
       if (isDone) {
         return;
@@ -171,7 +172,7 @@ final class ScanRun {
     Bytes to = ScanPlan.earlier(partition.to(), plan.to());
     boolean isLast = to == null || to.equals(plan.to());
     unplanned = isLast ? null : to;
-    Bytes start = searched.behind(from);
+    Bytes start = searched.nextUnread(from);
     if (start == null || (to != null && start.compareTo(to) >= 0)) {
       return;
     }
@@ -180,7 +181,7 @@ final class ScanRun {
     }
   }
 
-  private void ask(Step step) {
+  private void request(Step step) {
     step.untracked = UntrackedPartition.find(plan.table(), step.from, terms);
     if (step.untracked == null) {
       read(step);
@@ -206,7 +207,10 @@ final class ScanRun {
     if (readers > 0) {
       QuorumPage page =
           new QuorumPage(
-              dispatcher, plan, new QuorumPage.Asked(scan, terms, deadlineNanos, stated), readers);
+              dispatcher,
+              plan,
+              new QuorumPage.PageRead(scan, terms, deadlineNanos, stated),
+              readers);
       step.quorum = page;
       page.start(reply -> dispatcher.steps().run(done, () -> answered(step, reply)));
       return;
@@ -216,13 +220,13 @@ final class ScanRun {
     PendingOperation pending =
         dispatcher.prepare(
             spec, reply -> dispatcher.steps().run(done, () -> checkEpoch(step, reply)));
-    step.asking = pending;
+    step.inFlight = pending;
     dispatcher.submit(pending);
   }
 
   /// With W = N, a single replica has every acknowledged write, but only in the current epoch.
   private void checkEpoch(Step step, Reply reply) {
-    Route by = step.asking == null ? null : step.asking.answeredBy;
+    Route by = step.inFlight == null ? null : step.inFlight.answeredBy;
     PartitionDescriptor partition = by == null ? null : by.descriptor();
     boolean readsAll = terms.intent() == Intent.ALL_ACKNOWLEDGED && reply instanceof Reply.Part;
     EpochCheck epoch =
@@ -237,7 +241,7 @@ final class ScanRun {
         false,
         deadlineNanos,
         () -> unlessDone(() -> answered(step, reply)),
-        () -> unlessDone(() -> ask(step)),
+        () -> unlessDone(() -> request(step)),
         failed -> unlessDone(() -> answered(step, failed)));
   }
 
@@ -248,11 +252,11 @@ final class ScanRun {
   }
 
   private void answered(Step step, Reply reply) {
-    Route by = step.asking == null ? null : step.asking.answeredBy;
+    Route by = step.inFlight == null ? null : step.inFlight.answeredBy;
     if (step.quorum != null && reply instanceof Reply.Part) {
       sessionUpdates.add(step.quorum.sessionUpdate());
     }
-    step.asking = null;
+    step.inFlight = null;
     step.quorum = null;
     step.untracked = null;
     if (reply instanceof Reply.Part(Result.Page page)) {
@@ -277,7 +281,7 @@ final class ScanRun {
     }
   }
 
-  /// Moves what the first steps have to the page, in order.
+  /// Moves the items of the leading steps to the page, in order.
   private void take() {
     while (!steps.isEmpty()) {
       Step head = steps.getFirst();
@@ -285,7 +289,7 @@ final class ScanRun {
         return;
       }
       if (isFull()) {
-        finish(head.isComplete ? behind(head) : head.from);
+        finish(head.isComplete ? keyAfter(head) : head.from);
         return;
       }
       if (head.failure != null) {
@@ -301,14 +305,14 @@ final class ScanRun {
     proceed();
   }
 
-  /// Returns whether the page goes on.
+  /// Moves a step's items to the page, and returns false if that has ended the page.
   private boolean takeItems(Step head) {
-    for (Result.EncodedItem placed : head.items) {
+    for (Result.EncodedItem item : head.items) {
       if (isFull()) {
-        finish(placed.encodedKey());
+        finish(item.encodedKey());
         return false;
       }
-      if (!add(placed)) {
+      if (!add(item)) {
         return false;
       }
     }
@@ -320,9 +324,9 @@ final class ScanRun {
     return countLeft <= 0 || sizeLeft <= 0;
   }
 
-  /// What came before a failure is still a page, even if nothing was found in it: whoever goes on
-  /// from there gets through a range that takes longer than one call. The next page will tell of
-  /// the failure, or not.
+  /// Ends the page after a failure. Any progress is returned as a page, even an empty one, so that
+  /// a range that takes longer than one call can be completed. If the failure persists, the next
+  /// page reports it.
   private void fail(Step head, Reply failure) {
     boolean mayKeepOrder = reordered != null && reordered.keepsOrder() && !reordered.isSlow();
     if (mayKeepOrder || head.from.equals(pageFrom)) {
@@ -332,21 +336,21 @@ final class ScanRun {
     }
   }
 
-  /// Where the range goes on behind a step; null when it does not.
-  private @Nullable Bytes behind(Step step) {
+  /// Returns the first key after a step, or null if the range ends there.
+  private @Nullable Bytes keyAfter(Step step) {
     return step.to == null || step.to.equals(plan.to()) ? null : step.to;
   }
 
-  private boolean add(Result.EncodedItem placed) {
+  private boolean add(Result.EncodedItem item) {
     try {
-      Key key = Key.fromEncodedKey(plan.table().table().spec().partitionBy(), placed.encodedKey());
+      Key key = Key.fromEncodedKey(plan.table().table().spec().partitionBy(), item.encodedKey());
       if (reordered != null) {
-        if (!reordered.offer(placed.encodedKey(), new Reply.Row(key, placed.item()))) {
-          finish(placed.encodedKey());
+        if (!reordered.offer(item.encodedKey(), new Reply.Row(key, item.item()))) {
+          finish(item.encodedKey());
         }
         return !isDone;
       }
-      rows.add(new Reply.Row(key, placed.item()));
+      rows.add(new Reply.Row(key, item.item()));
     } catch (MalformedException e) {
       end(
           Reply.Failed.of(
@@ -354,7 +358,7 @@ final class ScanRun {
       return false;
     }
     countLeft--;
-    sizeLeft -= placed.encodedKey().length() + placed.item().sizeBytes();
+    sizeLeft -= item.encodedKey().length() + item.item().sizeBytes();
     return true;
   }
 
@@ -367,21 +371,21 @@ final class ScanRun {
     end(new Reply.Page(rows, next == null ? null : plan.token(position(next))));
   }
 
-  /// With how far the partitions got that were planned along with the first.
+  /// Returns the resume position, with the progress of the steps that were read concurrently.
   private ScanPlan.Position position(Bytes next) {
     for (Step step : steps.stream().limit(plan.width()).toList()) {
-      if (step.begin.compareTo(next) >= 0) {
-        searched.add(step.begin, step.searchedTo());
+      if (step.start.compareTo(next) >= 0) {
+        searched.add(step.start, step.searchedTo());
       }
     }
-    searched.forgetBefore(next);
+    searched.removeBefore(next);
     return new ScanPlan.Position(next, searched, Bytes.EMPTY);
   }
 
   private void end(Reply reply) {
     isDone = true;
     for (Step step : steps) {
-      PendingOperation asking = step.asking;
+      PendingOperation asking = step.inFlight;
       if (asking != null) {
         dispatcher.cancel(asking);
       }

@@ -18,32 +18,33 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The catalog as this client last heard of it. It is asked for only when somebody needs a newer
-/// one, from one node at a time, and everybody who asks meanwhile shares the next question.
+/// The client's cached copy of the catalog. It is fetched on demand from one node at a time.
+/// Waiters that arrive while a request is in flight share the next request.
 public final class CatalogCache extends TimedTask {
   private static final int FORBIDDEN_COUNT_MAX = 3;
 
   private final OperationDispatcher dispatcher;
   private final SiteChoice sites;
   private @Nullable CatalogView view;
-  private Consumer<Catalog> news = unused -> {};
+  private Consumer<Catalog> catalogListener = unused -> {};
 
-  /// Those who asked before the question under way was sent, and those who asked since: its answer
-  /// may be older than what the latter know.
-  private List<CatalogWaiter> asked = new ArrayList<>();
+  /// The waiters that arrived before the current request was sent. `next` has the later ones, for
+  /// which its response may be too old.
+  private List<CatalogWaiter> currentWaiters = new ArrayList<>();
 
-  private List<CatalogWaiter> next = new ArrayList<>();
-  private boolean isAsking;
-  private @Nullable PendingOperation question;
+  private List<CatalogWaiter> nextWaiters = new ArrayList<>();
+  private boolean isFetching;
+  private @Nullable PendingOperation request;
   private long versionWanted;
-  private @Nullable RequestChannel informed;
+  private @Nullable RequestChannel preferredSource;
 
-  /// Since when all nodes refuse connections.
+  /// The time since which all nodes have refused connections.
   private long refusedSinceNanos;
 
   private int failures;
 
-  /// How many nodes in a row did not take this client; one that was away may not know its user yet.
+  /// The number of consecutive nodes that have denied this client. A node that was unreachable may
+  /// not know its user yet.
   private int forbidden;
 
   private String lastError = "";
@@ -54,9 +55,10 @@ public final class CatalogCache extends TimedTask {
     this.refusedSinceNanos = dispatcher.now();
   }
 
-  /// @param listener hears each catalog from now on, and the one that is there at once
-  public void tell(Consumer<Catalog> listener) {
-    news = listener;
+  /// Sets the listener, which immediately receives the cached catalog, if any, and then each new
+  /// one.
+  public void setListener(Consumer<Catalog> listener) {
+    catalogListener = listener;
     if (view != null) {
       listener.accept(view.catalog());
     }
@@ -67,12 +69,12 @@ public final class CatalogCache extends TimedTask {
     return view;
   }
 
-  /// Why there is no newer catalog, for messages.
+  /// Returns why the last refresh failed, for error messages.
   public String lastError() {
     return lastError;
   }
 
-  /// The reply to who waited for a catalog in vain: how far it got.
+  /// Returns the error for a call that timed out while it waited for the catalog.
   public Reply.Failed unavailable() {
     Reply.Failed replaced = failureIfReplaced();
     if (replaced != null) {
@@ -94,86 +96,87 @@ public final class CatalogCache extends TimedTask {
         : null;
   }
 
-  /// A change made this version: an older catalog is no news any more.
+  /// Records the version of a known change. An older catalog no longer satisfies a refresh.
   public void wantVersion(long version) {
     versionWanted = Math.max(versionWanted, version);
   }
 
   /// Notes a node that has a newer catalog. The catalog leader may be distant or unreachable.
-  void askFirst(RequestChannel node) {
-    informed = node;
+  void preferSource(RequestChannel node) {
+    preferredSource = node;
   }
 
   public void await(CatalogWaiter waiter, long nowNanos) {
-    if (isAsking && isUnsent(question)) {
-      asked.add(waiter);
+    if (isFetching && isUnsent(request)) {
+      currentWaiters.add(waiter);
       return;
     }
-    next.add(waiter);
-    if (!isAsking) {
-      ask(nowNanos);
+    nextWaiters.add(waiter);
+    if (!isFetching) {
+      fetch(nowNanos);
     }
   }
 
-  private static boolean isUnsent(@Nullable PendingOperation question) {
-    OperationAttempt attempt = question == null ? null : question.latest;
+  private static boolean isUnsent(@Nullable PendingOperation request) {
+    OperationAttempt attempt = request == null ? null : request.latest;
     return attempt != null && attempt.isWaiting();
   }
 
-  /// The time to try again after all nodes had failed.
+  /// Retries after all nodes have failed.
   @Override
   public void fire(long nowNanos) {
-    isAsking = false;
-    ask(nowNanos);
+    isFetching = false;
+    fetch(nowNanos);
   }
 
-  private void ask(long nowNanos) {
+  private void fetch(long nowNanos) {
     if (dispatcher.isClosed()) {
       return;
     }
-    next.removeIf(waiter -> !waiter.awaitsCatalog());
-    asked.removeIf(waiter -> !waiter.awaitsCatalog());
-    asked.addAll(next);
-    next.clear();
-    if (asked.isEmpty()) {
+    nextWaiters.removeIf(waiter -> !waiter.awaitsCatalog());
+    currentWaiters.removeIf(waiter -> !waiter.awaitsCatalog());
+    currentWaiters.addAll(nextWaiters);
+    nextWaiters.clear();
+    if (currentWaiters.isEmpty()) {
       return;
     }
-    isAsking = true;
-    RequestChannel first = informed;
-    informed = null;
+    isFetching = true;
+    RequestChannel first = preferredSource;
+    preferredSource = null;
     if (first != null && first.isOpen()) {
-      ask(first, nowNanos);
+      fetch(first, nowNanos);
       return;
     }
     List<RequestChannel> sources = sources(nowNanos);
     for (RequestChannel source : sources) {
       if (failures == 0 && source.isOpen() && source.isInReach(nowNanos)) {
-        ask(source, nowNanos);
+        fetch(source, nowNanos);
         return;
       }
     }
     for (int i = 0; i < sources.size(); i++) {
       RequestChannel source = sources.get((failures + i) % sources.size());
       if (source.isUsable(nowNanos)) {
-        ask(source, nowNanos);
+        fetch(source, nowNanos);
         return;
       }
     }
-    rest(nowNanos);
+    scheduleRetry(nowNanos);
   }
 
-  private void ask(RequestChannel source, long nowNanos) {
+  private void fetch(RequestChannel source, long nowNanos) {
     CatalogView known = view;
     long knownVersion = known == null ? -1 : known.catalog().version();
     long deadline =
         nowNanos
             + dispatcher.channels().withRoundTrips(dispatcher.config().attemptTimeoutNanos(), 2);
-    question =
-        dispatcher.askNode(
+    request =
+        dispatcher.sendToNode(
             source, new Operation.GetCatalog(knownVersion), deadline, this::answered);
   }
 
-  /// The catalog's own leader first, when it is known: it has heard of everything.
+  /// Returns the nodes that can supply the catalog. The presumed catalog leader comes first,
+  /// because it has the latest version.
   private List<RequestChannel> sources(long nowNanos) {
     Set<RequestChannel> sources = new LinkedHashSet<>();
     CatalogView known = view;
@@ -189,17 +192,17 @@ public final class CatalogCache extends TimedTask {
   }
 
   private void answered(Reply reply) {
-    PendingOperation answered = question;
-    question = null;
+    PendingOperation answered = request;
+    request = null;
     long now = dispatcher.now();
     if (reply instanceof Reply.Failed failed) {
       lastError = lastError(failed.failure(), answered);
       boolean isForbidden = failed.failure().reason() == Failure.Reason.FORBIDDEN;
       forbidden = isForbidden ? forbidden + 1 : 0;
       if (isForbidden && forbidden >= Math.min(FORBIDDEN_COUNT_MAX, sources(now).size())) {
-        refuse(failed);
-      } else if (view == null && isInVain(now)) {
-        refuse(unavailable());
+        failWaiters(failed);
+      } else if (view == null && shouldStopWaiting(now)) {
+        failWaiters(unavailable());
       } else {
         failed(now);
         RequestChannel source = answered == null ? null : answered.node;
@@ -221,29 +224,29 @@ public final class CatalogCache extends TimedTask {
     }
   }
 
-  /// Contacts all nodes concurrently, and redirects the question to the first that responds. Behind
+  /// Contacts all nodes concurrently, and redirects the request to the first that responds. Behind
   /// a network partition, dialing them in turn would take one timeout for each.
   private void probeAll(long nowNanos) {
     Operation.NodeRead probe =
         new Operation.GetCatalog(view == null ? -1 : view.catalog().version());
     long deadline = nowNanos + dispatcher.config().attemptTimeoutNanos();
     for (RequestChannel source : sources(nowNanos)) {
-      if (isUnsent(question) && source.isUsable(nowNanos) && source.isInReach(nowNanos)) {
-        dispatcher.askNode(
+      if (isUnsent(request) && source.isUsable(nowNanos) && source.isInReach(nowNanos)) {
+        dispatcher.sendToNode(
             source,
             probe,
             deadline,
             reply -> {
-              if (reply instanceof Reply.Part && question != null && isUnsent(question)) {
-                dispatcher.cancel(question);
-                ask(source, dispatcher.now());
+              if (reply instanceof Reply.Part && request != null && isUnsent(request)) {
+                dispatcher.cancel(request);
+                fetch(source, dispatcher.now());
               }
             });
       }
     }
   }
 
-  /// What can be heard from the node that was asked has been heard.
+  /// Resumes the waiters after a response, or tries another node if the catalog is too old.
   private void settle(long now) {
     if (!isAsNewAsWanted()) {
       lastError = view == null ? lastError : "the nodes that responded have an older catalog";
@@ -251,21 +254,21 @@ public final class CatalogCache extends TimedTask {
       return;
     }
     failures = 0;
-    isAsking = false;
-    List<CatalogWaiter> ready = asked;
-    asked = new ArrayList<>();
+    isFetching = false;
+    List<CatalogWaiter> ready = currentWaiters;
+    currentWaiters = new ArrayList<>();
     for (CatalogWaiter waiter : ready) {
       if (waiter.awaitsCatalog()) {
         waiter.catalogRefreshed(now);
       }
     }
-    if (!isAsking) {
-      ask(now);
+    if (!isFetching) {
+      fetch(now);
     }
   }
 
-  /// Whether it is not worth waiting for a node that was never reached.
-  private boolean isInVain(long nowNanos) {
+  /// Returns whether a client that has never reached a node should stop waiting.
+  private boolean shouldStopWaiting(long nowNanos) {
     List<RequestChannel> sources = sources(nowNanos);
     if (!sources.stream().allMatch(peer -> peer.isRefusing())) {
       refusedSinceNanos = nowNanos;
@@ -274,50 +277,52 @@ public final class CatalogCache extends TimedTask {
         || sources.stream().allMatch(peer -> peer.isUnknownHost());
   }
 
-  private static String lastError(Failure failure, @Nullable PendingOperation question) {
-    if (question == null || failure.reason() != Failure.Reason.UNAVAILABLE) {
+  private static String lastError(Failure failure, @Nullable PendingOperation request) {
+    if (request == null || failure.reason() != Failure.Reason.UNAVAILABLE) {
       return failure.message();
     }
-    RequestChannel node = question.node;
-    return question.lastError.isEmpty() && node != null
-        ? ErrorMessages.noAnswer(node, node.isOpen())
-        : question.lastError;
+    RequestChannel node = request.node;
+    return request.lastError.isEmpty() && node != null
+        ? ErrorMessages.noResponse(node, node.isOpen())
+        : request.lastError;
   }
 
-  /// Nobody will tell the catalog, however long one waits.
-  private void refuse(Reply.Failed why) {
-    isAsking = false;
-    List<CatalogWaiter> refused = asked;
-    asked = new ArrayList<>();
+  /// Fails the current waiters, because waiting longer would not help.
+  private void failWaiters(Reply.Failed why) {
+    isFetching = false;
+    List<CatalogWaiter> refused = currentWaiters;
+    currentWaiters = new ArrayList<>();
     for (CatalogWaiter waiter : refused) {
       if (waiter.awaitsCatalog()) {
         waiter.catalogRefused(why);
       }
     }
-    if (!isAsking) {
-      ask(dispatcher.now());
+    if (!isFetching) {
+      fetch(dispatcher.now());
     }
   }
 
-  /// Asks the next node at once, until each has had its turn.
+  /// Tries the next node immediately, and backs off after each full round.
   private void failed(long nowNanos) {
     failures++;
     if (failures % sources(nowNanos).size() == 0) {
-      rest(nowNanos);
+      scheduleRetry(nowNanos);
     } else {
-      isAsking = false;
-      ask(nowNanos);
+      isFetching = false;
+      fetch(nowNanos);
     }
   }
 
-  private void rest(long nowNanos) {
+  private void scheduleRetry(long nowNanos) {
     dispatcher
         .queue()
         .set(this, nowNanos + 1 + dispatcher.channels().backoff().delayNanos(failures));
   }
 
-  /// @param encoded empty when there is no newer one
-  /// @return whether it could be used, and is as new as wanted
+  /// Installs a catalog from a response, if it is valid and newer than the cached one.
+  ///
+  /// @param encoded empty if the node has no newer catalog
+  /// @return whether the response was usable, and the cached catalog has the required version
   public boolean take(Bytes encoded) {
     if (encoded.isEmpty()) {
       return isAsNewAsWanted();
@@ -348,25 +353,25 @@ public final class CatalogCache extends TimedTask {
         || (one.instance() != 0 && other.instance() != 0 && one.instance() != other.instance());
   }
 
-  /// Nothing is routed by the first one before it is known which site is near.
+  /// Installs a catalog. The first one is not used for routing until the client's site is known.
   private void install(Catalog catalog) {
     if (view == null && sites.isProbing()) {
       return;
     }
-    if (view == null && sites.isToBeFound(catalog)) {
+    if (view == null && sites.needsProbing(catalog)) {
       dispatcher.channels().follow(catalog, dispatcher.config().seeds());
       sites.find(
           catalog,
           () -> {
-            place(catalog);
+            activate(catalog);
             settle(dispatcher.now());
           });
     } else {
-      place(catalog);
+      activate(catalog);
     }
   }
 
-  /// Looks now and then whether the client's site is still the nearest.
+  /// Periodically checks whether the client's site is still the nearest.
   void reconsiderSite(CatalogView current, long nowNanos) {
     if (sites.isDue(nowNanos)) {
       sites.find(
@@ -374,22 +379,22 @@ public final class CatalogCache extends TimedTask {
           () -> {
             CatalogView known = view;
             if (known != null && !known.site().equals(sites.site(known.catalog()))) {
-              place(known.catalog());
+              activate(known.catalog());
             }
           });
     }
   }
 
-  private void place(Catalog catalog) {
+  private void activate(Catalog catalog) {
     view = new CatalogView(catalog, dispatcher.channels(), sites.site(catalog), view);
     dispatcher.channels().follow(catalog, dispatcher.config().seeds());
     Set<String> addresses = new HashSet<>();
     catalog.members().stream().map(Member::address).forEach(addresses::add);
     dispatcher.channels().retain(addresses);
-    news.accept(catalog);
+    catalogListener.accept(catalog);
   }
 
-  /// Whether it is as new as all changes that this client knows to be made.
+  /// Returns whether the cached catalog includes every change that this client knows of.
   public boolean isAsNewAsWanted() {
     return view != null && view.catalog().version() >= versionWanted;
   }

@@ -2,28 +2,35 @@ package dev.gamut.client.core.operation;
 
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Buggify.RarePath;
+import dev.gamut.base.Bytes;
 import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.SessionView;
 import dev.gamut.client.core.operation.PendingOperation.State;
+import dev.gamut.model.Item;
+import dev.gamut.model.ItemConversion;
+import dev.gamut.model.NameDots;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Receipt;
+import dev.gamut.model.Table;
 import dev.gamut.rpc.RequestChannel;
 import dev.gamut.wire.FindLatestWrite;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Response;
 import dev.gamut.wire.Result;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Decides what follows from the end of an attempt: a reply, another attempt here or elsewhere, a
-/// newer catalog first, or nothing because a later attempt is what counts.
+/// Decides what follows the end of an attempt: a reply, a retry on the same or another node, a
+/// catalog refresh, or nothing if a later attempt has superseded it.
 final class RetryHandler {
-  /// Leaders followed one after the other before an operation rests.
+  /// The number of consecutive leader hints that an operation follows before it backs off.
   private static final Limit HINTS_MAX = new Limit("client.leader-hints", 3, 1, 2);
 
-  /// A scout's pause doubles so often, and then no more.
+  /// The number of times that the backoff of a scout doubles; see [Route#isScout].
   private static final int SCOUT_BACKOFFS_MAX = 3;
 
   private static final Result EXPIRED =
@@ -55,7 +62,7 @@ final class RetryHandler {
       dispatcher.clientIds().expired(client);
     }
     if (Result.Refused.NEVER_CARRIED_OUT.equals(result)) {
-      dispatcher.finish(pending, OperationDispatcher.TABLE_GONE);
+      dispatcher.finish(pending, OperationDispatcher.TABLE_DROPPED);
       return;
     }
     OutcomeTracker.Verdict verdict = pending.outcome.answered(result);
@@ -65,7 +72,7 @@ final class RetryHandler {
     }
     if (mayLackUser(pending, result)) {
       pending.unknownUserRetries++;
-      tryAgain(attempt, result);
+      retry(attempt, result);
       return;
     }
     switch (verdict) {
@@ -73,18 +80,18 @@ final class RetryHandler {
       case FAILED -> {
         boolean mayBeRenamed = mayUsePreviousName(attempt, result);
         if (mayBeRenamed && !isCurrent(attempt)) {
-          tryAgain(attempt, result);
+          retry(attempt, result);
         } else if (mayBeRenamed && !pending.hasVerifiedName) {
           pending.hasVerifiedName = true;
-          note(attempt, result);
-          catalog.askFirst(attempt.peer);
+          recordError(attempt, result);
+          catalog.preferSource(attempt.peer);
           dispatcher.awaitCatalog(pending, dispatcher.now());
         } else {
           dispatcher.finish(pending, ErrorMessages.refused(pending, attempt.peer, result));
         }
       }
       case UNKNOWN -> dispatcher.finish(pending, OperationDispatcher.unknown(pending));
-      case TRY_AGAIN -> tryAgain(attempt, result);
+      case TRY_AGAIN -> retry(attempt, result);
       case WAIT -> dispatcher.endWithoutRetry(pending);
     }
   }
@@ -94,7 +101,7 @@ final class RetryHandler {
         && refused.reason() == Result.Reason.OPERATION_ID_REUSED;
   }
 
-  /// A node that was away may not know a new user yet: others are asked before that is believed.
+  /// A node that was unreachable may not know a new user yet, so other nodes are tried first.
   private static boolean mayLackUser(PendingOperation pending, Result result) {
     return result instanceof Result.Refused refused
         && refused.reason() == Result.Reason.FORBIDDEN
@@ -136,7 +143,7 @@ final class RetryHandler {
     }
   }
 
-  /// An attempt was sent, and its answer can not come any more.
+  /// Handles an attempt that was sent and can no longer get a response.
   void lost(OperationAttempt attempt, String lastError) {
     PendingOperation pending = attempt.pending;
     if (pending.isDone()) {
@@ -145,36 +152,36 @@ final class RetryHandler {
     pending.outcome.lost(Outcome.Cause.DISCONNECTED);
     if (isCurrent(attempt)) {
       pending.lastError = lastError;
-      attempt.inVain(Outcome.Cause.DISCONNECTED, 0);
-      elsewhere(attempt, true);
+      attempt.reportRetry(Outcome.Cause.DISCONNECTED, 0);
+      retryElsewhere(attempt, true);
     }
   }
 
-  /// Nothing is heard from the node of an attempt: another one is asked, which costs that one
-  /// nothing, nor any that works.
+  /// Handles an attempt whose node has stopped responding, by trying another node. This does not
+  /// use the retry budget, because no working node receives the operation twice.
   void unresponsive(OperationAttempt attempt) {
     PendingOperation pending = attempt.pending;
     boolean isAwaited = dispatcher.timeouts().awaitsRejection(attempt, dispatcher.now());
     if (!pending.isDone()
-        && (isAwaited || attempt.passOn || CoordinatorFailover.isIrreplaceable(attempt))) {
+        && (isAwaited || attempt.isForwarded || CoordinatorFailover.isIrreplaceable(attempt))) {
       // The node may only be waiting for others. Any response keeps the connection open.
       dispatcher.probe(attempt.peer, dispatcher.now());
     }
     if (pending.isDone() || isAwaited || !isCurrent(attempt) || pending.node != null) {
       return;
     }
-    pending.lastError = ErrorMessages.noAnswer(attempt.peer, true);
-    attempt.inVain(Outcome.Cause.TIMED_OUT, 0);
-    turnFrom(attempt);
+    pending.lastError = ErrorMessages.noResponse(attempt.peer, true);
+    attempt.reportRetry(Outcome.Cause.TIMED_OUT, 0);
+    avoidNode(attempt);
     dispatcher.route(pending, dispatcher.now());
   }
 
-  /// An attempt was certainly not delivered.
+  /// Handles an attempt that was certainly not delivered.
   void unsent(OperationAttempt attempt, String lastError) {
     if (!attempt.pending.isDone() && isCurrent(attempt)) {
       attempt.pending.lastError = lastError;
-      attempt.inVain(Result.Reason.NOT_REACHED, 0);
-      elsewhere(attempt, false);
+      attempt.reportRetry(Result.Reason.NOT_REACHED, 0);
+      retryElsewhere(attempt, false);
       if (attempt.route != null) {
         findEntryNode(dispatcher.now());
       }
@@ -185,12 +192,12 @@ final class RetryHandler {
   private void findEntryNode(long nowNanos) {
     CatalogView view = catalog.view();
     if (view != null && view.members().stream().noneMatch(node -> node.isInReach(nowNanos))) {
-      view.members().forEach(node -> dispatcher.tryAgain(node, nowNanos));
+      view.members().forEach(node -> dispatcher.probeIfDue(node, nowNanos));
     }
   }
 
-  /// Whether what happens next to the operation hangs on this attempt: it is the latest one, or the
-  /// last to end of those that the operation was still waiting for.
+  /// Returns whether this attempt determines the operation's next step: it is the latest attempt,
+  /// or the last outstanding one to end.
   static boolean isCurrent(OperationAttempt attempt) {
     PendingOperation pending = attempt.pending;
     OperationAttempt latest = pending.latest;
@@ -198,60 +205,60 @@ final class RetryHandler {
     return pending.state == State.ANSWER && (latest == attempt || haveAllEnded);
   }
 
-  private void elsewhere(OperationAttempt attempt, boolean afterRest) {
+  private void retryElsewhere(OperationAttempt attempt, boolean withBackoff) {
     PendingOperation pending = attempt.pending;
     if (pending.node != null) {
-      dispatcher.giveUp(pending);
+      dispatcher.abort(pending);
       return;
     }
-    turnFrom(attempt);
+    avoidNode(attempt);
     pending.retryCharged = false;
-    if (afterRest) {
-      search(pending, 0, dispatcher.now());
+    if (withBackoff) {
+      awaitLeader(pending, 0, dispatcher.now());
     } else {
       dispatcher.route(pending, dispatcher.now());
     }
   }
 
-  void turnFrom(OperationAttempt attempt) {
+  void avoidNode(OperationAttempt attempt) {
     CatalogView view = catalog.view();
     Route route = view == null ? null : view.locate(attempt.pending);
     if (route != null) {
-      route.turnFrom(attempt.peer, dispatcher.now());
+      route.avoidNode(attempt.peer, dispatcher.now());
     }
   }
 
-  private void tryAgain(OperationAttempt attempt, Result result) {
+  private void retry(OperationAttempt attempt, Result result) {
     PendingOperation pending = attempt.pending;
     pending.hasIgnoredRejection = !isCurrent(attempt);
     if (pending.hasIgnoredRejection) {
       DefensiveBranch.SUPERSEDED_ATTEMPT_IGNORED.taken();
       return;
     }
-    note(attempt, result);
+    recordError(attempt, result);
     if (pending.node != null) {
       rejectedByOnlyNode(pending, result);
       return;
     }
     long now = dispatcher.now();
     if (!(result instanceof Result.Refused refused)) {
-      attempt.inVain(pending.outcome.cause(), 0);
-      elsewhere(attempt, true);
+      attempt.reportRetry(pending.outcome.cause(), 0);
+      retryElsewhere(attempt, true);
       return;
     }
-    attempt.inVain(refused.reason(), refused.retryAfterMillis());
+    attempt.reportRetry(refused.reason(), refused.retryAfterMillis());
     switch (refused.reason()) {
       case NOT_LEADER -> followLeader(attempt, refused, now);
       case STALE_EPOCH, NOT_FOUND -> {
         DefensiveBranch.STALE_ROUTE_REFRESHED.taken();
         if (refused.equals(Result.Refused.ALTERED)) {
-          catalog.askFirst(attempt.peer);
+          catalog.preferSource(attempt.peer);
         }
         dispatcher.awaitCatalog(pending, now);
       }
       case OVERLOADED, TOO_LATE -> {
         pending.retryCharged = true;
-        dispatcher.rest(pending, nanos(refused.retryAfterMillis()), now);
+        dispatcher.scheduleRetry(pending, nanos(refused.retryAfterMillis()), now);
       }
       case READ_ONLY,
           RECOVERING,
@@ -265,8 +272,8 @@ final class RetryHandler {
           CONDITION_REQUIRED,
           FENCED,
           OPERATION_ID_REUSED -> {
-        turnFrom(attempt);
-        dispatcher.rest(pending, nanos(refused.retryAfterMillis()), now);
+        avoidNode(attempt);
+        dispatcher.scheduleRetry(pending, nanos(refused.retryAfterMillis()), now);
       }
     }
   }
@@ -280,24 +287,24 @@ final class RetryHandler {
     if (isListing
         && result instanceof Result.Refused refused
         && refused.reason() == Result.Reason.OVERLOADED) {
-      dispatcher.rest(pending, nanos(refused.retryAfterMillis()), dispatcher.now());
+      dispatcher.scheduleRetry(pending, nanos(refused.retryAfterMillis()), dispatcher.now());
     } else {
-      dispatcher.giveUp(pending);
+      dispatcher.abort(pending);
     }
   }
 
-  /// Keeps what is worth telling when time is up. That another node leads is not: what that one
-  /// says is. Nor is that time was up: what kept the attempts before from being carried out is.
-  private static void note(OperationAttempt attempt, Result result) {
+  /// Records the error to report after a timeout. A leader hint or an expired deadline does not
+  /// replace an earlier error, which is more likely to show the cause.
+  private static void recordError(OperationAttempt attempt, Result result) {
     PendingOperation pending = attempt.pending;
     Result.Refused refused = result instanceof Result.Refused it ? it : null;
     pending.missedSessionPast |= Result.Refused.BEHIND_SESSION.equals(refused);
-    boolean saysLittle =
+    boolean isUninformative =
         refused != null && (refused.leader() != null || refused.reason() == Result.Reason.TOO_LATE);
-    if (!saysLittle || pending.lastError.isEmpty()) {
+    if (!isUninformative || pending.lastError.isEmpty()) {
       pending.lastError = ErrorMessages.lastError(attempt.peer, result);
-      pending.lastRefusal = refused == null ? null : refused.reason();
-      pending.isLasting = refused != null && refused.isLasting();
+      pending.lastRejection = refused == null ? null : refused.reason();
+      pending.isPermanentError = refused != null && refused.isLasting();
     }
   }
 
@@ -312,11 +319,11 @@ final class RetryHandler {
       return;
     }
     if (route != null && hinted != null && hinted != attempt.peer) {
-      route.leads(pending, hinted);
-      if (!attempt.passOn
+      route.recordLeaderHint(pending, hinted);
+      if (!attempt.isForwarded
           && !hinted.isInReach(nowNanos)
           && !HINTS_MAX.isReachedBy(pending.hintsFollowed)) {
-        // Who named it can pass the request on to it.
+        // The node that sent the hint can forward the request to the unreachable leader.
         pending.hintsFollowed++;
         route.served(attempt.peer);
         dispatcher.route(pending, nowNanos);
@@ -330,39 +337,39 @@ final class RetryHandler {
         dispatcher.route(pending, nowNanos);
         return;
       }
-      // Nodes that name each other have to find out themselves.
+      // Nodes whose hints point at each other need time to agree on a leader.
       route.addSearching(pending);
-      dispatcher.rest(pending, nanos(refused.retryAfterMillis()), nowNanos);
+      dispatcher.scheduleRetry(pending, nanos(refused.retryAfterMillis()), nowNanos);
       return;
     }
     if (route != null) {
-      route.turnFrom(attempt.peer, nowNanos);
+      route.avoidNode(attempt.peer, nowNanos);
     }
-    search(pending, nanos(refused.retryAfterMillis()), nowNanos);
+    awaitLeader(pending, nanos(refused.retryAfterMillis()), nowNanos);
   }
 
-  /// Rests, but not longer than until another operation has found the leader: whoever asked for a
-  /// pause asked for it because nobody led. A few go on asking often, so that an election's end is
-  /// soon noticed; were it all, thousands of calls would keep busy the nodes that hold it.
-  private void search(PendingOperation pending, long atLeastNanos, long nowNanos) {
+  /// Backs off until the delay ends or another operation finds the leader, since a node requests
+  /// this delay only for lack of a leader. A few operations retry frequently, so that the end of an
+  /// election is noticed soon. If all did, they would overload the nodes that hold the election.
+  private void awaitLeader(PendingOperation pending, long atLeastNanos, long nowNanos) {
     CatalogView view = catalog.view();
     Route route = view == null ? null : view.locate(pending);
     if (route == null) {
-      dispatcher.rest(pending, atLeastNanos, nowNanos);
+      dispatcher.scheduleRetry(pending, atLeastNanos, nowNanos);
       return;
     }
     route.addSearching(pending);
     if (route.isScout(pending)) {
       pending.backoffs = Math.min(pending.backoffs, SCOUT_BACKOFFS_MAX);
     }
-    dispatcher.rest(pending, atLeastNanos, nowNanos);
+    dispatcher.scheduleRetry(pending, atLeastNanos, nowNanos);
   }
 
   private static long nanos(long millis) {
     return Math.clamp(millis, 0L, 3_600_000L) * 1_000_000L;
   }
 
-  /// Why a node gave its second choice, which the receipt itself does not say.
+  /// Adds to a receipt the reason why a node used a fallback level, which the node does not send.
   private static @Nullable Receipt explained(@Nullable Receipt receipt) {
     return receipt == null || receipt.rung() == 0
         ? receipt
@@ -380,5 +387,60 @@ final class RetryHandler {
       case Result.Done unused -> new Reply.Part(answer.result());
       case Result.Refused unused -> new Reply.Part(answer.result());
     };
+  }
+
+  /// Finds the puts in a response whose operation IDs its session must record.
+  private static final class SessionPuts {
+    private SessionPuts() {}
+
+    private record Found(Bytes encodedKey, Item.Sibling value) {}
+
+    static void record(OperationAttempt attempt, Result result, SessionView session) {
+      PendingOperation pending = attempt.pending;
+      if (attempt.route == null || !attempt.route.isLeaderless() || !session.isSession()) {
+        return;
+      }
+      if (pending.operation instanceof Operation.Put put) {
+        // A client's own ID is never sent again after its only attempt has succeeded.
+        boolean mayRepeat =
+            attempt.name.isOfCaller() || attempt.earlier != null || !attempt.equals(pending.latest);
+        if (mayRepeat
+            && result instanceof Result.Written written
+            && written.outcome() instanceof Outcome.Applied
+            && replacesByDots(pending)) {
+          session.sawPut(pending.table(), put.encodedKey(), attempt.name);
+        }
+        return;
+      }
+      List<Found> found = new ArrayList<>();
+      if (result instanceof Result.Found(Item item)
+          && pending.operation instanceof Operation.Get get) {
+        collect(get.encodedKey(), item, found);
+      } else if (result instanceof Result.Page page) {
+        page.items().forEach(each -> collect(each.encodedKey(), each.item(), found));
+      } else if (result instanceof Result.Matches matches) {
+        matches.items().forEach(each -> collect(each.encodedKey(), each.item(), found));
+      }
+      found.sort(Comparator.comparing(each -> each.value().version()));
+      found.forEach(
+          each -> session.sawPut(pending.table(), each.encodedKey(), each.value().name()));
+    }
+
+    /// The context lists the ID of a value unless every node has it.
+    private static void collect(Bytes encodedKey, Item item, List<Found> found) {
+      for (Item.Sibling value : item.siblings()) {
+        if (NameDots.covers(item.context(), value.name())) {
+          found.add(new Found(encodedKey, value));
+        }
+      }
+    }
+
+    private static boolean replacesByDots(PendingOperation pending) {
+      CatalogView view = pending.dispatcher.catalog().view();
+      Table table = view == null ? null : view.catalog().table(pending.table());
+      return table != null
+          && (ItemConversion.keepsSiblings(table.spec())
+              || ItemConversion.hidesValues(table.spec()));
+    }
   }
 }

@@ -13,18 +13,18 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The way to one partition: its replicas, and which of them is thought to lead it. All operations
-/// for the partition share the guess, so that one answer corrects it for all.
+/// Selects the node for each operation on one partition. It tracks the partition's replicas and its
+/// presumed leader. All operations share this state, so one response corrects it for all.
 public final class Route {
   private static final Limit SEARCHING_MAX = new Limit("client.searching-operations", 1_024, 1, 4);
   private static final Limit SCOUTS = new Limit("client.scouts", 4, 1, 2);
 
-  /// So long after it was turned from, the first replica of a leaderless partition gets its work
-  /// back: otherwise a node that was away once would be idle for ever.
+  /// The time after a failure at which the first replica of a leaderless partition is preferred
+  /// again. Otherwise a node that was unreachable once would remain idle.
   private static final Limit RETURN_NANOS =
       new Limit("client.route-return-nanos", 10_000_000_000L, 2_000_000_000, 5_000_000_000L);
 
-  /// Replicas whose answers differ by less are equally near.
+  /// Replicas whose latencies differ by less than this count as equally near.
   private static final long EQUAL_NANOS = 500_000;
 
   private static final Limit ANY_ONE_IN = new Limit("client.any-replica-period", 101, 2, 7);
@@ -34,37 +34,36 @@ public final class Route {
   private final @Nullable PartitionDescriptor descriptor;
   private final List<RequestChannel> replicas;
 
-  /// Those that have all of the partition, and not only what others lack.
-  private final List<RequestChannel> whole;
+  /// The replicas that store the whole partition, which excludes handoff nodes and rebuilds.
+  private final List<RequestChannel> completeReplicas;
 
-  /// Those of the replicas that are in the client's site, and the others. All are in the first
-  /// where none of them is.
+  /// The replicas in the client's site, or all replicas if it has none. `far` has the others.
   private final List<RequestChannel> near;
 
   private final List<RequestChannel> far;
 
-  /// Those to which work goes in turn that any replica can do.
-  private final List<RequestChannel> home;
+  /// The replicas among which `preferred` rotates.
+  private final List<RequestChannel> rotation;
 
   private final boolean isOfSites;
 
-  /// Those of the whole ones that are near.
-  private final List<RequestChannel> wholeNear;
+  /// The complete replicas that are also in `near`.
+  private final List<RequestChannel> completeNear;
 
-  /// Every node: any may pass on what is for a replica.
+  /// All members of the cluster. Any of them can forward a request to a replica.
   private final List<RequestChannel> members;
 
   private RequestChannel preferred;
 
-  /// Who was named last as the one that leads; null where nobody was.
+  /// The leader from the latest hint; null if there has been none.
   private @Nullable RequestChannel leader;
 
-  /// When it turned from the first replica, or last had reason to.
-  private long turnedAtNanos;
+  /// When a replica last failed an operation.
+  private long failedAtNanos;
 
   private final LatencyEstimate latency = new LatencyEstimate(0.98);
 
-  /// Of the members, the one that passes on while no replica can be reached.
+  /// The index of the member that forwards requests while no replica is reachable.
   private int relay;
 
   /// Counts the reads that any replica can answer. It overflows in a long-lived client.
@@ -73,14 +72,14 @@ public final class Route {
   private List<PendingOperation> searching = new ArrayList<>();
   private int searchingMax = SEARCHING_MAX.getInt();
 
-  /// The distance between the client's site and the replicas of a partition.
+  /// The client's site, as it affects routing.
   ///
-  /// @param nodes in that site
-  /// @param isOfSites whether its replicas answer for their own site only: another one is asked
-  ///   while none of them can be reached
+  /// @param nodes the nodes in the client's site
+  /// @param isOfSites whether replicas serve only their own site, so that another site is used only
+  ///   while no local replica is reachable
   record Nearness(Set<RequestChannel> nodes, boolean isOfSites) {}
 
-  /// @param descriptor null for the catalog's own group, which no descriptor describes
+  /// @param descriptor null for the catalog's Raft group, which has no descriptor
   Route(
       @Nullable PartitionDescriptor descriptor,
       List<RequestChannel> replicas,
@@ -88,7 +87,8 @@ public final class Route {
       Nearness nearness) {
     this.descriptor = descriptor;
     this.replicas = List.copyOf(replicas);
-    this.whole = descriptor == null ? this.replicas : whole(descriptor, this.replicas);
+    this.completeReplicas =
+        descriptor == null ? this.replicas : completeReplicas(descriptor, this.replicas);
     this.members = List.copyOf(members);
     List<RequestChannel> inSite =
         coordinators(descriptor, this.replicas).stream()
@@ -96,23 +96,23 @@ public final class Route {
             .toList();
     this.near = inSite.isEmpty() ? this.replicas : inSite;
     this.far = this.replicas.stream().filter(peer -> !near.contains(peer)).toList();
-    this.home = isLeaderless() ? near : this.replicas;
+    this.rotation = isLeaderless() ? near : this.replicas;
     this.isOfSites = nearness.isOfSites();
-    this.wholeNear = whole.stream().filter(near::contains).toList();
-    this.preferred = home.getFirst();
+    this.completeNear = completeReplicas.stream().filter(near::contains).toList();
+    this.preferred = rotation.getFirst();
     this.relay = (int) (partition().value() % members.size());
   }
 
   /// @param participants the channels in the order of the descriptor, replicas first
-  private static List<RequestChannel> whole(
+  private static List<RequestChannel> completeReplicas(
       PartitionDescriptor descriptor, List<RequestChannel> participants) {
-    List<RequestChannel> whole = new ArrayList<>();
+    List<RequestChannel> complete = new ArrayList<>();
     for (int i = 0; i < Math.min(descriptor.replicas().size(), participants.size()); i++) {
       if (!descriptor.isRebuilding(descriptor.replicas().get(i))) {
-        whole.add(participants.get(i));
+        complete.add(participants.get(i));
       }
     }
-    return whole;
+    return complete;
   }
 
   /// Returns the participants that accept requests.
@@ -156,11 +156,11 @@ public final class Route {
     return other != null && partition().equals(other.partition()) && epoch() == other.epoch();
   }
 
-  /// Keeps what an older description of the same partition had learned.
+  /// Adopts the preferred replica of the route from an older catalog.
   void learnFrom(Route older) {
-    if (home.contains(older.preferred)) {
+    if (rotation.contains(older.preferred)) {
       preferred = older.preferred;
-      turnedAtNanos = older.turnedAtNanos;
+      failedAtNanos = older.failedAtNanos;
     }
   }
 
@@ -168,9 +168,9 @@ public final class Route {
     return preferred.address();
   }
 
-  /// A node names this one as the one that carries an operation out: all of them if it leads the
-  /// partition. Where nobody does, the others stay in their site.
-  void leads(PendingOperation pending, RequestChannel peer) {
+  /// Records a leader hint. In a leaderless partition it applies only to the given operation, so
+  /// that the others stay in their site.
+  void recordLeaderHint(PendingOperation pending, RequestChannel peer) {
     if (isLeaderless()) {
       pending.leader = peer;
     } else {
@@ -179,69 +179,72 @@ public final class Route {
   }
 
   void prefer(RequestChannel peer) {
-    if (!isLeaderless() || home.contains(peer)) {
+    if (!isLeaderless() || rotation.contains(peer)) {
       preferred = peer;
     }
   }
 
-  /// A node has carried an operation out, or passed it on to one that did.
+  /// Records that a node has executed an operation, or forwarded it successfully.
   void served(RequestChannel peer) {
     if (!isLeaderless() && replicas.contains(peer)) {
       preferred = peer;
     }
   }
 
-  /// Whether this node has to pass on what it gets: it has no replica, or another one leads that
-  /// cannot be reached from here.
-  boolean passesOn(PendingOperation pending, RequestChannel peer, long nowNanos) {
-    RequestChannel leads = isLeaderless() ? pending.leader : leader;
+  /// Returns whether a node must forward the operation, because it has no usable replica or the
+  /// client cannot reach the leader.
+  boolean mustForward(PendingOperation pending, RequestChannel peer, long nowNanos) {
+    RequestChannel knownLeader = isLeaderless() ? pending.leader : leader;
     return !replicas.contains(peer)
-        || (leads != null && leads != peer && !leads.isInReach(nowNanos))
+        || (knownLeader != null && knownLeader != peer && !knownLeader.isInReach(nowNanos))
         || isOnlyEntry(pending, peer, nowNanos);
   }
 
   /// Returns whether a node whose replica is joining or being rebuilt is the only one in reach.
   private boolean isOnlyEntry(PendingOperation pending, RequestChannel peer, long nowNanos) {
-    if (descriptor == null || !isLeaderless() || pending.replica != null || whole.contains(peer)) {
+    if (descriptor == null
+        || !isLeaderless()
+        || pending.replica != null
+        || completeReplicas.contains(peer)) {
       return false;
     }
     NodeId node = descriptor.participants().get(replicas.indexOf(peer));
     return (descriptor.isRebuilding(node) || descriptor.isGuest(node))
-        && whole.stream().noneMatch(other -> other.isInReach(nowNanos));
+        && completeReplicas.stream().noneMatch(other -> other.isInReach(nowNanos));
   }
 
-  /// Whom this node passes on to, because they cannot be reached from here.
-  List<RequestChannel> missing(RequestChannel passingOn) {
-    return replicas.contains(passingOn) && leader != null ? List.of(leader) : replicas;
+  /// Returns the unreachable nodes on whose behalf the given node forwards requests.
+  List<RequestChannel> forwardingTargets(RequestChannel forwarder) {
+    return replicas.contains(forwarder) && leader != null ? List.of(leader) : replicas;
   }
 
   List<RequestChannel> unreachable(long nowNanos) {
     return replicas.stream().filter(peer -> !peer.isInReach(nowNanos)).toList();
   }
 
-  /// Turns to the next replica, unless another operation has already turned away from this one.
-  void turnFrom(RequestChannel peer, long nowNanos) {
-    turnedAtNanos = nowNanos;
+  /// Prefers the next replica, unless another operation has already moved on from this one.
+  void avoidNode(RequestChannel peer, long nowNanos) {
+    failedAtNanos = nowNanos;
     if (members.get(relay) == peer) {
       relay = (relay + 1) % members.size();
     }
     // An unreachable preferred replica is skipped, so the request went to another one.
-    if (preferred == peer || (!preferred.isInReach(nowNanos) && home.contains(peer))) {
-      preferred = home.get((home.indexOf(peer) + 1) % home.size());
+    if (preferred == peer || (!preferred.isInReach(nowNanos) && rotation.contains(peer))) {
+      preferred = rotation.get((rotation.indexOf(peer) + 1) % rotation.size());
     }
   }
 
-  /// How long reads take that any replica can answer.
+  /// Returns the latency of reads that any replica can serve.
   LatencyEstimate latency() {
     return latency;
   }
 
-  /// Whether every replica can carry it out.
+  /// Returns whether every replica can execute the operation.
   boolean isForAnyReplica(PendingOperation pending) {
     return pending.replica == null && (isLeaderless() || !pending.isForLeader());
   }
 
-  /// Whom to send an operation to; null while there is nobody.
+  /// Returns the node for an operation's next attempt, or null if no node is usable.
   @Nullable RequestChannel choose(PendingOperation pending, long nowNanos) {
     RequestChannel only = pending.leader;
     if (only != null && only.isInReach(nowNanos) && only.isUsable(nowNanos)) {
@@ -266,10 +269,10 @@ public final class Route {
       return nearest;
     }
     if (isForAnyReplica(pending)) {
-      RequestChannel first = home.getFirst();
+      RequestChannel first = rotation.getFirst();
       if (isLeaderless()
           && preferred != first
-          && RETURN_NANOS.isReachedBy(nowNanos - turnedAtNanos)
+          && RETURN_NANOS.isReachedBy(nowNanos - failedAtNanos)
           && first.isFit(nowNanos)) {
         preferred = first;
         return first;
@@ -282,52 +285,55 @@ public final class Route {
     return choose(nowNanos);
   }
 
-  /// One in the client's site, if one there is fit.
+  /// Returns a healthy replica with low latency, preferably in the client's site, or null.
   private @Nullable RequestChannel nearest(long nowNanos) {
-    RequestChannel inSite = nearest(wholeNear, nowNanos);
-    return inSite != null || staysInSite(nowNanos) ? inSite : nearest(whole, nowNanos);
+    RequestChannel inSite = nearest(completeNear, nowNanos);
+    return inSite != null || staysInSite(nowNanos) ? inSite : nearest(completeReplicas, nowNanos);
   }
 
-  /// Of the replicas that are fit, one that answers about as soon as the soonest: they take turns.
-  /// Now and then any, which may have become faster.
+  /// Rotates among the healthy replicas whose latency is close to the lowest. Occasionally it
+  /// selects any healthy replica, in case that one has become faster.
   private @Nullable RequestChannel nearest(List<RequestChannel> among, long nowNanos) {
     turn++;
-    long soonest = Long.MAX_VALUE;
+    long lowestNanos = Long.MAX_VALUE;
     for (RequestChannel replica : among) {
       if (replica.isInReach(nowNanos) && replica.isUsable(nowNanos)) {
-        soonest = Math.min(soonest, replica.latencyNanos());
+        lowestNanos = Math.min(lowestNanos, replica.latencyNanos());
       }
     }
-    long most =
-        turn % ANY_ONE_IN.getInt() == 0 ? Long.MAX_VALUE : soonest + soonest / 2 + EQUAL_NANOS;
+    long limitNanos =
+        turn % ANY_ONE_IN.getInt() == 0
+            ? Long.MAX_VALUE
+            : lowestNanos + lowestNanos / 2 + EQUAL_NANOS;
     for (int i = 0; i < among.size(); i++) {
       RequestChannel replica = among.get(Math.floorMod(turn + i, among.size()));
-      if (replica.latencyNanos() <= most && replica.isFit(nowNanos)) {
+      if (replica.latencyNanos() <= limitNanos && replica.isFit(nowNanos)) {
         return replica;
       }
     }
     return null;
   }
 
-  /// Whether a node is in the client's site, of a partition whose sites answer for themselves.
+  /// Returns whether a node is in the client's site, for a partition whose replicas serve only
+  /// their own site.
   boolean isInSite(RequestChannel peer) {
     return isOfSites && !far.isEmpty() && near.contains(peer);
   }
 
-  /// Whether other sites must not be asked instead.
+  /// Returns whether requests must not fail over to another site.
   private boolean staysInSite(long nowNanos) {
     return isOfSites
         && near.stream().anyMatch(peer -> peer.isInReach(nowNanos))
         && !Defect.LEAVE_REACHABLE_SITE.isPlanted();
   }
 
-  /// A replica that is fit, beside this one; null for none.
+  /// Returns a healthy replica other than `peer`, or null if there is none.
   @Nullable RequestChannel another(RequestChannel peer, long nowNanos) {
     return after(peer, nowNanos, next -> next.isFit(nowNanos));
   }
 
-  /// The first replica behind this one for which this holds, those in the client's site first; null
-  /// for none.
+  /// Returns the first replica after `peer` that satisfies the condition, or null. Replicas in the
+  /// client's site come first.
   private @Nullable RequestChannel after(
       RequestChannel peer, long nowNanos, Predicate<RequestChannel> condition) {
     RequestChannel found = after(peer, near, condition);
@@ -346,25 +352,25 @@ public final class Route {
     return null;
   }
 
-  /// The preferred replica, or the next one that can be reached; while none can, a node that passes
-  /// on; null when there is none either.
+  /// Returns the preferred replica or the next reachable one. If no replica is reachable, returns a
+  /// node that can forward the request, or a replica that can be dialed, or null.
   @Nullable RequestChannel choose(long nowNanos) {
     if (preferred.isInReach(nowNanos) && preferred.isUsable(nowNanos)) {
       return preferred;
     }
     if (!preferred.isInReach(nowNanos)
         && replicas.stream().noneMatch(peer -> peer.isInReach(nowNanos))) {
-      RequestChannel passingOn = forwarding(nowNanos);
-      if (passingOn != null) {
-        return passingOn;
+      RequestChannel forwarder = forwarding(nowNanos);
+      if (forwarder != null) {
+        return forwarder;
       }
     }
-    RequestChannel heard =
+    RequestChannel reachable =
         next(nowNanos, peer -> peer.isInReach(nowNanos) && peer.isUsable(nowNanos));
-    return heard != null ? heard : next(nowNanos, peer -> peer.isUsable(nowNanos));
+    return reachable != null ? reachable : next(nowNanos, peer -> peer.isUsable(nowNanos));
   }
 
-  /// The preferred replica, or the first after it, for which this holds.
+  /// Returns the first replica that satisfies the condition, starting at the preferred one.
   private @Nullable RequestChannel next(long nowNanos, Predicate<RequestChannel> condition) {
     if (condition.test(preferred)) {
       return preferred;
@@ -386,7 +392,7 @@ public final class Route {
     return null;
   }
 
-  /// Operations that rest because nobody could be found to lead the partition; the oldest first.
+  /// Appends an operation to those that are backing off because the leader is unknown.
   void addSearching(PendingOperation pending) {
     if (pending.searching == this) {
       return;
@@ -399,7 +405,8 @@ public final class Route {
     searching.add(pending);
   }
 
-  /// Whether it is among the few that ask often, for all that rest behind them.
+  /// Returns whether an operation is one of the oldest few that wait for a leader. These *scouts*
+  /// retry frequently on behalf of the others.
   boolean isScout(PendingOperation pending) {
     while (!searching.isEmpty() && searching.getFirst().isDone()) {
       searching.removeFirst();
@@ -407,7 +414,7 @@ public final class Route {
     return searching.subList(0, SCOUTS.cap(searching.size())).contains(pending);
   }
 
-  /// Who was searching, now that somebody has been found.
+  /// Removes and returns the operations that were waiting for a leader.
   List<PendingOperation> takeSearching() {
     if (searching.isEmpty()) {
       return List.of();
@@ -420,7 +427,7 @@ public final class Route {
     return found;
   }
 
-  /// When the first replica may be dialled again.
+  /// Returns the earliest time at which any replica may be dialed again.
   long usableAtNanos() {
     long earliest = Long.MAX_VALUE;
     for (RequestChannel peer : replicas) {
