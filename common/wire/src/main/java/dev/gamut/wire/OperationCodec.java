@@ -37,6 +37,10 @@ final class OperationCodec {
   /// A flag in the size limit of a scan. Earlier releases cap that limit, and so ignore the flag.
   private static final int KEYS_ONLY = 1 << 30;
 
+  // The flags of a replica scan.
+  private static final int SETTLES = 1;
+  private static final int WITH_MARKERS = 2;
+
   private OperationCodec() {}
 
   static void write(Operation operation, ByteWriter out) {
@@ -54,9 +58,9 @@ final class OperationCodec {
       case ReadViewChanges of -> of.writeFields(out.u8(ReadViewChanges.NUMBER));
       case ReadChangedKeys of -> of.writeFields(out.u8(ReadChangedKeys.NUMBER));
       case BackupChange of -> of.writeFields(out.u8(BackupChange.NUMBER));
-      case Operation.SnapshotOperation cut -> ViewCodec.write(cut, out);
-      case Operation.ReadView view -> ViewCodec.write(view, out.u8(47));
-      case Operation.ScanReplica scan -> ViewCodec.write(scan, out);
+      case Operation.SnapshotOperation snapshot -> writeSnapshot(snapshot, out);
+      case Operation.ReadView view -> writeView(view, out.u8(47));
+      case Operation.ScanReplica scan -> writeReplicaScan(scan, out);
       case Operation.CloseView of -> out.u8(48).varint(of.partition().value()).i64(of.view());
       case CatalogChange.CreateTable(TableSpec spec) -> writeCreate(spec, out);
       case CatalogChange.CreateIndex of -> of.writeTo(out);
@@ -82,7 +86,7 @@ final class OperationCodec {
       case CatalogChange.GrantClient(long lifetimeMillis) -> out.u8(7).varint(lifetimeMillis);
       case Operation.GetCatalog(long knownVersion) -> out.u8(8).varint(knownVersion);
       case Operation.GetStatus() -> out.u8(9);
-      case CatalogChange.PreSplitTable cut -> writeCut(cut, out.u8(10));
+      case CatalogChange.PreSplitTable split -> writePreSplit(split, out.u8(10));
       case Operation.GetConflicts conflicts -> writeConflicts(conflicts, out.u8(11));
       case CatalogChange.MoveReplica move -> writeMove(move, out.u8(12));
       case CatalogChange.ResizePartition of -> writeReplica(of.partition(), of.node(), out.u8(40));
@@ -236,9 +240,9 @@ final class OperationCodec {
     return new SetUser(user, isNew ? SetUser.Part.NEW : changed);
   }
 
-  private static void writeCut(CatalogChange.PreSplitTable cut, ByteWriter out) {
-    List<Bytes> splitAt = cut.splitAt();
-    out.varint(cut.id().value()).bool(splitAt != null);
+  private static void writePreSplit(CatalogChange.PreSplitTable split, ByteWriter out) {
+    List<Bytes> splitAt = split.splitAt();
+    out.varint(split.id().value()).bool(splitAt != null);
     if (splitAt != null) {
       out.varint(splitAt.size());
       splitAt.forEach(out::bytes);
@@ -296,7 +300,7 @@ final class OperationCodec {
       case 7 -> new CatalogChange.GrantClient(in.varint());
       case 8 -> new Operation.GetCatalog(in.varint());
       case 9 -> new Operation.GetStatus();
-      case 10 -> readCut(in);
+      case 10 -> readPreSplit(in);
       case 11 -> readConflicts(in);
       case 12 ->
           new CatalogChange.MoveReplica(readPartition(in), readNode(in), readNode(in), in.bool());
@@ -328,12 +332,6 @@ final class OperationCodec {
       case 32 -> readUser(in);
       case 33 -> new CatalogChange.RemoveUser(in.text());
       case 34 -> new Operation.NewestCatalog(in.varint(), true);
-      default -> readLater(kind, in);
-    };
-  }
-
-  private static Operation readLater(int kind, ByteReader in) throws MalformedException {
-    return switch (kind) {
       case 35 -> new CatalogChange.AddMember(readNode(in), in.text(), in.text(), in.text());
       case 36 ->
           new CatalogChange.SetMemberState(
@@ -354,6 +352,9 @@ final class OperationCodec {
         yield new CatalogChange.ChangeRights(user, User.readRights(in), isGrant);
       }
       case 45 -> new CatalogChange.ForgetTable(new TableId(in.natural()));
+      case 46 -> readSnapshot(in, false);
+      case 47 -> readView(in);
+      case 48 -> new Operation.CloseView(readPartition(in), in.i64());
       case 49 -> readCountFrom(in);
       case 50 -> new CatalogChange.MigrateTable(TableSpec.readWithSettings(in));
       case 51 ->
@@ -371,11 +372,19 @@ final class OperationCodec {
       case 57, 65 -> new CatalogChange.OfRestore(RestoreStep.read(kind, in));
       case 59 -> new CatalogChange.AcceptReplicas(readNode(in), in.varint());
       case 66 -> new CatalogChange.RaiseClusterVersion(in.i64(), ClusterVersion.read(in));
-      default -> ViewCodec.read(kind, in);
+      case Operation.SnapshotOperation.SCOPED_NUMBER -> readSnapshot(in, true);
+      case Operation.ScanReplica.NUMBER -> readReplicaScan(in, false);
+      case Operation.ScanReplica.KEYED_NUMBER -> readReplicaScan(in, true);
+      case FindFormerWrite.NUMBER -> FindFormerWrite.readFields(in);
+      case FindLatestWrite.NUMBER -> new FindLatestWrite(readPartition(in), in.bytes());
+      case ReadViewChanges.NUMBER -> ReadViewChanges.readFields(in);
+      case ReadChangedKeys.NUMBER -> ReadChangedKeys.readFields(in);
+      case BackupChange.NUMBER -> BackupChange.readFields(in);
+      default -> throw new MalformedException("unknown operation " + kind);
     };
   }
 
-  private static CatalogChange.PreSplitTable readCut(ByteReader in) throws MalformedException {
+  private static CatalogChange.PreSplitTable readPreSplit(ByteReader in) throws MalformedException {
     TableId table = new TableId(in.natural());
     if (!in.bool()) {
       return new CatalogChange.PreSplitTable(table, null);
@@ -475,6 +484,73 @@ final class OperationCodec {
     long sizeMax = in.varint();
     checkPage(countMax, sizeMax);
     return new Operation.ScanStored(from, (int) countMax, (int) sizeMax);
+  }
+
+  private static void writeSnapshot(Operation.SnapshotOperation of, ByteWriter out) {
+    out.u8(of.isScoped() ? Operation.SnapshotOperation.SCOPED_NUMBER : 46);
+    out.i64(of.cut()).u8(of.step().ordinal());
+    if (of.isScoped()) {
+      out.list(of.scope(), each -> out.varint(each.value()));
+    }
+  }
+
+  private static Operation.SnapshotOperation readSnapshot(ByteReader in, boolean isScoped)
+      throws MalformedException {
+    long snapshot = in.i64();
+    SnapshotStep step = in.constant("step of a cut", SnapshotStep.values());
+    List<PartitionId> scope = isScoped ? in.list(1, OperationCodec::readPartition) : List.of();
+    if (isScoped && scope.isEmpty()) {
+      throw new MalformedException("a cut with an empty scope");
+    }
+    return new Operation.SnapshotOperation(snapshot, step, scope);
+  }
+
+  private static void writeView(Operation.ReadView of, ByteWriter out) {
+    out.varint(of.partition().value()).i64(of.view());
+    out.bytes(of.from()).varint(of.countMax()).varint(of.sizeMax());
+  }
+
+  private static Operation.ReadView readView(ByteReader in) throws MalformedException {
+    PartitionId partition = readPartition(in);
+    long view = in.i64();
+    Bytes from = in.bytes();
+    long countMax = in.varint();
+    long sizeMax = in.varint();
+    checkPage(countMax, sizeMax);
+    return new Operation.ReadView(partition, view, from, (int) countMax, (int) sizeMax);
+  }
+
+  private static void writeReplicaScan(Operation.ScanReplica scan, ByteWriter out) {
+    boolean isKeyed = !scan.keys().isEmpty();
+    out.u8(isKeyed ? Operation.ScanReplica.KEYED_NUMBER : Operation.ScanReplica.NUMBER);
+    out.bytes(scan.from()).varint(scan.countMax()).varint(scan.sizeMax());
+    out.u8((scan.settles() ? SETTLES : 0) | (scan.withMarkers() ? WITH_MARKERS : 0));
+    if (isKeyed) {
+      out.list(scan.keys(), out::bytes);
+    }
+  }
+
+  private static Operation.ScanReplica readReplicaScan(ByteReader in, boolean isKeyed)
+      throws MalformedException {
+    Bytes from = in.bytes();
+    long countMax = in.varint();
+    long sizeMax = in.varint();
+    checkPage(countMax, sizeMax);
+    int flags = in.u8();
+    if (flags > (SETTLES | WITH_MARKERS)) {
+      throw new MalformedException("unknown flags of a replica scan: " + flags);
+    }
+    List<Bytes> keys = isKeyed ? in.list(1, ByteReader::bytes) : List.of();
+    if (isKeyed && (keys.isEmpty() || keys.size() > Limits.PAGE_COUNT_MAX)) {
+      throw new MalformedException("a read of " + keys.size() + " keys");
+    }
+    return new Operation.ScanReplica(
+        from,
+        (int) countMax,
+        (int) sizeMax,
+        (flags & SETTLES) != 0,
+        keys,
+        (flags & WITH_MARKERS) != 0);
   }
 
   private static long notNegative(ByteReader in) throws MalformedException {
