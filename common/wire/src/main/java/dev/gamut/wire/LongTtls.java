@@ -21,13 +21,21 @@ public final class LongTtls {
   /// Returns whether an operation stores such a TTL, which requires cluster version 0.6.
   public static boolean areWrittenBy(Operation operation) {
     return switch (operation) {
-      case Operation.Put put -> put.value().hasLongTtl();
+      case Operation.Write write -> isStoredBy(write);
       case Operation.OfTransaction(TransactionRequest.Submitted transaction) ->
-          transaction.steps().stream()
-              .anyMatch(step -> step.write() instanceof Operation.Put put && areWrittenBy(put));
+          transaction.steps().stream().anyMatch(step -> isStoredBy(step.write()));
       case Operation.MigrationOperation(MigrationRequest.Adopt adopt) ->
           adopt.items().stream().anyMatch(each -> areIn(each.item()));
       default -> false;
+    };
+  }
+
+  private static boolean isStoredBy(Operation.@Nullable Write write) {
+    return switch (write) {
+      case null -> false;
+      case Operation.Put put -> put.value().hasLongTtl();
+      case Operation.Delete unused -> false;
+      case Operation.Update unused -> false;
     };
   }
 

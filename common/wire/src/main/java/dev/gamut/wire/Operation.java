@@ -129,9 +129,16 @@ public sealed interface Operation
 
   /// Returns whether this is a put or delete that a leaderless table applies whatever it stores.
   default boolean isUnconditionalWrite() {
-    return this instanceof Write write
-        && (!write.isConditional()
-            || (write.condition() instanceof Condition.Seen && !(this instanceof Update)));
+    if (!(this instanceof Write write)) {
+      return false;
+    }
+    boolean isBlind =
+        switch (write) {
+          case Put unused -> true;
+          case Delete unused -> true;
+          case Update unused -> false;
+        };
+    return !write.isConditional() || (isBlind && write.condition() instanceof Condition.Seen);
   }
 
   /// Whether a node takes it however busy it is.

@@ -113,15 +113,21 @@ public record RequestShape(
   private static Kind kindOf(Operation operation) {
     return switch (operation) {
       case Operation.Get unused -> Kind.GET;
-      case Operation.Put unused -> Kind.PUT;
-      case Operation.Delete unused -> Kind.DELETE;
-      case Operation.Update update -> kindOf(update.change());
+      case Operation.Write write -> kindOfWrite(write);
       case Operation.Scan unused -> Kind.SCAN;
       case Operation.Query unused -> Kind.QUERY;
       case Operation.ReadChanges unused -> Kind.READ_CHANGES;
       case Operation.OfTransaction(TransactionRequest.Commit unused) -> Kind.TRANSACTION;
       case Operation.OfTransaction(TransactionRequest.Batch unused) -> Kind.BATCH;
       default -> Kind.OTHER;
+    };
+  }
+
+  private static Kind kindOfWrite(Operation.Write write) {
+    return switch (write) {
+      case Operation.Put unused -> Kind.PUT;
+      case Operation.Delete unused -> Kind.DELETE;
+      case Operation.Update update -> kindOf(update.change());
     };
   }
 
