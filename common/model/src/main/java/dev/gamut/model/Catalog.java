@@ -5,7 +5,7 @@ import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
-import dev.gamut.model.lock.LocksTable;
+import dev.gamut.model.internal.SystemTables;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -202,7 +202,7 @@ public final class Catalog {
   /// Returns the tables that users created, excluding system tables.
   public List<Table> userTables() {
     return tables.values().stream()
-        .filter(table -> !table.name().equals(LocksTable.NAME))
+        .filter(table -> !table.name().equals(SystemTables.LOCKS))
         .filter(table -> !GlobalIndex.isTable(table.spec()))
         .filter(this::isInPlace)
         .toList();

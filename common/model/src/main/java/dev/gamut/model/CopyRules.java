@@ -4,7 +4,7 @@ import dev.gamut.base.ByteWriter;
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Crc32c;
 import dev.gamut.base.Text;
-import dev.gamut.model.lock.LocksTable;
+import dev.gamut.model.internal.SystemTables;
 import org.jspecify.annotations.Nullable;
 
 /// Which tables can be replaced by a copy of which kind, see [TableCopy].
@@ -17,7 +17,7 @@ public final class CopyRules {
   /// Why a table cannot be copied so; null when it can.
   public static @Nullable String fault(Catalog catalog, Table table, TableSpec wanted) {
     if (GlobalIndex.isTable(table.spec())
-        || table.name().equals(LocksTable.NAME)
+        || table.name().equals(SystemTables.LOCKS)
         || TableCopy.isCopy(table.spec())
         || TableCopy.isReplaced(table.spec())) {
       return "'" + table.name() + "' is a system table and cannot be altered";

@@ -5,7 +5,7 @@ import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.MalformedException;
-import dev.gamut.model.lock.LocksTable;
+import dev.gamut.model.internal.SystemTables;
 import java.util.Base64;
 import java.util.List;
 import java.util.TreeMap;
@@ -48,7 +48,7 @@ public record GlobalIndex(TableId of, IndexSpec index) {
   /// Whether a table of an index can be called so. The catalog takes no such table from callers.
   static boolean isName(String table) {
     return NAME.matcher(table).matches()
-        && !table.equals(LocksTable.NAME)
+        && !table.equals(SystemTables.LOCKS)
         && Stream.of(table.split("\\."))
             .allMatch(name -> name.length() <= Limits.TABLE_NAME_LENGTH_MAX);
   }
@@ -66,7 +66,7 @@ public record GlobalIndex(TableId of, IndexSpec index) {
   /// Whose rights decide what may be done to a table: for that of an index, the indexed one.
   public static String ownerOf(String table) {
     int point = table.indexOf('.');
-    return point < 0 || table.equals(LocksTable.NAME) ? table : table.substring(0, point);
+    return point < 0 || table.equals(SystemTables.LOCKS) ? table : table.substring(0, point);
   }
 
   /// The table of an index that is to be made.

@@ -2,7 +2,7 @@ package dev.gamut.model;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
-import dev.gamut.model.lock.LocksTable;
+import dev.gamut.model.internal.SystemTables;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -65,7 +65,7 @@ public final class LossSafety {
         count,
         lost,
         lost,
-        name.equals(LocksTable.NAME)
+        name.equals(SystemTables.LOCKS)
             ? "export the tables with `gamut export` and import them into a new cluster"
             : Text.format(
                 "export the remaining data with `gamut export %s --level eventual`, drop"

@@ -6,7 +6,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
-import dev.gamut.model.lock.LocksTable;
+import dev.gamut.model.internal.SystemTables;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -70,7 +70,7 @@ public record TableSpec(
     Invariant.requireGiven(acknowledgement, "acknowledgement");
     Invariant.requireGiven(settings, "settings");
     Invariant.require(
-        LocksTable.isIt(name, strategy, partitionBy, partitionCount)
+        SystemTables.isLocksTable(name, strategy, partitionBy, partitionCount)
             || (NAME.matcher(name).matches() && name.length() <= Limits.TABLE_NAME_LENGTH_MAX)
             || (GlobalIndex.isName(name) && strategy == StrategyKind.CONSENSUS && replicaCount > 0),
         "a table name must have 1 to %d characters from a-z, 0-9, '-' and '_', and start"

@@ -1,4 +1,4 @@
-/// Typed access to the internal options of tables. This package is not part of the public API.
+/// Model types that only Gamut itself uses. This package is not part of the public API.
 @NullMarked
 package dev.gamut.model.internal;
 

@@ -4,13 +4,14 @@ import dev.gamut.model.PartitionBy;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.internal.SystemTables;
 import java.util.List;
 
 /// The table that holds the locks of a cluster. It is made when the first of them is asked for, has
 /// one partition, so that one log counts all fencing tokens, and stays.
 public final class LocksTable {
   /// No other table can have such a name.
-  public static final String NAME = "gamut.locks";
+  public static final String NAME = SystemTables.LOCKS;
 
   /// Origins from this one on are granted only after a restore, which uses the time of day.
   private static final long RESTORED_ORIGIN_MIN = 1_000_000_000_000L;
@@ -36,9 +37,6 @@ public final class LocksTable {
 
   public static boolean isIt(
       String name, StrategyKind strategy, PartitionBy partitionBy, int partitionCount) {
-    return name.equals(NAME)
-        && strategy == StrategyKind.CONSENSUS
-        && partitionBy == PartitionBy.HASH
-        && partitionCount == 1;
+    return SystemTables.isLocksTable(name, strategy, partitionBy, partitionCount);
   }
 }
