@@ -119,7 +119,7 @@ public record CausalPast(SessionMark own, SessionMark inherited) {
     return out.take();
   }
 
-  static CausalPast read(ByteReader in) throws MalformedException {
+  public static CausalPast read(ByteReader in) throws MalformedException {
     return new CausalPast(SessionMark.read(in), SessionMark.read(in));
   }
 }

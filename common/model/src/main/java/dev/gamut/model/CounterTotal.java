@@ -58,7 +58,7 @@ public record CounterTotal(BigDecimal total, BigDecimal added) {
   }
 
   /// Returns whether a total includes the increments that a reset replaced.
-  static boolean continues(Item.Sibling total, Marker.Reset reset) {
+  public static boolean continues(Item.Sibling total, Marker.Reset reset) {
     return total.dot().origin() == reset.dot().origin()
         && total.dot().sequence() >= reset.dot().sequence()
         && start(total.value()) <= reset.dot().sequence();

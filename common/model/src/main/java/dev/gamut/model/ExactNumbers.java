@@ -16,7 +16,7 @@ public final class ExactNumbers {
   private ExactNumbers() {}
 
   /// The number that a text in JSON's form spells; null if it is none, or none of these.
-  static @Nullable BigDecimal of(String json) {
+  public static @Nullable BigDecimal of(String json) {
     int exponent = Math.max(json.indexOf('e'), json.indexOf('E'));
     if (json.length() > LENGTH_MAX || (exponent >= 0 && json.length() - exponent > 5)) {
       return null;
@@ -47,7 +47,7 @@ public final class ExactNumbers {
   }
 
   /// In full, with all digits behind the point that it has: `3.50`.
-  static String text(BigDecimal number) {
+  public static String text(BigDecimal number) {
     return Math.abs((long) number.scale()) <= 2 * DIGITS_MAX
         ? number.toPlainString()
         : number.toString();

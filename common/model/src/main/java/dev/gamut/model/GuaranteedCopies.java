@@ -32,8 +32,8 @@ public record GuaranteedCopies(
     long firstPartition,
     String digits,
     int formerQuorum) {
-  static final String OPTION = "copies";
-  static final String DISCARDED = "discarded";
+  public static final String OPTION = "copies";
+  public static final String DISCARDED = "discarded";
 
   private static final GuaranteedCopies NONE = new GuaranteedCopies(0, 0, false, 0, "", 0);
 
@@ -221,7 +221,7 @@ public record GuaranteedCopies(
             : Text.format(
                 "%d,%d,%d,%d,%s,%d",
                 since, formerWrite, isForced ? 1 : 0, firstPartition, digits, formerQuorum);
-    return table.with(table.settings().with(OPTION, value));
+    return TableCopy.with(table, OPTION, value);
   }
 
   private static Stream<String> discards(TableSpec table) {
@@ -230,7 +230,6 @@ public record GuaranteedCopies(
   }
 
   private static TableSpec withDiscards(TableSpec table, Stream<String> entries) {
-    return table.with(
-        table.settings().with(DISCARDED, entries.distinct().collect(Collectors.joining(","))));
+    return TableCopy.with(table, DISCARDED, entries.distinct().collect(Collectors.joining(",")));
   }
 }

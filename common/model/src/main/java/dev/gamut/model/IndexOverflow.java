@@ -20,8 +20,8 @@ public final class IndexOverflow {
   public static Set<Bytes> storedEntries(IndexSpec index, Item item) {
     Set<Bytes> stored = new TreeSet<>();
     for (Item.Sibling sibling : item.siblings()) {
-      List<List<Bytes>> values = index.valuesOf(sibling.value());
-      Set<Bytes> entries = IndexSpec.combine(values);
+      List<List<Bytes>> values = IndexValues.ofFields(index.fields(), sibling.value());
+      Set<Bytes> entries = IndexValues.combine(values);
       stored.addAll(entries);
       double combinations = 1;
       for (List<Bytes> ofField : values) {
@@ -51,7 +51,7 @@ public final class IndexOverflow {
     }
     Bytes first = null;
     for (Item.Sibling sibling : item.siblings()) {
-      List<List<Bytes>> values = index.valuesOf(sibling.value());
+      List<List<Bytes>> values = IndexValues.ofFields(index.fields(), sibling.value());
       Bytes entry = values.contains(List.of()) ? null : ceiling(values, range.from());
       if (entry != null && range.contains(entry) && (first == null || entry.compareTo(first) < 0)) {
         first = entry;

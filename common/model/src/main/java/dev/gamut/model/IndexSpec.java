@@ -1,13 +1,11 @@
 package dev.gamut.model;
 
-import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.Text;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -22,8 +20,6 @@ import java.util.regex.Pattern;
 /// @param name the name, which follows the rules for table names
 /// @param fields the field paths, such as `address.city`, in the order by which entries are sorted
 public record IndexSpec(long id, String name, List<String> fields, Scope scope) {
-  private static final Limit ENTRIES_MAX =
-      new Limit("index.document-entries", Limits.INDEX_ENTRY_COUNT_MAX, 0, 1);
 
   /// The location of the index entries.
   public enum Scope {
@@ -117,42 +113,7 @@ public record IndexSpec(long id, String name, List<String> fields, Scope scope) 
 
   /// Returns the distinct index entries of a value, in order. See [IndexValues].
   public Set<Bytes> entriesOf(Value value) {
-    return combine(valuesOf(value));
-  }
-
-  /// Returns the values of each field.
-  List<List<Bytes>> valuesOf(Value value) {
-    if (value.kind() != Value.Kind.DOCUMENT || !JsonSyntax.isReadable(value.bytes())) {
-      return List.of(List.of());
-    }
-    List<List<Bytes>> values = new ArrayList<>(fields.size());
-    fields.forEach(field -> values.add(FieldReader.read(value.bytes(), field)));
-    return values;
-  }
-
-  /// Returns the combinations of the fields' values that are within the limits.
-  static Set<Bytes> combine(List<List<Bytes>> values) {
-    List<Bytes> entries = List.of(Bytes.EMPTY);
-    for (List<Bytes> ofField : values) {
-      entries = longer(entries, ofField);
-    }
-    return new TreeSet<>(entries);
-  }
-
-  /// Each entry with each value behind it, as many as there may be.
-  private static List<Bytes> longer(List<Bytes> entries, List<Bytes> values) {
-    List<Bytes> longer = new ArrayList<>();
-    int size = 0;
-    for (Bytes value : values) {
-      for (Bytes entry : entries) {
-        size += entry.length() + value.length();
-        if (ENTRIES_MAX.isReachedBy(longer.size()) || size > Limits.VALUE_SIZE_MAX) {
-          return longer;
-        }
-        longer.add(entry.isEmpty() ? value : Bytes.concat(entry, value));
-      }
-    }
-    return longer;
+    return IndexValues.combine(IndexValues.ofFields(fields, value));
   }
 
   /// Returns the index entries of all siblings of an item.

@@ -1,11 +1,16 @@
 package dev.gamut.model;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Invariant;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /// Values of fields in a form whose bytes sort as the values do: false, true, then numbers by what
@@ -22,6 +27,9 @@ import java.util.regex.Pattern;
 /// one of more than 1,024 bytes is cut there and ends in 00 02. No value begins another, so several
 /// are sorted by the first that differs.
 public final class IndexValues {
+  private static final Limit ENTRIES_MAX =
+      new Limit("index.document-entries", Limits.INDEX_ENTRY_COUNT_MAX, 0, 1);
+
   /// As in JSON, with no more digits in the exponent than any number has that is meant.
   private static final Pattern NUMBER =
       Pattern.compile("-?(0|[1-9]\\d*)(\\.\\d+)?([eE][+-]?\\d{1,9})?");
@@ -199,5 +207,40 @@ public final class IndexValues {
   /// Behind every value of the same type.
   static Bytes behindType(Bytes value) {
     return new ByteWriter(1).u8((value.get(0) & 0xf0) + 0x10).take();
+  }
+
+  /// Returns the values that a document has in each of the given fields.
+  public static List<List<Bytes>> ofFields(List<String> fields, Value value) {
+    if (value.kind() != Value.Kind.DOCUMENT || !JsonSyntax.isReadable(value.bytes())) {
+      return List.of(List.of());
+    }
+    List<List<Bytes>> values = new ArrayList<>(fields.size());
+    fields.forEach(field -> values.add(FieldReader.read(value.bytes(), field)));
+    return values;
+  }
+
+  /// Returns the combinations of the fields' values that are within the limits.
+  public static Set<Bytes> combine(List<List<Bytes>> values) {
+    List<Bytes> entries = List.of(Bytes.EMPTY);
+    for (List<Bytes> ofField : values) {
+      entries = longer(entries, ofField);
+    }
+    return new TreeSet<>(entries);
+  }
+
+  /// Returns each entry extended by each value, up to the limits on their number and size.
+  private static List<Bytes> longer(List<Bytes> entries, List<Bytes> values) {
+    List<Bytes> longer = new ArrayList<>();
+    int size = 0;
+    for (Bytes value : values) {
+      for (Bytes entry : entries) {
+        size += entry.length() + value.length();
+        if (ENTRIES_MAX.isReachedBy(longer.size()) || size > Limits.VALUE_SIZE_MAX) {
+          return longer;
+        }
+        longer.add(entry.isEmpty() ? value : Bytes.concat(entry, value));
+      }
+    }
+    return longer;
   }
 }

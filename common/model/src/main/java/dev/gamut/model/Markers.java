@@ -81,7 +81,7 @@ public final class Markers {
   }
 
   /// Returns the latest write of an item, with all of the item's markers.
-  static Item latest(Item item) {
+  public static Item latest(Item item) {
     Item latest = removeAll(item).latest();
     List<Item.Sibling> siblings = new ArrayList<>(latest.siblings());
     item.siblings().stream().filter(Marker::isMarker).forEach(siblings::add);
@@ -171,7 +171,7 @@ public final class Markers {
 
   /// Returns an item without its markers.
   public static Item removeAll(Item item) {
-    return areIn(item) ? item.with(each -> !Marker.isMarker(each)) : item;
+    return areIn(item) ? retain(item, each -> !Marker.isMarker(each)) : item;
   }
 
   /// Returns an item without markers whose context supersedes what its sessions had seen, for a
@@ -189,13 +189,18 @@ public final class Markers {
   /// Returns an item without the collected markers, except those that it depends on.
   public static Item collect(Item item, Predicate<Item.Sibling> isCollected) {
     return areIn(item)
-        ? item.with(
-            each -> !Marker.isMarker(each) || !isCollected.test(each) || isInUse(each, item))
+        ? retain(
+            item, each -> !Marker.isMarker(each) || !isCollected.test(each) || isInUse(each, item))
         : item;
   }
 
+  private static Item retain(Item item, Predicate<Item.Sibling> isRetained) {
+    List<Item.Sibling> retained = item.siblings().stream().filter(isRetained).toList();
+    return retained.size() == item.siblings().size() ? item : new Item(retained, item.context());
+  }
+
   /// Returns whether a sibling is a marker that an item's sum or its [RepeatedValues] need.
-  static boolean isInUse(Item.Sibling sibling, Item item) {
+  public static boolean isInUse(Item.Sibling sibling, Item item) {
     Marker marker = Marker.isMarker(sibling) ? decoded(sibling) : null;
     return marker instanceof Marker.Reset reset
         ? item.live().stream().anyMatch(total -> CounterTotal.continues(total, reset))
@@ -210,7 +215,7 @@ public final class Markers {
     }
   }
 
-  static Item merge(Item one, Item other) {
+  public static Item merge(Item one, Item other) {
     NavigableMap<Item.Sibling, Marker> markers = new TreeMap<>(ORDER);
     for (Item item : List.of(one, other)) {
       for (Item.Sibling sibling : item.siblings()) {

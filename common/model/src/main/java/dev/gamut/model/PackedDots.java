@@ -111,7 +111,7 @@ public record PackedDots(Bytes bytes) {
   }
 
   /// Checks that the origins rise, and that the steps of each lead to its last sequence.
-  void validate() throws MalformedException {
+  public void validate() throws MalformedException {
     ByteReader in = new ByteReader(bytes);
     for (long origin = 0; in.remaining() > 0; ) {
       long next = origin + in.varint();

@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
 /// @param millis the time of the entry
 /// @param count the number of delivered changes
 public record PartialRecord(long index, long number, long millis, long count) {
-  static final PartitionId FIRST = new PartitionId(1 << 30);
+  public static final PartitionId FIRST = new PartitionId(1 << 30);
 
   /// Differs from the first byte of every [PartitionPosition].
   private static final int KIND = 0x7f;
 
-  static PartitionId key(PartitionId partition) {
+  public static PartitionId key(PartitionId partition) {
     return new PartitionId(FIRST.value() + partition.value());
   }
 

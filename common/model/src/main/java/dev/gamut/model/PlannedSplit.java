@@ -10,7 +10,7 @@ import java.util.List;
 /// splits them by a migration.
 public final class PlannedSplit {
   /// The internal option that holds the number of partitions.
-  static final String OPTION = "plannedPartitions";
+  public static final String OPTION = "plannedPartitions";
 
   private PlannedSplit() {}
 

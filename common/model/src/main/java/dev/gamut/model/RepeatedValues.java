@@ -40,7 +40,7 @@ public final class RepeatedValues {
   }
 
   /// Writes `0 · value`, or `position varint · TTL varint` for a repeated value.
-  static void write(Item.Sibling sibling, List<Item.Sibling> all, ByteWriter out) {
+  public static void write(Item.Sibling sibling, List<Item.Sibling> all, ByteWriter out) {
     int reference = reference(sibling, all);
     out.varint(reference);
     if (reference == 0) {
@@ -50,7 +50,7 @@ public final class RepeatedValues {
     }
   }
 
-  static Value read(List<Item.Sibling> earlier, ByteReader in) throws MalformedException {
+  public static Value read(List<Item.Sibling> earlier, ByteReader in) throws MalformedException {
     int reference = in.natural();
     if (reference == 0) {
       return Value.read(in);

@@ -260,7 +260,7 @@ public final class TableCopy {
     return id == 0 ? null : new TableId((int) id);
   }
 
-  static long number(TableSpec table, String option) {
+  public static long number(TableSpec table, String option) {
     String value = table.settings().more().get(option);
     try {
       return value == null ? 0 : Long.parseLong(value);
@@ -401,7 +401,13 @@ public final class TableCopy {
     return left;
   }
 
-  static TableSpec with(TableSpec table, String option, long value) {
-    return table.with(table.settings().with(option, value == 0 ? "" : Long.toString(value)));
+  /// Returns a copy of a specification with a numeric internal option set, or removed if it is 0.
+  public static TableSpec with(TableSpec table, String option, long value) {
+    return with(table, option, value == 0 ? "" : Long.toString(value));
+  }
+
+  /// Returns a copy of a specification with an internal option set, or removed if it is empty.
+  public static TableSpec with(TableSpec table, String option, String value) {
+    return table.with(table.settings().with(option, value));
   }
 }

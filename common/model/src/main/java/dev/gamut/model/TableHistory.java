@@ -23,7 +23,7 @@ public record TableHistory(
   /// Exceeds the longest lifetime that [OperationId#expiry] can encode.
   public static final long RETENTION_MILLIS = 37 * 3_600_000L;
 
-  static final int EVENT_COUNT_MAX = 256;
+  public static final int EVENT_COUNT_MAX = 256;
 
   /// The conditions under which nodes accept requests for a table.
   ///
@@ -81,7 +81,7 @@ public record TableHistory(
     return new TableHistory(fences, retained, forgotten);
   }
 
-  void write(ByteWriter out) {
+  public void write(ByteWriter out) {
     out.varint(fences.size());
     fences.forEach(
         (table, fence) ->
@@ -97,7 +97,7 @@ public record TableHistory(
     out.varint(forgottenMillis);
   }
 
-  static TableHistory read(ByteReader in) throws MalformedException {
+  public static TableHistory read(ByteReader in) throws MalformedException {
     SortedMap<TableId, Fence> fences = new TreeMap<>();
     for (int left = in.count(4); left > 0; left--) {
       fences.put(new TableId(in.natural()), new Fence(in.varint(), in.varint(), in.varint()));

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// @param kept the name that the previous table received; empty if no table had the name
 /// @param source the [TableRestore#source] of the restored table
 public record TableSwap(long number, long millis, String name, String kept, String source) {
-  static final String IN = "swappedIn";
-  static final String OUT = "swappedOut";
+  public static final String IN = "swappedIn";
+  public static final String OUT = "swappedOut";
 
   /// Returns the swap that published a table, or null.
   public static @Nullable TableSwap thatPublished(Table table) {
@@ -65,16 +65,16 @@ public record TableSwap(long number, long millis, String name, String kept, Stri
 
   private TableSpec recordIn(TableSpec table, String option) {
     String value = number + "," + millis + "," + name + "," + kept + "," + source;
-    return table.with(table.settings().with(option, value));
+    return TableCopy.with(table, option, value);
   }
 
   /// Returns the target table of a migration with the records of its source table.
-  static TableSpec inherit(TableSpec original, TableSpec target) {
-    TableSettings settings = target.settings();
+  public static TableSpec inherit(TableSpec original, TableSpec target) {
+    TableSpec result = target;
     for (String option : List.of(IN, OUT, UndoMark.OPTION)) {
-      settings = settings.with(option, original.settings().more().getOrDefault(option, ""));
+      result = TableCopy.with(result, option, original.settings().more().getOrDefault(option, ""));
     }
-    return target.with(settings);
+    return result;
   }
 
   /// Returns whether the previous table has its name again or, if there was none, whether no

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 /// [ChangeWitness] with that time for partition 0, which no table has. Clients of release 0.5.0 do
 /// not add that witness, so the witness of a later change is accepted as well.
 public final class UndoMark {
-  static final String OPTION = "undoneAt";
+  public static final String OPTION = "undoneAt";
 
   private static final PartitionId MARK = new PartitionId(0);
 
@@ -53,7 +53,7 @@ public final class UndoMark {
   }
 
   /// Returns the mark of a position, if any, without its other witnesses.
-  static SortedMap<PartitionId, ChangeWitness> of(ChangePosition position) {
+  public static SortedMap<PartitionId, ChangeWitness> of(ChangePosition position) {
     return position.witnesses().headMap(new PartitionId(MARK.value() + 1));
   }
 }
