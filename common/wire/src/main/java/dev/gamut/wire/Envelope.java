@@ -11,20 +11,22 @@ import dev.gamut.model.OperationId;
 import dev.gamut.model.Priority;
 import dev.gamut.model.Quorums;
 
-/// What every request carries around its operation, used yet or not.
+/// The routing, deadline and consistency fields that accompany every operation.
 ///
-/// @param requestId unique on its connection; the answer repeats it
-/// @param principal who asks, as identified elsewhere; empty for nobody in particular
-/// @param remainingNanos time left when it was sent, never an absolute clock; see also [SendTime]
+/// @param requestId unique on its connection; the response repeats it
+/// @param principal the user, who is authenticated elsewhere; empty for an anonymous request
+/// @param remainingNanos the time left when the request was sent, never an absolute time; see also
+///   [SendTime]
 /// @param use the client's description of the call, see [TableUse#code]; 0 for none. In a read of
 ///   the catalog, the latest catalog format that the client reads; 0 up to release 0.5.0
-/// @param session what the caller has seen so far; empty for no session
-/// @param epoch of the partition's descriptor that the caller knows
-/// @param quorum replicas of a leaderless table that must answer a read, or have a write durably; 0
-///   for as many as the table says
-/// @param attempts at a write; only a first one matters to other operations
-/// @param passOn whether a node that cannot carry it out is asked to pass it on to one that can:
-///   the caller does not reach that one itself. What is passed on does not ask so again
+/// @param session the writes that the caller's session has observed; empty for no session
+/// @param epoch the epoch of the caller's partition descriptor
+/// @param quorum how many replicas of a leaderless table must respond to a read, or store a write
+///   durably; 0 for the table's default
+/// @param attempts the retry history of a write. For other operations, it only matters whether this
+///   is the first attempt
+/// @param passOn whether a node that cannot execute the request should forward it to one that can,
+///   which the caller cannot reach itself. A forwarded request does not have this flag
 public record Envelope(
     long requestId,
     String principal,
@@ -57,13 +59,13 @@ public record Envelope(
     Quorums.requireOfRequest(quorum);
   }
 
-  /// Of a request that a node makes itself.
+  /// Returns the envelope of a request that originates on a node.
   public static Envelope own(
       Priority priority, long remainingNanos, PartitionId partition, long epoch) {
     return own(priority, remainingNanos, partition, epoch, OperationId.NONE, false);
   }
 
-  /// Of a request that a node makes itself, in the name of a client's operation.
+  /// Returns the envelope of a request that a node sends on behalf of a client's operation.
   public static Envelope own(
       Priority priority,
       long remainingNanos,
@@ -88,7 +90,7 @@ public record Envelope(
         passOn);
   }
 
-  /// Fields that are mostly empty cost a bit each until they are used.
+  /// Encodes this envelope. A field that is usually empty takes only a flag bit unless it is set.
   public void write(ByteWriter out) {
     int flags =
         (level.equals(Level.OF_TABLE) ? DEFAULT_LEVEL : 0)
@@ -172,7 +174,7 @@ public record Envelope(
         (flags & PASS_ON) != 0);
   }
 
-  /// The same request for another level.
+  /// Returns a copy with another consistency level.
   public Envelope at(Level other, boolean withReceipt) {
     return reading(other, session, withReceipt);
   }
@@ -200,9 +202,9 @@ public record Envelope(
         passOn);
   }
 
-  /// The same request after it was on its way for so long: nothing of that is left any more.
+  /// Returns a copy with a delay in transit deducted from the remaining time.
   ///
-  /// @param isOvertaken whether a later attempt may have been carried out before this one
+  /// @param isOvertaken whether a later attempt may have been executed before this one
   Envelope late(long nanos, boolean isOvertaken) {
     return with(
         requestId,
@@ -216,7 +218,7 @@ public record Envelope(
     return with(requestId, remainingNanos, attempts.timed(), passOn);
   }
 
-  /// The same request in the name of a user that is known by its connection.
+  /// Returns a copy whose principal is the user that the connection has authenticated.
   public Envelope inNameOf(String user) {
     return new Envelope(
         requestId,
@@ -243,7 +245,7 @@ public record Envelope(
         && !partition.equals(PartitionId.CATALOG);
   }
 
-  /// The same request as a node passes it on, some time after it came.
+  /// Returns the envelope with which a node forwards the request, some time after it arrived.
   public Envelope forwarded(long newRequestId, long newRemainingNanos) {
     long later = Math.max(0, remainingNanos - newRemainingNanos);
     return with(newRequestId, newRemainingNanos, attempts.after(later), false);

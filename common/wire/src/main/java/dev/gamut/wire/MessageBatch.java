@@ -7,8 +7,8 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import java.util.function.Consumer;
 
-/// Gathers the messages of a turn into frames, each `length u32 · message`, so that a turn's
-/// messages for one receiver leave as one frame. Not for two threads.
+/// Collects the messages of one event loop iteration for one receiver into a single frame. Each is
+/// encoded as `length u32 · message`. Not thread-safe.
 public final class MessageBatch {
   private static final int KEPT_SIZE_MAX = 64 << 10;
 
@@ -17,7 +17,7 @@ public final class MessageBatch {
   private final ByteWriter out = new ByteWriter(4096);
   private int start = -1;
 
-  /// Begins a message; write it to what this returns, then call [#end].
+  /// Starts a message. Write it to the returned writer, then call [#end].
   public ByteWriter begin() {
     start = out.size();
     return out.i32(0);
@@ -27,7 +27,7 @@ public final class MessageBatch {
     out.patchI32(start, out.size() - start - 4);
   }
 
-  /// Adds a message. One that cannot be written leaves nothing in the frame that others share.
+  /// Adds a message. If encoding fails, the frame retains no part of it.
   public void add(Consumer<ByteWriter> message) {
     boolean isWritten = false;
     try {
@@ -50,12 +50,12 @@ public final class MessageBatch {
     return out.size() == 0;
   }
 
-  /// The frame so far; a new one begins.
+  /// Returns the current frame, and starts a new one.
   public Bytes take() {
     return out.take();
   }
 
-  /// Hands over the frame so far to somebody who copies it; a new one begins in its place.
+  /// Passes the current frame to a consumer that must copy it, and starts a new one in its buffer.
   public void lend(Consumer<Bytes> copier) {
     copier.accept(Bytes.wrap(out.array(), 0, out.size()));
     if (out.array().length > KEPT_SIZE_MAX || BUFFER_DISCARDED.isTaken()) {
@@ -65,7 +65,7 @@ public final class MessageBatch {
     }
   }
 
-  /// The next message of a frame that has more.
+  /// Reads the next message from a frame, which must have one left.
   public static Bytes next(ByteReader frame) throws MalformedException {
     return frame.raw(frame.i32());
   }

@@ -14,9 +14,11 @@ import dev.gamut.model.lock.LockRequest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a request asks for. Keys travel encoded, so that every node reads them alike.
+/// The action that a request asks a node to perform. Keys are sent in encoded form, so that all
+/// nodes interpret them identically.
 ///
-/// What holds for all operations of a kind is in [OperationKind]; what depends on the one is here.
+/// [OperationKind] has the properties that all operations of a kind share. This type has those that
+/// depend on an operation's fields.
 public sealed interface Operation
     permits Operation.Read,
         Operation.Write,
@@ -101,7 +103,8 @@ public sealed interface Operation
     };
   }
 
-  /// Whether it changes what is replicated: then a lost answer leaves open whether it has.
+  /// Returns whether this operation modifies replicated state, so that a lost response leaves its
+  /// outcome unknown.
   default boolean changes() {
     return switch (this) {
       case Write unused -> true;
@@ -117,12 +120,12 @@ public sealed interface Operation
     };
   }
 
-  /// Bytes of items that it brings, or may bring back.
+  /// Returns the bytes of item data that this operation carries, or that its response may carry.
   default int size() {
     return 0;
   }
 
-  /// Whether it takes long only when a node is in trouble.
+  /// Returns whether this operation is slow only on an unhealthy node.
   default boolean isQuick() {
     return this instanceof Get || this instanceof Write;
   }
@@ -141,23 +144,23 @@ public sealed interface Operation
     return !write.isConditional() || (isBlind && write.condition() instanceof Condition.Seen);
   }
 
-  /// Whether a node takes it however busy it is.
+  /// Returns whether a node admits this operation even when it is overloaded.
   default boolean isUrgent() {
     return false;
   }
 
-  /// Changes items of a partition, so it must have an operation id.
+  /// An operation that modifies an item. It requires an operation id.
   sealed interface Write extends Operation {
     Bytes encodedKey();
 
     Condition condition();
 
-    /// Whether what becomes of it hangs on what the item was.
+    /// Returns whether the outcome depends on the item's current state.
     default boolean isConditional() {
       return !(condition() instanceof Condition.Always);
     }
 
-    /// The same of another key.
+    /// Returns a copy of this write for another encoded key.
     default Write at(Bytes other) {
       return switch (this) {
         case Put put -> new Put(other, put.condition(), put.value(), put.expiresAtMillis());
@@ -179,7 +182,7 @@ public sealed interface Operation
     int size();
   }
 
-  /// A read of many items, one page after the other.
+  /// A read that returns many items, one page at a time.
   sealed interface PagedRead extends Read
       permits Scan, ScanStored, ScanReplica, Query, ReadChangedKeys {
     int sizeMax();
@@ -190,7 +193,7 @@ public sealed interface Operation
     }
   }
 
-  /// Is for the node that gets it, which answers from what it has.
+  /// An operation that the receiving node serves from its local state.
   sealed interface NodeRead extends Operation
       permits ReadView,
           ReadViewChanges,
@@ -238,9 +241,10 @@ public sealed interface Operation
 
   record Delete(Bytes encodedKey, Condition condition) implements Write {}
 
-  /// Changes a document where it is kept.
+  /// Modifies a document on the node that stores it.
   ///
-  /// @param sizeMax how large it may get: replicas of two releases must come to the same
+  /// @param sizeMax the size limit of the resulting document. It is part of the operation so that
+  ///   replicas of different releases compute the same result
   record Update(Bytes encodedKey, Condition condition, DocumentChange change, int sizeMax)
       implements Write {
     @Override
@@ -248,12 +252,12 @@ public sealed interface Operation
       return true;
     }
 
-    /// The same where documents may get so large.
+    /// Returns a copy of this update with the given document size limit.
     public Update within(int bytes) {
       return bytes == sizeMax ? this : new Update(encodedKey, condition, change, bytes);
     }
 
-    /// As its caller has asked for it, without what was added of the table.
+    /// Returns this update as its caller submitted it, without the values derived from the table.
     public Update asAsked() {
       return new Update(encodedKey, condition, change.createdFor(0), 0);
     }
@@ -264,11 +268,11 @@ public sealed interface Operation
     }
   }
 
-  /// One page of one partition, in the order of encoded keys.
+  /// Reads one page of one partition, in the order of encoded keys.
   ///
   /// @param from the first encoded key
-  /// @param to the encoded key behind the last; null for the end of the partition
-  /// @param prefix only items whose partition key begins so; empty for all
+  /// @param to the exclusive end key; null for the end of the partition
+  /// @param prefix the prefix that partition keys must start with; empty for all items
   /// @param keysOnly whether values may be returned empty. Release 0.4.0 returns them anyway
   record Scan(
       Bytes from, @Nullable Bytes to, Bytes prefix, int countMax, int sizeMax, boolean keysOnly)
@@ -282,8 +286,8 @@ public sealed interface Operation
     }
   }
 
-  /// One page of what one partition has stored, in the order of encoded keys, and for nodes only:
-  /// items whose time is up are there until they are deleted.
+  /// Reads one page of a partition's stored items, in the order of encoded keys. It includes
+  /// expired items that have not been deleted yet. Only nodes send it.
   ///
   /// @param from the first encoded key
   record ScanStored(Bytes from, int countMax, int sizeMax) implements PagedRead {}
@@ -314,45 +318,48 @@ public sealed interface Operation
     }
   }
 
-  /// One page of what one partition has in an index, in the order of its entries.
+  /// Reads one page of a partition's entries in an index, in index order.
   ///
-  /// @param index its id
+  /// @param index the id of the index
   /// @param from the first entry
-  /// @param to the entry behind the last; null for the end of the index
-  /// @param start where a page begins that is not the first: an entry, and the key of an item
+  /// @param to the exclusive end entry; null for the end of the index
+  /// @param start where any page but the first starts: an entry followed by the key of an item
   record Query(long index, Bytes from, @Nullable Bytes to, Bytes start, int countMax, int sizeMax)
       implements PagedRead {}
 
-  /// The next changes of a partition's items, in the order of its log.
+  /// Reads the next page of a partition's change feed, in log order.
   ///
-  /// @param after the position behind which they are wanted, as [Result.ChangesResult] gives it; or
-  ///   [#FROM_START] or [#FROM_NOW] to learn where those begin that are kept, or that are made from
-  ///   now on
-  /// @param waitMillis for how long the node waits for one, if there is none
+  /// @param after the position to read after, as returned in a [Result.ChangesResult]; or
+  ///   [#FROM_START] to obtain the position of the oldest retained change, or [#FROM_NOW] to obtain
+  ///   that of future changes
+  /// @param waitMillis how long the node waits for a change if there is none
   record ReadChanges(Bytes after, int countMax, int sizeMax, int waitMillis) implements Read {
     public static final Bytes FROM_START = Bytes.EMPTY;
     public static final Bytes FROM_NOW = new ByteWriter(1).u8(0).take();
 
-    /// Behind what a copy took over from the table whose place it has: whoever has read that to its
-    /// end misses nothing, or hears that changes are gone.
+    /// The position after the items that a migration copied from the source table. A consumer that
+    /// has read the source's feed to its end misses nothing, or is notified that changes have
+    /// expired.
     public static final Bytes FROM_FIRST = new ByteWriter(1).u8(4).take();
 
     public static final int WAIT_MILLIS_MAX = 10_000;
 
-    /// All partitions are asked for as much as a page has, and most wait for news.
+    /// Returns 0, because a consumer requests a full page from every partition, and most of these
+    /// requests only wait for new changes.
     @Override
     public int size() {
       return 0;
     }
   }
 
-  /// A step towards a cut: views of several partitions, of a moment at which no transaction over
-  /// several partitions is half done. All steps go to the leaders, which first make sure that they
-  /// lead and have applied everything that was acknowledged.
+  /// A step in taking a consistent snapshot: views of several partitions at a moment when no
+  /// multi-partition transaction is partly applied. Every step goes to a leader, which first
+  /// confirms its leadership and applies all acknowledged writes.
   ///
-  /// @param cut the number that the caller has given it; 0 for a view of a partition by itself
+  /// @param cut the snapshot number chosen by the caller; 0 for an independent view of one
+  ///   partition
   /// @param scope the viewed partitions: only transactions that involve one of them are held back,
-  ///   and the caller needs the right to read only them. Empty in the form that release 0.4.0
+  ///   and the caller needs the privilege to read only them. Empty in the form that release 0.4.0
   ///   knows, which holds back all transactions
   record SnapshotOperation(long cut, SnapshotStep step, List<PartitionId> scope) implements Read {
     /// The number of the form with a scope.
@@ -371,14 +378,14 @@ public sealed interface Operation
       return 0;
     }
 
-    /// Transactions wait for its next step.
+    /// Returns true, because transactions are blocked until the snapshot's next step.
     @Override
     public boolean isUrgent() {
       return true;
     }
   }
 
-  /// A page of a view that is open at the node, and keeps it open for longer.
+  /// Reads a page of a view that is open on the node, and extends the view's lifetime.
   ///
   /// @param from the first encoded key
   record ReadView(PartitionId partition, long view, Bytes from, int countMax, int sizeMax)
@@ -391,24 +398,26 @@ public sealed interface Operation
 
   record CloseView(PartitionId partition, long view) implements NodeRead {}
 
-  /// From this entry of its log on, a partition keeps changes for so long. The leader proposes it,
-  /// as the catalog says.
+  /// Sets how long a partition retains changes, from this log entry on. The leader proposes it to
+  /// match the catalog.
   ///
-  /// @param forMillis 0 for not at all
+  /// @param forMillis the retention period; 0 to retain no changes
   /// @param isKeysOnly whether only the keys are recorded, for backups
   record KeepChanges(long forMillis, boolean isKeysOnly) implements Operation {}
 
-  /// Asks something of the locks, which have a partition of their own: that of table
+  /// A request to the lock service, which uses the single partition of
   /// [dev.gamut.model.lock.LocksTable].
   record OfLocks(LockRequest request) implements Operation {
-    /// Keeping a lock alive is little work, and without it a busy node would take the locks of all.
+    /// Renewing a lock is cheap, and an overloaded node that rejected renewals would make all locks
+    /// expire.
     @Override
     public boolean isUrgent() {
       return !(request instanceof LockRequest.Acquire);
     }
   }
 
-  /// Changes items of several keys, tables and partitions at one moment, or is a step towards that.
+  /// A transaction, which atomically modifies items across keys, tables and partitions, or a step
+  /// of its commit protocol.
   record OfTransaction(TransactionRequest request) implements Operation {
     static final int NUMBER = 30;
 
@@ -422,36 +431,36 @@ public sealed interface Operation
       return NUMBER;
     }
 
-    /// Others wait for what it ends.
+    /// A request that ends a transaction is urgent, because other requests wait for its locks.
     @Override
     public boolean isUrgent() {
       return kind() == OperationKind.END_TRANSACTION;
     }
   }
 
-  /// Replaces a table by a copy of itself, or is a step towards that.
+  /// A step of an online migration, which replaces a table with a copy of itself.
   record MigrationOperation(MigrationRequest request) implements Operation {
     @Override
     public int size() {
       return request.size();
     }
 
-    /// Callers wait for the end of it.
+    /// All steps but the copying of items are urgent, because clients wait for them to finish.
     @Override
     public boolean isUrgent() {
       return !(request instanceof MigrationRequest.Adopt);
     }
   }
 
-  /// The catalog as the node has it, unless it is still the one of this version.
+  /// Reads the node's local catalog, unless it still has the given version.
   record GetCatalog(long knownVersion) implements NodeRead {}
 
-  /// The newest catalog, unless it is still the one of this version: a linearizable read of the
-  /// catalog's group.
+  /// Reads the latest catalog, unless it still has the given version. This is a linearizable read
+  /// of the catalog's group.
   ///
-  /// @param withUsers for administrators
+  /// @param withUsers whether to include the users, which only administrators may read
   record NewestCatalog(long knownVersion, boolean withUsers) implements Operation {
-    /// Asks for the digests of the users' tokens, too, in place of a known version.
+    /// A value for `knownVersion` that also requests the digests of the users' tokens.
     public static final long WITH_TOKENS = -1;
 
     /// Asks for the [dev.gamut.model.BackupState] instead of the users.
@@ -464,10 +473,11 @@ public sealed interface Operation
 
   record GetStatus() implements NodeRead {}
 
-  /// A page of the conflict ledger that the node's replica of a partition keeps, newest first.
+  /// Reads a page of the conflict ledger of the node's replica of a partition, newest first.
   ///
-  /// @param encodedKey only of this key; null for all
-  /// @param below numbers from this on have been seen; [Long#MAX_VALUE] for none
+  /// @param encodedKey the only key to report; null for all
+  /// @param below the exclusive upper bound of the entry numbers; [Long#MAX_VALUE] for the first
+  ///   page
   record GetConflicts(
       PartitionId partition, @Nullable Bytes encodedKey, long below, int countMax, int sizeMax)
       implements NodeRead {
@@ -477,12 +487,12 @@ public sealed interface Operation
     }
   }
 
-  /// Has the node's replica of a partition want this one to lead, for as long as that works.
-  /// Answered with [Result.Missing] by the replica that is to lead once it does, and by others at
-  /// once.
+  /// Sets the preferred leader on the node's replica of a partition, for as long as that node is
+  /// able to lead. The preferred replica responds with [Result.Missing] once it leads. Other
+  /// replicas respond immediately.
   record ChooseLeader(PartitionId partition, NodeId leader) implements NodeRead {}
 
-  /// Its number in the wire format.
+  /// Returns the number of this operation in the wire format.
   default int number() {
     ByteWriter out = new ByteWriter();
     write(out);

@@ -28,8 +28,9 @@ import java.util.Map;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/// An [Operation] in bytes: its number, and then what it has. The numbers are part of the wire
-/// format and of the catalog's log: new ones at the end.
+/// Encodes an [Operation] as its number followed by its fields. The numbers are part of the wire
+/// format and of the catalog's log, so a new operation takes the next unused one.
+/// `docs/internals/formats/frames.md` describes the layouts.
 final class OperationCodec {
   private static final String WHEN_OVERLOADED = "whenOverloaded";
   private static final String DEFAULT_LEVEL = "defaultLevel";
@@ -202,7 +203,7 @@ final class OperationCodec {
     }
   }
 
-  /// These options alone have numbers of their own, which nodes of earlier releases know.
+  /// A change of only one of these options has its own number, which earlier releases know.
   private static void writeAlteration(CatalogChange.AlterTable alter, ByteWriter out) {
     SortedMap<String, String> options = alter.change().options();
     String only = options.size() == 1 ? options.firstKey() : "";
@@ -223,7 +224,7 @@ final class OperationCodec {
     }
   }
 
-  /// Only a token that changes alone has a number that not all nodes with users know.
+  /// A change of only the token has its own number, which some releases with users do not know.
   private static void writeUser(SetUser set, ByteWriter out) {
     if (set.part() == SetUser.Part.TOKEN) {
       set.user().write(out.u8(39));
@@ -280,7 +281,7 @@ final class OperationCodec {
     return read(in.u8(), in);
   }
 
-  /// One of a transaction, in which there is no other transaction, however deep.
+  /// Reads the write of a transaction step. A nested transaction is rejected before it is decoded.
   static Operation.Write readWrite(ByteReader in) throws MalformedException {
     int kind = in.u8();
     if (kind != Operation.OfTransaction.NUMBER && read(kind, in) instanceof Operation.Write write) {

@@ -5,14 +5,15 @@ import dev.gamut.base.ByteWriter;
 import dev.gamut.base.MalformedException;
 import dev.gamut.model.lock.LockRequest;
 
-/// One operation on its way to a node.
+/// An operation with its envelope, as sent to a node.
 public record Request(Envelope envelope, Operation operation) {
   /// How long a client waits for a response before it may send an unconditional write to a second
   /// replica of a leaderless table. Nodes look up writes that were delayed for as long.
   public static final long SENT_AGAIN_NANOS = 150_000_000;
 
-  /// The same request after it was on its way for so long. A write without a condition may have
-  /// been carried out elsewhere since, and replaced; with one it is judged again anyway.
+  /// Returns this request after a delay in transit. During a long delay, an unconditional write may
+  /// have been applied elsewhere and then overwritten. A conditional write is evaluated again
+  /// anyway.
   public Request late(long nanos) {
     return late(nanos, 0);
   }

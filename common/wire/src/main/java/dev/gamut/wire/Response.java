@@ -6,9 +6,9 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.model.Receipt;
 import org.jspecify.annotations.Nullable;
 
-/// A node's answer to the request of the same id on the same connection.
+/// A node's response to the request with the same id on the same connection.
 ///
-/// @param receipt there when it was wanted and something was given
+/// @param receipt present if the request asked for one and the operation produced one
 public record Response(long requestId, Result result, @Nullable Receipt receipt) {
   public void write(ByteWriter out) {
     out.varint(requestId).bool(receipt != null);

@@ -26,9 +26,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a node answers to one attempt.
+/// A node's response to one attempt of an operation.
 public sealed interface Result {
-  /// The operation was carried out, and this is what it gave.
+  /// The result of an operation that was executed.
   sealed interface Done extends Result
       permits TrackedChanges,
           Found,
@@ -47,52 +47,58 @@ public sealed interface Result {
           LockResult,
           LocksResult {}
 
-  /// What the replicated state says of a write; settles the operation unless it is unknown.
+  /// The outcome of a write according to the replicated state. It is final unless it is unknown.
   record Written(Outcome outcome) implements Result {}
 
   record Found(Item item) implements Done {}
 
   record Missing() implements Done {}
 
-  /// @param next where the next page begins; null when the partition has no more in the range
+  /// One page of a scan.
+  ///
+  /// @param next where the next page starts; null if the partition has no more items in the range
   record Page(List<EncodedItem> items, @Nullable Bytes next) implements Done {
     public Page {
       items = List.copyOf(items);
     }
   }
 
-  /// An item with its place.
+  /// An item with its encoded key.
   record EncodedItem(Bytes encodedKey, Item item) {}
 
-  /// What one partition has in a stretch of an index.
+  /// One page of a partition's matches in a range of an index.
   ///
-  /// @param next where the next page begins; null when the partition has no more there
-  /// @param examined entries that were looked at for it
+  /// @param next where the next page starts; null if the partition has no more entries in the range
+  /// @param examined the number of index entries examined for this page
   record Matches(List<Match> items, @Nullable Bytes next, long examined) implements Done {
     public Matches {
       items = List.copyOf(items);
     }
   }
 
-  /// An item that an index has found.
+  /// An item found through an index.
   ///
-  /// @param entry by which it was found, the first in the stretch
+  /// @param entry the item's first index entry in the range
   record Match(Bytes entry, Bytes encodedKey, Item item) {
-    /// Where it lies among those of all partitions.
+    /// Returns the sort key that orders this match among those of all partitions.
     public Bytes position() {
       return Bytes.concat(entry, encodedKey);
     }
   }
 
-  /// @param encoded a [Catalog]; empty when the caller's is current
+  /// The response to a read of the catalog.
+  ///
+  /// @param encoded a [Catalog]; empty if the caller's is current
   record CatalogResult(Bytes encoded) implements Done {
-    /// @param knownVersion the version that the caller has; 0 and less for none
+    /// Returns the catalog without its users, or an empty result if the caller has this version.
+    ///
+    /// @param knownVersion the version that the caller has; 0 or less for none
     public static CatalogResult of(Catalog catalog, long knownVersion) {
       boolean current = knownVersion > 0 && catalog.version() == knownVersion;
       return new CatalogResult(current ? Bytes.EMPTY : catalog.withoutUsers().encode());
     }
 
-    /// For administrators.
+    /// Returns the catalog as administrators may read it.
     ///
     /// @param knownVersion [Operation.NewestCatalog#WITH_TOKENS] for a backup
     public static CatalogResult withUsers(Catalog catalog, long knownVersion) {
@@ -106,7 +112,7 @@ public sealed interface Result {
     }
   }
 
-  /// The catalog has changed as asked, and this is its version since.
+  /// The requested catalog change was applied, and resulted in this version.
   record Changed(long catalogVersion) implements Done {}
 
   record ClientGranted(long client, HybridTime expires) implements Done {}
@@ -115,8 +121,8 @@ public sealed interface Result {
 
   /// A page of one replica's conflict ledger.
   ///
-  /// @param below what the next page is asked with; 0 when there is none
-  /// @param dropped values that went before their time because there was no room for them
+  /// @param below the bound with which to request the next page; 0 if there is none
+  /// @param dropped the number of values that were evicted early for lack of space
   /// @param droppedMillis when the latest of those was lost, by the node's clock
   record ConflictsResult(
       List<ConflictEntry> conflicts, long below, long dropped, long droppedMillis) implements Done {
@@ -125,29 +131,31 @@ public sealed interface Result {
     }
   }
 
-  /// A lost value, and when a replica lost it, by its node's clock.
+  /// A lost value, and the time at which the replica lost it, by its node's clock.
   record ConflictEntry(long millis, LostValue value) {}
 
-  /// Changes of a partition's items.
+  /// One page of a partition's change feed.
   ///
-  /// @param records the oldest first
-  /// @param next the position behind which the next page begins
-  /// @param isGone whether some that are asked for are no longer kept; then there are no records,
-  ///   and `next` is the position behind which all are kept
+  /// @param records the changes, oldest first
+  /// @param next the position after which the next page starts
+  /// @param isGone whether some requested changes are no longer retained. If so, there are no
+  ///   records, and `next` is the position after which all changes are retained
   record ChangesResult(List<EncodedChange> records, Bytes next, boolean isGone) implements Done {
     public ChangesResult {
       records = List.copyOf(records);
     }
   }
 
-  /// @param position behind these changes
+  /// A record of a change feed.
+  ///
+  /// @param position the feed position after this record
   /// @param record a [dev.gamut.model.ChangeRecord]
   record EncodedChange(Bytes position, Bytes record) {}
 
   /// A view that was opened.
   ///
-  /// @param node where it is open
-  /// @param millis the time of day of its partition's log
+  /// @param node the node on which the view is open
+  /// @param millis the wall-clock time of the partition's log
   /// @param details null unless the request had a scope
   record ViewResult(NodeId node, long view, long millis, @Nullable ViewDetails details)
       implements Done {}
@@ -156,7 +164,7 @@ public sealed interface Result {
   ///
   /// @param state equal for two views of a partition only if their stored items are the same
   /// @param homes the coordinators of all transactions that were prepared in the partition at any
-  ///   time since the hold started. Unless the cut holds them too, the view is in doubt
+  ///   time since the hold started. Unless the snapshot holds them too, the view is in doubt
   record ViewDetails(long state, List<PartitionId> homes, FencingTokens fences) {
     public ViewDetails {
       homes = List.copyOf(homes);
@@ -179,33 +187,34 @@ public sealed interface Result {
   /// @param isSettled whether it was asked to complete its conditional writes, and did so in time
   record ReplicaPage(Page page, Frontier known, boolean isSettled) implements Done {}
 
-  /// What a partition knows of earlier writes, or of the progress of a copy.
+  /// A partition's record of earlier writes, or of the progress of a migration.
   ///
-  /// @param next where the next page begins; none behind the last
-  /// @param at the entry of its log by which it says so
+  /// @param next where the next page starts; [WriteName#NONE] on the last page
+  /// @param at the version of the log entry as of which the state is reported
   record MigrationState(Bytes state, WriteName next, Version at) implements Done {
-    /// All on one page.
+    /// Creates a result that fits on one page.
     public MigrationState(Bytes state, Version at) {
       this(state, WriteName.NONE, at);
     }
   }
 
-  /// How a claim to a lock stands.
+  /// The status of a claim to a lock.
   record LockResult(LockAnswer answer) implements Done {}
 
   record LocksResult(LockPage page) implements Done {}
 
-  /// This attempt was certainly not carried out, and will not be.
+  /// A rejection: this attempt was definitely not executed, and never will be.
   ///
-  /// @param retryAfterMillis when it is worth trying again; 0 for at once elsewhere
-  /// @param leader who may carry it out, when that is known
+  /// @param retryAfterMillis how long to wait before a retry; 0 to retry immediately on another
+  ///   node
+  /// @param leader the node that can execute the operation, if known
   record Refused(Reason reason, String message, long retryAfterMillis, @Nullable NodeId leader)
       implements Result {
-    /// Longer than any call may take.
+    /// A retry delay that exceeds the timeout of any call.
     private static final long LASTING_MILLIS = 3_600_000;
 
-    /// Of a leaderless table whose place a copy has taken: no attempt at this write has taken
-    /// effect there, or will.
+    /// Rejects a write to a leaderless table that a migration has replaced. No attempt of this
+    /// write was applied to that table, or will be.
     public static final Refused NEVER_CARRIED_OUT =
         of(
             Reason.STALE_EPOCH,
@@ -231,17 +240,17 @@ public sealed interface Result {
       return new Refused(reason, message, 0, null);
     }
 
-    /// One that the node may take back in a moment.
+    /// Returns a rejection for a transient condition, which can be retried shortly.
     public static Refused forNow(Reason reason, String message) {
       return new Refused(reason, message, 20, null);
     }
 
-    /// One that no retry changes before somebody has seen to the node.
+    /// Returns a rejection for a condition that persists until an operator repairs the node.
     public static Refused lasting(Reason reason, String message) {
       return new Refused(reason, message, LASTING_MILLIS, null);
     }
 
-    /// The answer to a write whose id its caller has given to another one before.
+    /// Returns the rejection of a write whose operation id was already used for another write.
     public static Refused idReused(OperationId id) {
       return of(
           Reason.OPERATION_ID_REUSED,
@@ -257,36 +266,37 @@ public sealed interface Result {
     }
   }
 
-  /// Why an attempt was refused. The codes are part of the wire format: new ones at the end.
+  /// Why an attempt was rejected. The codes are part of the wire format: append new constants.
   enum Reason {
-    /// Another node leads the partition, or none does at the moment.
+    /// Another node leads the partition, or it currently has no leader.
     NOT_LEADER(Refusal.UNAVAILABLE),
-    /// The caller's description of the partition is not the node's.
+    /// The caller's partition descriptor differs from the node's.
     STALE_EPOCH(Refusal.UNAVAILABLE),
     OVERLOADED(Refusal.OVERLOADED),
-    /// Its time was up before it was proposed.
+    /// The request's deadline passed before it was proposed.
     TOO_LATE(Refusal.UNAVAILABLE),
-    /// The node takes no writes that need room (its disk is full), or is recovering or draining.
+    /// The node rejects writes that need space because its disk is full, or is recovering or
+    /// draining.
     READ_ONLY(Refusal.READ_ONLY),
     RECOVERING(Refusal.UNAVAILABLE),
     DRAINING(Refusal.UNAVAILABLE),
-    /// The request is wrong, and will be wrong anywhere.
+    /// The request is invalid, and every node would reject it.
     BAD_REQUEST(Refusal.INVALID_REQUEST),
     LEVEL_NOT_OFFERED(Refusal.LEVEL_NOT_OFFERED),
     ALREADY_EXISTS(Refusal.TABLE_EXISTS),
     NOT_FOUND(Refusal.NO_SUCH_TABLE),
     FORBIDDEN(Refusal.FORBIDDEN),
-    /// Too few replicas answered in time.
+    /// Too few replicas responded in time.
     QUORUM_NOT_REACHED(Refusal.UNAVAILABLE),
-    /// The table takes conditional writes only, and this is a plain one.
+    /// The table accepts only conditional writes, and this write is unconditional.
     CONDITION_REQUIRED(Refusal.CONDITION_REQUIRED),
-    /// The node was asked to pass the request on, and reaches nobody who could carry it out.
+    /// The node was asked to forward the request, but cannot reach any node that could execute it.
     NOT_REACHED(Refusal.UNAVAILABLE),
-    /// The write has the fencing token of a lock whose newer holder has written there: replicated
-    /// state says so, and will say so to each further attempt.
+    /// The write's fencing token is older than that of a lock holder that has written to the
+    /// partition. This is replicated state, so every retry is rejected too.
     FENCED(Refusal.FENCED),
-    /// The write has the operation id of another one. Travels as a [#BAD_REQUEST] that could be
-    /// tried again after a millisecond, which nobody else says, so that older nodes can read it.
+    /// The write has the operation id of another write. So that older nodes can decode it, it is
+    /// sent as a [#BAD_REQUEST] with a retry delay of one millisecond, which nothing else uses.
     OPERATION_ID_REUSED(Refusal.OPERATION_ID_REUSED);
 
     private static final long REUSED_MARK = 1;
@@ -297,13 +307,13 @@ public sealed interface Result {
       this.refusal = refusal;
     }
 
-    /// What a caller is told when no other attempt succeeds. What exists already or is not found is
-    /// a table, if the operation does not say otherwise.
+    /// Returns the error that the caller receives if no other attempt succeeds. [#ALREADY_EXISTS]
+    /// and [#NOT_FOUND] refer to a table unless the operation specifies otherwise.
     public Refusal refusal() {
       return refusal;
     }
 
-    /// Whether trying again, here or elsewhere, can help.
+    /// Returns whether a retry, on this node or another, can succeed.
     public boolean isRetryable() {
       return this != TOO_LATE && refusal.retry() == Refusal.Retry.LATER;
     }

@@ -15,9 +15,9 @@ import dev.gamut.model.TableIdentity;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What is asked of partitions for a transaction. Its *home* is the partition that decides: the one
-/// to whose leader the client sends [Commit]. All others are *participants*. The operation id of
-/// the commit names the transaction everywhere.
+/// A message of the transaction protocol. A transaction's coordinator, or *home*, is the partition
+/// that decides its outcome. The client sends [Commit] to the leader of that partition. All other
+/// partitions are *participants*. The operation id of the commit identifies the transaction.
 ///
 /// All but the [Submitted] requests are entries of a partition's log, and come from leaders only.
 public sealed interface TransactionRequest {
@@ -28,11 +28,11 @@ public sealed interface TransactionRequest {
   /// ([RedisItems#holdsReplies]) of at most this many bytes. They make the deletes exactly-once.
   int FULL_DISK_BATCH_BYTES_MAX = 32 << 10;
 
-  /// One key of a transaction: what was read of it, and what is to be written.
+  /// One key of a transaction: what the transaction read, and what it writes.
   ///
-  /// @param number its place in the request, from 0, by which an outcome names it
-  /// @param read what must still hold of the item, because the caller has seen it so; a write's own
-  ///   condition is another thing: when that does not hold, no repetition helps
+  /// @param number the step's position in the request, from 0, by which an outcome refers to it
+  /// @param read the state in which the caller read the item, and which it must still have. This
+  ///   differs from the write's own condition, whose failure a retry cannot fix
   /// @param write null for a key that was only read
   public record Step(
       int number,
@@ -40,7 +40,7 @@ public sealed interface TransactionRequest {
       Bytes encodedKey,
       Condition read,
       Operation.@Nullable Write write) {
-    /// The same where documents may get so large.
+    /// Returns this step with the given document size limit, if it is an update.
     public Step within(int bytes) {
       return write instanceof Operation.Update update && update.sizeMax() != bytes
           ? new Step(number, table, encodedKey, read, update.within(bytes))
@@ -89,10 +89,10 @@ public sealed interface TransactionRequest {
     }
   }
 
-  /// Names a transaction in all its partitions. The operation id alone would not do: a caller may
-  /// use one twice by mistake, and then a partition must not take one transaction for the other.
+  /// Identifies a transaction in all its partitions. The operation id alone is not enough: a caller
+  /// may reuse one by mistake, and a partition must not confuse the two transactions.
   ///
-  /// @param request [Commit#checksum] of what was asked for
+  /// @param request the [Commit#checksum] of the transaction
   record TransactionId(long client, long sequence, int request)
       implements Comparable<TransactionId> {
     public static TransactionId of(OperationId operation, int request) {
@@ -118,7 +118,7 @@ public sealed interface TransactionRequest {
     }
   }
 
-  /// A whole transaction, as its caller sends it.
+  /// A complete transaction, as a client submits it.
   sealed interface Submitted extends TransactionRequest {
     List<Step> steps();
   }
@@ -136,7 +136,7 @@ public sealed interface TransactionRequest {
     }
   }
 
-  /// Does all steps at one moment, or none. The only request of clients.
+  /// Applies all steps atomically, or none of them.
   record Commit(List<Step> steps) implements Submitted {
     /// Enough for the encoding of a typical step, without its key and value.
     private static final int STEP_OVERHEAD = 48;
@@ -145,13 +145,13 @@ public sealed interface TransactionRequest {
       steps = List.copyOf(steps);
     }
 
-    /// As its caller has asked for it, without what was added of the tables: that may be something
-    /// else when the request is repeated.
+    /// Returns this transaction as its caller submitted it, without the values derived from the
+    /// tables, which may differ in a retry.
     public Commit asAsked() {
       return new Commit(steps.stream().map(Step::asAsked).toList());
     }
 
-    /// Differs for transactions that differ; never 0.
+    /// Returns a checksum that distinguishes transactions; never 0.
     public int checksum() {
       ByteWriter out = new ByteWriter(size() + STEP_OVERHEAD * steps.size());
       write(out);
@@ -160,9 +160,9 @@ public sealed interface TransactionRequest {
     }
   }
 
-  /// Waits until it is a transaction's turn to lock these keys. Callers that meet ask one partition
-  /// after the other, in the order of their ids, so that no two wait for each other. Never logged:
-  /// it only keeps transactions out of each other's way.
+  /// Waits until it is the transaction's turn to lock these keys. Contending transactions queue at
+  /// one partition after another, in the order of partition ids, which prevents deadlocks. This
+  /// request is never logged, because it only reduces contention.
   ///
   /// @param request [Commit#checksum]
   record AwaitTurn(int request, List<KeyUse> keys) implements TransactionRequest {
@@ -175,10 +175,11 @@ public sealed interface TransactionRequest {
     }
   }
 
-  /// What a transaction does with a key.
+  /// How a transaction uses a key.
   ///
-  /// @param isRead whether it depends on what its caller has read there
-  /// @param isWritten else it must only stay as it is
+  /// @param isRead whether the transaction depends on the value that its caller read
+  /// @param isWritten whether the transaction writes the key; otherwise it must only remain
+  ///   unchanged
   record KeyUse(Bytes encodedKey, boolean isRead, boolean isWritten) {
     public static KeyUse of(Step step) {
       return new KeyUse(
@@ -186,7 +187,7 @@ public sealed interface TransactionRequest {
     }
   }
 
-  /// Checks the steps of a participant, and locks their keys until the home has decided.
+  /// Validates a participant's steps, and locks their keys until the coordinator has decided.
   ///
   /// @param request [Commit#checksum]
   /// @param fingerprints see [#fingerprints]
@@ -204,10 +205,10 @@ public sealed interface TransactionRequest {
     }
   }
 
-  /// Checks and does the steps of the home. That this took effect commits the transaction.
+  /// Validates and applies the coordinator's steps. The transaction commits when this takes effect.
   ///
   /// @param others the participants, all of which are prepared
-  /// @param request [Commit#checksum]; 0 without others, as then all steps are here
+  /// @param request [Commit#checksum]; 0 without participants, because `steps` is then complete
   /// @param fingerprints see [#fingerprints]
   record Decide(List<Step> steps, List<PartitionId> others, int request, List<Integer> fingerprints)
       implements TransactionRequest {
@@ -221,13 +222,13 @@ public sealed interface TransactionRequest {
       this(steps, others, request, List.of());
     }
 
-    /// One that needs no other partition.
+    /// Creates the decision of a single-partition transaction.
     public Decide(List<Step> steps) {
       this(steps, List.of(), 0);
     }
   }
 
-  /// Decides at the home against the transaction, unless it is decided already.
+  /// Aborts the transaction at its coordinator, unless it is already decided.
   ///
   /// @param request [Commit#checksum]
   /// @param fingerprints see [#fingerprints]
@@ -242,25 +243,25 @@ public sealed interface TransactionRequest {
     }
   }
 
-  /// Does the steps that are prepared, or forgets them, and unlocks their keys.
+  /// Applies or discards a participant's prepared steps, and unlocks their keys.
   record Finish(TransactionId transaction, boolean isCommitted) implements TransactionRequest {}
 
   /// Undoes the [Prepare] of an attempt that can no longer commit, so that a retry can prepare
   /// again. Has no effect if another attempt may rely on it. Requires cluster version 1.
   record Release(TransactionId transaction, long attempt) implements TransactionRequest {}
 
-  /// Ends transactions in a partition whose table was dropped: whatever is decided was decided
-  /// before this entry. Answered by a refusal as long as others have yet to finish something.
+  /// Stops transactions in a partition whose table was dropped: none is decided after this entry.
+  /// The response is a rejection while other partitions have yet to finish a transaction.
   record Close() implements TransactionRequest {}
 
-  /// All participants of these have finished: their home need not know of them any more.
+  /// Removes the coordinator's records of transactions that all participants have finished.
   record Forget(List<TransactionId> transactions) implements TransactionRequest {
     public Forget {
       transactions = List.copyOf(transactions);
     }
   }
 
-  /// [Commit#checksum] where it is said, and else 0.
+  /// Returns the [Commit#checksum] that this request carries, or 0 if it has none.
   default int request() {
     return 0;
   }
@@ -269,8 +270,9 @@ public sealed interface TransactionRequest {
   /// stored with the outcome. Empty if none of its tables has a recorded [TableIdentity]: then
   /// [#request] is the fingerprint.
   ///
-  /// They do not replace [#request] in the [TransactionId]. Attempts before and after a conversion
-  /// can have different homes, and one home's decision must not finish what another has prepared.
+  /// They do not replace [#request] in the [TransactionId]. Attempts before and after a migration
+  /// can have different coordinators, and the decision of one must not finish what another has
+  /// prepared.
   default List<Integer> fingerprints() {
     return List.of();
   }

@@ -10,20 +10,21 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Gathers small batches in memory and hands them to another store as one large one.
+/// A write-back buffer that merges small batches in memory, and writes them to an underlying store
+/// as one large batch.
 ///
-/// Replicas write a batch a turn, each with a few items, its applied position and some outcomes; a
-/// storage engine takes ten microseconds for any of them, and keeps every version of a position
-/// that is overwritten a thousand times a second. Gathered, the fixed cost is paid once in some
-/// thousand batches, only the last version of a key goes on, and keys go on in their order, so that
-/// the engine finds their places close to each other. The store behind writes what it is handed
-/// beside the loop, while the next changes gather.
+/// Replicas write one batch per loop iteration, each with a few items, the applied position and
+/// some outcomes. A storage engine takes ten microseconds for any batch, and stores every version
+/// of a position that is overwritten a thousand times a second. With buffering, the fixed cost is
+/// paid once per several thousand batches, and only the last version of each key is written. Keys
+/// are also written in order, which improves locality in the engine. The underlying store writes in
+/// the background while the next changes are buffered.
 ///
-/// What is gathered or on its way is lost in a crash, like what the store behind has not flushed:
-/// the batches handed on are whole and in order, so the store behind still holds a prefix of what
-/// was written. Reads of a key look here first. For a scan and a view, little is handed on at once;
-/// more is laid over what the store behind answers, and so is what is on its way or cannot go while
-/// the store behind stalls. What is read again and again is kept here as well.
+/// A crash loses buffered and in-flight changes, like the unflushed ones of the underlying store.
+/// Batches are passed on complete and in order, so that store still contains a prefix of the
+/// writes. A read of a key checks the buffer first. For a scan or a view, a small buffer is written
+/// through immediately. A larger one is overlaid on the underlying store's results, as are changes
+/// that are in flight or blocked by a stall. Frequently read values are also cached here.
 ///
 /// Every write passes through here, so this store also holds the prefetched values ([Prefetcher]).
 public final class BufferingStore implements Store {
@@ -31,7 +32,8 @@ public final class BufferingStore implements Store {
   private static final RarePath OVERLAY = new RarePath("store.overlaid-read");
   private static final RarePath WRITE_THROUGH = new RarePath("store.write-through");
 
-  /// What is handed on while the loop waits: this part of what gathers at the most.
+  /// A scan or view writes the buffer synchronously only if it holds at most `bytesMax` divided by
+  /// this.
   private static final int AT_ONCE_PART = 8;
 
   /// By how much urgent batches may overfill the buffer during a stall.
@@ -46,19 +48,19 @@ public final class BufferingStore implements Store {
   /// The last change of each key.
   private WriteBuffer gathered = new WriteBuffer();
 
-  /// The last batch written here.
+  /// The sequence of the last batch written to this store.
   private long sequence;
 
-  /// The last batch that is to be flushed.
+  /// The sequence of the last batch for which a flush was requested.
   private long flushAsked;
 
   private final List<View> scanned = new ArrayList<>();
   private boolean flushWaits;
   private boolean stopped;
 
-  /// @param bytesMax of keys and values to gather; as much may be on its way, and as much may be
-  ///   prefetched
-  /// @param recentBytesMax of keys and values that are read often, to answer from here; 0 for none
+  /// @param bytesMax the size of the buffer, in bytes of keys and values. The same limit applies to
+  ///   the changes in flight, and to the prefetched values
+  /// @param recentBytesMax the size of the cache of frequently read values; 0 for no cache
   public BufferingStore(Store store, long bytesMax, long recentBytesMax) {
     require(bytesMax > 0, "bytes not positive: %d", bytesMax);
     this.store = store;
@@ -106,7 +108,7 @@ public final class BufferingStore implements Store {
         key,
         caller,
         value -> {
-          // A late answer may be older than what was written since.
+          // A delayed result may be older than a write made in the meantime.
           if (asked == sequence) {
             recent.read(key, value);
           }
@@ -193,8 +195,8 @@ public final class BufferingStore implements Store {
     }
   }
 
-  /// Begins to hand on what is gathered, beside the loop; false when there is something, and what
-  /// was gathered before is still on its way.
+  /// Starts to write the buffer to the underlying store in the background. Returns false if the
+  /// buffer is not empty and the previous write is still in flight.
   @CanIgnoreReturnValue
   public boolean flushBuffer() {
     if (!gathered.isEmpty() && !handingOn.isUnderWay()) {
@@ -209,8 +211,8 @@ public final class BufferingStore implements Store {
     return whole;
   }
 
-  /// Hands on what is gathered before it returns; false when something is on its way still, or the
-  /// store behind stalls.
+  /// Writes the buffer to the underlying store synchronously. Returns false if a write is still in
+  /// flight, or if that store is stalled.
   private boolean flushBufferNow() {
     if (handingOn.isUnderWay()) {
       return false;
@@ -225,7 +227,7 @@ public final class BufferingStore implements Store {
     return done;
   }
 
-  /// Whether the store behind has everything, or was handed it now because it was little.
+  /// Returns whether the underlying store has all changes, after writing the buffer if it is small.
   private boolean isBehindUpToDate() {
     if (gathered.sizeBytes() <= bytesMax / AT_ONCE_PART && !OVERLAY.isTaken()) {
       return flushBufferNow();
@@ -258,7 +260,8 @@ public final class BufferingStore implements Store {
     flushWhatArrived();
   }
 
-  /// Flushes what there is behind, and later what is on its way.
+  /// Flushes the underlying store, and flushes it again once the outstanding changes have reached
+  /// it.
   private void flushWhatArrived() {
     boolean arrived = hasArrived(flushAsked);
     store.flush();
@@ -272,7 +275,8 @@ public final class BufferingStore implements Store {
     }
   }
 
-  /// Whether everything up to a batch is in the store behind, to which it goes if it has not yet.
+  /// Returns whether all batches up to `last` are in the underlying store, and starts to write them
+  /// if necessary.
   private boolean hasArrived(long last) {
     if (handingOn.last() < last) {
       flushBuffer();
@@ -312,7 +316,7 @@ public final class BufferingStore implements Store {
     if (stopped) {
       return;
     }
-    // A view, because a late page of the store could hold a part of what is written after this.
+    // Use a view, because a delayed page of the store could contain a part of a later write.
     View view = overlaid(range.from(), range.to());
     scanned.add(view);
     Runnable release =
@@ -339,7 +343,7 @@ public final class BufferingStore implements Store {
     return isBehindUpToDate() ? store.view() : overlaid(from, to);
   }
 
-  /// A view of the store behind under what has not arrived there.
+  /// Returns a view of the underlying store, overlaid with the changes that have not reached it.
   private View overlaid(Bytes from, @Nullable Bytes to) {
     OverlaidView view = new OverlaidView(store.view(), from, to);
     view.lay(handingOn.changes());
@@ -347,8 +351,8 @@ public final class BufferingStore implements Store {
     return view;
   }
 
-  /// Scans under way are not answered any more: whoever closes the store behind needs no view of it
-  /// to be open.
+  /// Abandons the scans in flight, because the underlying store must have no open views when it is
+  /// closed.
   public void stop() {
     stopped = true;
     prefetcher.stop();

@@ -10,21 +10,20 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The interface to applied state: an ordered map of bytes. It keeps no log of its own; what it has
-/// not flushed when the node stops is applied again from the journal, which is why every batch
-/// carries the applied position of its partition along with the data.
+/// An ordered map of bytes that stores applied state. It has no log of its own: what it has not
+/// flushed when the node stops is replayed from the journal. Every batch therefore carries the
+/// applied position of its partition along with the data.
 ///
-/// After a crash it holds every batch up to some sequence, whole and in order, and none beyond: at
-/// least up to [#flushedSequence], at most up to the last one written.
+/// After a crash, the store contains a prefix of the batches, each of them complete. The prefix
+/// extends at least to [#flushedSequence].
 ///
-/// A store belongs to one loop: it is called from there and answers there. Writes are seen by every
-/// later read. Answers to reads come at once, before the call returns, mostly when they are in
-/// memory, and otherwise later, after answers that were asked for later perhaps; a late answer may
-/// or may not hold what was written since it was asked for. A read that fails, because the disk
-/// failed or lies, is never answered: the [Condition] tells, and the node must stop serving from
-/// this store.
+/// A store is confined to one loop, on which it is called and runs its callbacks. Every read sees
+/// all earlier writes. A read that is served from memory usually completes before the call returns.
+/// Other reads complete later, possibly out of order, and may or may not see writes made in the
+/// meantime. A read that fails because of an I/O error or corruption never completes. The
+/// [Condition] reports the failure, and the node must stop serving from this store.
 public interface Store extends AutoCloseable {
-  /// Asks for the value of a key: null when there is none.
+  /// Reads the value of a key. The result is null if the key does not exist.
   void get(Bytes key, Consumer<@Nullable Bytes> answer);
 
   /// Reads a key like [#get(Bytes,Consumer)], but may drop the read if the caller stops waiting.
@@ -41,14 +40,14 @@ public interface Store extends AutoCloseable {
     return Prefetch.NONE;
   }
 
-  /// Whether the store has everything that was written to the keys in [from, to). After damage to
-  /// its files it may have lost some, or hold old values again: those who own the keys must build
-  /// them anew, and until they are deleted or written the store goes on saying so.
+  /// Returns whether the store has all writes to the keys in [from, to). After file corruption, it
+  /// may have lost keys or reverted to old values. The owner of the keys must then rebuild them,
+  /// and this method returns false until they are deleted or rewritten.
   default boolean isWhole(Bytes from, Bytes to) {
     return true;
   }
 
-  /// Asks for the entries from `range.from()` on, in key order, within the range's limits.
+  /// Reads the entries from `range.from()` on, in key order, within the range's limits.
   void scan(Range range, Consumer<Page> answer);
 
   /// Reads a page like [#scan(Range,Consumer)], but may drop the read if the caller stops waiting.
@@ -56,29 +55,29 @@ public interface Store extends AutoCloseable {
     scan(range, answer);
   }
 
-  /// About how many bytes it takes to keep what the store has; 0 for a store that does not know.
+  /// Returns the approximate size of the stored data in bytes; 0 if it is unknown.
   default long sizeBytes() {
     return 0;
   }
 
-  /// The same of the keys in [from, to).
+  /// Returns the approximate size of the keys in [from, to) and their values; 0 if it is unknown.
   default long sizeBytes(Bytes from, Bytes to) {
     return 0;
   }
 
-  /// Applies a batch as one step. Returns its sequence, which rises by every batch; or [#STALLED]
-  /// when the store cannot keep up (then nothing was written: try again when [#onWritable] calls).
-  /// An empty batch writes nothing and returns the sequence before it. The batch must not be
-  /// changed afterwards.
+  /// Applies a batch atomically, and returns its sequence, which increases with every batch. During
+  /// a write stall it writes nothing and returns [#STALLED]; retry when [#onWritable] calls back.
+  /// An empty batch writes nothing and returns the previous sequence. The batch must not be
+  /// modified afterwards.
   long write(Batch batch);
 
-  /// Applies a batch as [#write] does, but a large one may be made and written beside the loop;
-  /// calls with what [#write] would return, at once or in a later turn. Until then nothing else may
-  /// be written, reads and flushes may or may not reach the batch, and views hold all of it or
-  /// nothing.
+  /// Applies a batch like [#write], but may build and write a large one on another thread. Passes
+  /// the result of the write to `written`, immediately or in a later loop iteration. Until then, no
+  /// other write is allowed, reads and flushes may or may not include the batch, and a view
+  /// contains all of it or none.
   ///
-  /// @param batch called once, on any thread; the arrays behind its keys and values may change once
-  ///   `written` was called
+  /// @param batch called once, on any thread. The arrays that back its keys and values may be
+  ///   modified after `written` has been called
   default void writeInBackground(Supplier<Batch> batch, LongConsumer written) {
     written.accept(write(batch.get().copy()));
   }
@@ -89,57 +88,58 @@ public interface Store extends AutoCloseable {
     return 0;
   }
 
-  /// Calls once, in a later turn, when writing may go on after a stall.
+  /// Runs a task once, in a later loop iteration, when a write stall has ended.
   void onWritable(Runnable task);
 
-  /// Every batch up to this sequence survives a crash. Sequences of one opening of a store mean
-  /// nothing to the next.
+  /// Returns the sequence up to which all batches survive a crash. Sequences are not comparable
+  /// after the store is reopened.
   long flushedSequence();
 
-  /// Starts to flush what is in memory, without waiting; [#flushedSequence] tells when it is done.
+  /// Starts to flush the data in memory, without waiting. [#flushedSequence] shows the progress.
   void flush();
 
-  /// Starts to flush, and calls in a later turn once everything written before this call survives a
-  /// crash. Never calls when that never happens.
+  /// Starts to flush, and runs `flushed` in a later loop iteration, once all earlier writes are
+  /// durable. If they never become durable, it never runs.
   void flush(Runnable flushed);
 
-  /// Calls, in a later turn, at every change of condition, and now unless it is healthy: a store
-  /// may be opened on a full disk.
+  /// Notifies a listener, in a later loop iteration, of every change of condition. It also reports
+  /// the current condition unless that is healthy, because a store can be opened on a full disk.
   void onCondition(Consumer<Condition> listener);
 
-  /// A view that later writes do not change, for sending snapshots. To be closed.
+  /// Returns a view that later writes do not change, for sending snapshots. The caller must close
+  /// it.
   View view();
 
-  /// The same of the keys in [from, to) alone, which may take less memory.
+  /// Returns a view of only the keys in [from, to), which may need less memory.
   default View view(Bytes from, Bytes to) {
     return view();
   }
 
-  /// Ends the store, without flushing: what was not flushed may be lost, as in a crash. Answers not
-  /// yet given never come. Views must have been closed before, and no call may follow.
+  /// Closes the store without flushing, so unflushed writes may be lost as in a crash. Pending
+  /// reads never complete. All views must be closed first, and no call may follow.
   @Override
   void close();
 
   long STALLED = -1;
 
-  /// How the store is, as far as the node must act upon it.
+  /// The health of the store, to which the node must react.
   sealed interface Condition {
-    /// Everything works (again).
+    /// The store works normally.
     record Healthy() implements Condition {}
 
-    /// The disk is full: reads work, and writes go on or stall, as the room lasts that was kept for
-    /// this; then they go on by themselves. The node should begin nothing that needs room.
+    /// The disk is full. Reads work, and writes continue while the reserved space lasts. They then
+    /// stall, and resume automatically. The node should start nothing that needs space.
     record Full(String message) implements Condition {}
 
-    /// The disk failed, or holds what was never written: nothing more can be trusted to succeed.
+    /// The disk has failed or returned corrupt data. No further operation can be relied on.
     record Failed(String message) implements Condition {}
   }
 
-  /// Where to scan, and how much at the most: it ends at the first of the three limits, but holds
-  /// at least one entry when there is one.
+  /// The bounds and limits of a scan. A page ends at the first limit that it reaches, but contains
+  /// at least one entry if there is any.
   ///
-  /// @param to exclusive; null for no end
-  /// @param bytesMax of keys and values together
+  /// @param to the exclusive end key; null for no end
+  /// @param bytesMax the limit on the total size of keys and values
   record Range(Bytes from, @Nullable Bytes to, int countMax, int bytesMax) {
     public Range {
       require(countMax > 0, "count not positive: %d", countMax);
@@ -147,7 +147,9 @@ public interface Store extends AutoCloseable {
     }
   }
 
-  /// @param next where to go on, or null when the range is finished
+  /// One page of a scan.
+  ///
+  /// @param next the key at which to continue; null at the end of the range
   record Page(List<Entry> entries, @Nullable Bytes next) {
     public Page {
       entries = List.copyOf(entries);
@@ -201,7 +203,7 @@ public interface Store extends AutoCloseable {
     }
   }
 
-  /// A consistent reading of the whole store; pages come from a reader, never at once.
+  /// A consistent snapshot of the store. Its reads always complete asynchronously.
   interface View extends AutoCloseable {
     void scan(Range range, Consumer<Page> answer);
 
@@ -215,15 +217,15 @@ public interface Store extends AutoCloseable {
     /// ends early, at the first key whose entry would exceed the size limit.
     void getAll(List<Bytes> keys, int bytesMax, Consumer<Page> answer);
 
-    /// Pages not yet answered never are.
+    /// Closes the view. Pending reads never complete.
     @Override
     void close();
   }
 
-  /// Changes that take effect together, in their order.
+  /// Changes that are applied atomically, in order.
   final class Batch {
-    /// A change of the store: a put when `value` is there, a delete when it is not, and a delete of
-    /// [key, end) when `end` is there.
+    /// One change: a delete of [key, end) if `end` is set, a put if `value` is set, and otherwise a
+    /// delete of `key`.
     public record Change(Bytes key, @Nullable Bytes value, @Nullable Bytes end) {}
 
     private final List<Change> changes = new ArrayList<>();
@@ -252,14 +254,14 @@ public interface Store extends AutoCloseable {
       return this;
     }
 
-    /// Deletes every key in [from, to); nothing when that is empty.
+    /// Deletes every key in [from, to). An empty range has no effect.
     public Batch deleteRange(Bytes from, Bytes to) {
       changes.add(new Change(from, null, to));
       sizeBytes += from.length() + to.length();
       return this;
     }
 
-    /// Adds changes that may be of other batches.
+    /// Adds changes, which may be shared with other batches.
     public Batch addAll(Iterable<Change> others) {
       for (Change change : others) {
         changes.add(change);
@@ -269,7 +271,7 @@ public interface Store extends AutoCloseable {
       return this;
     }
 
-    /// The same with keys and values of its own.
+    /// Returns a deep copy, which shares no arrays with this batch.
     public Batch copy() {
       Batch copy = new Batch();
       for (Change change : changes) {

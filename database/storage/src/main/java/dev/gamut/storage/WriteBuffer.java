@@ -8,13 +8,13 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The last change of each of some thousand keys, in two arrays: a map of objects would be copied
-/// by every collection of the young generation, and each look-up would touch five of them.
+/// Stores the last change of each of several thousand keys in two arrays. A map of objects would be
+/// copied by every young-generation collection, and each lookup would touch five objects.
 ///
-/// `bytes` holds the changes one behind the other, `index` where each key's stands. A change of a
-/// key whose place has room for it overwrites the one before.
+/// `bytes` contains the changes consecutively, and `index` maps each key to its offset. A change
+/// overwrites the key's previous one in place if it fits.
 final class WriteBuffer {
-  /// Key length, room for the value, value length; then the key and the room.
+  /// An entry's header: key length, value capacity and value length. The key and the value follow.
   private static final int HEADER_SIZE = 12;
 
   private static final int DELETED = -1;
@@ -27,7 +27,7 @@ final class WriteBuffer {
   private final KeyIndex index = new KeyIndex(HEADER_SIZE);
   private long sizeBytes;
 
-  /// Forgets all, and keeps the room.
+  /// Removes all changes, and retains the allocated memory.
   void clear() {
     index.clear();
     end = 0;
@@ -38,7 +38,7 @@ final class WriteBuffer {
     return index.count() == 0;
   }
 
-  /// Of keys and values, with those that had to be left behind for larger ones.
+  /// Returns the size of the keys and values, including entries abandoned for larger ones.
   long sizeBytes() {
     return sizeBytes;
   }
@@ -61,7 +61,7 @@ final class WriteBuffer {
     }
   }
 
-  /// The last change of a key, as it is now.
+  /// Returns the last change of a key, or null if it has none.
   Batch.@Nullable Change find(Bytes key) {
     if (isEmpty()) {
       return null;
@@ -74,7 +74,7 @@ final class WriteBuffer {
     return new Batch.Change(key, value == null ? null : value.copy(), null);
   }
 
-  /// All of them, as parts of this table: what is put later may change them.
+  /// Returns all changes as slices of this buffer, which a later put may overwrite.
   List<Batch.Change> changes() {
     List<Batch.Change> changes = new ArrayList<>(index.count());
     int next;

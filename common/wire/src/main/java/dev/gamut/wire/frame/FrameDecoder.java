@@ -10,18 +10,18 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Takes whole frames out of a stream that arrives in any pieces; the layout is at [FrameEncoder].
-/// Not for two threads.
+/// Reassembles frames from a byte stream that arrives in arbitrary fragments. [FrameEncoder]
+/// describes the layout. Not thread-safe.
 ///
-/// Every frame gets an array of its own, so that a payload is copied once and a small value that
-/// lives long holds on to its frame at most, not to everything that arrived with it. (One array for
-/// all frames of a read saves a few nanoseconds a frame, but then one cached value of 100 bytes
-/// could keep 64 KiB alive.) Whoever keeps a small part of a large frame for long copies that part.
+/// Each frame has its own array, so a payload is copied once, and a long-lived small value retains
+/// at most its own frame. One array for all frames of a read would save a few nanoseconds per
+/// frame, but a cached value of 100 bytes could then retain 64 KiB. Code that retains a small part
+/// of a large frame should copy that part.
 ///
-/// A frame announced as long gets memory as its bytes arrive, never more than twice of them: ten
-/// bytes from a stranger must not reserve megabytes.
+/// Memory for a long frame is allocated as its bytes arrive, and never exceeds twice their size, so
+/// that a ten-byte header from an unauthenticated peer cannot reserve megabytes.
 public final class FrameDecoder {
-  /// What stands in the place of a frame's length when somebody answers `HTTP/1.1`.
+  /// The value of the length field when the peer responds with `HTTP/1.1`.
   private static final int HTTP_1_1 = 0x312e312f;
 
   private static final int PARTIAL_SIZE_MIN = 512;
@@ -38,8 +38,7 @@ public final class FrameDecoder {
     limit(payloadSizeMax);
   }
 
-  /// Changes what a frame may carry from the next one on: before the handshake a stranger gets
-  /// little.
+  /// Sets the payload limit of subsequent frames. The limit is low until the handshake completes.
   public void limit(int payloadSizeMax) {
     Invariant.require(
         payloadSizeMax >= 0 && payloadSizeMax <= 1 << 30,
@@ -48,9 +47,9 @@ public final class FrameDecoder {
     this.payloadSizeMax = payloadSizeMax;
   }
 
-  /// Takes bytes from `in` until a frame is whole; then [#kind] and [#payload] say what it is.
-  /// False when `in` is used up first: the next call goes on where this one stopped. After an
-  /// exception the stream is lost, because where the next frame would begin is not known.
+  /// Consumes bytes from `in` until a frame is complete, which [#kind] and [#payload] then
+  /// describe. Returns false if `in` is exhausted first; the next call continues the same frame.
+  /// After an exception the stream is unusable, because the start of the next frame is unknown.
   public boolean next(ByteBuffer in) throws MalformedException {
     in.order(ByteOrder.LITTLE_ENDIAN);
     if (partialSize > 0 || in.remaining() < FrameEncoder.HEADER_SIZE) {
@@ -70,7 +69,7 @@ public final class FrameDecoder {
     return true;
   }
 
-  /// Of the frame that [#next] has just found.
+  /// Returns the kind of the frame that [#next] decoded last.
   public FrameKind kind() {
     if (kind == null) {
       throw new IllegalStateException("no frame yet");
@@ -78,7 +77,7 @@ public final class FrameDecoder {
     return kind;
   }
 
-  /// Of the frame that [#next] has just found.
+  /// Returns the payload of the frame that [#next] decoded last.
   public Bytes payload() {
     return payload;
   }
@@ -98,7 +97,7 @@ public final class FrameDecoder {
     return true;
   }
 
-  /// Whether the partial frame has `size` bytes now.
+  /// Extends the partial frame up to `size` bytes, and returns whether it has reached that size.
   private boolean fill(ByteBuffer in, int size) {
     int count = Math.min(size - partialSize, in.remaining());
     if (count > 0) {
@@ -127,7 +126,9 @@ public final class FrameDecoder {
     return FrameEncoder.HEADER_SIZE + length;
   }
 
-  /// @param cut how many of the frame's first bytes are missing in `array`
+  /// Verifies a complete frame, and makes it the current one.
+  ///
+  /// @param omitted how many of the frame's first bytes are missing from `array`
   private void accept(int checksum, byte[] array, int cut) throws MalformedException {
     int start = FrameEncoder.LENGTH_OFFSET - cut;
     if (Crc32c.of(array, start, array.length - start) != checksum) {

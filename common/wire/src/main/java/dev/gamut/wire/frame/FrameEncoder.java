@@ -30,7 +30,7 @@ public final class FrameEncoder {
     out.patchI32(start, Crc32c.of(out.array(), start + LENGTH_OFFSET, checkedSize));
   }
 
-  /// Appends only what comes before the payload, for a large one that need not be copied here.
+  /// Appends only the header, so that a large payload can be sent without copying it.
   public static void encodeHeader(FrameKind kind, Bytes payload, ByteWriter out) {
     int start = out.size();
     out.i32(0).i32(payload.length()).u8(kind.code()).u8(FrameKind.FORMAT);

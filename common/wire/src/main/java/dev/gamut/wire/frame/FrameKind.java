@@ -2,24 +2,24 @@ package dev.gamut.wire.frame;
 
 import dev.gamut.base.MalformedException;
 
-/// What a frame is for. Codes are part of the format and never used again for something else.
+/// The type of a frame. The codes are part of the format, and are never reused.
 public enum FrameKind {
-  /// The first frame of whoever dialled: a [Hello].
+  /// The first frame from the side that connects: a [Hello].
   HELLO(1),
-  /// The answer that opens the stream: a [Welcome].
+  /// The response that accepts the connection: a [Welcome].
   WELCOME(2),
-  /// The answer that ends it: a [Refused].
+  /// The response that rejects the connection: a [Refused].
   REFUSED(3),
-  /// A message of the package above.
+  /// Messages of the layer above, such as requests and responses.
   DATA(4),
-  /// The last frame of an end that closes: a [Goodbye].
+  /// The last frame from the side that closes the connection: a [Goodbye].
   GOODBYE(5),
-  /// Asks the other end for a [#PONG], to learn whether it is still there. Empty.
+  /// Requests a [#PONG], to check that the peer is alive. It has no payload.
   PING(6),
-  /// The answer to a [#PING]. Empty.
+  /// The response to a [#PING]. It has no payload.
   PONG(7);
 
-  /// The format of the payload, for each kind; so far the first one everywhere.
+  /// The format of the payload, which is 1 for every kind.
   static final int FORMAT = 1;
 
   private static final FrameKind[] BY_CODE = new FrameKind[8];

@@ -5,7 +5,7 @@ import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 
-/// The last frame of an end that closes a stream on purpose. Payload, format 1:
+/// The last frame from the side that closes a connection deliberately. Payload, format 1:
 ///
 ///     offset 0   text   text   why, for people
 public record Goodbye(String text) {

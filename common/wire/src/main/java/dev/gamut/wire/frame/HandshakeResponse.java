@@ -8,36 +8,36 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.wire.SendTime;
 import java.util.UUID;
 
-/// What a node says to a [Hello].
+/// A node's response to a [Hello].
 public sealed interface HandshakeResponse {
-  /// The answer that ends a stream before it began. Payload, format 1:
+  /// The response that rejects a connection. Payload, format 1:
   ///
   ///     offset 0   reason      u8    see Reason
   ///            1   versionMin  u16   what the refusing end speaks
   ///            3   versionMax  u16
   ///            5   text        text  what happened and what to do, for people
   record Refused(Reason reason, Versions versions, String text) implements HandshakeResponse {
-    /// Why; codes (from 0, in this order) are part of the format.
+    /// Why the connection was rejected. The ordinals are part of the format.
     public enum Reason {
-      /// One that this version of the code does not know; the text says it.
+      /// A reason that this release does not know. The text describes it.
       OTHER,
-      /// What was sent was not a greeting.
+      /// The first frame was not a valid hello.
       MALFORMED,
-      /// The greeting was meant for another cluster.
+      /// The hello was intended for another cluster.
       WRONG_CLUSTER,
-      /// The greeting was meant for another node of the cluster.
+      /// The hello was intended for another node of the cluster.
       WRONG_NODE,
-      /// No version that both ends speak.
+      /// The two sides have no protocol version in common.
       WRONG_VERSION,
       /// Another process is connected under that node's number.
       IDENTITY_IN_USE,
-      /// All places are taken; worth another try later, or elsewhere.
+      /// The connection limit is reached. Retry later, or on another node.
       TOO_MANY_CONNECTIONS,
-      /// The node is stopping; worth another try elsewhere.
+      /// The node is stopping. Retry on another node.
       STOPPING,
-      /// The two nodes do not take the same nodes for those of their cluster.
+      /// The two nodes disagree about the members of their cluster.
       OTHER_MEMBERS,
-      /// The node that greets was removed from the cluster.
+      /// The dialing node was removed from the cluster.
       REMOVED,
       /// The node has an empty data directory, and has not found or formed its cluster yet.
       UNINITIALIZED
@@ -60,7 +60,7 @@ public sealed interface HandshakeResponse {
     }
   }
 
-  /// The answer that opens a stream: who was reached. Payload, format 1:
+  /// The response that accepts a connection, and identifies the node. Payload, format 1:
   ///
   ///     offset 0   version         u16   that both ends speak from now on
   ///            2   cluster         u64 × 2   high half first
@@ -70,10 +70,11 @@ public sealed interface HandshakeResponse {
   ///           34   software        text  for logs, at most 100 bytes
   ///            …   options         bytes see HandshakeOptions
   ///
-  /// @param version the newest one that both ends speak
-  /// @param payloadSizeMax larger frames must not be sent
-  /// @param clockNanos see [SendTime]; [SendTime#UNKNOWN] if the node does not say it
-/// @param roundTripNanos to the node's most distant peer; 0 if negligible or unknown
+  /// @param version the newest protocol version that both sides support
+  /// @param payloadSizeMax the largest payload that the node accepts
+  /// @param clockNanos see [SendTime]; [SendTime#UNKNOWN] if the node does not report it
+  /// @param roundTripNanos the round trip to the node's most distant peer; 0 if negligible or
+  ///     unknown
   record Welcome(
       int version,
       UUID cluster,
@@ -96,7 +97,7 @@ public sealed interface HandshakeResponse {
       Invariant.require(payloadSizeMax > 0, "payload limit not positive: %d", payloadSizeMax);
     }
 
-    /// Without the time.
+    /// Creates a response without a clock reading.
     public Welcome(
         int version,
         UUID cluster,
@@ -107,7 +108,7 @@ public sealed interface HandshakeResponse {
       this(version, cluster, node, incarnation, payloadSizeMax, software, SendTime.UNKNOWN, 0);
     }
 
-    /// The same, sent when the node's clock shows this.
+    /// Returns a copy with the node's clock reading at the time of sending.
     public Welcome at(long nodeNanos) {
       return new Welcome(
           version, cluster, node, incarnation, payloadSizeMax, software, nodeNanos, roundTripNanos);

@@ -9,7 +9,8 @@ import dev.gamut.base.Text;
 import dev.gamut.wire.SendTime;
 import java.util.UUID;
 
-/// The first frame of whoever dialled: who it is, and whom it means to reach. Payload, format 1:
+/// The first frame of a connection, which identifies the dialer and the node that it intends to
+/// reach. Payload, format 1:
 ///
 ///     offset 0   magic           u64   "GAMUT/FR" read little-endian
 ///            8   versionMin      u16
@@ -23,15 +24,16 @@ import java.util.UUID;
 ///           49   software        text  for logs, at most 100 bytes
 ///            …   options         bytes see HandshakeOptions
 ///
-/// @param cluster the cluster that is meant; [#ANY_CLUSTER] when a client does not know it
-/// @param node the number of the node that dialled, 0 for a client
-/// @param incarnation drawn at random by each start of a node's process, so that two processes that
-///     claim the same node are told apart; 0 for a client
-/// @param target the number of the node that is meant, 0 when a client does not care
-/// @param payloadSizeMax larger frames must not be sent back
-/// @param membership which nodes a node takes for those of its cluster
-/// @param token of the user that a client is; empty for none. Only over encrypted connections
-/// @param instance the instance id of the cluster that is meant; 0 if the dialer does not know it
+/// @param cluster the intended cluster; [#ANY_CLUSTER] if a client does not know it
+/// @param node the number of the dialing node; 0 for a client
+/// @param incarnation chosen at random each time a node's process starts, to distinguish two
+///     processes that claim to be the same node; 0 for a client
+/// @param target the number of the intended node; 0 if a client accepts any
+/// @param payloadSizeMax the largest payload that the dialer accepts
+/// @param membership the members of the cluster, according to the dialing node
+/// @param token the token of the client's user; empty for none. Sent only over encrypted
+///     connections
+/// @param instance the instance id of the intended cluster; 0 if the dialer does not know it
 public record Hello(
     Versions versions,
     ConnectionRole role,
@@ -46,7 +48,7 @@ public record Hello(
     long instance) {
   public static final UUID ANY_CLUSTER = new UUID(0, 0);
 
-  /// The largest handshake frame: nobody unknown gets to send more.
+  /// The size limit of a handshake frame, and thus of any frame from an unidentified peer.
   public static final int HANDSHAKE_SIZE_MAX = 1024;
 
   /// How long either end waits for a handshake. With TLS and a relay, it takes five round trips.
@@ -63,7 +65,7 @@ public record Hello(
     Invariant.require(payloadSizeMax > 0, "payload limit not positive: %d", payloadSizeMax);
   }
 
-  /// Of a client, or of a node that does not say which nodes there are.
+  /// Creates the hello of a client, or of a node that does not report the cluster's members.
   public Hello(
       Versions versions,
       ConnectionRole role,
@@ -87,7 +89,7 @@ public record Hello(
         0);
   }
 
-  /// The same from a user.
+  /// Returns a copy that authenticates a user with the given token.
   public Hello withToken(String token) {
     return with(token, instance);
   }
@@ -156,7 +158,7 @@ public record Hello(
     }
   }
 
-  /// Without the token.
+  /// Returns a description that omits the token.
   @Override
   public String toString() {
     return Text.format("%s n%d to n%d of %s (%s)", role, node, target, cluster, software);
@@ -171,7 +173,7 @@ public record Hello(
     return new UUID(high, in.i64());
   }
 
-  /// The name as it travels: cut to what the receiver takes.
+  /// Encodes a software name, or a placeholder if the name exceeds the receiver's limit.
   static Bytes softwareName(String software) {
     Bytes name = Bytes.utf8(software);
     return name.length() <= SOFTWARE_SIZE_MAX ? name : Bytes.utf8("(name too long)");
@@ -186,11 +188,11 @@ public record Hello(
     return software;
   }
 
-  /// As what somebody opens a stream.
+  /// The role in which the dialer opens a connection.
   public enum ConnectionRole {
     /// Another node of the cluster.
     PEER(1),
-    /// Somebody who asks for data.
+    /// A client that sends requests.
     CLIENT(2),
     /// A node that relays the connection of an anonymous client, or of the user in the token.
     /// Relaying has its own roles because an earlier release would ignore an option, and give the

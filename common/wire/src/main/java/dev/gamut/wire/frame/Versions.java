@@ -5,9 +5,9 @@ import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.MalformedException;
 
-/// The versions of the protocol that one end speaks: all from `min` to `max`.
+/// The protocol versions that one side of a connection supports, from `min` to `max` inclusive.
 public record Versions(int min, int max) {
-  /// What this code speaks.
+  /// The versions that this release supports.
   public static final Versions OURS = new Versions(1, 1);
 
   public Versions {
@@ -15,7 +15,7 @@ public record Versions(int min, int max) {
         min > 0 && min <= max && max <= 0xffff, "versions not in order: %d to %d", min, max);
   }
 
-  /// The newest version that both speak, or 0 when there is none.
+  /// Returns the newest version that both sides support, or 0 if there is none.
   public int newestCommon(Versions other) {
     int newest = Math.min(max, other.max);
     return newest >= Math.max(min, other.min) ? newest : 0;

@@ -92,10 +92,11 @@ public final class Leaderless {
     deduplication.lookups().roundTripNanos = nanos;
   }
 
-  /// To be called once, before any event.
+  /// Starts the replica. Must be called once, before any event.
   ///
-  /// @param seen what it has applied, everything of its log
-  /// @param left writes that the last process gave a dot, as far as the log still has them
+  /// @param seen the writes that it has applied, which include its entire log
+  /// @param left the writes to which the previous process assigned a dot, if they are still in the
+  ///   log
   public void start(
       Frontier seen,
       List<LeaderlessInitialState.Left> left,
@@ -110,7 +111,7 @@ public final class Leaderless {
     state.end();
   }
 
-  /// The catalog's next epoch has begun: only those that are in it as well are heard from now on.
+  /// Adopts the members of a new catalog epoch. Only messages of the same epoch are accepted.
   public void reconfigure(ReplicaSet.Members members, Now now, List<LeaderlessEffect> effects) {
     state.begin(now, effects);
     List<NodeId> before = replicaSet.askedOfNames();
@@ -125,19 +126,20 @@ public final class Leaderless {
     state.end();
   }
 
-  /// Others may count now, and what was on its way to who has not been in this epoch is dropped.
+  /// Resends pending requests after a reconfiguration: other nodes may count toward a quorum, and
+  /// messages to nodes that were not yet in this epoch are dropped.
   private void askAgain() {
     writing.askAgain();
     reading.askAgain();
     deduplication.lookups().askAgain(seen());
   }
 
-  /// How far it has what others have, and others what it has.
+  /// Returns the component that tracks which writes this replica and its peers have.
   public AntiEntropy antiEntropy() {
     return antiEntropy;
   }
 
-  /// Whether callers wait.
+  /// Returns whether any read or write is pending.
   public boolean isBusy() {
     return pendingWrites() > 0 || reading.isBusy();
   }
@@ -202,7 +204,7 @@ public final class Leaderless {
     return antiEntropy.seen();
   }
 
-  /// How the others stand; for a handoff node, the replicas that it hands over to.
+  /// Returns the lag of the other replicas; on a handoff node, that of the replicas it delivers to.
   public List<ReplicaLag> standings(Now now) {
     state.at(now);
     return antiEntropy.standings(consistencyCheck);
@@ -267,8 +269,9 @@ public final class Leaderless {
         .replacing(view, view.seen(), state.start().rules().counts());
   }
 
-  /// What a caller's write takes the place of. Where adds win, who does not say so means what every
-  /// replica has: whoever is shown this write has seen that too.
+  /// Returns the context that a client's write replaces. Under add-wins, a put without a context
+  /// replaces the writes that every replica has, because any reader of this write has seen those
+  /// too.
   private @Nullable Context replaced(LeaderlessEvent.Put put) {
     boolean isAdd =
         state.start().rules().conflict() == ConflictPolicy.ADD_WINS && !put.value().isTombstone();
@@ -277,9 +280,10 @@ public final class Leaderless {
         : put.context();
   }
 
-  /// Gives a dot, and a stamp later than what its writer has seen, to a write that is decided
-  /// elsewhere; null when the clock is not believed. It must be logged in this turn, lest a later
-  /// dot outlive it in a crash, be durable before others have it, and be seen in the end.
+  /// Assigns a dot, and a timestamp later than `after`, to a write that is decided elsewhere.
+  /// Returns null if the clock is not trusted. The write must be logged in this loop iteration, so
+  /// that a later dot cannot survive a crash without it. It must also be durable before other nodes
+  /// receive it, and its dot must eventually be seen.
   public @Nullable Version give(HybridTime after, Now now) {
     return clock.next(after, now);
   }
@@ -294,29 +298,30 @@ public final class Leaderless {
             encodedKey, marker.carriedBy(version), null, Marking.PLAIN);
   }
 
-  /// For what gets into this replica's log by another way than its events.
+  /// Returns the clock, for writes that enter this replica's log other than through its events.
   public HybridClock clock() {
     return clock;
   }
 
-  /// A write that was decided elsewhere gets into the log.
+  /// Records that a write that was decided elsewhere is being logged.
   public void decided(Write write, Now now) {
     state.at(now);
     deduplication.note(write.encodedKey(), write.sibling());
   }
 
-  /// Whether an attempt that is said to be the first may be a late one, after which the write was
-  /// carried out elsewhere: this replica has forgotten what it knew by then. Another may not have.
+  /// Returns whether an attempt that claims to be the first may be a delayed one of a write that
+  /// was since applied elsewhere, and that this replica has forgotten. Another replica may remember
+  /// it.
   public boolean mayBeForgotten(long sentNanos) {
     return deduplication.mayBeForgotten(sentNanos);
   }
 
-  /// Whether a caller may have sent a write before, so long ago that its name is no longer known.
+  /// Returns whether a client may have sent a write so long ago that its name is forgotten.
   public boolean mayHaveForgotten(WriteName name) {
     return deduplication.mayHaveForgotten(name);
   }
 
-  /// The version that a write of a name was given, if it is remembered.
+  /// Returns the version assigned to the write with the given name, if it is remembered.
   public @Nullable Version known(Bytes encodedKey, WriteName name) {
     return deduplication.known(encodedKey, name);
   }
@@ -326,12 +331,12 @@ public final class Leaderless {
     return deduplication.arrivedSince(encodedKey, nanos);
   }
 
-  /// What is remembered of the latest so many writes that callers have numbered.
+  /// Returns the records of up to `countMax` of the latest writes that clients have numbered.
   public List<CallerWrites> callerWrites(int countMax) {
     return deduplication.ofCallers(seen(), countMax);
   }
 
-  /// Whether another write to this key has the name already, as far as is remembered here.
+  /// Returns whether this replica remembers a different write to the key with the same name.
   public boolean isOfAnother(Bytes encodedKey, WriteName name, Value value) {
     return deduplication.isOfAnother(encodedKey, name, value);
   }
@@ -382,7 +387,7 @@ public final class Leaderless {
     }
   }
 
-  /// What is read for another replica, to be sent to it.
+  /// Returns the local read that serves another replica's request.
   private LeaderlessEffect read(NodeId from, LeaderlessMessage.Question question) {
     LeaderlessConfig config = state.start().config();
     return switch (question) {
@@ -430,7 +435,8 @@ public final class Leaderless {
     state.add(new LeaderlessEffect.Log(new LogRecord.ReplicatedWrite(write), then));
   }
 
-  /// Of what another replica hands over, what is believed.
+  /// Returns the transferred items whose timestamps are trusted, and records them for
+  /// deduplication.
   private List<TransferredItem> transferred(List<TransferredItem> items) {
     List<TransferredItem> believed = clock.believed(items, state.now());
     deduplication.transferred(believed);

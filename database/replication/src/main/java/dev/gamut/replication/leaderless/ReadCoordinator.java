@@ -21,12 +21,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The reads that this replica coordinates. It reads its own item and asks others only which dots
-/// they hold; who holds others is asked for its item. Never waits for the slowest: a replica that
-/// keeps a read waiting is joined by a further one, at the cost of a small budget.
+/// Executes the quorum reads that this replica coordinates. It reads its own item, and requests
+/// only the dots from other replicas. It fetches the item from those whose dots differ. If a
+/// replica is slow, it queries another one speculatively, within a small budget.
 ///
-/// A quorum is counted of replicas. Where quorums are sloppy, handoff nodes are asked, and count,
-/// for a read that has waited for replicas, or would.
+/// Quorums are counted among replicas. With sloppy quorums, handoff nodes are also queried, and
+/// count, if a read has waited too long for replicas or too few are reachable.
 final class ReadCoordinator {
   private static final RarePath FETCH_ITEM = new RarePath("leaderless.digest-mismatch");
 
@@ -37,27 +37,27 @@ final class ReadCoordinator {
   private final Map<Long, PendingRead> pending = new LinkedHashMap<>();
   private final ReadRepair repairing;
 
-  /// A read under way.
+  /// A read in flight.
   private static final class PendingRead {
     final LeaderlessEvent.Get of;
     final long begunNanos;
     final List<NodeId> asked = new ArrayList<>(3);
 
-    /// Dots of those that have not been compared yet, because this replica's item is not there.
+    /// The dots that arrived before the local item was read, and have not been compared yet.
     final Map<NodeId, List<Dot>> early = new TreeMap<>();
 
-    /// Those that hold what this replica holds.
+    /// The nodes whose dots equal those of the local item.
     final List<NodeId> same = new ArrayList<>(3);
 
-    /// The items of those that do not.
+    /// The items of the nodes whose dots differ.
     final Map<NodeId, Item> different = new TreeMap<>();
 
     @Nullable Item own;
 
-    /// Whether handoff nodes count.
+    /// Whether handoff nodes count toward the quorum.
     boolean handoffNodes;
 
-    /// When a further replica is asked; never when none is waited for.
+    /// When to query another replica; [Long#MAX_VALUE] if no response is awaited.
     long nextNanos = Long.MAX_VALUE;
 
     PendingRead(LeaderlessEvent.Get of, long begunNanos) {
@@ -105,7 +105,7 @@ final class ReadCoordinator {
     return !pending.isEmpty() || repairing.isBusy();
   }
 
-  /// From now on handoff nodes count, where they may.
+  /// Counts handoff nodes toward the read's quorum and queries them, if quorums are sloppy.
   private void useHandoffNode(long id, PendingRead one) {
     if (replicaSet.canHandOff()) {
       one.handoffNodes = true;
@@ -200,7 +200,7 @@ final class ReadCoordinator {
     return answered;
   }
 
-  /// What waits for a replica that has ended asks the others.
+  /// Queries the other replicas for each read that awaits a replica whose process has exited.
   void ended(NodeId peer) {
     for (Map.Entry<Long, PendingRead> each : List.copyOf(pending.entrySet())) {
       PendingRead one = each.getValue();
@@ -212,9 +212,8 @@ final class ReadCoordinator {
     }
   }
 
-  /// The next epoch has begun. Who counts from now on and did not before, because it joined or was
-  /// rebuilt, may have answered when it had not all that the others have, or have lost what it had
-  /// then: reads begin again.
+  /// Restarts all reads in a new epoch. A replica that counts only from this epoch on, because it
+  /// joined or was rebuilt, may have responded with incomplete data, or have lost that data since.
   void reconfigure() {
     latencies.reconfigure(replicaSet.othersThatCount());
     List<LeaderlessEvent.Get> all = new ArrayList<>();
@@ -255,7 +254,7 @@ final class ReadCoordinator {
       }
       next = Math.min(next, Math.min(one.nextNanos, one.of.deadlineNanos()));
     }
-    // Handoff nodes that count now may have answered before.
+    // Handoff nodes that have just started to count may already have responded.
     for (Long id : late) {
       PendingRead one = pending.get(id);
       if (one != null) {
@@ -272,8 +271,8 @@ final class ReadCoordinator {
     return repairing;
   }
 
-  /// Soon, one more replica, if the budget has it; after a while everybody, since something is
-  /// wrong.
+  /// Queries one more replica after a short delay, if the budget allows. After a longer delay,
+  /// which indicates a failure, queries all of them.
   private void speculate(long id, PendingRead one) {
     long enough = replicaSet.canHandOff() ? config.standInNanos() : config.resendNanos();
     boolean wrong = state.nowNanos() - one.begunNanos >= enough;

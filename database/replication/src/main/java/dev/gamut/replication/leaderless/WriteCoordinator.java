@@ -20,12 +20,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The writes that this replica coordinates, from the moment they are durable here until a quorum
-/// has them or their time is up. Whom a write does not reach by then fetches it.
+/// Replicates the writes that this replica coordinates, from when they are locally durable until a
+/// quorum has stored them or they time out. A replica that misses a write fetches it later.
 ///
-/// Near replicas are what a quorum is counted of; a write is sent once to those of other sites, as
-/// long as they are heard. Where quorums are sloppy, handoff nodes are asked, and count, for a
-/// write that has waited for replicas, or would: too few of them are present.
+/// Quorums are counted among the replicas of the local site. A write is sent once to each
+/// responsive replica in another site. With sloppy quorums, handoff nodes also receive a write, and
+/// count toward its quorum, if it has waited too long for replicas or too few are reachable.
 ///
 /// Under load, an overdue write is usually still in a replica's queue, and a second copy would only
 /// lengthen that queue. As in TCP (RFC 8985), a write therefore counts as lost when the replica has
@@ -48,7 +48,7 @@ final class WriteCoordinator {
     final Write write;
     final List<NodeId> stored = new ArrayList<>(3);
 
-    /// Whether handoff nodes count.
+    /// Whether handoff nodes count toward the quorum.
     boolean handoffNodes;
 
     long resendNanos;
@@ -69,7 +69,7 @@ final class WriteCoordinator {
     this.deduplication = deduplication;
   }
 
-  /// The write is durable and applied here.
+  /// Starts to replicate a write that is durable and applied locally.
   void begin(Continuation.Write of, Write write) {
     long id = state.nextId();
     Pending begun = new Pending(of, write);
@@ -106,7 +106,7 @@ final class WriteCoordinator {
     return present;
   }
 
-  /// From now on handoff nodes count; those that have it not get it.
+  /// Counts handoff nodes toward the write's quorum, and sends it to those that do not have it.
   private void useHandoffNode(long id, Pending one) {
     one.handoffNodes = true;
     for (NodeId fallback : replicaSet.handoffNodes()) {
@@ -141,8 +141,7 @@ final class WriteCoordinator {
     return true;
   }
 
-  /// What waits for a replica that has ended need not: handoff nodes stand in for it, where they
-  /// may.
+  /// Stops waiting for a replica whose process has exited, if handoff nodes may stand in for it.
   void ended(NodeId peer) {
     state.unresponsive().unresponsive(peer);
     for (Pending one : pending.values()) {

@@ -8,43 +8,44 @@ import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.MalformedException;
 import org.jspecify.annotations.Nullable;
 
-/// The durable state of an acceptor for a key. Every change is durable before anybody hears of it.
+/// The durable state of an acceptor for one key. Every change is durable before it is reported.
 ///
 /// Format 1: `format u8 = 1 · promised · accepted · proposal · committed`.
 ///
-/// @param promised nothing below it is promised or accepted any more
-/// @param accepted the ballot of what was accepted last; [Ballot#NONE] for nothing
-/// @param proposal what that was
-/// @param committed the highest ballot that is known to be decided, and is in the item
+/// @param promised the highest promised ballot; lower ones are rejected
+/// @param accepted the ballot of the last accepted proposal; [Ballot#NONE] for none
+/// @param proposal the last accepted proposal
+/// @param committed the highest ballot that is known to be decided, and is applied to the item
 public record AcceptorState(Ballot promised, Ballot accepted, Bytes proposal, Ballot committed) {
   private static final int FORMAT = 1;
 
   public static final AcceptorState NOTHING =
       new AcceptorState(Ballot.NONE, Ballot.NONE, Bytes.EMPTY, Ballot.NONE);
 
-  /// Whether what was accepted may be decided without being known to be.
+  /// Returns whether the accepted proposal may have been decided without this acceptor knowing it.
   public boolean isInDoubt() {
     return accepted.compareTo(committed) > 0;
   }
 
-  /// The state after a promise of a ballot, now or before; the same when it must not be.
+  /// Returns the state after a prepare request, which is unchanged unless the ballot is higher.
   public AcceptorState prepare(Ballot ballot) {
     return ballot.compareTo(promised) > 0 || Defect.PROMISE_ANY_BALLOT.isPlanted()
         ? new AcceptorState(ballot, accepted, proposal, committed)
         : this;
   }
 
-  /// The state after an accepted proposal, now or before; the same when it must not be.
+  /// Returns the state after an accept request, which is unchanged if the request is rejected.
   ///
-  /// @param after the ballot that the proposer had decided last, which it continues; the same as
-  ///   `ballot` when it has asked for a promise
+  /// @param after the proposer's last decided ballot, which this one continues; equal to `ballot`
+  ///   if the proposer ran the prepare phase
   public AcceptorState accept(Ballot ballot, Ballot after, Bytes value) {
     boolean promisedIt = ballot.equals(after) && ballot.compareTo(promised) >= 0;
     boolean continues = promised.equals(after) && ballot.compareTo(promised) > 0;
     return promisedIt || continues ? new AcceptorState(ballot, ballot, value, committed) : this;
   }
 
-  /// The state once a decision is known: whatever was accepted before it is settled.
+  /// Returns the state after learning of a decision, which settles all proposals accepted before
+  /// it.
   public AcceptorState commit(Ballot ballot) {
     if (ballot.compareTo(committed) <= 0) {
       return this;
@@ -55,8 +56,8 @@ public record AcceptorState(Ballot promised, Ballot accepted, Bytes proposal, Ba
         : new AcceptorState(atLeast, Ballot.NONE, Bytes.EMPTY, ballot);
   }
 
-  /// The state together with that of another acceptor: a new acceptor has promised what others had,
-  /// and accepted the latest of what may be decided.
+  /// Returns this state merged with another acceptor's. A new acceptor thus inherits the promises
+  /// of the others, and the latest proposal that may have been decided.
   public AcceptorState adopt(AcceptorState other) {
     Ballot known = later(committed, other.committed);
     AcceptorState latest = accepted.compareTo(other.accepted) >= 0 ? this : other;
@@ -93,11 +94,11 @@ public record AcceptorState(Ballot promised, Ballot accepted, Bytes proposal, Ba
     return state;
   }
 
-  /// The result of a message to an acceptor about a key: a function of that, of the key's state and
-  /// of the floor under all keys.
+  /// An acceptor's reaction to a message about a key. It depends only on the message, the key's
+  /// state and the ballot floor of all keys.
   ///
-  /// @param state the key's from then on, durable before anybody has the answer
-  /// @param answer null for none; a promise does not show the item yet
+  /// @param state the key's new state, which must be durable before the response is sent
+  /// @param answer the response, or null for none. A promise does not contain the item yet
   public record AcceptorResult(AcceptorState state, @Nullable PaxosMessage answer) {
     public static AcceptorResult of(
         PaxosMessage.OfKey question, AcceptorState before, BallotFloor floor) {
@@ -133,8 +134,8 @@ public record AcceptorState(Ballot promised, Ballot accepted, Bytes proposal, Ba
       return new AcceptorResult(before, new PaxosMessage.Refused(id, ballot, promised));
     }
 
-    /// A late decision brings no state back that was dropped: it is not needed to know it, and the
-    /// item has it, or a later one.
+    /// A late commit does not recreate state that was garbage-collected. That state is not needed,
+    /// because the item contains this decision or a later one.
     private static AcceptorState commit(AcceptorState before, Ballot ballot, BallotFloor floor) {
       return before.equals(AcceptorState.NOTHING) && floor.refuses(ballot)
           ? before

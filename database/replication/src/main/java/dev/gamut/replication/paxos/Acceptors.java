@@ -4,17 +4,17 @@ import dev.gamut.base.NodeId;
 import java.util.Collection;
 import java.util.List;
 
-/// The acceptors of a partition, and which of them are a quorum.
+/// The acceptors of a partition, and the rule for their quorums.
 ///
-/// @param asked everybody who is asked
-/// @param sets a quorum is a majority of each
+/// @param asked all acceptors to which messages are sent
+/// @param sets a quorum must contain a majority of each of these sets
 public record Acceptors(List<NodeId> asked, List<List<NodeId>> sets) {
   public Acceptors {
     asked = List.copyOf(asked);
     sets = List.copyOf(sets);
   }
 
-  /// A majority of those asked.
+  /// Returns acceptors of which any majority is a quorum.
   public static Acceptors of(List<NodeId> all) {
     return new Acceptors(all, List.of(all));
   }

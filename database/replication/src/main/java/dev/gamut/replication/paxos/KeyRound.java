@@ -11,8 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Knowledge of a proposer about a key: the operations that want it, and the round that is under
-/// way.
+/// A proposer's state for one key: the queued operations, and the round in progress.
 final class KeyRound {
   enum Phase {
     IDLE,
@@ -24,7 +23,8 @@ final class KeyRound {
     PAUSE
   }
 
-  /// The aim of a proposal, and for whom it is made.
+  /// Whose proposal a round decides: the operation's own, one that changes nothing, or another
+  /// proposer's.
   enum Aim {
     OWN,
     NOTHING,
@@ -47,7 +47,7 @@ final class KeyRound {
   final Bytes name;
   final ArrayDeque<Operation> operations = new ArrayDeque<>();
 
-  /// The ballot that this proposer decided last, when nobody is known to have come between.
+  /// The ballot that this proposer decided last, unless another is known to have intervened.
   @Nullable Ballot held;
 
   Ballot highest = Ballot.NONE;
@@ -60,7 +60,7 @@ final class KeyRound {
   final Map<NodeId, PaxosMessage.Promise> promises = new TreeMap<>();
   final List<NodeId> accepted = new ArrayList<>(3);
 
-  /// Who has not what the round continues.
+  /// The acceptors that are missing the decision that this round continues.
   final Set<NodeId> lacking = new TreeSet<>();
 
   int refusals;
@@ -74,7 +74,7 @@ final class KeyRound {
   /// How long the latest successful prepare phase took.
   long roundTripNanos;
 
-  /// Whether the round counts for nothing because others promise and accept now.
+  /// Whether the round is void because the set of acceptors has changed.
   boolean isVoid;
 
   long dueNanos;
@@ -90,7 +90,7 @@ final class KeyRound {
     return next.needsViews || (next.isRead && isContended);
   }
 
-  /// Begins another round.
+  /// Starts another round.
   void renew(long round, Ballot next, Ballot continued) {
     id = round;
     ballot = next;
@@ -102,7 +102,7 @@ final class KeyRound {
     lacking.clear();
   }
 
-  /// What the round still asks of an acceptor; null for nothing.
+  /// Returns the message to which an acceptor has yet to respond in this phase; null for none.
   @Nullable PaxosMessage messageTo(NodeId acceptor, NodeId self) {
     return switch (phase) {
       case PREPARE ->
@@ -122,9 +122,9 @@ final class KeyRound {
     return new PaxosMessage.Commit(id, name, ballot, proposal);
   }
 
-  /// The latest proposal that may be decided and is not known to be, and so must be finished first.
-  /// What was accepted before the latest known decision is settled: whoever decided that had a
-  /// quorum's promises, and would have finished it.
+  /// Returns the latest proposal that may have been decided but is not known to be, and so must be
+  /// finished first. Proposals accepted before the latest known decision are settled: the proposer
+  /// of that decision had a quorum of promises, and would have finished them.
   PaxosMessage.@Nullable Promise doubtful() {
     Ballot committed = Ballot.NONE;
     for (PaxosMessage.Promise promise : promises.values()) {
@@ -142,9 +142,9 @@ final class KeyRound {
     return latest;
   }
 
-  /// Forgets promises that show something in doubt which another acceptor knows to be settled
-  /// everywhere: they were given before it was, and that one may have dropped since what it became.
-  /// Whoever gave them is asked again.
+  /// Discards promises that report a proposal as in doubt although another acceptor knows that it
+  /// is settled everywhere. They predate the settlement, and that acceptor may since have discarded
+  /// the outcome. Their senders are asked again.
   void forgetOutdated() {
     long settledBelow = 0;
     for (PaxosMessage.Promise promise : promises.values()) {
@@ -159,14 +159,14 @@ final class KeyRound {
                     && BallotFloor.isBelow(promise.state().accepted(), below));
   }
 
-  /// What those that promised showed.
+  /// Returns the views of the item that came with the promises.
   List<PaxosEffect.View> views() {
     List<PaxosEffect.View> views = new ArrayList<>(promises.size());
     promises.forEach((by, promise) -> views.add(new PaxosEffect.View(by, promise.view())));
     return views;
   }
 
-  /// Asks its owner how to go on.
+  /// Returns the effect that asks the caller to choose a proposal.
   PaxosEffect choose(List<PaxosEffect.View> views) {
     phase = Phase.CHOOSE;
     dueNanos = Long.MAX_VALUE;
@@ -174,7 +174,7 @@ final class KeyRound {
     return new PaxosEffect.Choose(operation.id, name, views, operation.proposed);
   }
 
-  /// What its owner is told of an operation once the round is decided.
+  /// Returns the effect that reports an operation's outcome once the round is decided.
   PaxosEffect outcome(long operation) {
     List<NodeId> by = List.copyOf(accepted);
     return aim == Aim.OWN
@@ -186,12 +186,13 @@ final class KeyRound {
     return phase == Phase.ACCEPT_HERE || phase == Phase.ACCEPT;
   }
 
-  /// Whether a refusal ends the round.
+  /// Returns whether the round is in a phase that a rejection aborts.
   boolean isAsking() {
     return phase == Phase.PREPARE || isAccepting();
   }
 
-  /// A round that continues an earlier one may be refused by too many that lack that one.
+  /// Returns whether this round continues a decision that some acceptors have reported missing, so
+  /// that it may never reach a quorum.
   ///
   /// Silence is not enough: if a round trip takes longer than the resend interval, every
   /// continuation would be abandoned, and an operation that proposes no change would never finish.
@@ -199,7 +200,8 @@ final class KeyRound {
     return isAccepting() && !after.equals(ballot) && !lacking.isEmpty();
   }
 
-  /// Whether it certainly is, now that one more does.
+  /// Records that another acceptor is missing that decision, and returns whether the round
+  /// definitely cannot succeed.
   boolean isStuck(NodeId lacks, NodeId self, Acceptors acceptors) {
     lacking.add(lacks);
     List<NodeId> left = new ArrayList<>(acceptors.asked());

@@ -55,19 +55,19 @@ public final class Proposer {
   private final Map<Long, KeyRound> byOperation = new HashMap<>();
   private long lastId;
 
-  /// This replica's acceptor refuses ballots of rounds below.
+  /// The local acceptor rejects ballots whose round is below this.
   private long floor;
 
   /// When the outstanding timer fires.
   private long timerNanos = Long.MAX_VALUE;
 
-  /// The step being made.
+  /// The time of the current step.
   private Now now = new Now(0, 0);
 
   private List<PaxosEffect> effects = List.of();
 
-  /// @param origin of this replica: makes its ballots its own
-  /// @param seed differs between starts: for pauses, numbers of rounds, and names in ballots
+  /// @param origin this replica's origin, which makes its ballots unique
+  /// @param seed must differ between starts; it determines backoffs, round ids and proposer ids
   public Proposer(NodeId self, Acceptors acceptors, long origin, PaxosConfig config, long seed) {
     this.self = self;
     this.acceptors = acceptors;
@@ -94,8 +94,8 @@ public final class Proposer {
     end();
   }
 
-  /// Others promise and accept from now on. What some of the former have promised or accepted may
-  /// not be enough of them: every round begins anew.
+  /// Switches to another set of acceptors. Promises and acceptances of the previous set may not be
+  /// a quorum of the new one, so every round restarts.
   public void reconfigure(Acceptors next, Now now, List<PaxosEffect> effects) {
     begin(now, effects);
     acceptors = next;
@@ -115,7 +115,7 @@ public final class Proposer {
     effects = stepEffects;
   }
 
-  /// Effects can be large, and are not kept until the next step.
+  /// Releases the effects, which can be large, at the end of a step.
   private void end() {
     effects = List.of();
   }
@@ -129,7 +129,7 @@ public final class Proposer {
     }
   }
 
-  /// Begins the first operation of a key.
+  /// Starts the first queued operation of a key.
   private void next(KeyRound key) {
     Ballot held = key.held;
     Ballot following = held == null || BallotFloor.isBelow(held, floor) ? null : held.following();
@@ -137,7 +137,7 @@ public final class Proposer {
       prepare(key);
       return;
     }
-    // Nobody has come between as far as is known; acceptors will say if somebody has.
+    // No other proposer is known to have intervened. The acceptors reject the round if one has.
     newRound(key, following, held);
     effects.add(key.choose(List.of()));
   }
@@ -158,7 +158,7 @@ public final class Proposer {
     send(key);
   }
 
-  /// Sends what the key's round is about to every acceptor that has not answered.
+  /// Sends the message of the current phase to every acceptor that has not responded.
   private void send(KeyRound key) {
     due(key, now.monotonicNanos() + config.resendNanos());
     for (NodeId acceptor : acceptors.asked()) {
@@ -233,7 +233,8 @@ public final class Proposer {
     accept(key);
   }
 
-  /// Whether whatever it proposes now counts for nothing: others promise, and it is asked again.
+  /// Returns whether an operation's next proposal will be discarded because the acceptors have
+  /// changed. The caller is then asked to choose again.
   public boolean isVoid(long operation) {
     return choosing(operation).isVoid;
   }
@@ -257,8 +258,8 @@ public final class Proposer {
     return key;
   }
 
-  /// First here: a proposal, with the dot in it, is durable at its proposer before anybody else has
-  /// it, so that no crash can give the dot twice.
+  /// Starts the accept phase on the local acceptor. A proposal is durable at its proposer before
+  /// any other node has it, so that a crash cannot cause its dot to be assigned twice.
   private void accept(KeyRound key) {
     key.phase = KeyRound.Phase.ACCEPT_HERE;
     send(key);
@@ -363,7 +364,7 @@ public final class Proposer {
       }
       pause(key);
     } else if (key.isStuck(from, self, acceptors)) {
-      // One that only lacks the decision that this round continues is no reason to give up.
+      // The acceptor only lacks the decision that this round continues, so no backoff is needed.
       prepare(key);
     }
   }

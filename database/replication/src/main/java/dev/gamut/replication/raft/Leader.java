@@ -26,9 +26,9 @@ import dev.gamut.replication.raft.message.RaftTimer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The leader (Raft §3.5, §3.6.2): counts copies, commits, and keeps the followers fed. Its own
-/// copy counts once it is durable, like any other; entries leave for the followers meanwhile
-/// (§10.2.1).
+/// The leader role (Raft §3.5, §3.6.2): replicates entries to the followers, and commits them once
+/// a majority has them. The leader's own copy counts only when it is durable, but entries are sent
+/// to the followers concurrently with the local write (§10.2.1).
 final class Leader {
   private final RaftState state;
   private final CommittedEntries applier;
@@ -63,7 +63,7 @@ final class Leader {
     changes = new MemberChanges(state, followers, transfer, backlog);
   }
 
-  // Taking and leaving office.
+  // Starting and ending leadership.
 
   void begin() {
     long last = state.log.lastIndex();
@@ -109,8 +109,8 @@ final class Leader {
     }
   }
 
-  /// The followers are those of the lists in force. Called after every step, so that nobody goes
-  /// while an answer of his is being handled.
+  /// Aligns the followers with the current membership. Called after every step, so that no follower
+  /// is removed while its response is being handled.
   void followMembers() {
     if (!followers.areOf(state.quorum)) {
       long last = state.log.lastIndex();
@@ -122,7 +122,8 @@ final class Leader {
     }
   }
 
-  /// A follower has what this log contradicts, and gives that up once it is noted here.
+  /// Records a follower's conflicting entries in this log. The follower discards them once that
+  /// record is durable.
   private void lost(NodeId from, LostTail tail) {
     append(inbox.lost(tail.entries()));
     Entry last = tail.entries().getLast();
@@ -146,10 +147,10 @@ final class Leader {
     }
   }
 
-  // Answers.
+  // Responses.
 
-  /// What a follower says of how far it is: what one says that recovers does not count, and neither
-  /// does what it had said before.
+  /// Handles a follower's report of its progress. The reports of a recovering follower do not count
+  /// toward a majority, and neither do those that it sent before it lost its log.
   void take(NodeId from, FollowerResponse message) {
     if (message instanceof NonVotingResponse || isOfNow(from, message)) {
       hand(from, message);
@@ -170,7 +171,7 @@ final class Leader {
     }
   }
 
-  /// A follower recovers what it lost: what it had acknowledged is void.
+  /// Voids the acknowledgements of a follower that is recovering from a loss of state.
   void recovering(NodeId from) {
     Progress follower = contacted(from);
     if (follower != null) {
@@ -182,7 +183,8 @@ final class Leader {
     }
   }
 
-  /// Whether what a follower says without reserve is of now, and not of before it lost its log.
+  /// Returns whether a voting response is current, rather than sent before the follower lost its
+  /// log.
   private boolean isOfNow(NodeId from, FollowerResponse answer) {
     Progress follower = followers.of(from);
     if (follower == null || follower.counted) {
@@ -194,8 +196,9 @@ final class Leader {
     return follower.counted;
   }
 
-  /// Of the commit index, what a replica has to have that takes part in this leader's term; 0 when
-  /// that is not known yet, or nobody waits for the replica to learn of the latest members.
+  /// Returns the commit index that a recovering replica must reach to take part in this term.
+  /// Returns 0 if that is not known yet, or if nothing waits for the replica to learn the latest
+  /// membership.
   ///
   /// In a group that reports lost writes, it is also 0 until a majority has the entry that records
   /// the replica's loss. Once the replica has recovered, no later leader would learn of that loss.
@@ -259,7 +262,7 @@ final class Leader {
     }
     confirmRounds(follower, message.round());
     if (!follower.counted) {
-      // It may have lost its log once more meanwhile.
+      // It may have lost its log again in the meantime.
       follower.matchIndex = Math.min(follower.matchIndex, message.hintIndex());
     }
     if (follower.stage == Stage.SNAPSHOT) {
@@ -337,7 +340,7 @@ final class Leader {
     }
   }
 
-  /// Its own copy, too, is a copy once it is durable.
+  /// Counts the leader's own copy of the entries that have become durable.
   void persisted() {
     countCopies();
   }
@@ -352,8 +355,8 @@ final class Leader {
 
   // Committing.
 
-  /// §3.6.2 and figure 3.7 (§5.4.2 of the paper): counting copies commits entries of the leader's
-  /// own term only, and with them all before.
+  /// Advances the commit index. Only entries of the leader's own term are committed by counting
+  /// replicas, and they commit all earlier ones (§3.6.2 and figure 3.7; §5.4.2 of the paper).
   private void countCopies() {
     long copies = followers.agreed(follower -> follower.matchIndex, ownCopy(), 0);
     long agreed = Math.min(copies, followers.matchOfReplaced(ownCopy()));
@@ -413,7 +416,7 @@ final class Leader {
     startWaitingReads();
   }
 
-  // Time.
+  // Timers.
 
   void heartbeatTimerFired() {
     heartbeats.timerFired(
@@ -424,9 +427,9 @@ final class Leader {
         });
   }
 
-  /// §6.2: whether to step down, so that clients look elsewhere, because no majority has answered
-  /// for an election timeout. A leader that stood still itself asks again first. Sets the timer by
-  /// which it looks again.
+  /// Returns whether to step down because no majority has responded for an election timeout, so
+  /// that clients try another node (§6.2). A leader whose own loop was stalled first sends another
+  /// round of heartbeats. Also sets the timer for the next check.
   boolean hasLostQuorum() {
     long now = state.nowNanos();
     transfer.expire();
@@ -448,7 +451,7 @@ final class Leader {
     state.ensure(RaftTimer.ELECTION, Math.min(due, transfer.deadlineNanos()));
   }
 
-  // Handing over.
+  // Leadership transfer.
 
   void transfer(NodeId to) {
     Progress follower = followers.of(to);
@@ -461,7 +464,7 @@ final class Leader {
     transfer.maybeTell(follower);
   }
 
-  /// Up to where every follower has the log, and this node was given it to apply.
+  /// Returns the last index that every follower has, and that was passed to this node to apply.
   long settled() {
     return Math.min(applier.given(), followers.slowestMatch());
   }

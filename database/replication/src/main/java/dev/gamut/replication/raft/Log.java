@@ -11,8 +11,8 @@ import dev.gamut.replication.raft.log.TermRuns;
 import dev.gamut.replication.raft.log.TermRuns.TermRun;
 import dev.gamut.replication.raft.message.InitialState;
 
-/// The log as a replica sees it: the terms of all its entries, and the newest entries themselves.
-/// What is durable of it, [Durability] knows.
+/// A replica's in-memory view of the log: the terms of all entries, and a cache of the newest
+/// entries. [Durability] tracks how much of the log is durable.
 final class Log {
   private static final RarePath EVICTION = new RarePath("raft.entry-evicted");
 
@@ -20,18 +20,18 @@ final class Log {
   private final EntryCache cache;
   private final long cachedBytesMax;
 
-  /// The log begins after this index, of this term.
+  /// The log starts after this index, whose term is `baseTerm`.
   private long baseIndex;
 
   private long baseTerm;
   private long lastIndex;
   private long lastTerm;
 
-  /// At least the time of every entry that was ever in this log, so that a leader's next stamp
-  /// rises whatever was truncated: a value of [HybridTime].
+  /// An upper bound on the [HybridTime] of every entry that was ever in this log, so that a
+  /// leader's timestamps increase even after a truncation.
   private long lastTime;
 
-  /// The slice made last: followers in step with each other are sent the same one.
+  /// The most recent slice, which is reused for followers at the same position.
   private Entries sliced = Entries.NONE;
 
   private long slicedFrom;
@@ -116,7 +116,7 @@ final class Log {
     sliced = Entries.NONE;
   }
 
-  /// Starts over behind a snapshot.
+  /// Discards all entries, and restarts the log after a snapshot.
   void reset(SnapshotPoint point) {
     baseIndex = point.index();
     baseTerm = point.term();
@@ -128,17 +128,17 @@ final class Log {
     reached(point.time());
   }
 
-  /// Entries from now on are later than this.
+  /// Ensures that future entries have timestamps later than the given time.
   void reached(HybridTime time) {
     if (time.compareTo(lastTime()) > 0) {
       lastTime = time.value();
     }
   }
 
-  /// Makes room. What is not durable stays; what nobody waits for any more goes, and of the rest,
-  /// which can be read back from the journal, what is too much.
+  /// Evicts durable entries from the cache: those that are no longer needed, and more while the
+  /// cache exceeds its limit. Evicted entries can be read back from the journal.
   ///
-  /// @param settled no follower that keeps up, and no state machine, needs entries up to it
+  /// @param settled the last index that neither the state machine nor an up-to-date follower needs
   void trim(long durableIndex, long settled) {
     while (!cache.isEmpty()
         && cache.first() <= durableIndex
@@ -147,7 +147,7 @@ final class Log {
     }
   }
 
-  /// Entries from `from`, which must be cached, as many as fit, at least one.
+  /// Returns as many entries as fit in `bytesMax`, but at least one. `from` must be cached.
   Entries slice(long from, long toExclusive, long bytesMax) {
     boolean same = slicedFrom == from && slicedTo == toExclusive && slicedBytesMax == bytesMax;
     if (!same || sliced.isEmpty()) {
@@ -159,9 +159,9 @@ final class Log {
     return sliced;
   }
 
-  /// The largest index up to `index` whose term is at most `term`: no later one can be in a log
-  /// whose entry at `index` is of that term. One below the base when none of ours can (so that the
-  /// answer is a matter of snapshots).
+  /// Returns the largest index up to `index` whose term is at most `term`. No later entry can match
+  /// a log whose entry at `index` has that term. Returns one less than the base index if no entry
+  /// can match, in which case a snapshot is needed.
   long lastIndexUpToTerm(long index, long term) {
     long candidate = Math.min(index, lastIndex);
     while (candidate > baseIndex) {

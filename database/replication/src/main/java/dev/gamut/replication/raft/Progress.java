@@ -5,7 +5,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.replication.raft.FollowerStatus.Stage;
 import dev.gamut.replication.raft.message.RaftConfig;
 
-/// The progress of one follower, as the leader knows it, and how it is fed.
+/// The leader's record of one follower's progress. The stage determines what is sent to it:
 ///
 /// - `PROBE`: where the logs part is not known; one message at a time, until one is accepted.
 /// - `REPLICATE`: messages are sent without waiting, within the bounds on what is in flight.
@@ -15,12 +15,12 @@ final class Progress {
 
   final NodeId node;
 
-  /// Whether the list in force has it as a voter.
+  /// Whether it is a voter in the current membership.
   boolean voter;
 
   Stage stage = Stage.PROBE;
 
-  /// Durable there, and the same as here, up to this index.
+  /// The last index up to which its log is durable and matches the leader's.
   long matchIndex;
 
   /// The first index of the next message.
@@ -29,13 +29,13 @@ final class Progress {
   /// Sent in `REPLICATE` and not acknowledged.
   final InflightBytes inflight = new InflightBytes();
 
-  /// Whether a message of `PROBE` is on its way.
+  /// Whether a `PROBE` message is in flight.
   boolean probing;
 
-  /// The first index asked of the journal for this follower, 0 when none is.
+  /// The first index being read from the journal for this follower; 0 if none is.
   long loadingFrom;
 
-  /// The commit index that a heartbeat told last.
+  /// The commit index in the most recent heartbeat.
   long toldCommit;
 
   /// The first entry that it needs after its snapshot, see [LogRetention].
@@ -44,7 +44,7 @@ final class Progress {
   /// No snapshot starts before this time, because the last one failed or was deferred.
   long snapshotRetryNanos = Long.MIN_VALUE;
 
-  /// The latest round of read confirmation that was answered.
+  /// The latest read confirmation round to which it has responded.
   long confirmedRound;
 
   /// The last index sent, acknowledged or not, and when.
@@ -52,31 +52,32 @@ final class Progress {
 
   private long sentNanos;
 
-  /// What had been sent before the heartbeat of a round, until that or a later one is answered: who
-  /// then knows less has not received all of it. -1 when there is none such.
+  /// The heartbeat round used to detect lost entries, or -1. A response to this round or a later
+  /// one that reports less than `markedIndex` shows that not all entries sent before it have
+  /// arrived.
   private long markedRound = -1;
 
   private long markedIndex;
   private long markedNanos;
 
-  /// How often something was taken for lost since the last progress.
+  /// How often entries were considered lost since the last progress.
   private int losses;
 
   long contactNanos;
 
-  /// Whether it counts in majorities: not while it recovers something that it lost.
+  /// Whether it counts toward majorities, which it does not while it recovers lost state.
   boolean counted = true;
 
   /// Whether it lost its log in this term.
   boolean hasLostLog;
 
-  /// Whether the log says that it has joined this term.
+  /// Whether the log records that it has joined this term.
   boolean joined;
 
-  /// The index of the entry that says so.
+  /// The index of the entry that records the join.
   long joinedIndex;
 
-  /// Answers to earlier rounds may be of before it lost that.
+  /// Responses to earlier rounds may predate the follower's loss of state.
   private long countsFromRound;
 
   Progress(NodeId node, boolean voter, long nextIndex, long nowNanos) {
@@ -88,9 +89,9 @@ final class Progress {
     contactNanos = nowNanos;
   }
 
-  /// It says that it lost something. What it had acknowledged before is void.
+  /// Voids the follower's acknowledgements, because it has reported a loss of state.
   ///
-  /// @param round the latest that has begun
+  /// @param round the latest heartbeat round that has started
   void recovering(long round) {
     if (counted) {
       counted = false;
@@ -109,7 +110,8 @@ final class Progress {
     countsFromRound = round;
   }
 
-  /// Whether what it says without reserve is of now. With the first such answer it has recovered.
+  /// Returns whether a voting response is current. The first such response shows that the follower
+  /// has recovered.
   boolean speaksOfNow(long round) {
     counted |= round >= countsFromRound;
     return counted;
@@ -119,7 +121,7 @@ final class Progress {
     begin(Stage.PROBE, index);
   }
 
-  /// Waits for an answer to a heartbeat before it sends anything again.
+  /// Sends nothing more until the follower responds to a heartbeat.
   void probeWhenHeard() {
     begin(Stage.PROBE, matchIndex + 1);
     probing = true;
@@ -143,12 +145,12 @@ final class Progress {
     sentNanos = nowNanos;
   }
 
-  /// When entries were sent last.
+  /// Returns when entries were last sent.
   long sentNanos() {
     return sentNanos;
   }
 
-  /// A heartbeat of this round leaves behind what was sent.
+  /// Records which entries were sent before the heartbeat of this round.
   void heartbeatLeaves(long round) {
     if (markedRound < 0) {
       markedRound = round;
@@ -157,9 +159,9 @@ final class Progress {
     }
   }
 
-  /// Whether an answer of this round that knows no more than `receivedIndex` tells of a loss. Not
-  /// at once, and less and less soon: heartbeats may have a faster lane than entries, and a slow
-  /// link must not be given everything twice.
+  /// Returns whether a heartbeat response that reports only `receivedIndex` indicates lost entries.
+  /// It does only after a delay that grows with each loss: heartbeats can overtake entries, and a
+  /// slow link must not receive everything twice.
   boolean tellsOfLoss(long round, long receivedIndex, long nowNanos, long patienceNanos) {
     if (markedRound < 0 || round < markedRound) {
       return false;

@@ -18,8 +18,9 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Makes a leader's entries: those of its proposals, as many as may be uncommitted (Raft §3.5),
-/// each of which it answers, and those that say what became of other logs.
+/// Creates a leader's entries. It accepts proposals up to the limit on uncommitted bytes (Raft
+/// §3.5), and responds to each. It also creates the entries that record the state of other
+/// replicas' logs.
 final class ProposalInbox {
   private static final RarePath LOG_FULL = new RarePath("raft.proposal-rejected");
 
@@ -27,8 +28,8 @@ final class ProposalInbox {
   private final LeadershipTransfer transfer;
   private final EntryTimes times;
 
-  /// The last entry that was noted as lost, in this term: its index and term in the log that it was
-  /// in.
+  /// The last entry recorded as lost in this term, by its index and term in the log that contained
+  /// it.
   private long lostIndex;
 
   private long lostTerm;
@@ -40,7 +41,7 @@ final class ProposalInbox {
     this.times = times;
   }
 
-  /// The first entry of a term, by which its leader can commit what came before.
+  /// Returns the first entry of a term, through which the leader can commit earlier entries.
   Entries begin() {
     if (!state.config.reportsTails()) {
       return entry(Entry.Kind.NOOP, Bytes.EMPTY);
@@ -50,9 +51,9 @@ final class ProposalInbox {
     return joined(new Joined(state.self, false, state.closed.time(), voters, isUpgraded));
   }
 
-  /// What a follower's latest answer gives rise to: an entry that says that it has joined this
-  /// leader's term, in a group whose leaders may acknowledge writes before they are committed.
-  /// Until a former leader has joined, nobody knows what else it acknowledged.
+  /// Returns an entry that records that a follower has joined this term, if its latest response
+  /// shows that. Only groups whose leaders may acknowledge uncommitted writes need it: until a
+  /// former leader has joined, it is unknown which other writes it acknowledged.
   Entries joined(Progress follower) {
     if (follower.joined
         || !state.config.reportsTails()
@@ -64,7 +65,8 @@ final class ProposalInbox {
     return joined(Joined.of(follower.node, follower.hasLostLog));
   }
 
-  /// A member goes that has not joined this term: it will not say any more what it held.
+  /// Returns an entry for a member that is removed before it has joined this term, and that will
+  /// therefore never report its entries.
   Entries gone(@Nullable Progress follower) {
     return follower == null || follower.joined || !state.config.reportsTails()
         ? Entries.NONE
@@ -84,7 +86,7 @@ final class ProposalInbox {
     return new Entries(new Entry[] {entry}, entry.sizeBytes());
   }
 
-  /// All that came together is written and sent together.
+  /// Returns the entries for a batch of proposals, which are persisted and replicated together.
   Entries take(List<Proposal> proposals, InflightBytes uncommitted) {
     Entry[] entries = new Entry[proposals.size()];
     long budget = state.config.uncommittedBytesMax() - uncommitted.bytes();
@@ -112,9 +114,9 @@ final class ProposalInbox {
     return new Entries(count == entries.length ? entries : Arrays.copyOf(entries, count), bytes);
   }
 
-  /// What a replica has beyond this log, as entries that say so; none if it says it again. However
-  /// much that is: until it is here, the replica takes nothing, and without it others may be too
-  /// few to commit anything.
+  /// Returns entries that record what a replica has beyond this log; none for a repeated report. No
+  /// size limit applies: the replica accepts no entries until these are recorded, and without it
+  /// there may be no majority.
   Entries lost(List<Entry> tail) {
     Entry last = tail.getLast();
     if (last.index() == lostIndex && last.term() == lostTerm && notedTerm == state.term) {
@@ -163,7 +165,7 @@ final class ProposalInbox {
       clock.reset(state.log.lastTime(), state.nowNanos());
     }
 
-    /// Of the first of some entries.
+    /// Returns the timestamp for the first entry of a batch.
     HybridTime next() {
       return after(state.log.lastTime());
     }

@@ -114,7 +114,7 @@ public final class Raft {
     state.roundTripNanos = nanos;
   }
 
-  /// Takes one event and appends what is to be done about it.
+  /// Processes one event, and appends the resulting effects.
   public void step(RaftEvent event, Now now, List<RaftEffect> effects) {
     state.now = now;
     state.effects = effects;
@@ -345,8 +345,8 @@ public final class Raft {
     return state.leader;
   }
 
-  /// The leader for whoever looks for it; null as well once it has missed two heartbeats, since
-  /// what is sent to it then may wait in vain.
+  /// Returns the leader to which requests should be routed. Returns null if it is unknown or has
+  /// missed two heartbeats, because requests to it might then never get a response.
   public @Nullable NodeId responsiveLeader(long nowNanos) {
     return state.hasMissedHeartbeats(nowNanos) ? null : state.leader;
   }
@@ -359,12 +359,12 @@ public final class Raft {
     return state.log.lastIndex();
   }
 
-  /// Up to where the log is durable in this node's journal.
+  /// Returns the last index that is durable in this node's journal.
   public long durableIndex() {
     return state.durability.durableIndex();
   }
 
-  /// The first index of the log that this replica still sees.
+  /// Returns the first index that is still in this replica's log.
   public long firstIndex() {
     return state.log.baseIndex() + 1;
   }
@@ -376,12 +376,12 @@ public final class Raft {
     return hasIt ? state.firstRetained : LogRetention.NONE;
   }
 
-  /// The index up to which the node said it has applied.
+  /// Returns the last index that the node has reported as applied.
   public long appliedIndex() {
     return applier.applied();
   }
 
-  /// Whether there is something for [RaftEvent.ApplyGathered] to hand over.
+  /// Returns whether committed entries are waiting for [RaftEvent.ApplyGathered].
   public boolean isGathering() {
     return applier.isGathering();
   }
@@ -390,32 +390,33 @@ public final class Raft {
     return recovery.isNewGroup();
   }
 
-  /// Whether this replica waits for a whole snapshot and counts nowhere until it has one.
+  /// Returns whether this replica is waiting for a complete snapshot, and counts toward no majority
+  /// until it has one.
   public boolean isInstalling() {
     return state.installing;
   }
 
-  /// Whether this replica lacks something that it had, and does not vote or count until it has it
-  /// again; or waits for a whole snapshot.
+  /// Returns whether this replica has lost durable state, and neither votes nor counts toward a
+  /// majority until it has recovered; or whether it is waiting for a complete snapshot.
   public boolean isRecovering() {
     return state.behind || state.installing;
   }
 
-  /// The members by the log here. The latest list is in force; it is committed for certain once
-  /// none is pending. A replica that was removed mostly finds itself missing there, but nobody
-  /// makes sure that it hears of it.
+  /// Returns the membership according to the local log. The latest list is in effect, and is known
+  /// to be committed once none is pending. A removed replica usually finds itself missing from the
+  /// list, but is not guaranteed to learn of its removal.
   public MemberLists members() {
     return state.members;
   }
 
-  /// Whether this replica leads, and another one has the log of this term and has told what it had
-  /// beyond that.
+  /// Returns whether this replica leads, and the given one has replicated the log up to this term
+  /// and reported any entries that it had beyond that log.
   public boolean hasJoined(NodeId node) {
     return isLeader() && leading.hasJoined(node);
   }
 
-  /// Of a leader: how far every other member is, in the order of the membership. Of another role:
-  /// empty.
+  /// Returns the progress of every other member, in membership order; empty unless this replica
+  /// leads.
   public List<FollowerStatus> followers() {
     return isLeader() ? leading.statuses() : List.of();
   }

@@ -31,12 +31,12 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The state that all roles share: the state of figure 3.1 of Raft, the log, and the way out for
-/// effects. The roles themselves decide; this only keeps the books.
+/// The state that all roles share: that of figure 3.1 of Raft, the log, and the list of effects. It
+/// makes no protocol decisions; the roles do.
 final class RaftState {
   private static final long NEVER = Long.MAX_VALUE;
 
-  /// How far the commit index goes on before it is written by itself.
+  /// How far the commit index may advance before it is persisted without any other change.
   private static final Limit COMMITS_PER_WRITE = new Limit("raft.commits-per-write", 64, 1, 8);
 
   /// How long the commit index can remain unwritten. A replica that restarts without a leader
@@ -47,20 +47,20 @@ final class RaftState {
   final NodeId self;
   final RaftConfig config;
 
-  /// Changed by [#follow] alone.
+  /// Modified only by [#follow].
   MemberLists members;
 
-  /// Of the present lists.
+  /// The quorum rule of the current membership.
   Quorum quorum;
 
   final Log log;
   final Durability durability;
   final DurableCommit durableCommit = new DurableCommit();
 
-  /// When each timer fires, as the node knows it; [#NEVER] for one that is not set.
+  /// When each timer was scheduled to fire; [#NEVER] for one that is not set.
   private final long[] setFor = new long[RaftTimer.values().length];
 
-  /// How late the last one fired.
+  /// How late the most recent timer fired.
   private long lateNanos;
 
   final StalenessBound closed = new StalenessBound();
@@ -76,33 +76,34 @@ final class RaftState {
   /// older than what another leader has acknowledged.
   long ownFirstIndex;
 
-  /// The state here is a part of a snapshot: this replica has nothing to count or lead with.
+  /// Whether a snapshot is partly installed, so that this replica can neither count toward a
+  /// majority nor lead.
   boolean installing;
 
-  /// The end of the log that was given up for that snapshot, of a replica that was not behind: it
-  /// goes on to vote by that, since it is what the replica may have been counted for. Otherwise
-  /// null.
+  /// The end of the log that was discarded for that snapshot, unless the replica was behind;
+  /// otherwise null. The replica still votes by this position, because its entries up to there may
+  /// have counted toward a majority.
   @Nullable SnapshotPoint givenUp;
 
-  /// This replica lost some of what it had acknowledged: a snapshot, or what is left, may be older
-  /// than that. It does not vote or count until it has recovered, see [Recovery]. The node keeps
-  /// that this is so, across restarts, until it hears of [RaftEffect.CaughtUp].
+  /// Whether this replica has lost entries that it had acknowledged. It neither votes nor counts
+  /// toward a majority until it has recovered, see [Recovery]. The node stores this flag across
+  /// restarts until it receives [RaftEffect.CaughtUp].
   boolean behind;
 
-  /// This replica began with nothing, and cannot tell whether it ever had something.
+  /// Whether this replica started empty, and cannot determine whether it ever had state.
   final boolean blank;
 
-  /// Up to where this log, durable or not, is known to be that of the present term's leader.
+  /// The last index, durable or not, up to which this log is known to match the current leader's.
   long verified;
 
   /// The first entry that some replica needs after its snapshot, see [LogRetention].
   long firstRetained = LogRetention.NONE;
 
-  /// When the leader was heard last.
+  /// When the last message from the leader arrived.
   long leaderContactNanos;
 
-  /// How long this follower lets its leader be silent: drawn for each leader, since every message
-  /// puts the deadline off.
+  /// This follower's election timeout. It is chosen once per leader, because every message from the
+  /// leader postpones the deadline.
   long patienceNanos;
 
   /// See [Raft#setRoundTrip].
@@ -113,16 +114,16 @@ final class RaftState {
   /// When a follower or candidate campaigns.
   long electionDeadlineNanos;
 
-  /// Whether a silence of others was excused by a standstill of this node, and nobody was heard
-  /// since: it is excused once.
+  /// Whether a timeout was ignored because this node had stalled, and no peer has responded since.
+  /// Only one timeout in a row is ignored.
   boolean excused;
 
-  /// The step being made.
+  /// The time of the current step.
   Now now;
 
   List<RaftEffect> effects = new ArrayList<>();
 
-  /// Whether term or vote changed since they were emitted last.
+  /// Whether the term or the vote has changed since it was last emitted.
   private boolean hardStateDirty;
 
   private long emittedCommit;
@@ -130,7 +131,7 @@ final class RaftState {
   /// When the commit index must be written at the latest; [Long#MAX_VALUE] if it has not advanced.
   private long commitDueNanos = Long.MAX_VALUE;
 
-  /// What the node was told last.
+  /// The role most recently reported to the node.
   private RaftEffect.@Nullable RoleChanged announced;
 
   RaftState(InitialState start, Now now) {
@@ -156,8 +157,8 @@ final class RaftState {
     Invariant.check(log.lastTerm() <= term, "log of term %d, state of %d", log.lastTerm(), term);
   }
 
-  /// A pending list counts only if its entry is in the log: what follows a snapshot, or was lost,
-  /// may be another.
+  /// Returns the initial membership. A pending list is valid only if its entry is in the log: after
+  /// a snapshot or a loss, that index may contain another entry.
   private MemberLists membersAtStart(InitialState start) {
     MemberLists lists = start.hardState().members();
     if (lists == null) {
@@ -209,8 +210,7 @@ final class RaftState {
     }
   }
 
-  /// Goes by other lists of members from now on. They are written with the next entries, or at the
-  /// end of the step.
+  /// Adopts another membership. It is persisted with the next entries, or at the end of the step.
   void follow(MemberLists next) {
     if (!next.equals(members)) {
       members = next;
@@ -223,7 +223,7 @@ final class RaftState {
     }
   }
 
-  /// Who elects this replica.
+  /// Returns whose votes this replica needs to be elected.
   Electorate electorate() {
     if (!members.haveChanged()) {
       return Electorate.UNCHANGED;
@@ -231,8 +231,8 @@ final class RaftState {
     return quorum.needsAll() ? Electorate.ALL : Electorate.MAJORITY;
   }
 
-  /// Writes entries that were just appended to the log, with the hard state when it changed. The
-  /// commit index alone is not worth a write an entry: a restarted replica learns it anew.
+  /// Persists newly appended entries, with the hard state if it has changed. The commit index is
+  /// not written for every entry, because a restarted replica learns it again.
   void persist(List<Entry> entries) {
     HardState state = null;
     if (isDirty() || COMMITS_PER_WRITE.isReachedBy(commit - emittedCommit)) {
@@ -248,7 +248,7 @@ final class RaftState {
     effects.add(new RaftEffect.Persist(sequence, state, entries));
   }
 
-  /// Also when it has not changed.
+  /// Persists the hard state even if it has not changed.
   void persistHardState() {
     hardStateDirty = true;
     persist(Entries.NONE);
@@ -268,14 +268,15 @@ final class RaftState {
     }
   }
 
-  /// Lets go of entries in memory.
+  /// Evicts entries from memory.
   ///
   /// @param settled as for [Log#trim]
   void trim(long settled) {
     log.trim(durability.durableIndex(), settled);
   }
 
-  /// The commit index fell back with the state: what was emitted of it does not count.
+  /// Resets the commit index after the applied state was rolled back. A higher one that was already
+  /// emitted no longer counts.
   void restartCommitAt(long index) {
     commit = index;
     emittedCommit = Math.min(emittedCommit, index);
@@ -286,7 +287,7 @@ final class RaftState {
     effects.add(new RaftEffect.Send(to, counted(message)));
   }
 
-  /// What a replica that is behind says of itself must not make up a majority.
+  /// Marks the response of a replica that is behind, so that it does not count toward a majority.
   private RaftMessage counted(RaftMessage message) {
     return behind
             && message instanceof RaftMessage.FollowerResponse answer
@@ -295,7 +296,7 @@ final class RaftState {
         : message;
   }
 
-  /// For what must not be said before it is true of the disk. The write comes first.
+  /// Sends a message only after the state that it reports is durable.
   void sendOncePersisted(NodeId to, RaftMessage message, Defect hurry) {
     if (hurry.isPlanted()) {
       send(to, message);
@@ -323,9 +324,10 @@ final class RaftState {
     return role != Role.LEADER && nowNanos - leaderContactNanos > 2 * config.heartbeatNanos();
   }
 
-  /// Whether the timer that just fired says nothing of others, because it is so late that this
-  /// node's own loop must have stood still: on an overloaded machine, say. What others said
-  /// meanwhile lies unread. True once: who is always late must not wait for a dead leader for ever.
+  /// Returns whether to ignore the timer that just fired, because it is so late that this node's
+  /// own loop must have stalled, for example on an overloaded machine. Messages from peers may then
+  /// be waiting unread. Returns true only once in a row, so that a node that is always late does
+  /// not wait indefinitely for a dead leader.
   boolean excusesSilence() {
     boolean excuses = !excused && lateNanos >= config.heartbeatNanos() / 2;
     excused |= excuses;
@@ -350,8 +352,8 @@ final class RaftState {
     }
   }
 
-  /// Timers are lazy: a deadline that moves away costs nothing, because the timer that fires early
-  /// is set again; only one that comes nearer is set at once.
+  /// Ensures that a timer fires no later than the given time. Only an earlier deadline reschedules
+  /// it. A postponed deadline costs nothing, because a timer that fires early is set again.
   void ensure(RaftTimer timer, long atNanos) {
     if (atNanos < setFor[timer.ordinal()]) {
       setFor[timer.ordinal()] = atNanos;
@@ -359,8 +361,8 @@ final class RaftState {
     }
   }
 
-  /// Whether its time has come. One that is early, by the grain of a clock or because it was
-  /// replaced, is set again: the node may have forgotten it.
+  /// Returns whether a timer that has fired is due. One that is early, because of clock granularity
+  /// or because it was replaced, is set again, since the node may no longer have it scheduled.
   boolean fired(RaftTimer timer) {
     long at = setFor[timer.ordinal()];
     if (nowNanos() < at) {

@@ -10,7 +10,7 @@ import dev.gamut.replication.raft.message.RaftEffect;
 import dev.gamut.replication.raft.message.RaftMessage.AppendEntries;
 import java.util.List;
 
-/// Feeds followers with the leader's log, from memory, from the journal, or with a snapshot.
+/// Sends the leader's log to followers: from memory, from the journal, or as a snapshot.
 final class Replicator {
   private final RaftState state;
   private final CommittedEntries applier;
@@ -25,7 +25,7 @@ final class Replicator {
     this.readIndex = readIndex;
   }
 
-  /// Sends what may be sent now.
+  /// Sends a follower whatever its stage and flow control allow.
   void feed(Progress follower) {
     switch (follower.stage) {
       case PROBE -> probe(follower);
@@ -34,7 +34,8 @@ final class Replicator {
     }
   }
 
-  /// A follower in `PROBE` says itself up to where the logs agree, unless it has yet to find out.
+  /// Handles a heartbeat response in `PROBE`. It reports up to where the logs match, if the
+  /// follower knows that yet.
   void heard(Progress follower, long receivedIndex, boolean lost) {
     if (receivedIndex == 0 && state.nowNanos() < follower.snapshotRetryNanos) {
       // It waits for a snapshot and would reject any entries.
@@ -48,7 +49,7 @@ final class Replicator {
     feed(follower);
   }
 
-  /// Nothing that was sent lately counts as sent.
+  /// Treats all unacknowledged entries as lost, and probes again after the match index.
   void startOver(Progress follower) {
     follower.probeFrom(follower.matchIndex + 1);
     feed(follower);
@@ -130,14 +131,14 @@ final class Replicator {
     }
   }
 
-  /// Once members have changed, whoever holds nothing gets a snapshot, and no log from its first
-  /// entry on: what a state machine begins with may depend on the members that it knows. A leader
-  /// that has applied nothing may need that follower before it can.
+  /// Returns whether an empty follower needs a snapshot instead of the log from its first entry. It
+  /// does once the membership has changed, because a state machine's initial state may depend on
+  /// the members. A leader that has applied nothing is exempt: it may need this follower to commit.
   private boolean beginsBySnapshot(long next) {
     return next == 1 && state.members.haveChanged() && applier.applied() > 0;
   }
 
-  /// Nothing hangs on a learner, so it waits until there is a snapshot.
+  /// Returns whether a learner must wait until a snapshot exists. No commit depends on a learner.
   private boolean mustWait(Progress follower) {
     return !follower.voter && state.members.haveChanged() && applier.applied() == 0;
   }
@@ -163,7 +164,8 @@ final class Replicator {
     }
   }
 
-  /// Whether the journal's answer is of this log: it may have been asked of an earlier one.
+  /// Returns whether entries read from the journal belong to the current log. They may have been
+  /// requested before it changed.
   private boolean isOurs(long from, List<Entry> entries) {
     for (int i = 0; i < entries.size(); i++) {
       Entry entry = entries.get(i);

@@ -3,31 +3,33 @@ package dev.gamut.storage.journal;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.PartitionId;
 
-/// A loop's way into the journal, to be used from that loop only. A group belongs to one appender.
+/// The interface through which one loop appends to the journal. It must be used only on that loop,
+/// and each group belongs to one appender.
 ///
-/// What is appended reaches the journal by [#commit], in its order. Nothing is refused here; ask
-/// [#room] before proposing. Records are copied at the call.
+/// Records are copied when they are appended, and [#commit] submits them in order. An appender
+/// never rejects a record, so check [#room] before proposing.
 public interface Appender {
-  /// Appends an entry. An index up to the group's last one replaces the log from there on;
-  /// otherwise it must be the one after the last, which for a new group is the first of all, index
-  /// 1, unless [#start] said otherwise.
+  /// Appends an entry. An index up to the group's last one replaces the log from there on. Any
+  /// other index must directly follow the last one. A new group starts at 1, unless [#start]
+  /// specified another index.
   void entry(PartitionId group, long index, Bytes record);
 
-  /// Replaces the small state that lives as long as the group: term and vote, for example.
+  /// Replaces the group's small persistent state, such as its term and vote.
   void state(PartitionId group, Bytes state);
 
-  /// Says that entries below an index are gone for good. A first index beyond the last entry's next
-  /// restarts the log there, as after a snapshot. One below what is there already changes nothing.
+  /// Permanently discards the entries below an index. An index beyond the end of the log restarts
+  /// the log there, as after a snapshot. An index below the current first one has no effect.
   void start(PartitionId group, long firstIndex);
 
-  /// Forgets a group with everything it has, and its damage too.
+  /// Removes a group with all its records, including any record of corruption.
   void remove(PartitionId group);
 
-  /// Hands over everything appended since the last call, as one batch: at the end of a turn, at
-  /// most once a turn. `onPersisted` runs on this loop once all of it is durable, in order.
+  /// Submits all records appended since the last call as one batch. Call it at most once per loop
+  /// iteration, at its end. `onPersisted` runs on this loop, in commit order, once they are
+  /// durable.
   void commit(Runnable onPersisted);
 
-  /// What the journal can take now, as far as this loop knows.
+  /// Returns the journal's free space, as last reported to this loop.
   DiskSpace room();
 
   /// Returns whether this many more bytes leave the end of the reserve unused. Always true unless
@@ -38,11 +40,11 @@ public interface Appender {
   /// room, or if the cause is a full disk or the journal's size limit.
   String fault();
 
-  /// Bytes handed over that are not yet durable, and bytes not yet handed over.
+  /// Returns the bytes that were appended, whether submitted or not, and are not yet durable.
   long pendingBytes();
 
-  /// Whether that is little enough to take more of what others can send again. A disk that stalls
-  /// would else let more gather than the journal has room for.
+  /// Returns whether the backlog is small enough to accept more data that its sender could resend.
+  /// Without this check, a stalled disk would let more accumulate than the journal has space for.
   boolean isKeepingUp();
 
   /// Returns the most pending bytes with which the journal is still keeping up.

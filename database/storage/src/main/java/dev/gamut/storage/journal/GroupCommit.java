@@ -26,10 +26,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The journal's thread. Each round takes what the loops have handed over, writes it, does some
-/// upkeep, and syncs once for all of it; what arrives meanwhile is the next round's.
+/// Writes and syncs the journal on its writer thread. Each round writes the batches that the loops
+/// have submitted, recycles segments, and syncs once for all of that. Batches that arrive during a
+/// round wait for the next one.
 ///
-/// Everything here belongs to that thread (and to the one that opens the journal, before).
+/// All state is confined to the writer thread, after the thread that opens the journal has set it
+/// up.
 final class GroupCommit {
   /// The part of a segment that [Appender#canSpare] leaves unused.
   private static final int KEPT_PART = 8;
@@ -64,7 +66,7 @@ final class GroupCommit {
   private long upkeepRetryNanos;
   private @Nullable Exception failure;
 
-  /// What was done since the journal was opened.
+  /// Metrics since the journal was opened.
   private final DurationHistogram syncTimes = new DurationHistogram();
 
   private long batches;
@@ -75,10 +77,10 @@ final class GroupCommit {
   /// The result of a round of writing and syncing.
   ///
   /// @param acknowledged how far each appender's batches are durable
-  /// @param idleMarkWanted the tail is not covered by a mark
-  /// @param probeWanted something was refused that may succeed later
-  /// @param tight more segments are in use than should be
-  /// @param more upkeep goes on at once
+  /// @param idleMarkWanted whether the tail is not covered by a mark
+  /// @param probeWanted whether an operation has failed that may succeed later
+  /// @param tight whether more segments are in use than should be
+  /// @param more whether recycling should continue immediately
   record GroupCommitResult(
       List<Acknowledged> acknowledged,
       List<JournalEvent> notices,
@@ -107,7 +109,7 @@ final class GroupCommit {
     upkeep = new SegmentRecycler(opened, placeReader, notice -> notices.add(notice));
   }
 
-  /// The first half of a round: everything but the sync.
+  /// Runs the first half of a round: everything but the sync.
   void write() {
     takeOrders();
     if (failure != null) {
@@ -121,7 +123,7 @@ final class GroupCommit {
         fetchHeld();
       }
     } catch (IOException e) {
-      // Nothing is lost: what could not be written waits for the next tick.
+      // Nothing is lost: unwritten batches wait for the next tick.
       stalled = true;
       writeFault = describe(e);
     }
@@ -144,7 +146,7 @@ final class GroupCommit {
     }
   }
 
-  /// The second half: makes durable what was written, and says so.
+  /// Runs the second half of a round: syncs what was written, and returns the acknowledgements.
   GroupCommitResult sync() {
     if (failure == null) {
       try {
@@ -167,7 +169,7 @@ final class GroupCommit {
     return new GroupCommitResult(acknowledged(), told, markWanted, probe, tight, more);
   }
 
-  /// Nothing is written or acknowledged any more.
+  /// Fails the journal permanently: nothing more is written or acknowledged.
   void fail(Exception cause) {
     if (failure == null) {
       failure = cause;
@@ -209,8 +211,8 @@ final class GroupCommit {
         tail.durable());
   }
 
-  /// Once, when the journal has been opened: what was found damaged is said again at the end of the
-  /// log, before the damaged place can be recycled.
+  /// Records the corruption found during recovery at the end of the log, before the corrupt
+  /// segments can be recycled. Called once, after the journal is opened.
   void stateDamage(List<GroupLog> logs) throws IOException {
     if (logs.isEmpty()) {
       return;
@@ -223,7 +225,7 @@ final class GroupCommit {
     }
   }
 
-  /// Writes what was handed over and a mark, and closes the files.
+  /// Writes all submitted batches and a mark, and closes the files.
   void close() throws IOException {
     tick = true;
     write();
@@ -322,9 +324,9 @@ final class GroupCommit {
     return upkeep.wantsMore() || (upkeep.mustStateOldest() && !markBlocked);
   }
 
-  /// An empty batch, whose header says what is durable and which segments count. One that covers
-  /// the tail is said again in the next sector, so that what destroys the last batch does not
-  /// destroy all that tells of it.
+  /// Writes a mark: an empty batch whose header records what is durable and which segments are
+  /// live. A mark that covers the tail is repeated in the next sector, so that damage to the last
+  /// batch cannot also destroy all evidence of it.
   private void writeMark() throws IOException {
     boolean covers = tick && tail.needsMark();
     if (covers || upkeep.mustStateOldest()) {
@@ -395,8 +397,8 @@ final class GroupCommit {
     return supply.isSecured(upkeep.usedBytes()) ? DiskSpace.OPEN : DiskSpace.RESERVE;
   }
 
-  /// What is written can be read whatever waits behind it: on a full disk that may wait until
-  /// somebody has read this and let go of it.
+  /// Starts a read. Written entries are readable even while later batches are pending, because on a
+  /// full disk those may have to wait until these entries have been read and released.
   private void fetch(JournalCommand.Fetch order) {
     EntryFetch.Range range = order.range();
     long waitsFrom = waiting.changesFrom(range.group(), range.fromIndex());
@@ -420,7 +422,7 @@ final class GroupCommit {
     again.forEach(this::fetch);
   }
 
-  /// Somebody could not read an entry; perhaps because it has moved since.
+  /// Verifies an entry that a reader could not read. It may only have been relocated since.
   private void suspect(long group, long entry, long place) {
     GroupLog log = index.groups().get(group);
     if (log == null || log.place(entry) != place) {

@@ -52,9 +52,9 @@ public final class Journal implements AutoCloseable {
 
   /// The services that the journal needs.
   ///
-  /// @param writer writes and syncs; nobody else should use it
+  /// @param writer writes and syncs; it should not be shared
   /// @param reader reads entries back and prepares segments; may be shared, and may be the writer
-  /// @param entropy for the number by which a new journal knows its own bytes
+  /// @param entropy generates the id by which a new journal recognizes its own data
   public record Dependencies(
       Disk disk, Worker writer, Worker reader, Clock clock, RandomSource entropy) {}
 
@@ -63,21 +63,21 @@ public final class Journal implements AutoCloseable {
   private final long id;
   private final ConcurrentLinkedQueue<JournalCommand> orders = new ConcurrentLinkedQueue<>();
 
-  /// Whether the journal's thread has been asked to look at the orders. Whoever turns it on submits
-  /// the job; the job turns it off before it looks for the last time. So an order is always either
-  /// seen by a job that runs or followed by a job.
+  /// Whether a job is scheduled to process the commands. The thread that sets it submits the job,
+  /// and the job clears it before it checks the queue for the last time. Every command is therefore
+  /// either seen by a running job or followed by a new one.
   private final AtomicBoolean asked = new AtomicBoolean();
 
   private final GroupCommit rounds;
-  // Published by the journal's thread, read by any.
+  // Published by the writer thread, and read by any thread.
   private volatile JournalMetrics stats;
   private volatile long spareBytesPerLoop = Long.MAX_VALUE;
-  // Whether space may be short, so that a raised low-water mark is worth a look at once.
+  // Whether space may be short, so that a raised low-water mark should be processed immediately.
   private volatile boolean isTight;
-  // Set with the first appender; timers run there. Read by any thread that wakes the journal.
+  // The loop of the first appender, on which timers run. Read by any thread that wakes the journal.
   private final AtomicReference<@Nullable Loop> home = new AtomicReference<>();
 
-  // On the home loop only.
+  // Accessed only on the home loop.
   private boolean markArmed;
   private boolean probeArmed;
   private long outcomes;
@@ -90,9 +90,9 @@ public final class Journal implements AutoCloseable {
     this.stats = rounds.stats();
   }
 
-  /// Reads and checks everything; blocks. The disk may hold other files: the journal's begin with
-  /// `journal-`. Damage does not fail the opening but is reported group by group; it fails when the
-  /// disk does, or when the files cannot be a journal's.
+  /// Reads and verifies all segments. Blocks. The disk may contain other files; the names of the
+  /// journal's start with `journal-`. Corruption is reported per group and does not fail this
+  /// method. It fails on an I/O error, or if the files cannot be those of a journal.
   public static RecoveredJournal open(
       Dependencies dependencies, JournalConfig config, EntryEpoch epochs) throws IOException {
     long newJournal = dependencies.entropy.nextLong();
@@ -115,7 +115,7 @@ public final class Journal implements AutoCloseable {
         idOf(log), log.state, log.first(), log.last(), log.damaged, suspect, log.takeEpochs());
   }
 
-  /// A loop's way in; from that loop, once.
+  /// Creates a loop's appender. Must be called once, on that loop.
   public Appender appender(Loop loop, JournalListener listener) {
     LoopAppender appender = new LoopAppender(this, loop, listener, config);
     home.compareAndSet(null, loop);
@@ -124,11 +124,11 @@ public final class Journal implements AutoCloseable {
     return appender;
   }
 
-  /// Reads entries from `fromIndex` on, as many as fit in `bytesMax` but at least one; from any
-  /// loop. The answer is empty when the first of them is not (or no longer) there, or is corrupt
-  /// (then the listeners hear of the damage). An I/O error delays the answer, and fails the journal
-  /// if it persists. Sees what was committed before by the same loop, but ends before what is not
-  /// written yet, unless that is the first.
+  /// Reads as many entries from `fromIndex` on as fit in `bytesMax`, but at least one. May be
+  /// called on any loop. The result is empty if the first entry does not exist or is corrupt; the
+  /// listeners are notified of corruption. An I/O error delays the result, and fails the journal if
+  /// it persists. The read sees what the same loop has committed before. It waits for its first
+  /// entry to be written, and ends before any other entry that is not written yet.
   public void read(
       PartitionId group,
       long fromIndex,
@@ -146,7 +146,7 @@ public final class Journal implements AutoCloseable {
     wake();
   }
 
-  /// Repeats a read after a pause, or fails the journal; on the loop that awaits the answer.
+  /// Retries a read after a pause, or fails the journal. Runs on the loop that awaits the result.
   void retry(JournalCommand.Fetch order, JournalReadException failure) {
     JournalCommand next =
         order.ioErrors() < JournalReadException.RETRIES_MAX
@@ -161,14 +161,15 @@ public final class Journal implements AutoCloseable {
         order.replyTo().schedule(dependencies.clock.monotonicNanos() + config.probeNanos(), submit);
   }
 
-  /// The same, blocking, for the start of a node: only before the first appender is made.
+  /// Reads entries synchronously, during node startup. Allowed only before an appender is created.
   public List<Bytes> readNow(PartitionId group, long fromIndex, long toExclusive, int bytesMax) {
     return rounds.readNow(new EntryFetch.Range(group.value(), fromIndex, toExclusive, bytesMax));
   }
 
-  /// Says that a holder needs a group's entries from an index on and none below; from any thread.
-  /// `Long.MAX_VALUE`: it needs none. Marks only rise. Entries below the lowest mark may vanish at
-  /// any time. A holder that has said nothing since the journal was opened needs everything.
+  /// Sets a consumer's low-water mark: it needs a group's entries only from `index` on, or none for
+  /// `Long.MAX_VALUE`. Thread-safe. Marks only rise, and entries below the lowest one may be
+  /// discarded at any time. A consumer that has set no mark since the journal was opened needs all
+  /// entries.
   public void keepFrom(PartitionId group, LogConsumer holder, long index) {
     offer(new JournalCommand.KeepFrom(group.value(), holder, index));
     if (isTight) {
@@ -176,8 +177,8 @@ public final class Journal implements AutoCloseable {
     }
   }
 
-  /// Whether segments that become free are kept for later writes, as they are at first: on a full
-  /// disk others need the room.
+  /// Sets whether freed segments are retained for later writes, which is the default. On a full
+  /// disk, other files need their space.
   public void keepSpare(boolean kept) {
     offer(new JournalCommand.KeepSpare(kept));
     wake();
@@ -191,13 +192,13 @@ public final class Journal implements AutoCloseable {
     return rounds.deleteSpareNow();
   }
 
-  /// From any thread; as of the last write.
+  /// Returns the metrics as of the last write. Thread-safe.
   public JournalMetrics stats() {
     return stats;
   }
 
-  /// Ends the journal once the loops and workers have stopped: writes what was handed over, and a
-  /// mark that covers it.
+  /// Closes the journal, after writing all submitted batches and a mark that covers them. The loops
+  /// and workers must have stopped.
   @Override
   public void close() throws IOException {
     rounds.close();
@@ -228,7 +229,7 @@ public final class Journal implements AutoCloseable {
     return loop;
   }
 
-  /// Sees to it that orders are taken soon; from any thread.
+  /// Ensures that queued commands are processed soon. Thread-safe.
   void wake() {
     if (home.get() != null && !asked.get() && asked.compareAndSet(false, true)) {
       submit();
@@ -254,8 +255,8 @@ public final class Journal implements AutoCloseable {
     return new JobEnd(outcome, outcome.more() || rest());
   }
 
-  /// Rounds until there is nothing more to do. All but the last are told from here; the last is
-  /// told by the job's end.
+  /// Runs rounds of group commit until no work is left or the job's limits are reached. The last
+  /// round is acknowledged when the job completes, and all others from here.
   private JobEnd round() {
     long startNanos = dependencies.clock.monotonicNanos();
     for (int left = ROUNDS_A_JOB_MAX.getInt(); ; left--) {
@@ -269,7 +270,8 @@ public final class Journal implements AutoCloseable {
     }
   }
 
-  /// The job is about to end. True when orders came meanwhile and it is still the one to do them.
+  /// Prepares to end the job. Returns true if more commands have arrived, and this job is still
+  /// responsible for them.
   private boolean rest() {
     asked.set(false);
     return !orders.isEmpty() && asked.compareAndSet(false, true);
@@ -280,7 +282,7 @@ public final class Journal implements AutoCloseable {
     stats = rounds.stats();
     spareBytesPerLoop = rounds.spareBytesPerLoop();
     isTight = outcome.tight();
-    // From here in every case, so that a loop hears them in their order.
+    // Always sent from this thread, so that each loop receives them in order.
     for (JournalEvent notice : outcome.notices()) {
       tell(notice);
     }
@@ -293,7 +295,7 @@ public final class Journal implements AutoCloseable {
     }
   }
 
-  /// On the home loop: a job has ended.
+  /// Handles the completion of a job, on the home loop.
   private void finish(Worker.Result<JobEnd> result) {
     if (result.failure() != null) {
       tell(new JournalEvent.Failed(result.failure()));
@@ -324,7 +326,7 @@ public final class Journal implements AutoCloseable {
     }
   }
 
-  /// A mark is written once nothing has happened for a while.
+  /// Schedules a mark to be written once the journal has been idle for a while.
   private void armMark() {
     if (markArmed) {
       return;
@@ -364,6 +366,6 @@ public final class Journal implements AutoCloseable {
     var _ = home().schedule(dependencies.clock.monotonicNanos() + nanos, task);
   }
 
-  /// @param again whether this job is still the one that takes orders, and must be submitted again
+  /// @param again whether this job is still responsible for the commands, and must be resubmitted
   private record JobEnd(GroupCommitResult outcome, boolean again) {}
 }

@@ -10,18 +10,20 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A request of a loop, timer or side job to the journal's thread.
+/// A command that a loop, timer or background job sends to the journal's writer thread.
 sealed interface JournalCommand {
-  /// An appender has come.
+  /// Registers a new appender.
   record Joined(LoopAppender appender) implements JournalCommand {}
 
-  /// A batch of an appender, the `number`th of it.
+  /// Appends a batch. Each appender numbers its batches consecutively from 1.
   record Piece(LoopAppender appender, long number, BatchBuffer batch) implements JournalCommand {}
 
   record KeepFrom(long group, LogConsumer holder, long index) implements JournalCommand {}
 
-  /// @param attempts how often it may still be tried when the first entry is not at its place
-  /// @param ioErrors how often it has ended with an I/O error
+  /// Reads a range of entries.
+  ///
+  /// @param attempts the attempts left if the first entry is not at its indexed offset
+  /// @param ioErrors how often the read has failed with an I/O error
   record Fetch(
       EntryFetch.Range range,
       Loop replyTo,
@@ -41,16 +43,16 @@ sealed interface JournalCommand {
   /// A read has failed with I/O errors for too long.
   record ReadFailed(JournalReadException cause) implements JournalCommand {}
 
-  /// A reader could not read an entry where the index said it was.
+  /// A reader could not read an entry at its indexed offset.
   record Suspected(long group, long index, long place) implements JournalCommand {}
 
-  /// Time has passed: the idle journal writes its mark, the full one looks for space.
+  /// A timer has fired: an idle journal writes its mark, and a full one checks for space.
   record Tick() implements JournalCommand {}
 
-  /// Whether free segments are kept for later writes.
+  /// Sets whether free segments are retained for later writes.
   record KeepSpare(boolean kept) implements JournalCommand {}
 
-  /// A segment was made, or could not be.
+  /// Reports that a segment was created, or why it could not be.
   record Created(@Nullable Segment segment, @Nullable Exception failure)
       implements JournalCommand {}
 

@@ -13,9 +13,9 @@ import dev.gamut.storage.journal.segment.JournalConfig;
 import dev.gamut.storage.journal.segment.RecordKind;
 import java.util.ArrayDeque;
 
-/// A loop's side of the journal: encodes records into the batch of the turn, and keeps what is to
-/// run once a batch is durable. Acknowledgements are cumulative, so that one which is overtaken by
-/// a later one does no harm.
+/// The [Appender] of one loop. It encodes records into the current batch, and stores the callbacks
+/// to run once a batch is durable. Acknowledgements are cumulative, so they may arrive out of
+/// order.
 final class LoopAppender implements Appender {
   private static final RarePath BATCH_SPLIT = new RarePath("journal.batch-split");
   private static final Limit CAPACITY = new Limit("journal.buffer-initial-bytes", 1 << 14, 1, 500);
@@ -121,7 +121,7 @@ final class LoopAppender implements Appender {
     return underWayBytes + batch.length();
   }
 
-  /// On the loop: everything up to this batch is durable.
+  /// Runs the callbacks of all batches up to this one, which are durable. Called on the loop.
   void acknowledge(long upTo) {
     acknowledged = Math.max(acknowledged, upTo);
     for (var piece = underWay.peek();
@@ -138,7 +138,7 @@ final class LoopAppender implements Appender {
     }
   }
 
-  /// On the loop.
+  /// Passes an event to the listener. Called on the loop.
   void hear(JournalEvent notice) {
     switch (notice) {
       case JournalEvent.RoomChanged(DiskSpace now, String cause) -> {

@@ -5,9 +5,9 @@ import dev.gamut.storage.journal.segment.JournalConfig;
 import java.util.ArrayDeque;
 import java.util.List;
 
-/// Batches that were handed over and are not written yet, in order.
+/// The queue of batches that were submitted but not yet written.
 ///
-/// Small pieces leave together, as one batch: a write costs as much as the bytes of dozens.
+/// Small batches are merged into one, because a write costs as much as the bytes of dozens of them.
 final class PendingBatches {
   private final ArrayDeque<JournalCommand.Piece> pieces = new ArrayDeque<>();
   private final BatchBuffer joined;
@@ -27,12 +27,13 @@ final class PendingBatches {
     return pieces.isEmpty();
   }
 
-  /// Whether something lets go of older records once it is written.
+  /// Returns whether a pending batch releases older records once it is written.
   boolean letsGo() {
     return pieces.stream().anyMatch(piece -> piece.batch().letsGo());
   }
 
-  /// From where on a group's log cannot be read yet, because of what waits.
+  /// Returns the first index of a group's log that cannot be read until the pending batches are
+  /// written.
   long changesFrom(long group, long from) {
     long first = Long.MAX_VALUE;
     for (JournalCommand.Piece piece : pieces) {
@@ -41,7 +42,7 @@ final class PendingBatches {
     return first;
   }
 
-  /// What is to be written next; a piece alone is not copied.
+  /// Returns the next batch to write. A single batch is not copied.
   BatchBuffer nextBatch() {
     joined.clear();
     joinedPieces = 0;
@@ -57,7 +58,7 @@ final class PendingBatches {
     return joinedPieces > 1 ? joined : pieces.element().batch();
   }
 
-  /// The batch of [#nextBatch] was written.
+  /// Moves the batches that made up [#nextBatch] to `written`.
   void moveTo(List<JournalCommand.Piece> written) {
     for (int left = Math.max(1, joinedPieces); left > 0; left--) {
       written.add(pieces.remove());

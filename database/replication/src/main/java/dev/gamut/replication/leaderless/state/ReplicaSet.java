@@ -9,28 +9,27 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The members of a partition, as one of them sees it: its *replicas*, which keep it, and its
-/// *handoff nodes*, which stand in for replicas that are not reached and keep what they take until
-/// every replica has it.
+/// The members of a leaderless or multi-leader partition, as one of them sees them. *Replicas*
+/// store the partition. *Handoff nodes* stand in for unreachable replicas, and retain the writes
+/// that they accept until every replica has them.
 ///
-/// While one replica takes the place of another, every quorum is counted twice: of the replicas
-/// that were and of those that will be. Who leaves is no replica any more, and hands over what only
-/// it has.
+/// While one replica replaces another, a quorum is required of both the old and the new set. The
+/// leaving node is no longer a replica, and hands over the writes that only it has.
 ///
-/// Where several sites have replicas, quorums are counted among those of this one's site, the
-/// *near* ones. Writes go to the others too, but nobody waits for them.
+/// If several sites have replicas, quorums are counted among the *near* ones, which are those in
+/// the local site. Writes are sent to the others asynchronously.
 public final class ReplicaSet {
   /// The members of a partition in one epoch of the catalog.
   ///
-  /// @param replicaSet without one that joins
-  /// @param handoffNodes none on a table with strict quorums
-  /// @param countInSite of the replicas, which are listed site by site; all where there is one site
-  /// @param joining keeps everything like a replica, and will be one; null for none
-  /// @param replaced the replica whose place another takes or was to take, or that took the place
-  ///   of the one that leaves; null for none
-  /// @param lost whether that replica is gone for good
-  /// @param leaving was a replica or a handoff node, and takes nothing any more; null for none
-  /// @param rebuilding replicas that have lost what they had, and copy it from the others
+  /// @param replicaSet the replicas, without a joining one
+  /// @param handoffNodes empty on a table with strict quorums
+  /// @param countInSite the number of replicas per site; `replicaSet` lists them site by site
+  /// @param joining a node that stores all writes and will become a replica; null for none
+  /// @param replaced the replica that another one replaces or was to replace, or the one that has
+  ///   replaced the leaving node; null for none
+  /// @param lost whether that replica is permanently lost
+  /// @param leaving a former replica or handoff node, which accepts no more writes; null for none
+  /// @param rebuilding replicas that have lost their data, and are copying it from the others
   public record Members(
       List<NodeId> replicaSet,
       int countInSite,
@@ -51,7 +50,7 @@ public final class ReplicaSet {
           countInSite);
     }
 
-    /// All in one site.
+    /// Creates the members of a partition whose replicas are all in one site.
     public Members(
         List<NodeId> replicaSet,
         List<NodeId> handoffNodes,
@@ -71,8 +70,8 @@ public final class ReplicaSet {
           rebuilding);
     }
 
-    /// The replicas of the site of a node; of one that is no replica, those whose site it joins or
-    /// leaves.
+    /// Returns the replicas in a node's site. For a node that is not a replica, this is the site
+    /// that it joins or leaves.
     private List<NodeId> siteOf(NodeId node) {
       int index = replicaSet.indexOf(node);
       if (index < 0 && replaced != null) {
@@ -82,7 +81,7 @@ public final class ReplicaSet {
       return replicaSet.subList(from, from + countInSite);
     }
 
-    /// Nobody has lost anything.
+    /// Creates the members of a single-site partition in which no replica is rebuilding.
     public Members(
         List<NodeId> replicaSet,
         List<NodeId> handoffNodes,
@@ -104,7 +103,7 @@ public final class ReplicaSet {
   private List<NodeId> handoffNodes = List.of();
   private List<NodeId> fellows = List.of();
 
-  /// The replicas whose majority of quorums counts: one list, or while one joins two.
+  /// The sets of replicas that must each provide a quorum: one, or two while a replica joins.
   private List<List<NodeId>> sets = List.of();
 
   /// @param handoffNodes none on a table with strict quorums
@@ -125,7 +124,7 @@ public final class ReplicaSet {
     reconfigure(members);
   }
 
-  /// The catalog's next epoch has begun.
+  /// Adopts the members of a new catalog epoch.
   public void reconfigure(Members next) {
     members = next;
     List<NodeId> keeping = new ArrayList<>(next.replicaSet());
@@ -174,34 +173,35 @@ public final class ReplicaSet {
     return self;
   }
 
-  /// Whether it keeps everything.
+  /// Returns whether a node stores the entire partition, as a replica or a joining node.
   public boolean isReplica(NodeId node) {
     return keepers.contains(node);
   }
 
-  /// Whether this one keeps everything itself.
+  /// Returns whether this node stores the entire partition.
   public boolean isReplica() {
     return isReplica(self);
   }
 
-  /// Whether this one keeps everything, but does not have it yet.
+  /// Returns whether this node is joining or rebuilding, and so does not have all data yet.
   public boolean isTakingOver() {
     return self.equals(members.joining()) || members.rebuilding().contains(self);
   }
 
-  /// Whether this one only hands over what it has.
+  /// Returns whether this node is leaving, and only hands over its data.
   public boolean isLeaving() {
     return self.equals(members.leaving());
   }
 
-  /// The replica that leaves; null for nobody, and for this one.
+  /// Returns the leaving node; null if there is none, or if it is this node.
   @Nullable
   public NodeId leaver() {
     return isLeaving() ? null : members.leaving();
   }
 
-  /// Whom one that joins or is rebuilt takes everything from, and one that leaves hands it to:
-  /// every near replica but those that have lost what they had; where there is none, the others.
+  /// Returns the replicas from which a joining or rebuilding node copies, and to which a leaving
+  /// node hands over: the near replicas that have not lost their data or, if there are none, those
+  /// of other sites.
   public List<NodeId> sourceReplicas() {
     List<NodeId> nearby = sourcesAmong(members.siteOf(self));
     return nearby.isEmpty() ? completeReplicas() : nearby;
@@ -223,12 +223,12 @@ public final class ReplicaSet {
     return replaced == null ? self : replaced;
   }
 
-  /// The replicas that keep everything, but this one.
+  /// Returns the other replicas, including a joining one.
   public List<NodeId> others() {
     return others;
   }
 
-  /// Of those the near ones.
+  /// Returns the other replicas in the local site.
   public List<NodeId> nearOthers() {
     return nearOthers;
   }
@@ -237,38 +237,39 @@ public final class ReplicaSet {
     return near.contains(node);
   }
 
-  /// Whether it keeps everything in another site.
+  /// Returns whether a node is a replica in another site.
   public boolean isFar(NodeId node) {
     return isReplica(node) && !isNear(node);
   }
 
-  /// Of the near ones those whose answers count.
+  /// Returns the other near replicas whose responses count toward a quorum.
   public List<NodeId> othersThatCount() {
     return nearOthers.stream().filter(this::isWhole).toList();
   }
 
-  /// Whether a node has not lost what was counted on it.
+  /// Returns whether a node still has the writes that it acknowledged, and so is not rebuilding.
   private boolean isWhole(NodeId node) {
     return !members.rebuilding().contains(node);
   }
 
-  /// The handoff nodes but this one.
+  /// Returns the handoff nodes other than this node.
   public List<NodeId> handoffNodes() {
     return handoffNodes;
   }
 
-  /// Of the near replicas.
+  /// Returns the number of replicas in the local site, without a joining one.
   public int count() {
     return sets.getFirst().size();
   }
 
-  /// The nodes that may have been given a write beside those.
+  /// Returns all other nodes that may have received a write: replicas, handoff nodes and a leaving
+  /// node.
   public List<NodeId> askedOfNames() {
     return fellows;
   }
 
-  /// The replica that carries out again what must not be carried out twice: if two did so at once,
-  /// each would wait for the other's word.
+  /// Returns the replica that coordinates retries of writes that must not be applied twice. If two
+  /// replicas did so concurrently, each would wait for the other's response.
   public NodeId retryCoordinator() {
     List<NodeId> whole = members.replicaSet().stream().filter(this::isWhole).toList();
     return whole.isEmpty() ? self : whole.getFirst();
@@ -280,12 +281,12 @@ public final class ReplicaSet {
     return node.equals(retryCoordinator()) || node.equals(members.siteOf(self).getFirst());
   }
 
-  /// Whether a quorum is counted of more than one set of replicas, so that all should be asked.
+  /// Returns whether a quorum is required of two sets of replicas, so that all should be contacted.
   public boolean isJoint() {
     return sets.size() > 1;
   }
 
-  /// The nodes, among some, that quorums are made of.
+  /// Returns those of the given nodes that count toward a quorum.
   public List<NodeId> counted(Collection<NodeId> nodes, boolean handoffNodes) {
     List<NodeId> counted = new ArrayList<>(nodes.size());
     for (NodeId node : nodes) {
@@ -327,7 +328,7 @@ public final class ReplicaSet {
     return true;
   }
 
-  /// Whether some nodes are a quorum of every other site, too.
+  /// Returns whether the nodes also form a quorum in every other site.
   public boolean isQuorumElsewhere(Collection<NodeId> nodes, int quorum) {
     List<NodeId> all = members.replicaSet();
     for (int from = 0; from < all.size(); from += members.countInSite()) {

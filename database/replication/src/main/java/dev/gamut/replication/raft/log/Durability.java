@@ -2,16 +2,15 @@ package dev.gamut.replication.raft.log;
 
 import dev.gamut.base.Invariant;
 
-/// How much of the log is in the journal for certain. Entries are numbered by index, writes by
-/// sequence; a write that replaces a tail takes back what earlier, unfinished writes would have
-/// made durable, whatever terms the entries have.
+/// Tracks how much of the log is durable in the journal. Entries are numbered by index, and writes
+/// by sequence. A write that replaces the log's tail cancels what earlier, unfinished writes would
+/// have made durable there, regardless of the entries' terms.
 public final class Durability {
-  /// Of the newest write: up to where it will make the present log durable. With many groups it is
-  /// mostly the only one under way, and what lies beside this object has to be fetched from cold
-  /// memory.
+  /// The last index of the current log that the newest write will make durable. With many groups,
+  /// it is usually the only write in flight, and a field avoids a cache miss on the array.
   private long newestLast;
 
-  /// The same of every earlier write that is not yet durable.
+  /// The corresponding index for each earlier write that is not yet durable.
   private long[] lastIndexes = new long[4];
 
   private long emitted;
@@ -35,7 +34,7 @@ public final class Durability {
     return persisted;
   }
 
-  /// Numbers a write after which the log, once durable, reaches up to `lastIndex`.
+  /// Returns the sequence of a new write that makes the log durable up to `lastIndex`.
   public long next(long lastIndex) {
     if (emitted > persisted) {
       if (emitted - persisted == lastIndexes.length) {
@@ -57,7 +56,7 @@ public final class Durability {
     }
   }
 
-  /// The log starts over behind a snapshot that is durable.
+  /// Restarts the log after a durable snapshot.
   public void reset(long index) {
     durableIndex = index;
     newestLast = index;

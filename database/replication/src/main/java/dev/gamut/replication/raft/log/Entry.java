@@ -17,10 +17,10 @@ import dev.gamut.base.MalformedException;
 ///                      3 a node has joined the term, 4 the group's members from now on
 ///     payload  bytes
 ///
-/// @param index from 1
-/// @param time rises strictly with the index, stamped by the leader that proposed the entry
+/// @param index the position in the log, from 1
+/// @param time assigned by the leader that proposed the entry; strictly increasing with the index
 public record Entry(long index, long term, HybridTime time, Kind kind, Bytes payload) {
-  /// What an entry costs beside its payload, in memory and on the way, roughly.
+  /// The approximate size of an entry without its payload, in memory and in a message.
   public static final int OVERHEAD = 48;
 
   /// The codes are part of the format.
@@ -28,11 +28,11 @@ public record Entry(long index, long term, HybridTime time, Kind kind, Bytes pay
     /// Appended by a new leader so that it can commit in its own term; has no payload.
     NOOP,
     COMMAND,
-    /// What a replica had beyond the log of this leader; the payload is that entry.
+    /// Records an entry that a replica had beyond this leader's log. The payload is that entry.
     LOST,
-    /// A node has this log and holds nothing beyond it; the payload is a [Joined].
+    /// Records that a node has this log and no entries beyond it. The payload is a [Joined].
     JOINED,
-    /// Who belongs to the group from this entry on; the payload is a list of members.
+    /// Changes the membership from this entry on. The payload is a list of members.
     MEMBERS;
 
     static Kind of(int code) throws MalformedException {
@@ -59,7 +59,7 @@ public record Entry(long index, long term, HybridTime time, Kind kind, Bytes pay
     return readBody(in.varint(), in);
   }
 
-  /// All but the index, which a message with consecutive entries says once.
+  /// Writes all fields but the index, which a message with consecutive entries encodes only once.
   public void writeBody(ByteWriter out) {
     out.varint(term).i64(time.value()).u8(kind.ordinal()).bytes(payload);
   }

@@ -11,11 +11,11 @@ import dev.gamut.base.Invariant;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 
-/// A batch while it is put together: records encoded one behind the other into one array, which is
-/// used again for later batches. Before them is room for the batch's header and for the part of a
-/// block that the batch before left, so that the whole leaves in one write.
+/// A batch under construction: records encoded consecutively into an array that later batches
+/// reuse. Space before them is reserved for the batch header and for the partial block that the
+/// previous batch left, so that one write covers everything.
 ///
-/// One thread at a time: the loop that appends, then the writer, then the loop again.
+/// One thread owns it at a time: the appending loop, then the writer, then the loop again.
 public final class BatchBuffer {
   private final int lead;
   private final CRC32C checksum = new CRC32C();
@@ -44,7 +44,7 @@ public final class BatchBuffer {
     return count;
   }
 
-  /// Whether a record lets go of older ones, so that their segments can be recycled.
+  /// Returns whether a record releases older ones, so that their segments can be recycled.
   public boolean letsGo() {
     return letsGo;
   }
@@ -75,7 +75,7 @@ public final class BatchBuffer {
     add(kind, group, index, payload.array(), payload.offset(), payload.length());
   }
 
-  /// Adds a record; its place and sequence are the writer's to give.
+  /// Adds a record. The writer assigns its offset and sequence later.
   public void add(RecordKind kind, long group, long index, byte[] payload, int offset, int length) {
     Invariant.check(length <= Format.PAYLOAD_SIZE_MAX, "record of %d bytes", length);
     int at = end;
@@ -95,7 +95,7 @@ public final class BatchBuffer {
     letsGo |= kind == RecordKind.START || kind == RecordKind.REMOVE;
   }
 
-  /// Adds the records of another batch behind its own, so that both are written as one.
+  /// Appends the records of another batch, so that both are written as one.
   public void addAll(BatchBuffer other) {
     ensure(other.length());
     System.arraycopy(other.array, other.lead, array, end, other.length());
@@ -104,15 +104,15 @@ public final class BatchBuffer {
     letsGo |= other.letsGo;
   }
 
-  /// Fills an empty batch with zeros, so that the next one begins further on.
+  /// Pads an empty batch with zeros, so that the next one starts at a later offset.
   public void pad(int length) {
     ensure(length);
     Arrays.fill(array, end, end + length, (byte) 0);
     end += length;
   }
 
-  /// Where the records begin to change a group's log, of what lies at an index and behind it:
-  /// [Long#MAX_VALUE] if they leave it as it is.
+  /// Returns the first index, from `from` on, at which these records change a group's log;
+  /// [Long#MAX_VALUE] if they do not.
   public long changesFrom(long group, long from) {
     long first = Long.MAX_VALUE;
     for (int at = lead; at < end; at += Format.recordSize(Format.payloadLength(array, at))) {
@@ -129,8 +129,8 @@ public final class BatchBuffer {
     return first;
   }
 
-  /// Makes the whole block-aligned image of a write: what the last block already holds, the header,
-  /// the records, and zeros up to the end of the block. Returns how many bytes it has.
+  /// Builds the block-aligned image of a write: the existing content of the last block, the header,
+  /// the records, and zeros up to the end of the block. Returns its length.
   int image(byte[] carry, int carryLength, int blockBytes) {
     System.arraycopy(carry, 0, array, imageAt(carryLength), carryLength);
     int length = carryLength + BATCH_HEADER_SIZE + length();
