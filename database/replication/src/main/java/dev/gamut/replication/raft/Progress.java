@@ -7,9 +7,11 @@ import dev.gamut.replication.raft.message.RaftConfig;
 
 /// The leader's record of one follower's progress. The stage determines what is sent to it:
 ///
-/// - `PROBE`: where the logs part is not known; one message at a time, until one is accepted.
-/// - `REPLICATE`: messages are sent without waiting, within the bounds on what is in flight.
-/// - `SNAPSHOT`: nothing but chunks, until the follower says that it has what they cover.
+/// - `PROBE`: the point of divergence is unknown. One message is sent at a time, until one is
+///   accepted.
+/// - `REPLICATE`: messages are sent without waiting, up to the limits on data in flight.
+/// - `SNAPSHOT`: only snapshot chunks are sent, until the follower reports that it has what they
+///   cover.
 final class Progress {
   private static final RarePath EARLY_RESEND = new RarePath("raft.early-resend");
 
