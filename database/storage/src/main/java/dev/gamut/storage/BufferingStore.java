@@ -34,28 +34,28 @@ public final class BufferingStore implements Store {
 
   /// A scan or view writes the buffer synchronously only if it holds at most `bytesMax` divided by
   /// this.
-  private static final int AT_ONCE_PART = 8;
+  private static final int SYNC_WRITE_DIVISOR = 8;
 
   /// By how much urgent batches may overfill the buffer during a stall.
   private static final long URGENT_BYTES_MAX = 8 << 20;
 
   private final Store store;
   private final long bytesMax;
-  private final ReadCache recent;
-  private final BackgroundFlush handingOn;
+  private final ReadCache readCache;
+  private final BackgroundFlush backgroundFlush;
   private final Prefetcher prefetcher;
 
   /// The last change of each key.
-  private WriteBuffer gathered = new WriteBuffer();
+  private WriteBuffer buffer = new WriteBuffer();
 
   /// The sequence of the last batch written to this store.
   private long sequence;
 
   /// The sequence of the last batch for which a flush was requested.
-  private long flushAsked;
+  private long flushRequested;
 
-  private final List<View> scanned = new ArrayList<>();
-  private boolean flushWaits;
+  private final List<View> scanViews = new ArrayList<>();
+  private boolean isFlushDeferred;
   private boolean stopped;
 
   /// @param bytesMax the size of the buffer, in bytes of keys and values. The same limit applies to
@@ -65,8 +65,8 @@ public final class BufferingStore implements Store {
     require(bytesMax > 0, "bytes not positive: %d", bytesMax);
     this.store = store;
     this.bytesMax = bytesMax;
-    this.recent = new ReadCache(recentBytesMax);
-    this.handingOn = new BackgroundFlush(store);
+    this.readCache = new ReadCache(recentBytesMax);
+    this.backgroundFlush = new BackgroundFlush(store);
     this.prefetcher = new Prefetcher(this::read, bytesMax);
   }
 
@@ -92,25 +92,25 @@ public final class BufferingStore implements Store {
   }
 
   private void read(Bytes key, Caller caller, Consumer<@Nullable Bytes> answer) {
-    Batch.Change gatheredLast = gathered.find(key);
-    Batch.Change change = gatheredLast != null ? gatheredLast : handingOn.find(key);
+    Batch.Change buffered = buffer.find(key);
+    Batch.Change change = buffered != null ? buffered : backgroundFlush.find(key);
     if (change != null) {
       answer.accept(change.value());
       return;
     }
-    ReadCache.Known known = recent.find(key);
+    ReadCache.Known known = readCache.find(key);
     if (known != null && !CACHE_MISS.isTaken()) {
       answer.accept(known.value());
       return;
     }
-    long asked = sequence;
+    long readSequence = sequence;
     store.get(
         key,
         caller,
         value -> {
           // A delayed result may be older than a write made in the meantime.
-          if (asked == sequence) {
-            recent.read(key, value);
+          if (readSequence == sequence) {
+            readCache.read(key, value);
           }
           answer.accept(value);
         });
@@ -137,32 +137,30 @@ public final class BufferingStore implements Store {
       return sequence;
     }
     long written = writeUnlessStalled(batch);
-    return written == STALLED && mayHoldDuringStall(batch) ? gather(batch) : written;
+    return written == STALLED && mayHoldDuringStall(batch) ? addToBuffer(batch) : written;
   }
 
   private boolean mayHoldDuringStall(Batch batch) {
-    return batch.isUrgent()
-        && isSimple(batch)
-        && gathered.sizeBytes() - bytesMax < URGENT_BYTES_MAX;
+    return batch.isUrgent() && isSimple(batch) && buffer.sizeBytes() - bytesMax < URGENT_BYTES_MAX;
   }
 
   private long writeUnlessStalled(Batch batch) {
     if (!isSimple(batch) || batch.sizeBytes() > bytesMax || WRITE_THROUGH.isTaken()) {
       return flushBufferNow() ? writeThrough(batch) : STALLED;
     }
-    if (handingOn.isStalled() && !flushBufferNow()) {
+    if (backgroundFlush.isStalled() && !flushBufferNow()) {
       return STALLED;
     }
-    if (gathered.sizeBytes() + batch.sizeBytes() > bytesMax && !flushBuffer()) {
+    if (buffer.sizeBytes() + batch.sizeBytes() > bytesMax && !flushBuffer()) {
       return STALLED;
     }
-    return gather(batch);
+    return addToBuffer(batch);
   }
 
-  private long gather(Batch batch) {
+  private long addToBuffer(Batch batch) {
     for (Batch.Change change : batch.changes()) {
       updateCaches(change);
-      gathered.put(change.key(), change.value());
+      buffer.put(change.key(), change.value());
     }
     return ++sequence;
   }
@@ -182,16 +180,16 @@ public final class BufferingStore implements Store {
       return STALLED;
     }
     batch.changes().forEach(this::updateCaches);
-    handingOn.arrived(++sequence, written);
+    backgroundFlush.arrived(++sequence, written);
     return sequence;
   }
 
   private void updateCaches(Batch.Change change) {
     prefetcher.invalidate(change);
     if (change.end() == null) {
-      recent.written(change);
+      readCache.written(change);
     } else {
-      recent.clear();
+      readCache.clear();
     }
   }
 
@@ -199,40 +197,40 @@ public final class BufferingStore implements Store {
   /// buffer is not empty and the previous write is still in flight.
   @CanIgnoreReturnValue
   public boolean flushBuffer() {
-    if (!gathered.isEmpty() && !handingOn.isUnderWay()) {
-      handingOn.begin(startAnew(), sequence);
+    if (!buffer.isEmpty() && !backgroundFlush.isUnderWay()) {
+      backgroundFlush.begin(swapBuffer(), sequence);
     }
-    return gathered.isEmpty();
+    return buffer.isEmpty();
   }
 
-  private WriteBuffer startAnew() {
-    WriteBuffer whole = gathered;
-    gathered = handingOn.take();
-    return whole;
+  private WriteBuffer swapBuffer() {
+    WriteBuffer full = buffer;
+    buffer = backgroundFlush.take();
+    return full;
   }
 
   /// Writes the buffer to the underlying store synchronously. Returns false if a write is still in
   /// flight, or if that store is stalled.
   private boolean flushBufferNow() {
-    if (handingOn.isUnderWay()) {
+    if (backgroundFlush.isUnderWay()) {
       return false;
     }
-    if (gathered.isEmpty()) {
+    if (buffer.isEmpty()) {
       return true;
     }
-    boolean done = handingOn.atOnce(gathered, sequence);
+    boolean done = backgroundFlush.atOnce(buffer, sequence);
     if (done) {
-      startAnew();
+      swapBuffer();
     }
     return done;
   }
 
   /// Returns whether the underlying store has all changes, after writing the buffer if it is small.
-  private boolean isBehindUpToDate() {
-    if (gathered.sizeBytes() <= bytesMax / AT_ONCE_PART && !OVERLAY.isTaken()) {
+  private boolean isStoreUpToDate() {
+    if (buffer.sizeBytes() <= bytesMax / SYNC_WRITE_DIVISOR && !OVERLAY.isTaken()) {
       return flushBufferNow();
     }
-    return flushBuffer() && !handingOn.isUnderWay();
+    return flushBuffer() && !backgroundFlush.isUnderWay();
   }
 
   @Override
@@ -242,8 +240,8 @@ public final class BufferingStore implements Store {
 
   @Override
   public void onWritable(Runnable task) {
-    if (handingOn.isUnderWay()) {
-      handingOn.onceArrived(() -> store.onWritable(task));
+    if (backgroundFlush.isUnderWay()) {
+      backgroundFlush.onceArrived(() -> store.onWritable(task));
     } else {
       store.onWritable(task);
     }
@@ -251,37 +249,37 @@ public final class BufferingStore implements Store {
 
   @Override
   public long flushedSequence() {
-    return handingOn.flushedSequence();
+    return backgroundFlush.flushedSequence();
   }
 
   @Override
   public void flush() {
-    flushAsked = sequence;
-    flushWhatArrived();
+    flushRequested = sequence;
+    flushStore();
   }
 
   /// Flushes the underlying store, and flushes it again once the outstanding changes have reached
   /// it.
-  private void flushWhatArrived() {
-    boolean arrived = hasArrived(flushAsked);
+  private void flushStore() {
+    boolean arrived = hasReachedStore(flushRequested);
     store.flush();
-    if (!arrived && !flushWaits) {
-      flushWaits = true;
-      handingOn.onceArrived(
+    if (!arrived && !isFlushDeferred) {
+      isFlushDeferred = true;
+      backgroundFlush.onceArrived(
           () -> {
-            flushWaits = false;
-            flushWhatArrived();
+            isFlushDeferred = false;
+            flushStore();
           });
     }
   }
 
   /// Returns whether all batches up to `last` are in the underlying store, and starts to write them
   /// if necessary.
-  private boolean hasArrived(long last) {
-    if (handingOn.last() < last) {
+  private boolean hasReachedStore(long last) {
+    if (backgroundFlush.last() < last) {
       flushBuffer();
     }
-    return handingOn.last() >= last;
+    return backgroundFlush.last() >= last;
   }
 
   @Override
@@ -290,10 +288,10 @@ public final class BufferingStore implements Store {
   }
 
   private void flush(long last, Runnable flushed) {
-    if (hasArrived(last)) {
+    if (hasReachedStore(last)) {
       store.flush(flushed);
     } else {
-      handingOn.onceArrived(() -> flush(last, flushed));
+      backgroundFlush.onceArrived(() -> flush(last, flushed));
     }
   }
 
@@ -309,7 +307,7 @@ public final class BufferingStore implements Store {
 
   @Override
   public void scan(Range range, Caller caller, Consumer<Page> answer) {
-    if (isBehindUpToDate()) {
+    if (isStoreUpToDate()) {
       store.scan(range, caller, answer);
       return;
     }
@@ -318,10 +316,10 @@ public final class BufferingStore implements Store {
     }
     // Use a view, because a delayed page of the store could contain a part of a later write.
     View view = overlaid(range.from(), range.to());
-    scanned.add(view);
+    scanViews.add(view);
     Runnable release =
         () -> {
-          scanned.remove(view);
+          scanViews.remove(view);
           view.close();
         };
     view.scan(
@@ -335,19 +333,19 @@ public final class BufferingStore implements Store {
 
   @Override
   public View view() {
-    return isBehindUpToDate() ? store.view() : overlaid(Bytes.EMPTY, null);
+    return isStoreUpToDate() ? store.view() : overlaid(Bytes.EMPTY, null);
   }
 
   @Override
   public View view(Bytes from, Bytes to) {
-    return isBehindUpToDate() ? store.view() : overlaid(from, to);
+    return isStoreUpToDate() ? store.view() : overlaid(from, to);
   }
 
   /// Returns a view of the underlying store, overlaid with the changes that have not reached it.
   private View overlaid(Bytes from, @Nullable Bytes to) {
     OverlaidView view = new OverlaidView(store.view(), from, to);
-    view.lay(handingOn.changes());
-    view.lay(gathered.changes());
+    view.lay(backgroundFlush.changes());
+    view.lay(buffer.changes());
     return view;
   }
 
@@ -356,9 +354,9 @@ public final class BufferingStore implements Store {
   public void stop() {
     stopped = true;
     prefetcher.stop();
-    handingOn.close();
-    scanned.forEach(View::close);
-    scanned.clear();
+    backgroundFlush.close();
+    scanViews.forEach(View::close);
+    scanViews.clear();
   }
 
   @Override

@@ -53,12 +53,12 @@ public final class FrameDecoder {
   public boolean next(ByteBuffer in) throws MalformedException {
     in.order(ByteOrder.LITTLE_ENDIAN);
     if (partialSize > 0 || in.remaining() < FrameEncoder.HEADER_SIZE) {
-      return nextFromPieces(in);
+      return nextFromFragments(in);
     }
     int start = in.position();
     int size = checkedSize(in.getInt(start + FrameEncoder.LENGTH_OFFSET));
     if (in.remaining() < size) {
-      return nextFromPieces(in);
+      return nextFromFragments(in);
     }
     // The checksum itself is not copied, so the array begins with the length.
     byte[] array = new byte[size - FrameEncoder.LENGTH_OFFSET];
@@ -82,7 +82,7 @@ public final class FrameDecoder {
     return payload;
   }
 
-  private boolean nextFromPieces(ByteBuffer in) throws MalformedException {
+  private boolean nextFromFragments(ByteBuffer in) throws MalformedException {
     if (!fill(in, FrameEncoder.HEADER_SIZE)) {
       return false;
     }
@@ -129,15 +129,15 @@ public final class FrameDecoder {
   /// Verifies a complete frame, and makes it the current one.
   ///
   /// @param omitted how many of the frame's first bytes are missing from `array`
-  private void accept(int checksum, byte[] array, int cut) throws MalformedException {
-    int start = FrameEncoder.LENGTH_OFFSET - cut;
+  private void accept(int checksum, byte[] array, int omitted) throws MalformedException {
+    int start = FrameEncoder.LENGTH_OFFSET - omitted;
     if (Crc32c.of(array, start, array.length - start) != checksum) {
       throw new MalformedException("checksum mismatch in a frame of " + array.length + " bytes");
     }
     kind =
         FrameKind.of(
-            array[FrameEncoder.KIND_OFFSET - cut], array[FrameEncoder.FORMAT_OFFSET - cut]);
-    int header = FrameEncoder.HEADER_SIZE - cut;
+            array[FrameEncoder.KIND_OFFSET - omitted], array[FrameEncoder.FORMAT_OFFSET - omitted]);
+    int header = FrameEncoder.HEADER_SIZE - omitted;
     payload = Bytes.wrap(array, header, array.length - header);
   }
 }

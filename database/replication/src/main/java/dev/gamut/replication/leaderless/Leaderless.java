@@ -60,8 +60,8 @@ public final class Leaderless {
   private final LeaderlessState state;
   private final ReplicaSet replicaSet;
   private final HybridClock clock;
-  private final WriteCoordinator writing;
-  private final ReadCoordinator reading;
+  private final WriteCoordinator writeCoordinator;
+  private final ReadCoordinator readCoordinator;
   private final AntiEntropy antiEntropy;
   private final ConsistencyCheck consistencyCheck;
   private final WriteDeduplication deduplication;
@@ -72,8 +72,8 @@ public final class Leaderless {
     clock = state.clock();
     antiEntropy = new AntiEntropy(state);
     deduplication = new WriteDeduplication(state, antiEntropy);
-    writing = new WriteCoordinator(state, deduplication);
-    reading = new ReadCoordinator(state);
+    writeCoordinator = new WriteCoordinator(state, deduplication);
+    readCoordinator = new ReadCoordinator(state);
     consistencyCheck = new ConsistencyCheck(state, antiEntropy);
   }
 
@@ -121,16 +121,16 @@ public final class Leaderless {
     deduplication.reconfigure(before, wasTakingOver);
     antiEntropy.reconfigure();
     consistencyCheck.reconfigure();
-    reading.reconfigure();
-    askAgain();
+    readCoordinator.reconfigure();
+    resendPending();
     state.end();
   }
 
   /// Resends pending requests after a reconfiguration: other nodes may count toward a quorum, and
   /// messages to nodes that were not yet in this epoch are dropped.
-  private void askAgain() {
-    writing.askAgain();
-    reading.askAgain();
+  private void resendPending() {
+    writeCoordinator.resendPending();
+    readCoordinator.resendPending();
     deduplication.lookups().askAgain(seen());
   }
 
@@ -141,12 +141,12 @@ public final class Leaderless {
 
   /// Returns whether any read or write is pending.
   public boolean isBusy() {
-    return pendingWrites() > 0 || reading.isBusy();
+    return pendingWrites() > 0 || readCoordinator.isBusy();
   }
 
   /// Returns the number of writes that this replica coordinates and that wait for a quorum.
   public int pendingWrites() {
-    return writing.pendingWrites();
+    return writeCoordinator.pendingWrites();
   }
 
   /// Returns whether any two write quorums of a size have a node in common.
@@ -167,7 +167,7 @@ public final class Leaderless {
     switch (event) {
       case LeaderlessEvent.Put put -> put(put);
       case LeaderlessEvent.LookUpRetry recall -> deduplication.lookups().begin(recall, seen());
-      case LeaderlessEvent.Get get -> reading.begin(get);
+      case LeaderlessEvent.Get get -> readCoordinator.start(get);
       case LeaderlessEvent.Received(NodeId from, LeaderlessMessage message) ->
           received(from, message);
       case LeaderlessEvent.Applied applied -> applied(applied);
@@ -192,8 +192,8 @@ public final class Leaderless {
       case LeaderlessEvent.Converge() -> antiEntropy.exchangeNow();
       case LeaderlessEvent.ConvergenceLogged(var writes) -> antiEntropy.convergenceLogged(writes);
       case LeaderlessEvent.PeerEnded(NodeId peer) -> {
-        writing.ended(peer);
-        reading.ended(peer);
+        writeCoordinator.peerExited(peer);
+        readCoordinator.peerExited(peer);
       }
     }
     state.end();
@@ -359,24 +359,24 @@ public final class Leaderless {
       case LeaderlessMessage.Question question -> state.add(read(from, question));
       case LeaderlessMessage.WriteRequest(long id, Write write) -> store(from, id, write);
       case LeaderlessMessage.WriteResponse(long id) -> {
-        writing.stored(from, id);
-        reading.repairing().stored(from, id);
+        writeCoordinator.stored(from, id);
+        readCoordinator.readRepair().stored(from, id);
       }
       case LeaderlessMessage.ClockSkewRejected _ -> clock.refused(from, state.now());
       case LeaderlessMessage.DigestResponse(long id, List<Dot> dots) ->
-          reading.dotsAre(from, id, dots);
+          readCoordinator.receiveDots(from, id, dots);
       case LeaderlessMessage.RetryLookupRequest question ->
           state.send(from, deduplication.lookups().answer(from, question, seen()));
       case LeaderlessMessage.RetryLookupResponse answer -> deduplication.answered(from, answer);
       case LeaderlessMessage.ItemResponse(long id, Item item) -> {
-        reading.itemIs(from, id, item);
+        readCoordinator.receiveItem(from, id, item);
         deduplication.lookups().itemIs(from, id, item);
       }
       case LeaderlessMessage.Repair(long id, TransferredItem transferred) ->
           repair(transferred, new Continuation.Stored(from, id));
       case LeaderlessMessage.FrontierUpdate frontierIs -> {
         if (antiEntropy.frontierIs(from, frontierIs)) {
-          askAgain();
+          resendPending();
         }
       }
       case LeaderlessMessage.Fetched fetched ->
@@ -461,12 +461,12 @@ public final class Leaderless {
                   of.call(), LeaderlessEffect.Reason.TOO_MANY_SIBLINGS));
         } else {
           deduplication.applied(coordinated);
-          writing.begin(of, coordinated);
+          writeCoordinator.start(of, coordinated);
         }
       }
       case Continuation.Stored(NodeId from, long id) ->
           state.send(from, new LeaderlessMessage.WriteResponse(id));
-      case Continuation.WrittenBack(long id) -> reading.repairing().storedHere(id);
+      case Continuation.WrittenBack(long id) -> readCoordinator.readRepair().storedHere(id);
       case Continuation.Fetched(long id) -> antiEntropy.catching().merged(id, seen());
       case Continuation.Walked(long id, Bytes next) ->
           antiEntropy.catching().proceed(id, next, seen());
@@ -479,7 +479,7 @@ public final class Leaderless {
 
   private void itemRead(Continuation purpose, Item item) {
     switch (purpose) {
-      case Continuation.Read(long id) -> reading.ownRead(id, item);
+      case Continuation.Read(long id) -> readCoordinator.ownRead(id, item);
       case Continuation.Dots(NodeId from, long id) ->
           state.send(
               from,
@@ -495,8 +495,8 @@ public final class Leaderless {
   private void timerFired(LeaderlessTimer timer) {
     if (state.fired(timer)) {
       switch (timer) {
-        case WRITES -> writing.timerFired();
-        case READS -> reading.timerFired();
+        case WRITES -> writeCoordinator.timerFired();
+        case READS -> readCoordinator.timerFired();
         case EXCHANGE -> antiEntropy.timerFired();
         case RECALLS, TWINS -> deduplication.timerFired(timer, seen());
         case COMPARE -> consistencyCheck.timerFired();

@@ -35,13 +35,13 @@ final class ReadCoordinator {
   private final LeaderlessConfig config;
   private final LatencyTracker latencies;
   private final Map<Long, PendingRead> pending = new LinkedHashMap<>();
-  private final ReadRepair repairing;
+  private final ReadRepair readRepair;
 
   /// A read in flight.
   private static final class PendingRead {
-    final LeaderlessEvent.Get of;
-    final long begunNanos;
-    final List<NodeId> asked = new ArrayList<>(3);
+    final LeaderlessEvent.Get request;
+    final long startNanos;
+    final List<NodeId> queried = new ArrayList<>(3);
 
     /// The dots that arrived before the local item was read, and have not been compared yet.
     final Map<NodeId, List<Dot>> early = new TreeMap<>();
@@ -60,9 +60,9 @@ final class ReadCoordinator {
     /// When to query another replica; [Long#MAX_VALUE] if no response is awaited.
     long nextNanos = Long.MAX_VALUE;
 
-    PendingRead(LeaderlessEvent.Get of, long begunNanos) {
-      this.of = of;
-      this.begunNanos = begunNanos;
+    PendingRead(LeaderlessEvent.Get request, long startNanos) {
+      this.request = request;
+      this.startNanos = startNanos;
     }
   }
 
@@ -70,144 +70,147 @@ final class ReadCoordinator {
     this.state = state;
     this.replicaSet = state.start().replicaSet();
     this.config = state.start().config();
-    this.repairing = new ReadRepair(state);
+    this.readRepair = new ReadRepair(state);
     this.latencies = new LatencyTracker(replicaSet.othersThatCount(), config.speculateNanosMin());
   }
 
-  void begin(LeaderlessEvent.Get get) {
+  void start(LeaderlessEvent.Get get) {
     long id = state.nextId();
-    PendingRead begun = new PendingRead(get, state.nowNanos());
-    begun.asked.add(replicaSet.self());
-    pending.put(id, begun);
+    PendingRead started = new PendingRead(get, state.nowNanos());
+    started.queried.add(replicaSet.self());
+    pending.put(id, started);
     int others =
         replicaSet.isJoint() ? replicaSet.count() : get.quorum() - (replicaSet.isReplica() ? 1 : 0);
     if (others > 0) {
-      begun.nextNanos = state.nowNanos() + latencies.speculativeRetryNanos();
-      List<NodeId> asked = latencies.fastest(others, state.unresponsive());
-      for (NodeId replica : asked) {
-        ask(id, begun, replica);
+      started.nextNanos = state.nowNanos() + latencies.speculativeRetryNanos();
+      List<NodeId> queried = latencies.fastest(others, state.unresponsive());
+      for (NodeId replica : queried) {
+        query(id, started, replica);
       }
-      if (asked.size() < others) {
+      if (queried.size() < others) {
         // The quorum needs a rebuilding replica.
         replicaSet.nearOthers().stream()
-            .filter(node -> !asked.contains(node))
-            .forEach(node -> ask(id, begun, node));
+            .filter(node -> !queried.contains(node))
+            .forEach(node -> query(id, started, node));
       }
-      if (asked.size() < others || asked.stream().anyMatch(state.unresponsive()::isAway)) {
-        useHandoffNode(id, begun);
+      if (queried.size() < others || queried.stream().anyMatch(state.unresponsive()::isAway)) {
+        useHandoffNode(id, started);
       }
-      state.ensure(LeaderlessTimer.READS, Math.min(begun.nextNanos, get.deadlineNanos()));
+      state.ensure(LeaderlessTimer.READS, Math.min(started.nextNanos, get.deadlineNanos()));
     }
     state.add(new LeaderlessEffect.ReadItem(get.encodedKey(), new Continuation.Read(id)));
   }
 
   boolean isBusy() {
-    return !pending.isEmpty() || repairing.isBusy();
+    return !pending.isEmpty() || readRepair.isBusy();
   }
 
   /// Counts handoff nodes toward the read's quorum and queries them, if quorums are sloppy.
-  private void useHandoffNode(long id, PendingRead one) {
+  private void useHandoffNode(long id, PendingRead read) {
     if (replicaSet.canHandOff()) {
-      one.handoffNodes = true;
+      read.handoffNodes = true;
       for (NodeId fallback : replicaSet.handoffNodes()) {
-        if (!one.asked.contains(fallback)) {
-          ask(id, one, fallback);
+        if (!read.queried.contains(fallback)) {
+          query(id, read, fallback);
         }
       }
     }
   }
 
-  private void ask(long id, PendingRead one, NodeId replica) {
-    one.asked.add(replica);
-    state.send(replica, new LeaderlessMessage.DigestRequest(id, one.of.encodedKey()));
+  private void query(long id, PendingRead read, NodeId replica) {
+    read.queried.add(replica);
+    state.send(replica, new LeaderlessMessage.DigestRequest(id, read.request.encodedKey()));
   }
 
   void ownRead(long id, Item item) {
-    PendingRead one = pending.get(id);
-    if (one == null) {
+    PendingRead read = pending.get(id);
+    if (read == null) {
       return;
     }
-    one.own = item;
-    one.early.forEach((from, dots) -> compare(id, one, from, dots));
-    one.early.clear();
-    finishIfDone(id, one);
+    read.own = item;
+    read.early.forEach((from, dots) -> compare(id, read, from, dots));
+    read.early.clear();
+    finishIfDone(id, read);
   }
 
-  void dotsAre(NodeId from, long id, List<Dot> dots) {
-    PendingRead one = pending.get(id);
-    if (one == null) {
+  void receiveDots(NodeId from, long id, List<Dot> dots) {
+    PendingRead read = pending.get(id);
+    if (read == null) {
       return;
     }
-    latencies.answered(from, state.nowNanos() - one.begunNanos);
-    if (one.own == null) {
-      one.early.put(from, dots);
+    latencies.answered(from, state.nowNanos() - read.startNanos);
+    if (read.own == null) {
+      read.early.put(from, dots);
     } else {
-      compare(id, one, from, dots);
-      finishIfDone(id, one);
+      compare(id, read, from, dots);
+      finishIfDone(id, read);
     }
   }
 
-  private void compare(long id, PendingRead one, NodeId from, List<Dot> dots) {
-    if (one.own == null || one.same.contains(from) || one.different.containsKey(from)) {
+  private void compare(long id, PendingRead read, NodeId from, List<Dot> dots) {
+    if (read.own == null || read.same.contains(from) || read.different.containsKey(from)) {
       return;
     }
-    if (LeaderlessMessage.DigestResponse.of(one.own).equals(dots) && !FETCH_ITEM.isTaken()) {
-      one.same.add(from);
+    if (LeaderlessMessage.DigestResponse.of(read.own).equals(dots) && !FETCH_ITEM.isTaken()) {
+      read.same.add(from);
     } else {
-      state.send(from, new LeaderlessMessage.ItemRequest(id, one.of.encodedKey()));
+      state.send(from, new LeaderlessMessage.ItemRequest(id, read.request.encodedKey()));
     }
   }
 
-  void itemIs(NodeId from, long id, Item item) {
-    PendingRead one = pending.get(id);
-    if (one != null && !one.same.contains(from)) {
-      one.different.put(from, item);
-      finishIfDone(id, one);
+  void receiveItem(NodeId from, long id, Item item) {
+    PendingRead read = pending.get(id);
+    if (read != null && !read.same.contains(from)) {
+      read.different.put(from, item);
+      finishIfDone(id, read);
     }
   }
 
-  private void finishIfDone(long id, PendingRead one) {
-    Item own = one.own;
-    int quorum = Defect.SKIP_READ_QUORUM.isPlanted() ? 1 : one.of.quorum();
-    List<NodeId> answered = answered(one);
-    if (own == null || !replicaSet.isQuorum(answered, quorum, one.handoffNodes)) {
+  private void finishIfDone(long id, PendingRead read) {
+    Item own = read.own;
+    int quorum = Defect.SKIP_READ_QUORUM.isPlanted() ? 1 : read.request.quorum();
+    List<NodeId> answered = responders(read);
+    if (own == null || !replicaSet.isQuorum(answered, quorum, read.handoffNodes)) {
       return;
     }
-    List<NodeId> counted = replicaSet.counted(answered, one.handoffNodes);
+    List<NodeId> counted = replicaSet.counted(answered, read.handoffNodes);
     pending.remove(id);
     Item merged = own;
-    for (Item item : one.different.values()) {
+    for (Item item : read.different.values()) {
       merged = merged.merge(item);
     }
     LeaderlessEffect.Read answer =
         new LeaderlessEffect.Read(
-            one.of.call(), state.start().rules().settle(merged), List.copyOf(one.asked), counted);
-    if (one.different.isEmpty()) {
+            read.request.call(),
+            state.start().rules().settle(merged),
+            List.copyOf(read.queried),
+            counted);
+    if (read.different.isEmpty()) {
       state.add(answer);
     } else {
-      repairing.begin(
-          id, new ReadRepair.Found(one.of, own, one.same, one.different, merged, answer));
+      readRepair.begin(
+          id, new ReadRepair.Found(read.request, own, read.same, read.different, merged, answer));
     }
   }
 
-  private List<NodeId> answered(PendingRead one) {
-    List<NodeId> answered = new ArrayList<>(one.asked.size());
-    if (one.own != null) {
+  private List<NodeId> responders(PendingRead read) {
+    List<NodeId> answered = new ArrayList<>(read.queried.size());
+    if (read.own != null) {
       answered.add(replicaSet.self());
     }
-    answered.addAll(one.same);
-    answered.addAll(one.different.keySet());
+    answered.addAll(read.same);
+    answered.addAll(read.different.keySet());
     return answered;
   }
 
   /// Queries the other replicas for each read that awaits a replica whose process has exited.
-  void ended(NodeId peer) {
+  void peerExited(NodeId peer) {
     for (Map.Entry<Long, PendingRead> each : List.copyOf(pending.entrySet())) {
-      PendingRead one = each.getValue();
-      if (one.asked.contains(peer) && !answered(one).contains(peer)) {
-        askEverybody(each.getKey(), one);
-        useHandoffNode(each.getKey(), one);
-        finishIfDone(each.getKey(), one);
+      PendingRead read = each.getValue();
+      if (read.queried.contains(peer) && !responders(read).contains(peer)) {
+        queryAll(each.getKey(), read);
+        useHandoffNode(each.getKey(), read);
+        finishIfDone(each.getKey(), read);
       }
     }
   }
@@ -217,20 +220,20 @@ final class ReadCoordinator {
   void reconfigure() {
     latencies.reconfigure(replicaSet.othersThatCount());
     List<LeaderlessEvent.Get> all = new ArrayList<>();
-    pending.values().forEach(one -> all.add(one.of));
+    pending.values().forEach(read -> all.add(read.request));
     pending.clear();
-    all.addAll(repairing.giveUp());
-    all.forEach(get -> begin(get));
+    all.addAll(readRepair.giveUp());
+    all.forEach(get -> start(get));
   }
 
-  void askAgain() {
+  void resendPending() {
     for (Map.Entry<Long, PendingRead> each : List.copyOf(pending.entrySet())) {
-      PendingRead one = each.getValue();
-      askEverybody(each.getKey(), one);
-      one.nextNanos = state.nowNanos() + config.resendNanos();
-      finishIfDone(each.getKey(), one);
+      PendingRead read = each.getValue();
+      queryAll(each.getKey(), read);
+      read.nextNanos = state.nowNanos() + config.resendNanos();
+      finishIfDone(each.getKey(), read);
     }
-    repairing.askAgain();
+    readRepair.askAgain();
     timerFired();
   }
 
@@ -240,73 +243,73 @@ final class ReadCoordinator {
     Iterator<Map.Entry<Long, PendingRead>> all = pending.entrySet().iterator();
     while (all.hasNext()) {
       Map.Entry<Long, PendingRead> entry = all.next();
-      PendingRead one = entry.getValue();
-      if (state.nowNanos() >= one.of.deadlineNanos()) {
+      PendingRead read = entry.getValue();
+      if (state.nowNanos() >= read.request.deadlineNanos()) {
         all.remove();
         state.add(
             new LeaderlessEffect.ReadFailed(
-                one.of.call(), List.copyOf(one.asked), List.copyOf(answered(one))));
+                read.request.call(), List.copyOf(read.queried), List.copyOf(responders(read))));
         continue;
       }
-      if (state.nowNanos() >= one.nextNanos) {
-        speculate(entry.getKey(), one);
+      if (state.nowNanos() >= read.nextNanos) {
+        speculate(entry.getKey(), read);
         late.add(entry.getKey());
       }
-      next = Math.min(next, Math.min(one.nextNanos, one.of.deadlineNanos()));
+      next = Math.min(next, Math.min(read.nextNanos, read.request.deadlineNanos()));
     }
     // Handoff nodes that have just started to count may already have responded.
     for (Long id : late) {
-      PendingRead one = pending.get(id);
-      if (one != null) {
-        finishIfDone(id, one);
+      PendingRead read = pending.get(id);
+      if (read != null) {
+        finishIfDone(id, read);
       }
     }
     if (next != Long.MAX_VALUE) {
       state.ensure(LeaderlessTimer.READS, next);
     }
-    repairing.timerFired();
+    readRepair.timerFired();
   }
 
-  ReadRepair repairing() {
-    return repairing;
+  ReadRepair readRepair() {
+    return readRepair;
   }
 
   /// Queries one more replica after a short delay, if the budget allows. After a longer delay,
   /// which indicates a failure, queries all of them.
-  private void speculate(long id, PendingRead one) {
+  private void speculate(long id, PendingRead read) {
     long enough = replicaSet.canHandOff() ? config.standInNanos() : config.resendNanos();
-    boolean wrong = state.nowNanos() - one.begunNanos >= enough;
-    for (NodeId replica : one.asked) {
-      if (!replica.equals(replicaSet.self()) && !answered(one).contains(replica)) {
-        latencies.unresponsive(replica, state.nowNanos() - one.begunNanos);
-        if (wrong) {
+    boolean isOverdue = state.nowNanos() - read.startNanos >= enough;
+    for (NodeId replica : read.queried) {
+      if (!replica.equals(replicaSet.self()) && !responders(read).contains(replica)) {
+        latencies.unresponsive(replica, state.nowNanos() - read.startNanos);
+        if (isOverdue) {
           state.unresponsive().unresponsive(replica);
         }
       }
     }
-    if (wrong) {
-      askEverybody(id, one);
-      useHandoffNode(id, one);
+    if (isOverdue) {
+      queryAll(id, read);
+      useHandoffNode(id, read);
     } else {
-      NodeId further = latencies.further(one.asked);
+      NodeId further = latencies.further(read.queried);
       if (further != null) {
-        ask(id, one, further);
+        query(id, read, further);
       }
     }
-    one.nextNanos =
+    read.nextNanos =
         state.nowNanos()
-            + (replicaSet.canHandOff() && !one.handoffNodes
+            + (replicaSet.canHandOff() && !read.handoffNodes
                 ? config.standInNanos()
                 : config.resendNanos());
   }
 
-  private void askEverybody(long id, PendingRead one) {
-    List<NodeId> answered = answered(one);
+  private void queryAll(long id, PendingRead read) {
+    List<NodeId> answered = responders(read);
     for (NodeId replica : replicaSet.nearOthers()) {
-      if (!one.asked.contains(replica)) {
-        ask(id, one, replica);
+      if (!read.queried.contains(replica)) {
+        query(id, read, replica);
       } else if (!answered.contains(replica)) {
-        state.send(replica, new LeaderlessMessage.DigestRequest(id, one.of.encodedKey()));
+        state.send(replica, new LeaderlessMessage.DigestRequest(id, read.request.encodedKey()));
       }
     }
   }

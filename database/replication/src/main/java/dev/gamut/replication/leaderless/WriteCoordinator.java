@@ -44,7 +44,7 @@ final class WriteCoordinator {
   private long latestId;
 
   private static final class Pending {
-    final Continuation.Write of;
+    final Continuation.Write request;
     final Write write;
     final List<NodeId> stored = new ArrayList<>(3);
 
@@ -56,8 +56,8 @@ final class WriteCoordinator {
     /// The id of the latest write at the time this one was last sent.
     long latestIdWhenSent;
 
-    Pending(Continuation.Write of, Write write) {
-      this.of = of;
+    Pending(Continuation.Write request, Write write) {
+      this.request = request;
       this.write = write;
     }
   }
@@ -70,28 +70,28 @@ final class WriteCoordinator {
   }
 
   /// Starts to replicate a write that is durable and applied locally.
-  void begin(Continuation.Write of, Write write) {
+  void start(Continuation.Write request, Write write) {
     long id = state.nextId();
-    Pending begun = new Pending(of, write);
+    Pending started = new Pending(request, write);
     latestId = id;
-    begun.latestIdWhenSent = id;
-    begun.stored.add(replicaSet.self());
+    started.latestIdWhenSent = id;
+    started.stored.add(replicaSet.self());
     for (NodeId replica : replicaSet.others()) {
       if (!replicaSet.isFar(replica) || !state.unresponsive().isAway(replica)) {
         state.send(replica, new LeaderlessMessage.WriteRequest(id, write));
       }
     }
-    if (replicaSet.canHandOff() && reachableReplicas() < of.quorum()) {
-      useHandoffNode(id, begun);
+    if (replicaSet.canHandOff() && reachableReplicas() < request.quorum()) {
+      useHandoffNode(id, started);
     }
-    if (isDone(begun)) {
+    if (isDone(started)) {
       return;
     }
-    boolean patient = begun.handoffNodes || !replicaSet.canHandOff();
+    boolean patient = started.handoffNodes || !replicaSet.canHandOff();
     long waitNanos = patient ? config.resendNanos() : config.standInNanos();
-    begun.resendNanos = state.nowNanos() + (EARLY_RESEND.isTaken() ? 1 : waitNanos);
-    pending.put(id, begun);
-    state.ensure(LeaderlessTimer.WRITES, Math.min(begun.resendNanos, of.deadlineNanos()));
+    started.resendNanos = state.nowNanos() + (EARLY_RESEND.isTaken() ? 1 : waitNanos);
+    pending.put(id, started);
+    state.ensure(LeaderlessTimer.WRITES, Math.min(started.resendNanos, request.deadlineNanos()));
   }
 
   int pendingWrites() {
@@ -107,53 +107,59 @@ final class WriteCoordinator {
   }
 
   /// Counts handoff nodes toward the write's quorum, and sends it to those that do not have it.
-  private void useHandoffNode(long id, Pending one) {
-    one.handoffNodes = true;
+  private void useHandoffNode(long id, Pending pendingWrite) {
+    pendingWrite.handoffNodes = true;
     for (NodeId fallback : replicaSet.handoffNodes()) {
-      if (!one.stored.contains(fallback)) {
-        state.send(fallback, new LeaderlessMessage.WriteRequest(id, one.write));
+      if (!pendingWrite.stored.contains(fallback)) {
+        state.send(fallback, new LeaderlessMessage.WriteRequest(id, pendingWrite.write));
       }
     }
   }
 
   void stored(NodeId from, long id) {
     highestAcknowledgedIds.merge(from, id, Math::max);
-    Pending one = pending.get(id);
-    boolean again = one != null && one.stored.contains(from);
+    Pending pendingWrite = pending.get(id);
+    boolean again = pendingWrite != null && pendingWrite.stored.contains(from);
     DefensiveBranch.DUPLICATE_ACKNOWLEDGMENT_IGNORED.takenIf(again);
-    if (one != null && !again) {
-      one.stored.add(from);
-      if (isDone(one)) {
+    if (pendingWrite != null && !again) {
+      pendingWrite.stored.add(from);
+      if (isDone(pendingWrite)) {
         pending.remove(id);
       }
     }
   }
 
-  private boolean isDone(Pending one) {
-    if (!replicaSet.isQuorum(one.stored, one.of.quorum(), one.handoffNodes)
-        || deduplication.lookups().leases.isHeld(one.write.sibling().name(), one.stored)) {
+  private boolean isDone(Pending pendingWrite) {
+    if (!replicaSet.isQuorum(
+            pendingWrite.stored, pendingWrite.request.quorum(), pendingWrite.handoffNodes)
+        || deduplication
+            .lookups()
+            .leases
+            .isHeld(pendingWrite.write.sibling().name(), pendingWrite.stored)) {
       return false;
     }
-    List<NodeId> counted = replicaSet.counted(one.stored, one.handoffNodes);
-    Version found = one.of.found();
-    Version version = found.equals(Version.NONE) ? one.write.sibling().version() : found;
-    state.add(new LeaderlessEffect.Written(one.of.call(), version, counted));
+    List<NodeId> counted = replicaSet.counted(pendingWrite.stored, pendingWrite.handoffNodes);
+    Version found = pendingWrite.request.found();
+    Version version = found.equals(Version.NONE) ? pendingWrite.write.sibling().version() : found;
+    state.add(new LeaderlessEffect.Written(pendingWrite.request.call(), version, counted));
     return true;
   }
 
   /// Stops waiting for a replica whose process has exited, if handoff nodes may stand in for it.
-  void ended(NodeId peer) {
+  void peerExited(NodeId peer) {
     state.unresponsive().unresponsive(peer);
-    for (Pending one : pending.values()) {
-      if (replicaSet.canHandOff() && !one.handoffNodes && !one.stored.contains(peer)) {
-        one.resendNanos = state.nowNanos();
+    for (Pending pendingWrite : pending.values()) {
+      if (replicaSet.canHandOff()
+          && !pendingWrite.handoffNodes
+          && !pendingWrite.stored.contains(peer)) {
+        pendingWrite.resendNanos = state.nowNanos();
       }
     }
     timerFired();
   }
 
-  void askAgain() {
-    pending.values().forEach(one -> one.resendNanos = state.nowNanos());
+  void resendPending() {
+    pending.values().forEach(pendingWrite -> pendingWrite.resendNanos = state.nowNanos());
     checkPending(pending.size());
   }
 
@@ -168,57 +174,61 @@ final class WriteCoordinator {
     Iterator<Map.Entry<Long, Pending>> all = pending.entrySet().iterator();
     while (all.hasNext()) {
       Map.Entry<Long, Pending> entry = all.next();
-      Pending one = entry.getValue();
+      Pending pendingWrite = entry.getValue();
       newer--;
-      if (state.nowNanos() >= one.of.deadlineNanos()) {
+      if (state.nowNanos() >= pendingWrite.request.deadlineNanos()) {
         all.remove();
-        deduplication.doubt(one.write.encodedKey(), one.write.sibling());
-        state.add(new LeaderlessEffect.WriteUnknown(one.of.call(), List.copyOf(one.stored)));
+        deduplication.doubt(pendingWrite.write.encodedKey(), pendingWrite.write.sibling());
+        state.add(
+            new LeaderlessEffect.WriteUnknown(
+                pendingWrite.request.call(), List.copyOf(pendingWrite.stored)));
         continue;
       }
-      if (state.nowNanos() >= one.resendNanos) {
-        resend(entry.getKey(), one, newer < probes);
-        if (isDone(one)) {
+      if (state.nowNanos() >= pendingWrite.resendNanos) {
+        resend(entry.getKey(), pendingWrite, newer < probes);
+        if (isDone(pendingWrite)) {
           all.remove();
           continue;
         }
       }
-      next = Math.min(next, Math.min(one.resendNanos, one.of.deadlineNanos()));
+      next =
+          Math.min(next, Math.min(pendingWrite.resendNanos, pendingWrite.request.deadlineNanos()));
     }
     if (next != Long.MAX_VALUE) {
       state.ensure(LeaderlessTimer.WRITES, next);
     }
   }
 
-  private void resend(long id, Pending one, boolean isProbe) {
-    one.resendNanos = state.nowNanos() + config.resendNanos();
-    boolean isSent = isProbe || isLost(one);
+  private void resend(long id, Pending pendingWrite, boolean isProbe) {
+    pendingWrite.resendNanos = state.nowNanos() + config.resendNanos();
+    boolean isSent = isProbe || isLost(pendingWrite);
     if (isSent) {
-      one.latestIdWhenSent = latestId;
+      pendingWrite.latestIdWhenSent = latestId;
     }
     for (NodeId replica : replicaSet.nearOthers()) {
-      if (!one.stored.contains(replica)) {
+      if (!pendingWrite.stored.contains(replica)) {
         state.unresponsive().unresponsive(replica);
         if (isSent) {
-          state.send(replica, new LeaderlessMessage.WriteRequest(id, one.write));
+          state.send(replica, new LeaderlessMessage.WriteRequest(id, pendingWrite.write));
         }
       }
     }
-    if (replicaSet.canHandOff() && (isSent || !one.handoffNodes)) {
-      useHandoffNode(id, one);
+    if (replicaSet.canHandOff() && (isSent || !pendingWrite.handoffNodes)) {
+      useHandoffNode(id, pendingWrite);
     }
   }
 
-  private boolean isLost(Pending one) {
-    return isSkipped(one, replicaSet.nearOthers())
-        || (one.handoffNodes && isSkipped(one, replicaSet.handoffNodes()));
+  private boolean isLost(Pending pendingWrite) {
+    return isSkipped(pendingWrite, replicaSet.nearOthers())
+        || (pendingWrite.handoffNodes && isSkipped(pendingWrite, replicaSet.handoffNodes()));
   }
 
   /// Returns whether one of the nodes has acknowledged a later write, but not this one.
-  private boolean isSkipped(Pending one, List<NodeId> nodes) {
+  private boolean isSkipped(Pending pendingWrite, List<NodeId> nodes) {
     for (NodeId node : nodes) {
-      if (!one.stored.contains(node)
-          && highestAcknowledgedIds.getOrDefault(node, Long.MIN_VALUE) > one.latestIdWhenSent) {
+      if (!pendingWrite.stored.contains(node)
+          && highestAcknowledgedIds.getOrDefault(node, Long.MIN_VALUE)
+              > pendingWrite.latestIdWhenSent) {
         return true;
       }
     }

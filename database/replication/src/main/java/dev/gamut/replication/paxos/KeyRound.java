@@ -48,7 +48,7 @@ final class KeyRound {
   final ArrayDeque<Operation> operations = new ArrayDeque<>();
 
   /// The ballot that this proposer decided last, unless another is known to have intervened.
-  @Nullable Ballot held;
+  @Nullable Ballot lastDecided;
 
   Ballot highest = Ballot.NONE;
   long id;
@@ -125,7 +125,7 @@ final class KeyRound {
   /// Returns the latest proposal that may have been decided but is not known to be, and so must be
   /// finished first. Proposals accepted before the latest known decision are settled: the proposer
   /// of that decision had a quorum of promises, and would have finished them.
-  PaxosMessage.@Nullable Promise doubtful() {
+  PaxosMessage.@Nullable Promise proposalInDoubt() {
     Ballot committed = Ballot.NONE;
     for (PaxosMessage.Promise promise : promises.values()) {
       Ballot known = promise.state().committed();
@@ -145,7 +145,7 @@ final class KeyRound {
   /// Discards promises that report a proposal as in doubt although another acceptor knows that it
   /// is settled everywhere. They predate the settlement, and that acceptor may since have discarded
   /// the outcome. Their senders are asked again.
-  void forgetOutdated() {
+  void discardOutdatedPromises() {
     long settledBelow = 0;
     for (PaxosMessage.Promise promise : promises.values()) {
       settledBelow = Math.max(settledBelow, promise.settledBelow());
@@ -187,7 +187,7 @@ final class KeyRound {
   }
 
   /// Returns whether the round is in a phase that a rejection aborts.
-  boolean isAsking() {
+  boolean isAbortable() {
     return phase == Phase.PREPARE || isAccepting();
   }
 

@@ -78,9 +78,9 @@ public final class Proposer {
   }
 
   public void step(PaxosEvent event, Now now, List<PaxosEffect> effects) {
-    begin(now, effects);
+    start(now, effects);
     switch (event) {
-      case PaxosEvent.Begin begun -> begin(begun);
+      case PaxosEvent.Begin begun -> start(begun);
       case PaxosEvent.Propose(long operation, Bytes proposal) ->
           propose(operation, KeyRound.Aim.OWN, proposal);
       case PaxosEvent.ProposeNothing(long operation, Bytes view) ->
@@ -97,11 +97,11 @@ public final class Proposer {
   /// Switches to another set of acceptors. Promises and acceptances of the previous set may not be
   /// a quorum of the new one, so every round restarts.
   public void reconfigure(Acceptors next, Now now, List<PaxosEffect> effects) {
-    begin(now, effects);
+    start(now, effects);
     acceptors = next;
-    keys.values().forEach(key -> key.held = null);
+    keys.values().forEach(key -> key.lastDecided = null);
     for (KeyRound key : List.copyOf(byRound.values())) {
-      if (key.isAsking()) {
+      if (key.isAbortable()) {
         prepare(key);
       } else {
         key.isVoid = true;
@@ -110,7 +110,7 @@ public final class Proposer {
     end();
   }
 
-  private void begin(Now stepNow, List<PaxosEffect> stepEffects) {
+  private void start(Now stepNow, List<PaxosEffect> stepEffects) {
     now = stepNow;
     effects = stepEffects;
   }
@@ -120,7 +120,7 @@ public final class Proposer {
     effects = List.of();
   }
 
-  private void begin(PaxosEvent.Begin begun) {
+  private void start(PaxosEvent.Begin begun) {
     KeyRound key = keys.computeIfAbsent(begun.key(), KeyRound::new);
     key.operations.add(new KeyRound.Operation(begun));
     byOperation.put(begun.operation(), key);
@@ -131,7 +131,7 @@ public final class Proposer {
 
   /// Starts the first queued operation of a key.
   private void next(KeyRound key) {
-    Ballot held = key.held;
+    Ballot held = key.lastDecided;
     Ballot following = held == null || BallotFloor.isBelow(held, floor) ? null : held.following();
     if (held == null || following == null || key.needsPromises() || PREPARE_AGAIN.isTaken()) {
       prepare(key);
@@ -149,7 +149,7 @@ public final class Proposer {
   }
 
   private void prepare(KeyRound key) {
-    key.held = null;
+    key.lastDecided = null;
     long roundMin = Math.max(Math.max(floor, unusedRound), now.wallMillis());
     Ballot ballot = key.highest.next(proposer, roundMin);
     newRound(key, ballot, ballot);
@@ -189,7 +189,7 @@ public final class Proposer {
     switch (answer) {
       case PaxosMessage.Promise promise -> promised(key, from, promise);
       case PaxosMessage.Accepted(_, Ballot ballot) -> accepted(key, from, ballot);
-      case PaxosMessage.Refused refused -> refused(key, from, refused);
+      case PaxosMessage.Refused refused -> rejected(key, from, refused);
       case PaxosMessage.Committed(_, Ballot ballot) -> {
         if (key.phase == KeyRound.Phase.COMMIT_HERE
             && from.equals(self)
@@ -205,12 +205,12 @@ public final class Proposer {
       return;
     }
     key.promises.put(from, promise);
-    key.forgetOutdated();
+    key.discardOutdatedPromises();
     if (!acceptors.isQuorum(key.promises.keySet())) {
       return;
     }
     key.roundTripNanos = now.monotonicNanos() - key.preparedAtNanos;
-    PaxosMessage.Promise doubtful = key.doubtful();
+    PaxosMessage.Promise doubtful = key.proposalInDoubt();
     if (doubtful == null) {
       effects.add(key.choose(key.views()));
     } else {
@@ -247,7 +247,7 @@ public final class Proposer {
   /// Returns whether a new operation on a key can probably skip the prepare phase.
   public boolean mayContinue(Bytes key) {
     KeyRound round = keys.get(key);
-    return round != null && (round.held != null || !round.operations.isEmpty());
+    return round != null && (round.lastDecided != null || !round.operations.isEmpty());
   }
 
   private KeyRound choosing(long operation) {
@@ -273,7 +273,7 @@ public final class Proposer {
     boolean here = key.phase == KeyRound.Phase.ACCEPT_HERE;
     key.phase = KeyRound.Phase.ACCEPT;
     if (key.refusals == 0 && PREEMPTED.isTaken()) {
-      pause(key);
+      backOff(key);
     } else if (acceptors.isQuorum(key.accepted)) {
       decided(key);
     } else if (here) {
@@ -306,7 +306,7 @@ public final class Proposer {
     if (key.aim == KeyRound.Aim.OWN) {
       reportOutcome(key);
     }
-    key.held = key.isVoid ? null : key.ballot;
+    key.lastDecided = key.isVoid ? null : key.ballot;
     proceed(key);
   }
 
@@ -352,25 +352,25 @@ public final class Proposer {
     }
   }
 
-  private void refused(KeyRound key, NodeId from, PaxosMessage.Refused refused) {
+  private void rejected(KeyRound key, NodeId from, PaxosMessage.Refused refused) {
     Ballot promised = refused.promised();
     key.highest = promised.compareTo(key.highest) > 0 ? promised : key.highest;
-    if (!key.isAsking() || !refused.ballot().equals(key.ballot)) {
+    if (!key.isAbortable() || !refused.ballot().equals(key.ballot)) {
       return;
     }
     if (promised.compareTo(key.ballot) > 0) {
       if (key.phase == KeyRound.Phase.PREPARE && !from.equals(self)) {
         key.roundTripNanos = now.monotonicNanos() - key.preparedAtNanos;
       }
-      pause(key);
+      backOff(key);
     } else if (key.isStuck(from, self, acceptors)) {
       // The acceptor only lacks the decision that this round continues, so no backoff is needed.
       prepare(key);
     }
   }
 
-  private void pause(KeyRound key) {
-    key.held = null;
+  private void backOff(KeyRound key) {
+    key.lastDecided = null;
     key.isContended = true;
     key.phase = KeyRound.Phase.PAUSE;
     long limit = Math.max(config.backoffNanosMax(), BACKOFF_ROUND_TRIPS * key.roundTripNanos);

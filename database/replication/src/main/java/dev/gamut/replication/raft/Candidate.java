@@ -29,7 +29,7 @@ final class Candidate {
   void timerFired() {
     if (state.nowNanos() < state.electionDeadlineNanos) {
       state.ensureElectionTimer();
-    } else if (state.leader != null && state.excusesSilence()) {
+    } else if (state.leader != null && state.ignoresTimeout()) {
       state.leaderContactNanos = state.nowNanos();
       state.electionAfterTimeout();
     } else if (state.isPromotable()) {

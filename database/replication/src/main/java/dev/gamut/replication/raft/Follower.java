@@ -140,7 +140,7 @@ final class Follower {
     DefensiveBranch.CONFLICTING_ENTRIES_TRUNCATED.taken();
     state.log.truncateFrom(index);
     state.durability.truncatedFrom(index);
-    state.follow(state.members.truncateFrom(index));
+    state.adoptMembers(state.members.truncateFrom(index));
   }
 
   private void learnCommit(long leaderCommit) {

@@ -123,7 +123,8 @@ final class Followers {
 
   /// What a list that is not committed yet has to wait for: where a majority was all voters, a
   /// replica that lost its log votes for whoever goes by that list. So all of them have to know of
-  /// the next one. Who recovers learns of it before it takes part again, see [Leader#ownCommit].
+  /// the next one. Who recovers learns of it before it takes part again, see
+  /// [Leader#recoveryCommitIndex].
   long matchOfReplaced(long own) {
     Quorum members = members();
     if (!members.replacesAll()) {

@@ -55,17 +55,17 @@ final class Heartbeats {
     followers.forEach(
         follower -> {
           long due = follower.sentNanos() + state.config.commitNoticeNanos();
-          if (follower.toldCommit < state.commit && due <= now) {
+          if (follower.sentCommit < state.commit && due <= now) {
             send(follower);
-          } else if (follower.toldCommit < state.commit) {
+          } else if (follower.sentCommit < state.commit) {
             noticeDueNanos = Math.min(noticeDueNanos, due);
           }
         });
   }
 
   void send(Progress follower) {
-    follower.toldCommit = state.commit;
-    follower.heartbeatLeaves(readIndex.latest());
+    follower.sentCommit = state.commit;
+    follower.heartbeatSent(readIndex.latest());
     state.send(
         follower.node,
         new Heartbeat(

@@ -65,7 +65,7 @@ final class Leader {
 
   // Starting and ending leadership.
 
-  void begin() {
+  void start() {
     long last = state.log.lastIndex();
     state.ownFirstIndex = last + 1;
     followers.begin(state.quorum, last, state.nowNanos());
@@ -77,10 +77,10 @@ final class Leader {
     watchQuorum(state.nowNanos());
     times.beginLeading();
     backlog.begin(last, state.nowNanos());
-    append(inbox.begin());
+    append(inbox.firstEntry());
   }
 
-  void end() {
+  void stop() {
     readIndex.endLeading(state.leader);
     followers.forEach(snapshots::detach);
     followers.clear();
@@ -89,7 +89,7 @@ final class Leader {
   }
 
   void propose(List<Proposal> proposals) {
-    append(inbox.take(proposals, uncommitted));
+    append(inbox.accept(proposals, uncommitted));
   }
 
   void changeMember(NodeId node, MemberRole role, @Nullable NodeId replaced) {
@@ -101,7 +101,7 @@ final class Leader {
     if (refusal == null) {
       Membership next = present.toward(node, role, replaced);
       if (!next.isMember(node)) {
-        append(inbox.gone(followers.of(node)));
+        append(inbox.removed(followers.of(node)));
       }
       append(inbox.members(next));
     } else {
@@ -111,20 +111,20 @@ final class Leader {
 
   /// Aligns the followers with the current membership. Called after every step, so that no follower
   /// is removed while its response is being handled.
-  void followMembers() {
+  void syncFollowers() {
     if (!followers.areOf(state.quorum)) {
       long last = state.log.lastIndex();
       followers
           .follow(state.quorum, last, state.nowNanos(), readIndex.latest())
           .forEach(snapshots::end);
-      followers.forEach(replicator::feed);
-      countCopies();
+      followers.forEach(replicator::replicate);
+      advanceCommit();
     }
   }
 
   /// Records a follower's conflicting entries in this log. The follower discards them once that
   /// record is durable.
-  private void lost(NodeId from, LostTail tail) {
+  private void recordLostTail(NodeId from, LostTail tail) {
     append(inbox.lost(tail.entries()));
     Entry last = tail.entries().getLast();
     LostTailTaken taken = new LostTailTaken(state.term, last.index(), last.term());
@@ -141,9 +141,9 @@ final class Leader {
     uncommitted.add(state.log.lastIndex(), entries.bytes());
     backlog.appended(state.log.lastIndex(), entries.bytes());
     state.persist(entries);
-    followers.forEach(replicator::feed);
+    followers.forEach(replicator::replicate);
     if (Defect.LEADER_COUNTS_ITSELF_EARLY.isPlanted()) {
-      countCopies();
+      advanceCommit();
     }
   }
 
@@ -151,22 +151,22 @@ final class Leader {
 
   /// Handles a follower's report of its progress. The reports of a recovering follower do not count
   /// toward a majority, and neither do those that it sent before it lost its log.
-  void take(NodeId from, FollowerResponse message) {
-    if (message instanceof NonVotingResponse || isOfNow(from, message)) {
-      hand(from, message);
+  void receive(NodeId from, FollowerResponse message) {
+    if (message instanceof NonVotingResponse || isCurrent(from, message)) {
+      dispatch(from, message);
     }
   }
 
-  private void hand(NodeId from, FollowerResponse message) {
+  private void dispatch(NodeId from, FollowerResponse message) {
     switch (message) {
       case AppendEntriesAccepted appended -> appended(from, appended);
-      case AppendEntriesRejected refused -> refused(from, refused);
-      case HeartbeatResponse response -> heartbeatAnswered(from, response);
-      case InstallSnapshotResponse response -> chunkAnswered(from, response);
-      case LostTail tail -> lost(from, tail);
+      case AppendEntriesRejected rejected -> rejected(from, rejected);
+      case HeartbeatResponse response -> handleHeartbeatResponse(from, response);
+      case InstallSnapshotResponse response -> handleChunkResponse(from, response);
+      case LostTail tail -> recordLostTail(from, tail);
       case NonVotingResponse(FollowerResponse answer) -> {
         recovering(from);
-        hand(from, answer);
+        dispatch(from, answer);
       }
     }
   }
@@ -185,13 +185,13 @@ final class Leader {
 
   /// Returns whether a voting response is current, rather than sent before the follower lost its
   /// log.
-  private boolean isOfNow(NodeId from, FollowerResponse answer) {
+  private boolean isCurrent(NodeId from, FollowerResponse answer) {
     Progress follower = followers.of(from);
     if (follower == null || follower.counted) {
       return true;
     }
-    if (follower.speaksOfNow(answer.round())) {
-      countCopies();
+    if (follower.isCurrentResponse(answer.round())) {
+      advanceCommit();
     }
     return follower.counted;
   }
@@ -203,11 +203,11 @@ final class Leader {
   /// In a group that reports lost writes, it is also 0 until a majority has the entry that records
   /// the replica's loss. Once the replica has recovered, no later leader would learn of that loss.
   /// The replica must then have that entry too: it may have lost it again since acknowledging it.
-  long ownCommit(NodeId recovering) {
+  long recoveryCommitIndex(NodeId recovering) {
     Progress follower = followers.of(recovering);
     long required = state.commit;
     if (state.config.reportsTails() && follower != null && follower.hasLostLog) {
-      if (!followers.haveJoinOf(follower, ownCopy())) {
+      if (!followers.haveJoinOf(follower, ownMatchIndex())) {
         return 0;
       }
       required = Math.max(required, follower.joinedIndex);
@@ -222,7 +222,7 @@ final class Leader {
       acknowledged(follower, message.matchIndex());
       append(inbox.joined(follower));
       confirmRounds(follower, message.round());
-      replicator.feed(follower);
+      replicator.replicate(follower);
       transfer.maybeTell(follower);
     }
   }
@@ -233,7 +233,7 @@ final class Leader {
         "a follower has entry %d, the leader only %d",
         index,
         state.log.lastIndex());
-    boolean news = index > follower.matchIndex;
+    boolean hasAdvanced = index > follower.matchIndex;
     boolean hasEnough = index >= Math.max(follower.nextIndex, state.log.baseIndex());
     follower.acknowledged(index);
     switch (follower.stage) {
@@ -250,12 +250,12 @@ final class Leader {
         }
       }
     }
-    if (news && (follower.voter || state.quorum.replacesAll())) {
-      countCopies();
+    if (hasAdvanced && (follower.voter || state.quorum.replacesAll())) {
+      advanceCommit();
     }
   }
 
-  private void refused(NodeId from, AppendEntriesRejected message) {
+  private void rejected(NodeId from, AppendEntriesRejected message) {
     Progress follower = contacted(from);
     if (follower == null) {
       return;
@@ -274,17 +274,17 @@ final class Leader {
       snapshots.begin(follower);
     } else if (follower.stage == Stage.REPLICATE) {
       if (message.prevIndex() > follower.matchIndex) {
-        replicator.startOver(follower);
+        replicator.restartProbing(follower);
       }
     } else if (message.prevIndex() == follower.nextIndex - 1) {
       long hint = Math.min(message.hintIndex(), message.prevIndex() - 1);
       long common = state.log.lastIndexUpToTerm(hint, message.hintTerm());
       follower.probeFrom(Math.max(common, follower.matchIndex) + 1);
-      replicator.feed(follower);
+      replicator.replicate(follower);
     }
   }
 
-  private void heartbeatAnswered(NodeId from, HeartbeatResponse message) {
+  private void handleHeartbeatResponse(NodeId from, HeartbeatResponse message) {
     Progress follower = contacted(from);
     if (follower == null) {
       return;
@@ -293,21 +293,21 @@ final class Leader {
     if (message.matchIndex() > follower.matchIndex) {
       acknowledged(follower, message.matchIndex());
       append(inbox.joined(follower));
-      replicator.feed(follower);
+      replicator.replicate(follower);
     }
     boolean lost =
-        follower.tellsOfLoss(
+        follower.indicatesLoss(
             message.round(),
             message.receivedIndex(),
             state.nowNanos(),
             state.config.heartbeatNanos());
     switch (follower.stage) {
-      case PROBE -> replicator.heard(follower, message.receivedIndex(), lost);
+      case PROBE -> replicator.handleProbeResponse(follower, message.receivedIndex(), lost);
       case REPLICATE -> {
         if (lost) {
           long known = Math.max(message.receivedIndex(), follower.matchIndex);
           follower.probeFrom(known + 1);
-          replicator.feed(follower);
+          replicator.replicate(follower);
         }
       }
       case SNAPSHOT -> snapshots.heartbeatAnswered(follower);
@@ -315,7 +315,7 @@ final class Leader {
     transfer.maybeTell(follower);
   }
 
-  private void chunkAnswered(NodeId from, InstallSnapshotResponse message) {
+  private void handleChunkResponse(NodeId from, InstallSnapshotResponse message) {
     Progress follower = contacted(from);
     if (follower != null) {
       snapshots.answered(follower, message.snapshotId(), message.nextChunk());
@@ -336,13 +336,13 @@ final class Leader {
   void peerEnded(NodeId peer) {
     Progress follower = followers.of(peer);
     if (follower != null && follower.stage == Stage.REPLICATE) {
-      follower.probeWhenHeard();
+      follower.probeAfterResponse();
     }
   }
 
   /// Counts the leader's own copy of the entries that have become durable.
   void persisted() {
-    countCopies();
+    advanceCommit();
   }
 
   private @Nullable Progress contacted(NodeId from) {
@@ -357,9 +357,9 @@ final class Leader {
 
   /// Advances the commit index. Only entries of the leader's own term are committed by counting
   /// replicas, and they commit all earlier ones (§3.6.2 and figure 3.7; §5.4.2 of the paper).
-  private void countCopies() {
-    long copies = followers.agreed(follower -> follower.matchIndex, ownCopy(), 0);
-    long agreed = Math.min(copies, followers.matchOfReplaced(ownCopy()));
+  private void advanceCommit() {
+    long copies = followers.agreed(follower -> follower.matchIndex, ownMatchIndex(), 0);
+    long agreed = Math.min(copies, followers.matchOfReplaced(ownMatchIndex()));
     boolean own = agreed >= state.ownFirstIndex || Defect.COMMIT_OLDER_TERM.isPlanted();
     DefensiveBranch.OLDER_TERM_NOT_COMMITTED.takenIf(agreed > state.commit && !own);
     if (agreed > state.commit && own) {
@@ -367,7 +367,7 @@ final class Leader {
       state.advanceCommit(agreed);
       if (isChangePending) {
         // A departing voter may now receive its removal, see Replicator.lastSendable.
-        followers.forEach(replicator::feed);
+        followers.forEach(replicator::replicate);
       }
       heartbeats.committed();
       startWaitingReads();
@@ -376,7 +376,7 @@ final class Leader {
     applier.run();
   }
 
-  private long ownCopy() {
+  private long ownMatchIndex() {
     return Defect.LEADER_COUNTS_ITSELF_EARLY.isPlanted()
         ? state.log.lastIndex()
         : state.durability.durableIndex();
@@ -387,17 +387,17 @@ final class Leader {
   void readRequested(long id, boolean isUrgent) {
     readIndex.requested(id);
     if (isUrgent || readIndex.wantsRound()) {
-      beginRound();
+      startRound();
     }
   }
 
   private void startWaitingReads() {
     if (readIndex.wantsRound()) {
-      beginRound();
+      startRound();
     }
   }
 
-  private void beginRound() {
+  private void startRound() {
     readIndex.begin();
     followers.forEach(heartbeats::send);
     if (state.quorum.isSelfEnough()) {
@@ -421,7 +421,7 @@ final class Leader {
   void heartbeatTimerFired() {
     heartbeats.timerFired(
         () -> {
-          beginRound();
+          startRound();
           backlog.beat(followers.slowestMatch(), state.nowNanos());
           retention.update(followers, backlog);
         });
@@ -436,10 +436,10 @@ final class Leader {
     long since = now - state.config.electionTimeoutMinNanos() - state.roundTripNanos;
     long contact = followers.agreed(follower -> follower.contactNanos, now, since);
     boolean silent = contact <= since;
-    state.excused &= silent;
+    state.timeoutIgnored &= silent;
     watchQuorum(silent ? now : contact);
-    if (silent && state.excusesSilence()) {
-      beginRound();
+    if (silent && state.ignoresTimeout()) {
+      startRound();
       return false;
     }
     DefensiveBranch.LEADER_LOST_QUORUM.takenIf(silent);
@@ -460,7 +460,7 @@ final class Leader {
     }
     transfer.begin(follower);
     state.ensure(RaftTimer.ELECTION, transfer.deadlineNanos());
-    replicator.feed(follower);
+    replicator.replicate(follower);
     transfer.maybeTell(follower);
   }
 

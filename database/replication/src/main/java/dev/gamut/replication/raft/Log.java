@@ -96,7 +96,7 @@ final class Log {
     runs.append(entry.index(), entry.term());
     lastIndex = entry.index();
     lastTerm = entry.term();
-    reached(entry.time());
+    advanceTime(entry.time());
   }
 
   void truncateFrom(long index) {
@@ -125,11 +125,11 @@ final class Log {
     runs.truncateFrom(0);
     cache.reset(lastIndex + 1);
     sliced = Entries.NONE;
-    reached(point.time());
+    advanceTime(point.time());
   }
 
   /// Ensures that future entries have timestamps later than the given time.
-  void reached(HybridTime time) {
+  void advanceTime(HybridTime time) {
     if (time.compareTo(lastTime()) > 0) {
       lastTime = time.value();
     }

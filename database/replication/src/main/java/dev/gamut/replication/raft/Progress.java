@@ -38,7 +38,7 @@ final class Progress {
   long loadingFrom;
 
   /// The commit index in the most recent heartbeat.
-  long toldCommit;
+  long sentCommit;
 
   /// The first entry that it needs after its snapshot, see [LogRetention].
   long firstRetained = LogRetention.NONE;
@@ -114,26 +114,26 @@ final class Progress {
 
   /// Returns whether a voting response is current. The first such response shows that the follower
   /// has recovered.
-  boolean speaksOfNow(long round) {
+  boolean isCurrentResponse(long round) {
     counted |= round >= countsFromRound;
     return counted;
   }
 
   void probeFrom(long index) {
-    begin(Stage.PROBE, index);
+    enterStage(Stage.PROBE, index);
   }
 
   /// Sends nothing more until the follower responds to a heartbeat.
-  void probeWhenHeard() {
-    begin(Stage.PROBE, matchIndex + 1);
+  void probeAfterResponse() {
+    enterStage(Stage.PROBE, matchIndex + 1);
     probing = true;
   }
 
   void replicateFrom(long index) {
-    begin(Stage.REPLICATE, index);
+    enterStage(Stage.REPLICATE, index);
   }
 
-  private void begin(Stage next, long index) {
+  private void enterStage(Stage next, long index) {
     stage = next;
     nextIndex = index;
     inflight.clear();
@@ -153,7 +153,7 @@ final class Progress {
   }
 
   /// Records which entries were sent before the heartbeat of this round.
-  void heartbeatLeaves(long round) {
+  void heartbeatSent(long round) {
     if (markedRound < 0) {
       markedRound = round;
       markedIndex = sentIndex;
@@ -164,7 +164,7 @@ final class Progress {
   /// Returns whether a heartbeat response that reports only `receivedIndex` indicates lost entries.
   /// It does only after a delay that grows with each loss: heartbeats can overtake entries, and a
   /// slow link must not receive everything twice.
-  boolean tellsOfLoss(long round, long receivedIndex, long nowNanos, long patienceNanos) {
+  boolean indicatesLoss(long round, long receivedIndex, long nowNanos, long patienceNanos) {
     if (markedRound < 0 || round < markedRound) {
       return false;
     }

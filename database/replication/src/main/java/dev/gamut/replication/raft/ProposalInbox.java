@@ -42,7 +42,7 @@ final class ProposalInbox {
   }
 
   /// Returns the first entry of a term, through which the leader can commit earlier entries.
-  Entries begin() {
+  Entries firstEntry() {
     if (!state.config.reportsTails()) {
       return entry(Entry.Kind.NOOP, Bytes.EMPTY);
     }
@@ -67,7 +67,7 @@ final class ProposalInbox {
 
   /// Returns an entry for a member that is removed before it has joined this term, and that will
   /// therefore never report its entries.
-  Entries gone(@Nullable Progress follower) {
+  Entries removed(@Nullable Progress follower) {
     return follower == null || follower.joined || !state.config.reportsTails()
         ? Entries.NONE
         : joined(Joined.of(follower.node, true));
@@ -87,7 +87,7 @@ final class ProposalInbox {
   }
 
   /// Returns the entries for a batch of proposals, which are persisted and replicated together.
-  Entries take(List<Proposal> proposals, InflightBytes uncommitted) {
+  Entries accept(List<Proposal> proposals, InflightBytes uncommitted) {
     Entry[] entries = new Entry[proposals.size()];
     long budget = state.config.uncommittedBytesMax() - uncommitted.bytes();
     long bytes = 0;
@@ -107,7 +107,7 @@ final class ProposalInbox {
           new RaftEffect.ProposalAppended(proposal.id(), entry.index(), state.term, entry.time()));
       count++;
     }
-    refuse(proposals, count);
+    reject(proposals, count);
     if (count == 0) {
       return Entries.NONE;
     }
@@ -138,7 +138,7 @@ final class ProposalInbox {
     return new Entries(entries, bytes);
   }
 
-  private void refuse(List<Proposal> proposals, int from) {
+  private void reject(List<Proposal> proposals, int from) {
     ProposalRefusal reason =
         transfer.isUnderWay() ? ProposalRefusal.TRANSFERRING : ProposalRefusal.TOO_MUCH_UNCOMMITTED;
     for (int i = from; i < proposals.size(); i++) {

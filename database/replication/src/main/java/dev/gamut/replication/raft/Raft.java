@@ -120,7 +120,7 @@ public final class Raft {
     state.effects = effects;
     handle(event);
     if (isLeader()) {
-      leading.followMembers();
+      leading.syncFollowers();
     }
     if (state.behind) {
       recovery.proceed();
@@ -313,7 +313,7 @@ public final class Raft {
       case TimeoutNow _ -> candidate.timeoutNow();
       case LostTailTaken taken -> tail.taken(taken);
       case RequestVoteResponse response -> candidate.voteAnswered(from, response);
-      case FollowerResponse answer when isLeader() -> leading.take(from, answer);
+      case FollowerResponse answer when isLeader() -> leading.receive(from, answer);
       case SnapshotDeferred deferred when isLeader() -> leading.snapshotDeferred(from, deferred);
       case SnapshotDeferred _,
           PreVote _,

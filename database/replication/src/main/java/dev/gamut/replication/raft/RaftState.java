@@ -47,7 +47,7 @@ final class RaftState {
   final NodeId self;
   final RaftConfig config;
 
-  /// Modified only by [#follow].
+  /// Modified only by [#adoptMembers].
   MemberLists members;
 
   /// The quorum rule of the current membership.
@@ -58,7 +58,7 @@ final class RaftState {
   final DurableCommit durableCommit = new DurableCommit();
 
   /// When each timer was scheduled to fire; [#NEVER] for one that is not set.
-  private final long[] setFor = new long[RaftTimer.values().length];
+  private final long[] timerDeadlines = new long[RaftTimer.values().length];
 
   /// How late the most recent timer fired.
   private long lateNanos;
@@ -83,7 +83,7 @@ final class RaftState {
   /// The end of the log that was discarded for that snapshot, unless the replica was behind;
   /// otherwise null. The replica still votes by this position, because its entries up to there may
   /// have counted toward a majority.
-  @Nullable SnapshotPoint givenUp;
+  @Nullable SnapshotPoint discardedLogEnd;
 
   /// Whether this replica has lost entries that it had acknowledged. It neither votes nor counts
   /// toward a majority until it has recovered, see [Recovery]. The node stores this flag across
@@ -104,7 +104,7 @@ final class RaftState {
 
   /// This follower's election timeout. It is chosen once per leader, because every message from the
   /// leader postpones the deadline.
-  long patienceNanos;
+  long leaderTimeoutNanos;
 
   /// See [Raft#setRoundTrip].
   long roundTripNanos;
@@ -116,7 +116,7 @@ final class RaftState {
 
   /// Whether a timeout was ignored because this node had stalled, and no peer has responded since.
   /// Only one timeout in a row is ignored.
-  boolean excused;
+  boolean timeoutIgnored;
 
   /// The time of the current step.
   Now now;
@@ -135,7 +135,7 @@ final class RaftState {
   private RaftEffect.@Nullable RoleChanged announced;
 
   RaftState(InitialState start, Now now) {
-    Arrays.fill(setFor, NEVER);
+    Arrays.fill(timerDeadlines, NEVER);
     self = start.self();
     config = start.config();
     log = new Log(start);
@@ -145,8 +145,8 @@ final class RaftState {
     vote = start.hardState().vote();
     blank = start.standing() == InitialState.Standing.BLANK;
     installing = start.standing() == InitialState.Standing.INSTALLING;
-    givenUp = start.givenUp();
-    behind = start.standing() != InitialState.Standing.WHOLE && givenUp == null;
+    discardedLogEnd = start.givenUp();
+    behind = start.standing() != InitialState.Standing.WHOLE && discardedLogEnd == null;
     long known = Math.min(start.hardState().commit(), start.lastIndex());
     commit = Math.max(known, start.appliedIndex());
     emittedCommit = commit;
@@ -199,19 +199,19 @@ final class RaftState {
     Invariant.check(index <= log.lastIndex(), "commit %d, last %d", index, log.lastIndex());
     commit = Math.max(commit, index);
     if (members.pending() != null) {
-      follow(members.commit(commit));
+      adoptMembers(members.commit(commit));
     }
   }
 
   void append(Entry entry) {
     log.append(entry);
     if (entry.kind() == Entry.Kind.MEMBERS) {
-      follow(members.append(MemberLists.Listed.of(entry)));
+      adoptMembers(members.append(MemberLists.Listed.of(entry)));
     }
   }
 
   /// Adopts another membership. It is persisted with the next entries, or at the end of the step.
-  void follow(MemberLists next) {
+  void adoptMembers(MemberLists next) {
     if (!next.equals(members)) {
       members = next;
       boolean late = Defect.USE_COMMITTED_MEMBERS.isPlanted();
@@ -297,8 +297,8 @@ final class RaftState {
   }
 
   /// Sends a message only after the state that it reports is durable.
-  void sendOncePersisted(NodeId to, RaftMessage message, Defect hurry) {
-    if (hurry.isPlanted()) {
+  void sendOncePersisted(NodeId to, RaftMessage message, Defect earlySend) {
+    if (earlySend.isPlanted()) {
       send(to, message);
       return;
     }
@@ -328,10 +328,10 @@ final class RaftState {
   /// own loop must have stalled, for example on an overloaded machine. Messages from peers may then
   /// be waiting unread. Returns true only once in a row, so that a node that is always late does
   /// not wait indefinitely for a dead leader.
-  boolean excusesSilence() {
-    boolean excuses = !excused && lateNanos >= config.heartbeatNanos() / 2;
-    excused |= excuses;
-    return excuses;
+  boolean ignoresTimeout() {
+    boolean ignores = !timeoutIgnored && lateNanos >= config.heartbeatNanos() / 2;
+    timeoutIgnored |= ignores;
+    return ignores;
   }
 
   void electionIn(long fromNanos, long toNanos) {
@@ -340,9 +340,9 @@ final class RaftState {
   }
 
   void electionAfterTimeout() {
-    patienceNanos =
+    leaderTimeoutNanos =
         entropy.between(config.electionTimeoutMinNanos(), config.electionTimeoutMaxNanos());
-    electionDeadlineNanos = nowNanos() + patienceNanos + roundTripNanos;
+    electionDeadlineNanos = nowNanos() + leaderTimeoutNanos + roundTripNanos;
     ensureElectionTimer();
   }
 
@@ -355,8 +355,8 @@ final class RaftState {
   /// Ensures that a timer fires no later than the given time. Only an earlier deadline reschedules
   /// it. A postponed deadline costs nothing, because a timer that fires early is set again.
   void ensure(RaftTimer timer, long atNanos) {
-    if (atNanos < setFor[timer.ordinal()]) {
-      setFor[timer.ordinal()] = atNanos;
+    if (atNanos < timerDeadlines[timer.ordinal()]) {
+      timerDeadlines[timer.ordinal()] = atNanos;
       effects.add(new RaftEffect.SetTimer(timer, atNanos));
     }
   }
@@ -364,14 +364,14 @@ final class RaftState {
   /// Returns whether a timer that has fired is due. One that is early, because of clock granularity
   /// or because it was replaced, is set again, since the node may no longer have it scheduled.
   boolean fired(RaftTimer timer) {
-    long at = setFor[timer.ordinal()];
+    long at = timerDeadlines[timer.ordinal()];
     if (nowNanos() < at) {
       if (at != NEVER) {
         effects.add(new RaftEffect.SetTimer(timer, at));
       }
       return false;
     }
-    setFor[timer.ordinal()] = NEVER;
+    timerDeadlines[timer.ordinal()] = NEVER;
     lateNanos = nowNanos() - at;
     return true;
   }

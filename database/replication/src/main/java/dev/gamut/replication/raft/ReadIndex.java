@@ -83,7 +83,7 @@ final class ReadIndex {
       if (state.config.reportsTails()) {
         // Clocks may be set back: what is not acknowledged yet must not seem to be older.
         closes = state.log.lastIndex();
-        state.log.reached(start);
+        state.log.advanceTime(start);
       }
       unconfirmed.add(new Round(latest, state.commit, closes, start, waiting));
       waiting = 0;

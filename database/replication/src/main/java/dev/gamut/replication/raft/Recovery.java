@@ -158,7 +158,7 @@ public final class Recovery {
 
   void answered(NodeId from, RecoveryResponse response) {
     if (state.behind) {
-      state.follow(state.members.learn(response.members()));
+      state.adoptMembers(state.members.learn(response.members()));
     }
     int slot = state.quorum.slotOf(from);
     if (response.blank() && nonces.contains(response.nonce())) {
@@ -197,7 +197,7 @@ public final class Recovery {
             state.behind,
             holdsNothing(),
             leads,
-            leads ? leading.ownCommit(from) : 0,
+            leads ? leading.recoveryCommitIndex(from) : 0,
             state.members.told());
     state.sendOncePersisted(from, answer, Defect.VOTE_BEFORE_PERSIST);
   }

@@ -26,7 +26,7 @@ final class Replicator {
   }
 
   /// Sends a follower whatever its stage and flow control allow.
-  void feed(Progress follower) {
+  void replicate(Progress follower) {
     switch (follower.stage) {
       case PROBE -> probe(follower);
       case REPLICATE -> stream(follower);
@@ -36,7 +36,7 @@ final class Replicator {
 
   /// Handles a heartbeat response in `PROBE`. It reports up to where the logs match, if the
   /// follower knows that yet.
-  void heard(Progress follower, long receivedIndex, boolean lost) {
+  void handleProbeResponse(Progress follower, long receivedIndex, boolean lost) {
     if (receivedIndex == 0 && state.nowNanos() < follower.snapshotRetryNanos) {
       // It waits for a snapshot and would reject any entries.
       return;
@@ -46,13 +46,13 @@ final class Replicator {
     } else if (lost) {
       follower.probing = false;
     }
-    feed(follower);
+    replicate(follower);
   }
 
   /// Treats all unacknowledged entries as lost, and probes again after the match index.
-  void startOver(Progress follower) {
+  void restartProbing(Progress follower) {
     follower.probeFrom(follower.matchIndex + 1);
-    feed(follower);
+    replicate(follower);
   }
 
   void loaded(Progress follower, long from, List<Entry> entries) {
@@ -67,12 +67,12 @@ final class Replicator {
       snapshots.begin(follower);
       return;
     }
-    if (follower.nextIndex == from && isOurs(from, entries)) {
+    if (follower.nextIndex == from && matchesLog(from, entries)) {
       int count = (int) Math.min(entries.size(), lastSendable(follower) + 1 - from);
       List<Entry> sendable = entries.subList(0, count);
       send(follower, sendable, bytesOf(sendable));
     }
-    feed(follower);
+    replicate(follower);
   }
 
   /// Returns the last index that may be sent to a follower.
@@ -117,8 +117,8 @@ final class Replicator {
   private void sendNext(Progress follower) {
     long next = follower.nextIndex;
     if (next == 1 && mustWait(follower)) {
-      follower.probeWhenHeard();
-    } else if (next <= state.log.baseIndex() || beginsBySnapshot(next)) {
+      follower.probeAfterResponse();
+    } else if (next <= state.log.baseIndex() || needsInitialSnapshot(next)) {
       snapshots.begin(follower);
     } else if (next < state.log.cachedFrom()) {
       follower.loadingFrom = next;
@@ -134,7 +134,7 @@ final class Replicator {
   /// Returns whether an empty follower needs a snapshot instead of the log from its first entry. It
   /// does once the membership has changed, because a state machine's initial state may depend on
   /// the members. A leader that has applied nothing is exempt: it may need this follower to commit.
-  private boolean beginsBySnapshot(long next) {
+  private boolean needsInitialSnapshot(long next) {
     return next == 1 && state.members.haveChanged() && applier.applied() > 0;
   }
 
@@ -166,7 +166,7 @@ final class Replicator {
 
   /// Returns whether entries read from the journal belong to the current log. They may have been
   /// requested before it changed.
-  private boolean isOurs(long from, List<Entry> entries) {
+  private boolean matchesLog(long from, List<Entry> entries) {
     for (int i = 0; i < entries.size(); i++) {
       Entry entry = entries.get(i);
       Invariant.check(entry.index() == from + i, "the journal has a gap at %d", from + i);

@@ -29,7 +29,7 @@ final class RoleTransitions {
     state.role = Role.FOLLOWER;
     state.leader = leader;
     if (before == Role.LEADER) {
-      leading.end();
+      leading.stop();
     }
     if (leader != null || before == Role.LEADER) {
       state.electionAfterTimeout();
@@ -71,9 +71,9 @@ final class RoleTransitions {
       Invariant.check(first, "a second leader in term %d", state.term);
       follow(state.term, leader);
     }
-    state.excused = false;
+    state.timeoutIgnored = false;
     state.leaderContactNanos = state.nowNanos();
-    state.electionDeadlineNanos = state.nowNanos() + state.patienceNanos;
+    state.electionDeadlineNanos = state.nowNanos() + state.leaderTimeoutNanos;
   }
 
   void peerEnded(NodeId peer) {
@@ -121,7 +121,7 @@ final class RoleTransitions {
     state.role = Role.LEADER;
     state.leader = state.self;
     state.announceRole();
-    leading.begin();
+    leading.start();
   }
 
   /// Asking in vain disturbs nobody, so that the next attempt need not wait for a whole timeout.

@@ -96,8 +96,8 @@ final class SnapshotReceiver {
             && state.nowNanos() - progressNanos
                 > state.config.electionTimeoutMaxNanos() + 2 * state.roundTripNanos;
     return (!underWay || isStalled)
-        && state.givenUp != null
-        && !offered.leavesBehind(state.givenUp);
+        && state.discardedLogEnd != null
+        && !offered.leavesBehind(state.discardedLogEnd);
   }
 
   /// Notifies the sender that its transfer is unknown here.
@@ -176,11 +176,11 @@ final class SnapshotReceiver {
 
   private void begin(NodeId from, InstallSnapshot chunk) {
     if (!state.installing && !state.behind) {
-      state.givenUp = state.log.end();
+      state.discardedLogEnd = state.log.end();
     }
     state.installing = true;
     // Before the old log, whose last list may yet be in force after a crash, is wiped.
-    state.follow(state.members.learn(chunk.members()));
+    state.adoptMembers(state.members.learn(chunk.members()));
     state.persistIfDirty();
     // The old log is gone with the old state: nothing of it may be acknowledged any more.
     state.verified = 0;
@@ -206,16 +206,16 @@ final class SnapshotReceiver {
     wholeReceived = chunk.last();
     state.effects.add(
         new RaftEffect.InstallChunk(
-            lastId, point, chunk.chunk(), chunk.data(), chunk.last(), state.givenUp));
+            lastId, point, chunk.chunk(), chunk.data(), chunk.last(), state.discardedLogEnd));
   }
 
   private void finish() {
     underWay = false;
     state.installing = false;
-    state.behind |= point.leavesBehind(state.givenUp);
-    state.givenUp = null;
+    state.behind |= point.leavesBehind(state.discardedLogEnd);
+    state.discardedLogEnd = null;
     state.log.reset(point);
-    state.follow(state.members.truncateFrom(0));
+    state.adoptMembers(state.members.truncateFrom(0));
     state.durability.reset(point.index());
     state.restartCommitAt(point.index());
     applier.reset(point.index());

@@ -94,7 +94,7 @@ final class SnapshotSender {
     if (gone
         || state.nowNanos() < follower.snapshotRetryNanos
         || awaitsFirstChange(follower.node)) {
-      follower.probeWhenHeard();
+      follower.probeAfterResponse();
       return;
     }
     close(transfers.get(follower.node));
@@ -308,7 +308,7 @@ final class SnapshotSender {
     if (follower != null) {
       follower.snapshotRetryNanos = state.nowNanos() + waitNanos;
       follower.firstRetained = LogRetention.NONE;
-      follower.probeWhenHeard();
+      follower.probeAfterResponse();
     }
   }
 

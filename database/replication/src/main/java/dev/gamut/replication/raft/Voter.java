@@ -94,7 +94,7 @@ final class Voter {
     if (state.behind) {
       return true;
     }
-    SnapshotPoint givenUp = state.givenUp;
+    SnapshotPoint givenUp = state.discardedLogEnd;
     SnapshotPoint end = givenUp == null ? endOfVoter(candidate) : givenUp;
     return end.isCoveredBy(lastIndex, lastTerm);
   }

@@ -34,26 +34,26 @@ import org.jspecify.annotations.Nullable;
 /// up.
 final class GroupCommit {
   /// The part of a segment that [Appender#canSpare] leaves unused.
-  private static final int KEPT_PART = 8;
+  private static final int UNUSED_SEGMENT_DIVISOR = 8;
 
   private final Journal journal;
   private final JournalConfig config;
   private final JournalIndex index;
   private final SegmentSet segments;
-  private final SegmentPool supply;
+  private final SegmentPool pool;
   private final SegmentFiles files;
   private final LogTail tail;
   private final LogWriter writer;
-  private final RecordReader placeReader;
-  private final SegmentRecycler upkeep;
+  private final RecordReader recordReader;
+  private final SegmentRecycler recycler;
   private final Worker reader;
   private final Clock clock;
   private final BatchBuffer mark;
 
   private final List<LoopAppender> appenders = new ArrayList<>();
-  private final PendingBatches waiting;
-  private final List<JournalCommand.Fetch> held = new ArrayList<>();
-  private final List<JournalCommand.Piece> written = new ArrayList<>();
+  private final PendingBatches pending;
+  private final List<JournalCommand.Fetch> deferredReads = new ArrayList<>();
+  private final List<JournalCommand.Append> written = new ArrayList<>();
   private List<JournalEvent> notices = new ArrayList<>();
   private DiskSpace room = DiskSpace.OPEN;
   private String fault = "";
@@ -62,8 +62,8 @@ final class GroupCommit {
   private boolean stalled;
   private boolean tick;
   private boolean markBlocked;
-  private int upkeepReadErrors;
-  private long upkeepRetryNanos;
+  private int recyclerReadErrors;
+  private long recyclerRetryNanos;
   private @Nullable Exception failure;
 
   /// Metrics since the journal was opened.
@@ -98,29 +98,29 @@ final class GroupCommit {
     this.config = opened.config();
     this.index = opened.index();
     this.segments = opened.segments();
-    this.supply = opened.supply();
+    this.pool = opened.supply();
     this.files = opened.files();
     this.tail = opened.tail();
     this.writer = opened.writer();
     this.reader = dependencies.reader();
-    placeReader = new RecordReader(journal.id(), RecordReader.WINDOW_MAX.getInt());
+    recordReader = new RecordReader(journal.id(), RecordReader.WINDOW_MAX.getInt());
     mark = new BatchBuffer(config.blockBytes(), 64);
-    waiting = new PendingBatches(config);
-    upkeep = new SegmentRecycler(opened, placeReader, notice -> notices.add(notice));
+    pending = new PendingBatches(config);
+    recycler = new SegmentRecycler(opened, recordReader, notice -> notices.add(notice));
   }
 
   /// Runs the first half of a round: everything but the sync.
   void write() {
-    takeOrders();
+    drainCommands();
     if (failure != null) {
       return;
     }
     try {
       if (!stalled) {
-        writeWaiting();
-        runUpkeep();
+        writePending();
+        recycleSegments();
         writeMark();
-        fetchHeld();
+        retryDeferredReads();
       }
     } catch (IOException e) {
       // Nothing is lost: unwritten batches wait for the next tick.
@@ -131,16 +131,16 @@ final class GroupCommit {
   }
 
   /// Recycling pauses after a read error, while appends continue.
-  private void runUpkeep() throws IOException {
-    if (upkeepReadErrors > 0 && clock.monotonicNanos() - upkeepRetryNanos < 0) {
+  private void recycleSegments() throws IOException {
+    if (recyclerReadErrors > 0 && clock.monotonicNanos() - recyclerRetryNanos < 0) {
       return;
     }
     try {
-      upkeep.step();
-      upkeepReadErrors = 0;
+      recycler.step();
+      recyclerReadErrors = 0;
     } catch (JournalReadException e) {
-      upkeepRetryNanos = clock.monotonicNanos() + config.probeNanos();
-      if (++upkeepReadErrors > JournalReadException.RETRIES_MAX) {
+      recyclerRetryNanos = clock.monotonicNanos() + config.probeNanos();
+      if (++recyclerReadErrors > JournalReadException.RETRIES_MAX) {
         fail(e);
       }
     }
@@ -152,21 +152,21 @@ final class GroupCommit {
       try {
         syncDirty();
         tail.synced();
-        upkeep.synced();
+        recycler.synced();
       } catch (IOException e) {
         fail(e);
       }
     }
-    supplyFiles();
-    noteRoom();
-    List<JournalEvent> told = notices;
+    maintainPool();
+    reportDiskSpace();
+    List<JournalEvent> events = notices;
     notices = new ArrayList<>();
     boolean probe =
-        failure == null && (room != DiskSpace.OPEN || supply.awaitsRetry() || upkeepReadErrors > 0);
+        failure == null && (room != DiskSpace.OPEN || pool.awaitsRetry() || recyclerReadErrors > 0);
     boolean markWanted = failure == null && tail.needsMark();
     boolean more = failure == null && !stalled && wantsMore();
-    boolean tight = room != DiskSpace.OPEN || segments.bytes() > supply.copyForwardBytes();
-    return new GroupCommitResult(acknowledged(), told, markWanted, probe, tight, more);
+    boolean tight = room != DiskSpace.OPEN || segments.bytes() > pool.copyForwardBytes();
+    return new GroupCommitResult(acknowledged(), events, markWanted, probe, tight, more);
   }
 
   /// Fails the journal permanently: nothing more is written or acknowledged.
@@ -184,40 +184,40 @@ final class GroupCommit {
 
   /// Returns each loop's share of the bytes that certainly fit before the end of the reserve.
   long spareBytesPerLoop() {
-    if (!supply.hasFailed() || supply.count() > supply.reserved()) {
+    if (!pool.hasFailed() || pool.count() > pool.reserved()) {
       return Long.MAX_VALUE;
     }
     // Appends never get the last free segment.
     long left =
-        supply.count() > 1
-            ? (supply.count() - 1L) * config.segmentBytes()
+        pool.count() > 1
+            ? (pool.count() - 1L) * config.segmentBytes()
             : segments.active().size - segments.active().end;
-    return (left - config.segmentBytes() / KEPT_PART) / appenders.size();
+    return (left - config.segmentBytes() / UNUSED_SEGMENT_DIVISOR) / appenders.size();
   }
 
   JournalMetrics stats() {
     return new JournalMetrics(
-        upkeep.usedBytes() + supply.bytes(),
+        recycler.usedBytes() + pool.bytes(),
         segments.bytes(),
         segments.count(),
-        supply.count(),
-        upkeep.recycled(),
+        pool.count(),
+        recycler.recycled(),
         syncTimes.copy(),
         batches,
         records,
         writtenBytes,
-        upkeep.copiedBytes(),
+        recycler.copiedBytes(),
         batchBytesLast,
         tail.durable());
   }
 
   /// Records the corruption found during recovery at the end of the log, before the corrupt
   /// segments can be recycled. Called once, after the journal is opened.
-  void stateDamage(List<GroupLog> logs) throws IOException {
+  void recordCorruption(List<GroupLog> logs) throws IOException {
     if (logs.isEmpty()) {
       return;
     }
-    logs.forEach(upkeep::state);
+    logs.forEach(recycler::state);
     write();
     sync();
     if (failure != null) {
@@ -238,7 +238,7 @@ final class GroupCommit {
         segment.file().close();
       }
     }
-    supply.close();
+    pool.close();
     if (failure != null) {
       throw new IOException("the journal could not be closed cleanly", failure);
     }
@@ -255,49 +255,49 @@ final class GroupCommit {
   }
 
   boolean deleteSpareNow() throws IOException {
-    Segment spare = supply.takeForAppends();
+    Segment spare = pool.takeForAppends();
     if (spare != null) {
       files.delete(spare);
-      supply.deleted(spare, true);
+      pool.deleted(spare, true);
     }
     return spare != null;
   }
 
-  private void takeOrders() {
-    for (JournalCommand order = journal.poll(); order != null; order = journal.poll()) {
-      take(order);
+  private void drainCommands() {
+    for (JournalCommand command = journal.poll(); command != null; command = journal.poll()) {
+      handle(command);
     }
   }
 
-  private void take(JournalCommand order) {
-    switch (order) {
-      case JournalCommand.Piece piece -> waiting.add(piece);
+  private void handle(JournalCommand command) {
+    switch (command) {
+      case JournalCommand.Append append -> pending.add(append);
       case JournalCommand.Joined(var appender) -> join(appender);
       case JournalCommand.KeepFrom(var id, var by, var from) ->
           index.groupOf(id).keepFrom(by, from);
-      case JournalCommand.KeepSpare(boolean kept) -> supply.keepSpare(kept);
+      case JournalCommand.KeepSpare(boolean kept) -> pool.keepSpare(kept);
       case JournalCommand.Fetch fetch -> fetch(fetch);
       case JournalCommand.Suspected(long group, long entry, long place) ->
           suspect(group, entry, place);
       case JournalCommand.ReadFailed(var cause) -> fail(cause);
       case JournalCommand.Tick() -> tick();
       case JournalCommand.Created(var segment, var cause) -> {
-        supply.created(segment);
+        pool.created(segment);
         creationFault = cause == null ? "" : describe(cause);
       }
-      case JournalCommand.Deleted(Segment segment, boolean done) -> supply.deleted(segment, done);
+      case JournalCommand.Deleted(Segment segment, boolean done) -> pool.deleted(segment, done);
     }
   }
 
   private void tick() {
     tick = true;
     stalled = false;
-    supply.retry();
+    pool.retry();
   }
 
   private void join(LoopAppender appender) {
     appenders.add(appender);
-    upkeep.reportPinsAgain();
+    recycler.reportPinsAgain();
     if (room != DiskSpace.OPEN) {
       notices.add(new JournalEvent.RoomChanged(room, fault));
     }
@@ -306,13 +306,13 @@ final class GroupCommit {
     }
   }
 
-  private void writeWaiting() throws IOException {
-    while (!waiting.isEmpty()) {
-      BatchBuffer batch = waiting.nextBatch();
+  private void writePending() throws IOException {
+    while (!pending.isEmpty()) {
+      BatchBuffer batch = pending.nextBatch();
       if (!writer.write(batch, false)) {
         return;
       }
-      waiting.moveTo(written);
+      pending.moveTo(written);
       batches++;
       records += batch.count();
       batchBytesLast = batch.length();
@@ -321,7 +321,7 @@ final class GroupCommit {
   }
 
   private boolean wantsMore() {
-    return upkeep.wantsMore() || (upkeep.mustStateOldest() && !markBlocked);
+    return recycler.wantsMore() || (recycler.mustStateOldest() && !markBlocked);
   }
 
   /// Writes a mark: an empty batch whose header records what is durable and which segments are
@@ -329,7 +329,7 @@ final class GroupCommit {
   /// batch cannot also destroy all evidence of it.
   private void writeMark() throws IOException {
     boolean covers = tick && tail.needsMark();
-    if (covers || upkeep.mustStateOldest()) {
+    if (covers || recycler.mustStateOldest()) {
       mark.clear();
       mark.pad(covers ? tail.bytesToNextSector() : 0);
       markBlocked = !writer.write(mark, true);
@@ -344,9 +344,9 @@ final class GroupCommit {
     for (Segment segment : tail.dirty()) {
       segment.dirty = false;
       if (!Defect.SKIP_SYNC.isPlanted()) {
-        long begun = clock.monotonicNanos();
+        long startNanos = clock.monotonicNanos();
         segment.file().sync();
-        syncTimes.add(clock.monotonicNanos() - begun);
+        syncTimes.add(clock.monotonicNanos() - startNanos);
       }
     }
     tail.dirty().clear();
@@ -359,8 +359,8 @@ final class GroupCommit {
     List<GroupCommitResult.Acknowledged> result = new ArrayList<>(1);
     for (LoopAppender appender : appenders) {
       long upTo = 0;
-      for (JournalCommand.Piece piece : written) {
-        upTo = piece.appender() == appender ? piece.number() : upTo;
+      for (JournalCommand.Append append : written) {
+        upTo = append.appender() == appender ? append.number() : upTo;
       }
       if (upTo > 0) {
         result.add(new GroupCommitResult.Acknowledged(appender, upTo));
@@ -370,7 +370,7 @@ final class GroupCommit {
     return result;
   }
 
-  private void noteRoom() {
+  private void reportDiskSpace() {
     DiskSpace now = room();
     String cause = now == DiskSpace.OPEN ? "" : stalled ? writeFault : creationFault;
     if (now != room || !cause.equals(fault)) {
@@ -391,34 +391,34 @@ final class GroupCommit {
   }
 
   private DiskSpace room() {
-    if (stalled || !waiting.isEmpty()) {
+    if (stalled || !pending.isEmpty()) {
       return DiskSpace.NONE;
     }
-    return supply.isSecured(upkeep.usedBytes()) ? DiskSpace.OPEN : DiskSpace.RESERVE;
+    return pool.isSecured(recycler.usedBytes()) ? DiskSpace.OPEN : DiskSpace.RESERVE;
   }
 
   /// Starts a read. Written entries are readable even while later batches are pending, because on a
   /// full disk those may have to wait until these entries have been read and released.
-  private void fetch(JournalCommand.Fetch order) {
-    EntryFetch.Range range = order.range();
-    long waitsFrom = waiting.changesFrom(range.group(), range.fromIndex());
+  private void fetch(JournalCommand.Fetch command) {
+    EntryFetch.Range range = command.range();
+    long waitsFrom = pending.changesFrom(range.group(), range.fromIndex());
     if (waitsFrom <= range.fromIndex()) {
-      held.add(order);
+      deferredReads.add(command);
       return;
     }
     GroupLog log = index.groups().get(range.group());
     EntryFetch fetch =
         log == null ? null : EntryFetch.of(journal, range.before(waitsFrom), log, segments);
     if (fetch == null || fetch.isEmpty()) {
-      order.replyTo().post(() -> order.answer().accept(List.of()));
+      command.replyTo().post(() -> command.answer().accept(List.of()));
     } else {
-      fetch.submit(reader, order);
+      fetch.submit(reader, command);
     }
   }
 
-  private void fetchHeld() {
-    List<JournalCommand.Fetch> again = List.copyOf(held);
-    held.clear();
+  private void retryDeferredReads() {
+    List<JournalCommand.Fetch> again = List.copyOf(deferredReads);
+    deferredReads.clear();
     again.forEach(this::fetch);
   }
 
@@ -430,24 +430,25 @@ final class GroupCommit {
     }
     Segment segment = segments.get(Format.segmentOf(place));
     try {
-      if (placeReader.find(segment, group, entry, place, log.length(entry)) < 0) {
-        upkeep.lose(log, entry);
+      if (recordReader.find(segment, group, entry, place, log.length(entry)) < 0) {
+        recycler.lose(log, entry);
       }
     } catch (JournalReadException _) {
       // The suspicion is unproven. The next read of the entry raises it again.
     }
   }
 
-  private void supplyFiles() {
+  private void maintainPool() {
     boolean running = failure == null && !appenders.isEmpty();
-    SegmentPool.Task task = running ? supply.next(upkeep.usedBytes(), waiting.letsGo()) : null;
+    SegmentPool.Task task =
+        running ? pool.next(recycler.usedBytes(), pending.releasesRecords()) : null;
     switch (task) {
       case null -> {}
       case SegmentPool.Task.Create(int slot) ->
           reader.submit(
               () -> files.create(slot, config.segmentBytes()),
               journal.home(),
-              result -> tell(new JournalCommand.Created(result.value(), result.failure())));
+              result -> submit(new JournalCommand.Created(result.value(), result.failure())));
       case SegmentPool.Task.Delete(Segment segment) ->
           reader.submit(
               () -> {
@@ -455,12 +456,12 @@ final class GroupCommit {
                 return segment;
               },
               journal.home(),
-              result -> tell(new JournalCommand.Deleted(segment, result.failure() == null)));
+              result -> submit(new JournalCommand.Deleted(segment, result.failure() == null)));
     }
   }
 
-  private void tell(JournalCommand order) {
-    journal.offer(order);
+  private void submit(JournalCommand command) {
+    journal.offer(command);
     journal.wake();
   }
 }

@@ -61,14 +61,14 @@ public final class Journal implements AutoCloseable {
   private final Dependencies dependencies;
   private final JournalConfig config;
   private final long id;
-  private final ConcurrentLinkedQueue<JournalCommand> orders = new ConcurrentLinkedQueue<>();
+  private final ConcurrentLinkedQueue<JournalCommand> commands = new ConcurrentLinkedQueue<>();
 
   /// Whether a job is scheduled to process the commands. The thread that sets it submits the job,
   /// and the job clears it before it checks the queue for the last time. Every command is therefore
   /// either seen by a running job or followed by a new one.
-  private final AtomicBoolean asked = new AtomicBoolean();
+  private final AtomicBoolean isScheduled = new AtomicBoolean();
 
-  private final GroupCommit rounds;
+  private final GroupCommit groupCommit;
   // Published by the writer thread, and read by any thread.
   private volatile JournalMetrics stats;
   private volatile long spareBytesPerLoop = Long.MAX_VALUE;
@@ -86,8 +86,8 @@ public final class Journal implements AutoCloseable {
     this.dependencies = dependencies;
     this.config = config;
     this.id = opened.journal();
-    this.rounds = new GroupCommit(this, opened, dependencies);
-    this.stats = rounds.stats();
+    this.groupCommit = new GroupCommit(this, opened, dependencies);
+    this.stats = groupCommit.stats();
   }
 
   /// Reads and verifies all segments. Blocks. The disk may contain other files; the names of the
@@ -99,7 +99,7 @@ public final class Journal implements AutoCloseable {
     JournalRecovery.Result result =
         new JournalRecovery(dependencies.disk, config, epochs, newJournal).run();
     Journal journal = new Journal(dependencies, config, result.opened());
-    journal.rounds.stateDamage(result.newlyDamaged());
+    journal.groupCommit.recordCorruption(result.newlyDamaged());
     SortedMap<PartitionId, RecoveredGroup> groups = new TreeMap<>();
     boolean suspect = !result.report().damage().isEmpty();
     result.opened().index().groups().forEach(log -> groups.put(idOf(log), recovered(log, suspect)));
@@ -147,10 +147,10 @@ public final class Journal implements AutoCloseable {
   }
 
   /// Retries a read after a pause, or fails the journal. Runs on the loop that awaits the result.
-  void retry(JournalCommand.Fetch order, JournalReadException failure) {
+  void retry(JournalCommand.Fetch command, JournalReadException failure) {
     JournalCommand next =
-        order.ioErrors() < JournalReadException.RETRIES_MAX
-            ? order.afterIoError()
+        command.ioErrors() < JournalReadException.RETRIES_MAX
+            ? command.afterIoError()
             : new JournalCommand.ReadFailed(failure);
     Runnable submit =
         () -> {
@@ -158,12 +158,15 @@ public final class Journal implements AutoCloseable {
           wake();
         };
     var _ =
-        order.replyTo().schedule(dependencies.clock.monotonicNanos() + config.probeNanos(), submit);
+        command
+            .replyTo()
+            .schedule(dependencies.clock.monotonicNanos() + config.probeNanos(), submit);
   }
 
   /// Reads entries synchronously, during node startup. Allowed only before an appender is created.
   public List<Bytes> readNow(PartitionId group, long fromIndex, long toExclusive, int bytesMax) {
-    return rounds.readNow(new EntryFetch.Range(group.value(), fromIndex, toExclusive, bytesMax));
+    return groupCommit.readNow(
+        new EntryFetch.Range(group.value(), fromIndex, toExclusive, bytesMax));
   }
 
   /// Sets a consumer's low-water mark: it needs a group's entries only from `index` on, or none for
@@ -189,7 +192,7 @@ public final class Journal implements AutoCloseable {
   ///
   /// @return whether a segment was deleted
   public boolean deleteSpareNow() throws IOException {
-    return rounds.deleteSpareNow();
+    return groupCommit.deleteSpareNow();
   }
 
   /// Returns the metrics as of the last write. Thread-safe.
@@ -201,7 +204,7 @@ public final class Journal implements AutoCloseable {
   /// and workers must have stopped.
   @Override
   public void close() throws IOException {
-    rounds.close();
+    groupCommit.close();
   }
 
   long id() {
@@ -212,12 +215,12 @@ public final class Journal implements AutoCloseable {
     return spareBytesPerLoop;
   }
 
-  void offer(JournalCommand order) {
-    orders.add(order);
+  void offer(JournalCommand command) {
+    commands.add(command);
   }
 
   @Nullable JournalCommand poll() {
-    return orders.poll();
+    return commands.poll();
   }
 
   /// The loop on which the journal's own callbacks run.
@@ -231,7 +234,7 @@ public final class Journal implements AutoCloseable {
 
   /// Ensures that queued commands are processed soon. Thread-safe.
   void wake() {
-    if (home.get() != null && !asked.get() && asked.compareAndSet(false, true)) {
+    if (home.get() != null && !isScheduled.get() && isScheduled.compareAndSet(false, true)) {
       submit();
     }
   }
@@ -241,28 +244,28 @@ public final class Journal implements AutoCloseable {
       dependencies.writer.submit(this::write, home(), result -> {});
       dependencies.writer.submit(this::sync, home(), this::finish);
     } else {
-      dependencies.writer.submit(this::round, home(), this::finish);
+      dependencies.writer.submit(this::runRounds, home(), this::finish);
     }
   }
 
   private boolean write() {
-    rounds.write();
+    groupCommit.write();
     return true;
   }
 
   private JobEnd sync() {
     GroupCommitResult outcome = completeRound();
-    return new JobEnd(outcome, outcome.more() || rest());
+    return new JobEnd(outcome, outcome.more() || tryContinue());
   }
 
   /// Runs rounds of group commit until no work is left or the job's limits are reached. The last
   /// round is acknowledged when the job completes, and all others from here.
-  private JobEnd round() {
+  private JobEnd runRounds() {
     long startNanos = dependencies.clock.monotonicNanos();
     for (int left = ROUNDS_A_JOB_MAX.getInt(); ; left--) {
-      rounds.write();
+      groupCommit.write();
       GroupCommitResult outcome = completeRound();
-      boolean more = outcome.more() || !orders.isEmpty() || rest();
+      boolean more = outcome.more() || !commands.isEmpty() || tryContinue();
       if (left == 0 || !more || dependencies.clock.monotonicNanos() - startNanos >= JOB_NANOS_MAX) {
         return new JobEnd(outcome, more);
       }
@@ -272,33 +275,33 @@ public final class Journal implements AutoCloseable {
 
   /// Prepares to end the job. Returns true if more commands have arrived, and this job is still
   /// responsible for them.
-  private boolean rest() {
-    asked.set(false);
-    return !orders.isEmpty() && asked.compareAndSet(false, true);
+  private boolean tryContinue() {
+    isScheduled.set(false);
+    return !commands.isEmpty() && isScheduled.compareAndSet(false, true);
   }
 
   private GroupCommitResult completeRound() {
-    GroupCommitResult outcome = rounds.sync();
-    stats = rounds.stats();
-    spareBytesPerLoop = rounds.spareBytesPerLoop();
+    GroupCommitResult outcome = groupCommit.sync();
+    stats = groupCommit.stats();
+    spareBytesPerLoop = groupCommit.spareBytesPerLoop();
     isTight = outcome.tight();
     // Always sent from this thread, so that each loop receives them in order.
     for (JournalEvent notice : outcome.notices()) {
-      tell(notice);
+      broadcast(notice);
     }
     return outcome;
   }
 
-  private void tell(JournalEvent notice) {
-    for (LoopAppender appender : rounds.appenders()) {
-      appender.loop().post(() -> appender.hear(notice));
+  private void broadcast(JournalEvent notice) {
+    for (LoopAppender appender : groupCommit.appenders()) {
+      appender.loop().post(() -> appender.deliver(notice));
     }
   }
 
   /// Handles the completion of a job, on the home loop.
   private void finish(Worker.Result<JobEnd> result) {
     if (result.failure() != null) {
-      tell(new JournalEvent.Failed(result.failure()));
+      broadcast(new JournalEvent.Failed(result.failure()));
       return;
     }
     GroupCommitResult outcome = result.get().outcome;

@@ -16,7 +16,7 @@ sealed interface JournalCommand {
   record Joined(LoopAppender appender) implements JournalCommand {}
 
   /// Appends a batch. Each appender numbers its batches consecutively from 1.
-  record Piece(LoopAppender appender, long number, BatchBuffer batch) implements JournalCommand {}
+  record Append(LoopAppender appender, long number, BatchBuffer batch) implements JournalCommand {}
 
   record KeepFrom(long group, LogConsumer holder, long index) implements JournalCommand {}
 

@@ -27,12 +27,12 @@ final class LoopAppender implements Appender {
   private final JournalListener listener;
   private final JournalConfig config;
   private final ArrayDeque<BatchBuffer> spare = new ArrayDeque<>();
-  private final ArrayDeque<JournalCommand.Piece> underWay = new ArrayDeque<>();
+  private final ArrayDeque<JournalCommand.Append> inFlight = new ArrayDeque<>();
   private final ArrayDeque<Callback> callbacks = new ArrayDeque<>();
   private BatchBuffer batch;
   private long lastNumber;
   private long acknowledged;
-  private long underWayBytes;
+  private long inFlightBytes;
   private DiskSpace room = DiskSpace.OPEN;
   private String fault = "";
 
@@ -118,18 +118,18 @@ final class LoopAppender implements Appender {
 
   @Override
   public long pendingBytes() {
-    return underWayBytes + batch.length();
+    return inFlightBytes + batch.length();
   }
 
   /// Runs the callbacks of all batches up to this one, which are durable. Called on the loop.
   void acknowledge(long upTo) {
     acknowledged = Math.max(acknowledged, upTo);
-    for (var piece = underWay.peek();
-        piece != null && piece.number() <= acknowledged;
-        piece = underWay.peek()) {
-      underWay.remove();
-      underWayBytes -= piece.batch().length();
-      recycle(piece.batch());
+    for (var append = inFlight.peek();
+        append != null && append.number() <= acknowledged;
+        append = inFlight.peek()) {
+      inFlight.remove();
+      inFlightBytes -= append.batch().length();
+      recycle(append.batch());
     }
     for (var callback = callbacks.peek();
         callback != null && callback.number <= acknowledged;
@@ -139,7 +139,7 @@ final class LoopAppender implements Appender {
   }
 
   /// Passes an event to the listener. Called on the loop.
-  void hear(JournalEvent notice) {
+  void deliver(JournalEvent notice) {
     switch (notice) {
       case JournalEvent.RoomChanged(DiskSpace now, String cause) -> {
         room = now;
@@ -169,10 +169,10 @@ final class LoopAppender implements Appender {
     if (batch.isEmpty()) {
       return;
     }
-    JournalCommand.Piece piece = new JournalCommand.Piece(this, ++lastNumber, batch);
-    underWay.add(piece);
-    underWayBytes += batch.length();
-    journal.offer(piece);
+    JournalCommand.Append append = new JournalCommand.Append(this, ++lastNumber, batch);
+    inFlight.add(append);
+    inFlightBytes += batch.length();
+    journal.offer(append);
     batch = buffer();
   }
 

@@ -9,59 +9,59 @@ import java.util.List;
 ///
 /// Small batches are merged into one, because a write costs as much as the bytes of dozens of them.
 final class PendingBatches {
-  private final ArrayDeque<JournalCommand.Piece> pieces = new ArrayDeque<>();
-  private final BatchBuffer joined;
-  private final int joinedBytesMax;
-  private int joinedPieces;
+  private final ArrayDeque<JournalCommand.Append> appends = new ArrayDeque<>();
+  private final BatchBuffer merged;
+  private final int mergedBytesMax;
+  private int mergedCount;
 
   PendingBatches(JournalConfig config) {
-    joinedBytesMax = config.joinedBytesMax();
-    joined = new BatchBuffer(config.blockBytes(), joinedBytesMax);
+    mergedBytesMax = config.joinedBytesMax();
+    merged = new BatchBuffer(config.blockBytes(), mergedBytesMax);
   }
 
-  void add(JournalCommand.Piece piece) {
-    pieces.add(piece);
+  void add(JournalCommand.Append append) {
+    appends.add(append);
   }
 
   boolean isEmpty() {
-    return pieces.isEmpty();
+    return appends.isEmpty();
   }
 
   /// Returns whether a pending batch releases older records once it is written.
-  boolean letsGo() {
-    return pieces.stream().anyMatch(piece -> piece.batch().letsGo());
+  boolean releasesRecords() {
+    return appends.stream().anyMatch(append -> append.batch().releasesRecords());
   }
 
   /// Returns the first index of a group's log that cannot be read until the pending batches are
   /// written.
   long changesFrom(long group, long from) {
     long first = Long.MAX_VALUE;
-    for (JournalCommand.Piece piece : pieces) {
-      first = Math.min(first, piece.batch().changesFrom(group, from));
+    for (JournalCommand.Append append : appends) {
+      first = Math.min(first, append.batch().changesFrom(group, from));
     }
     return first;
   }
 
   /// Returns the next batch to write. A single batch is not copied.
   BatchBuffer nextBatch() {
-    joined.clear();
-    joinedPieces = 0;
-    for (JournalCommand.Piece piece : pieces) {
-      if (joined.length() + piece.batch().length() > joinedBytesMax) {
+    merged.clear();
+    mergedCount = 0;
+    for (JournalCommand.Append append : appends) {
+      if (merged.length() + append.batch().length() > mergedBytesMax) {
         break;
       }
-      if (pieces.size() > 1) {
-        joined.addAll(piece.batch());
+      if (appends.size() > 1) {
+        merged.addAll(append.batch());
       }
-      joinedPieces++;
+      mergedCount++;
     }
-    return joinedPieces > 1 ? joined : pieces.element().batch();
+    return mergedCount > 1 ? merged : appends.element().batch();
   }
 
   /// Moves the batches that made up [#nextBatch] to `written`.
-  void moveTo(List<JournalCommand.Piece> written) {
-    for (int left = Math.max(1, joinedPieces); left > 0; left--) {
-      written.add(pieces.remove());
+  void moveTo(List<JournalCommand.Append> written) {
+    for (int left = Math.max(1, mergedCount); left > 0; left--) {
+      written.add(appends.remove());
     }
   }
 }

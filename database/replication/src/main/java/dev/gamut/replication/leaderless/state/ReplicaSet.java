@@ -96,12 +96,12 @@ public final class ReplicaSet {
   private final NodeId self;
   private final BooleanSupplier precedesCutover;
   private Members members;
-  private List<NodeId> keepers = List.of();
+  private List<NodeId> replicas = List.of();
   private List<NodeId> others = List.of();
   private List<NodeId> near = List.of();
   private List<NodeId> nearOthers = List.of();
   private List<NodeId> handoffNodes = List.of();
-  private List<NodeId> fellows = List.of();
+  private List<NodeId> peers = List.of();
 
   /// The sets of replicas that must each provide a quorum: one, or two while a replica joins.
   private List<List<NodeId>> sets = List.of();
@@ -127,14 +127,14 @@ public final class ReplicaSet {
   /// Adopts the members of a new catalog epoch.
   public void reconfigure(Members next) {
     members = next;
-    List<NodeId> keeping = new ArrayList<>(next.replicaSet());
+    List<NodeId> storing = new ArrayList<>(next.replicaSet());
     NodeId joining = next.joining();
     List<NodeId> ofSite =
         Defect.COUNT_FAR_REPLICAS.isPlanted() ? next.replicaSet() : next.siteOf(self);
     List<NodeId> nearby = new ArrayList<>(ofSite);
     sets = List.of(ofSite);
     if (joining != null) {
-      keeping.add(joining);
+      storing.add(joining);
       if (ofSite.contains(next.replaced())) {
         nearby.add(joining);
         List<NodeId> then = new ArrayList<>(ofSite);
@@ -147,15 +147,15 @@ public final class ReplicaSet {
     }
     near = List.copyOf(nearby);
     nearOthers = without(self, nearby);
-    keepers = List.copyOf(keeping);
-    others = without(self, keeping);
+    replicas = List.copyOf(storing);
+    others = without(self, storing);
     handoffNodes = without(self, next.handoffNodes());
-    List<NodeId> everybody = new ArrayList<>(others);
-    everybody.addAll(handoffNodes);
+    List<NodeId> allPeers = new ArrayList<>(others);
+    allPeers.addAll(handoffNodes);
     if (next.leaving() != null && !isLeaving()) {
-      everybody.add(next.leaving());
+      allPeers.add(next.leaving());
     }
-    fellows = List.copyOf(everybody);
+    peers = List.copyOf(allPeers);
   }
 
   /// Returns whether the next epoch removes a replica without replacing it.
@@ -175,7 +175,7 @@ public final class ReplicaSet {
 
   /// Returns whether a node stores the entire partition, as a replica or a joining node.
   public boolean isReplica(NodeId node) {
-    return keepers.contains(node);
+    return replicas.contains(node);
   }
 
   /// Returns whether this node stores the entire partition.
@@ -244,11 +244,11 @@ public final class ReplicaSet {
 
   /// Returns the other near replicas whose responses count toward a quorum.
   public List<NodeId> othersThatCount() {
-    return nearOthers.stream().filter(this::isWhole).toList();
+    return nearOthers.stream().filter(this::isIntact).toList();
   }
 
   /// Returns whether a node still has the writes that it acknowledged, and so is not rebuilding.
-  private boolean isWhole(NodeId node) {
+  private boolean isIntact(NodeId node) {
     return !members.rebuilding().contains(node);
   }
 
@@ -265,14 +265,14 @@ public final class ReplicaSet {
   /// Returns all other nodes that may have received a write: replicas, handoff nodes and a leaving
   /// node.
   public List<NodeId> askedOfNames() {
-    return fellows;
+    return peers;
   }
 
   /// Returns the replica that coordinates retries of writes that must not be applied twice. If two
   /// replicas did so concurrently, each would wait for the other's response.
   public NodeId retryCoordinator() {
-    List<NodeId> whole = members.replicaSet().stream().filter(this::isWhole).toList();
-    return whole.isEmpty() ? self : whole.getFirst();
+    List<NodeId> intact = members.replicaSet().stream().filter(this::isIntact).toList();
+    return intact.isEmpty() ? self : intact.getFirst();
   }
 
   /// Returns whether a node is the [#retryCoordinator], or has that role for the retries that are
@@ -299,12 +299,12 @@ public final class ReplicaSet {
 
   private boolean counts(
       NodeId node, List<NodeId> set, Collection<NodeId> nodes, boolean handoffNodes) {
-    return (set.contains(node) && (isWhole(node) || includesAllSources(nodes)))
+    return (set.contains(node) && (isIntact(node) || includesAllSources(nodes)))
         || (handoffNodes && members.handoffNodes().contains(node));
   }
 
   private boolean includesAllSources(Collection<NodeId> nodes) {
-    List<NodeId> sources = sets.getFirst().stream().filter(this::isWhole).toList();
+    List<NodeId> sources = sets.getFirst().stream().filter(this::isIntact).toList();
     return !sources.isEmpty() && nodes.containsAll(sources);
   }
 
@@ -333,7 +333,7 @@ public final class ReplicaSet {
     List<NodeId> all = members.replicaSet();
     for (int from = 0; from < all.size(); from += members.countInSite()) {
       List<NodeId> site = all.subList(from, from + members.countInSite());
-      long count = nodes.stream().filter(node -> site.contains(node) && isWhole(node)).count();
+      long count = nodes.stream().filter(node -> site.contains(node) && isIntact(node)).count();
       if (count < quorum && !site.equals(members.siteOf(self))) {
         return false;
       }
@@ -343,7 +343,7 @@ public final class ReplicaSet {
 
   /// Returns whether any two write quorums of a size have a node in common.
   public boolean quorumsOverlap(int quorum) {
-    return 2 * quorum > count() && !canHandOff() && keepers.stream().allMatch(this::isNear);
+    return 2 * quorum > count() && !canHandOff() && replicas.stream().allMatch(this::isNear);
   }
 
   /// Whether quorums may be sloppy.

@@ -22,7 +22,7 @@ public final class BatchBuffer {
   private byte[] array;
   private int end;
   private int count;
-  private boolean letsGo;
+  private boolean releasesRecords;
 
   public BatchBuffer(int blockBytes, int capacity) {
     lead = blockBytes + BATCH_HEADER_SIZE;
@@ -33,7 +33,7 @@ public final class BatchBuffer {
   public void clear() {
     end = lead;
     count = 0;
-    letsGo = false;
+    releasesRecords = false;
   }
 
   public boolean isEmpty() {
@@ -45,8 +45,8 @@ public final class BatchBuffer {
   }
 
   /// Returns whether a record releases older ones, so that their segments can be recycled.
-  public boolean letsGo() {
-    return letsGo;
+  public boolean releasesRecords() {
+    return releasesRecords;
   }
 
   /// Bytes of the records, or of the padding of a batch that has none.
@@ -92,7 +92,7 @@ public final class BatchBuffer {
     INT.set(array, at, Format.crc(checksum, array, at + 8, size - 8));
     end = at + size;
     count++;
-    letsGo |= kind == RecordKind.START || kind == RecordKind.REMOVE;
+    releasesRecords |= kind == RecordKind.START || kind == RecordKind.REMOVE;
   }
 
   /// Appends the records of another batch, so that both are written as one.
@@ -101,7 +101,7 @@ public final class BatchBuffer {
     System.arraycopy(other.array, other.lead, array, end, other.length());
     end += other.length();
     count += other.count;
-    letsGo |= other.letsGo;
+    releasesRecords |= other.releasesRecords;
   }
 
   /// Pads an empty batch with zeros, so that the next one starts at a later offset.
