@@ -82,4 +82,27 @@ final class BlockingCall<T extends @Nullable Object, X extends Exception> {
     }
     return core.inTime(attempt, kind, new Thrown<>(failure));
   }
+
+  /// Interrupts the thread of a call at its deadline, but never after the call has returned.
+  private static final class DeadlineInterrupt {
+    private final Thread thread = Thread.currentThread();
+    private boolean hasEnded;
+    private boolean isSent;
+
+    synchronized void send() {
+      if (!hasEnded) {
+        isSent = true;
+        thread.interrupt();
+      }
+    }
+
+    /// Clears the interrupt, which must not affect the thread's later work. Must be called on that
+    /// thread.
+    synchronized void end() {
+      hasEnded = true;
+      if (isSent) {
+        Thread.interrupted();
+      }
+    }
+  }
 }
