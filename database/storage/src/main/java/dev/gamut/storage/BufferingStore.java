@@ -10,20 +10,21 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Gathers small batches in memory and hands them to another store as one large one.
+/// A write-back buffer that merges small batches in memory, and writes them to an underlying store
+/// as one large batch.
 ///
-/// Replicas write a batch a turn, each with a few items, its applied position and some outcomes; a
-/// storage engine takes ten microseconds for any of them, and keeps every version of a position
-/// that is overwritten a thousand times a second. Gathered, the fixed cost is paid once in some
-/// thousand batches, only the last version of a key goes on, and keys go on in their order, so that
-/// the engine finds their places close to each other. The store behind writes what it is handed
-/// beside the loop, while the next changes gather.
+/// Replicas write one batch per loop iteration, each with a few items, the applied position and
+/// some outcomes. A storage engine takes ten microseconds for any batch, and stores every version
+/// of a position that is overwritten a thousand times a second. With buffering, the fixed cost is
+/// paid once per several thousand batches, and only the last version of each key is written. Keys
+/// are also written in order, which improves locality in the engine. The underlying store writes in
+/// the background while the next changes are buffered.
 ///
-/// What is gathered or on its way is lost in a crash, like what the store behind has not flushed:
-/// the batches handed on are whole and in order, so the store behind still holds a prefix of what
-/// was written. Reads of a key look here first. For a scan and a view, little is handed on at once;
-/// more is laid over what the store behind answers, and so is what is on its way or cannot go while
-/// the store behind stalls. What is read again and again is kept here as well.
+/// A crash loses buffered and in-flight changes, like the unflushed ones of the underlying store.
+/// Batches are passed on complete and in order, so that store still contains a prefix of the
+/// writes. A read of a key checks the buffer first. For a scan or a view, a small buffer is written
+/// through immediately. A larger one is overlaid on the underlying store's results, as are changes
+/// that are in flight or blocked by a stall. Frequently read values are also cached here.
 ///
 /// Every write passes through here, so this store also holds the prefetched values ([Prefetcher]).
 public final class BufferingStore implements Store {
@@ -31,40 +32,41 @@ public final class BufferingStore implements Store {
   private static final RarePath OVERLAY = new RarePath("store.overlaid-read");
   private static final RarePath WRITE_THROUGH = new RarePath("store.write-through");
 
-  /// What is handed on while the loop waits: this part of what gathers at the most.
-  private static final int AT_ONCE_PART = 8;
+  /// A scan or view writes the buffer synchronously only if it holds at most `bytesMax` divided by
+  /// this.
+  private static final int SYNC_WRITE_DIVISOR = 8;
 
   /// By how much urgent batches may overfill the buffer during a stall.
   private static final long URGENT_BYTES_MAX = 8 << 20;
 
   private final Store store;
   private final long bytesMax;
-  private final ReadCache recent;
-  private final BackgroundFlush handingOn;
+  private final ReadCache readCache;
+  private final BackgroundFlush backgroundFlush;
   private final Prefetcher prefetcher;
 
   /// The last change of each key.
-  private WriteBuffer gathered = new WriteBuffer();
+  private WriteBuffer buffer = new WriteBuffer();
 
-  /// The last batch written here.
+  /// The sequence of the last batch written to this store.
   private long sequence;
 
-  /// The last batch that is to be flushed.
-  private long flushAsked;
+  /// The sequence of the last batch for which a flush was requested.
+  private long flushRequested;
 
-  private final List<View> scanned = new ArrayList<>();
-  private boolean flushWaits;
+  private final List<View> scanViews = new ArrayList<>();
+  private boolean isFlushDeferred;
   private boolean stopped;
 
-  /// @param bytesMax of keys and values to gather; as much may be on its way, and as much may be
-  ///   prefetched
-  /// @param recentBytesMax of keys and values that are read often, to answer from here; 0 for none
+  /// @param bytesMax the size of the buffer, in bytes of keys and values. The same limit applies to
+  ///   the changes in flight, and to the prefetched values
+  /// @param recentBytesMax the size of the cache of frequently read values; 0 for no cache
   public BufferingStore(Store store, long bytesMax, long recentBytesMax) {
     require(bytesMax > 0, "bytes not positive: %d", bytesMax);
     this.store = store;
     this.bytesMax = bytesMax;
-    this.recent = new ReadCache(recentBytesMax);
-    this.handingOn = new BackgroundFlush(store);
+    this.readCache = new ReadCache(recentBytesMax);
+    this.backgroundFlush = new BackgroundFlush(store);
     this.prefetcher = new Prefetcher(this::read, bytesMax);
   }
 
@@ -90,25 +92,25 @@ public final class BufferingStore implements Store {
   }
 
   private void read(Bytes key, Caller caller, Consumer<@Nullable Bytes> answer) {
-    Batch.Change gatheredLast = gathered.find(key);
-    Batch.Change change = gatheredLast != null ? gatheredLast : handingOn.find(key);
+    Batch.Change buffered = buffer.find(key);
+    Batch.Change change = buffered != null ? buffered : backgroundFlush.find(key);
     if (change != null) {
       answer.accept(change.value());
       return;
     }
-    ReadCache.Known known = recent.find(key);
+    ReadCache.Known known = readCache.find(key);
     if (known != null && !CACHE_MISS.isTaken()) {
       answer.accept(known.value());
       return;
     }
-    long asked = sequence;
+    long readSequence = sequence;
     store.get(
         key,
         caller,
         value -> {
-          // A late answer may be older than what was written since.
-          if (asked == sequence) {
-            recent.read(key, value);
+          // A delayed result may be older than a write made in the meantime.
+          if (readSequence == sequence) {
+            readCache.read(key, value);
           }
           answer.accept(value);
         });
@@ -135,32 +137,30 @@ public final class BufferingStore implements Store {
       return sequence;
     }
     long written = writeUnlessStalled(batch);
-    return written == STALLED && mayHoldDuringStall(batch) ? gather(batch) : written;
+    return written == STALLED && mayHoldDuringStall(batch) ? addToBuffer(batch) : written;
   }
 
   private boolean mayHoldDuringStall(Batch batch) {
-    return batch.isUrgent()
-        && isSimple(batch)
-        && gathered.sizeBytes() - bytesMax < URGENT_BYTES_MAX;
+    return batch.isUrgent() && isSimple(batch) && buffer.sizeBytes() - bytesMax < URGENT_BYTES_MAX;
   }
 
   private long writeUnlessStalled(Batch batch) {
     if (!isSimple(batch) || batch.sizeBytes() > bytesMax || WRITE_THROUGH.isTaken()) {
       return flushBufferNow() ? writeThrough(batch) : STALLED;
     }
-    if (handingOn.isStalled() && !flushBufferNow()) {
+    if (backgroundFlush.isStalled() && !flushBufferNow()) {
       return STALLED;
     }
-    if (gathered.sizeBytes() + batch.sizeBytes() > bytesMax && !flushBuffer()) {
+    if (buffer.sizeBytes() + batch.sizeBytes() > bytesMax && !flushBuffer()) {
       return STALLED;
     }
-    return gather(batch);
+    return addToBuffer(batch);
   }
 
-  private long gather(Batch batch) {
+  private long addToBuffer(Batch batch) {
     for (Batch.Change change : batch.changes()) {
       updateCaches(change);
-      gathered.put(change.key(), change.value());
+      buffer.put(change.key(), change.value());
     }
     return ++sequence;
   }
@@ -180,57 +180,57 @@ public final class BufferingStore implements Store {
       return STALLED;
     }
     batch.changes().forEach(this::updateCaches);
-    handingOn.arrived(++sequence, written);
+    backgroundFlush.arrived(++sequence, written);
     return sequence;
   }
 
   private void updateCaches(Batch.Change change) {
     prefetcher.invalidate(change);
     if (change.end() == null) {
-      recent.written(change);
+      readCache.written(change);
     } else {
-      recent.clear();
+      readCache.clear();
     }
   }
 
-  /// Begins to hand on what is gathered, beside the loop; false when there is something, and what
-  /// was gathered before is still on its way.
+  /// Starts to write the buffer to the underlying store in the background. Returns false if the
+  /// buffer is not empty and the previous write is still in flight.
   @CanIgnoreReturnValue
   public boolean flushBuffer() {
-    if (!gathered.isEmpty() && !handingOn.isUnderWay()) {
-      handingOn.begin(startAnew(), sequence);
+    if (!buffer.isEmpty() && !backgroundFlush.isUnderWay()) {
+      backgroundFlush.begin(swapBuffer(), sequence);
     }
-    return gathered.isEmpty();
+    return buffer.isEmpty();
   }
 
-  private WriteBuffer startAnew() {
-    WriteBuffer whole = gathered;
-    gathered = handingOn.take();
-    return whole;
+  private WriteBuffer swapBuffer() {
+    WriteBuffer full = buffer;
+    buffer = backgroundFlush.take();
+    return full;
   }
 
-  /// Hands on what is gathered before it returns; false when something is on its way still, or the
-  /// store behind stalls.
+  /// Writes the buffer to the underlying store synchronously. Returns false if a write is still in
+  /// flight, or if that store is stalled.
   private boolean flushBufferNow() {
-    if (handingOn.isUnderWay()) {
+    if (backgroundFlush.isUnderWay()) {
       return false;
     }
-    if (gathered.isEmpty()) {
+    if (buffer.isEmpty()) {
       return true;
     }
-    boolean done = handingOn.atOnce(gathered, sequence);
+    boolean done = backgroundFlush.atOnce(buffer, sequence);
     if (done) {
-      startAnew();
+      swapBuffer();
     }
     return done;
   }
 
-  /// Whether the store behind has everything, or was handed it now because it was little.
-  private boolean isBehindUpToDate() {
-    if (gathered.sizeBytes() <= bytesMax / AT_ONCE_PART && !OVERLAY.isTaken()) {
+  /// Returns whether the underlying store has all changes, after writing the buffer if it is small.
+  private boolean isStoreUpToDate() {
+    if (buffer.sizeBytes() <= bytesMax / SYNC_WRITE_DIVISOR && !OVERLAY.isTaken()) {
       return flushBufferNow();
     }
-    return flushBuffer() && !handingOn.isUnderWay();
+    return flushBuffer() && !backgroundFlush.isUnderWay();
   }
 
   @Override
@@ -240,8 +240,8 @@ public final class BufferingStore implements Store {
 
   @Override
   public void onWritable(Runnable task) {
-    if (handingOn.isUnderWay()) {
-      handingOn.onceArrived(() -> store.onWritable(task));
+    if (backgroundFlush.isUnderWay()) {
+      backgroundFlush.onceArrived(() -> store.onWritable(task));
     } else {
       store.onWritable(task);
     }
@@ -249,35 +249,37 @@ public final class BufferingStore implements Store {
 
   @Override
   public long flushedSequence() {
-    return handingOn.flushedSequence();
+    return backgroundFlush.flushedSequence();
   }
 
   @Override
   public void flush() {
-    flushAsked = sequence;
-    flushWhatArrived();
+    flushRequested = sequence;
+    flushStore();
   }
 
-  /// Flushes what there is behind, and later what is on its way.
-  private void flushWhatArrived() {
-    boolean arrived = hasArrived(flushAsked);
+  /// Flushes the underlying store, and flushes it again once the outstanding changes have reached
+  /// it.
+  private void flushStore() {
+    boolean arrived = hasReachedStore(flushRequested);
     store.flush();
-    if (!arrived && !flushWaits) {
-      flushWaits = true;
-      handingOn.onceArrived(
+    if (!arrived && !isFlushDeferred) {
+      isFlushDeferred = true;
+      backgroundFlush.onceArrived(
           () -> {
-            flushWaits = false;
-            flushWhatArrived();
+            isFlushDeferred = false;
+            flushStore();
           });
     }
   }
 
-  /// Whether everything up to a batch is in the store behind, to which it goes if it has not yet.
-  private boolean hasArrived(long last) {
-    if (handingOn.last() < last) {
+  /// Returns whether all batches up to `last` are in the underlying store, and starts to write them
+  /// if necessary.
+  private boolean hasReachedStore(long last) {
+    if (backgroundFlush.last() < last) {
       flushBuffer();
     }
-    return handingOn.last() >= last;
+    return backgroundFlush.last() >= last;
   }
 
   @Override
@@ -286,10 +288,10 @@ public final class BufferingStore implements Store {
   }
 
   private void flush(long last, Runnable flushed) {
-    if (hasArrived(last)) {
+    if (hasReachedStore(last)) {
       store.flush(flushed);
     } else {
-      handingOn.onceArrived(() -> flush(last, flushed));
+      backgroundFlush.onceArrived(() -> flush(last, flushed));
     }
   }
 
@@ -305,19 +307,19 @@ public final class BufferingStore implements Store {
 
   @Override
   public void scan(Range range, Caller caller, Consumer<Page> answer) {
-    if (isBehindUpToDate()) {
+    if (isStoreUpToDate()) {
       store.scan(range, caller, answer);
       return;
     }
     if (stopped) {
       return;
     }
-    // A view, because a late page of the store could hold a part of what is written after this.
+    // Use a view, because a delayed page of the store could contain a part of a later write.
     View view = overlaid(range.from(), range.to());
-    scanned.add(view);
+    scanViews.add(view);
     Runnable release =
         () -> {
-          scanned.remove(view);
+          scanViews.remove(view);
           view.close();
         };
     view.scan(
@@ -331,30 +333,30 @@ public final class BufferingStore implements Store {
 
   @Override
   public View view() {
-    return isBehindUpToDate() ? store.view() : overlaid(Bytes.EMPTY, null);
+    return isStoreUpToDate() ? store.view() : overlaid(Bytes.EMPTY, null);
   }
 
   @Override
   public View view(Bytes from, Bytes to) {
-    return isBehindUpToDate() ? store.view() : overlaid(from, to);
+    return isStoreUpToDate() ? store.view() : overlaid(from, to);
   }
 
-  /// A view of the store behind under what has not arrived there.
+  /// Returns a view of the underlying store, overlaid with the changes that have not reached it.
   private View overlaid(Bytes from, @Nullable Bytes to) {
     OverlaidView view = new OverlaidView(store.view(), from, to);
-    view.lay(handingOn.changes());
-    view.lay(gathered.changes());
+    view.lay(backgroundFlush.changes());
+    view.lay(buffer.changes());
     return view;
   }
 
-  /// Scans under way are not answered any more: whoever closes the store behind needs no view of it
-  /// to be open.
+  /// Abandons the scans in flight, because the underlying store must have no open views when it is
+  /// closed.
   public void stop() {
     stopped = true;
     prefetcher.stop();
-    handingOn.close();
-    scanned.forEach(View::close);
-    scanned.clear();
+    backgroundFlush.close();
+    scanViews.forEach(View::close);
+    scanViews.clear();
   }
 
   @Override

@@ -55,19 +55,19 @@ public final class Proposer {
   private final Map<Long, KeyRound> byOperation = new HashMap<>();
   private long lastId;
 
-  /// This replica's acceptor refuses ballots of rounds below.
+  /// The local acceptor rejects ballots whose round is below this.
   private long floor;
 
   /// When the outstanding timer fires.
   private long timerNanos = Long.MAX_VALUE;
 
-  /// The step being made.
+  /// The time of the current step.
   private Now now = new Now(0, 0);
 
   private List<PaxosEffect> effects = List.of();
 
-  /// @param origin of this replica: makes its ballots its own
-  /// @param seed differs between starts: for pauses, numbers of rounds, and names in ballots
+  /// @param origin this replica's origin, which makes its ballots unique
+  /// @param seed must differ between starts; it determines backoffs, round ids and proposer ids
   public Proposer(NodeId self, Acceptors acceptors, long origin, PaxosConfig config, long seed) {
     this.self = self;
     this.acceptors = acceptors;
@@ -78,9 +78,9 @@ public final class Proposer {
   }
 
   public void step(PaxosEvent event, Now now, List<PaxosEffect> effects) {
-    begin(now, effects);
+    start(now, effects);
     switch (event) {
-      case PaxosEvent.Begin begun -> begin(begun);
+      case PaxosEvent.Begin begun -> start(begun);
       case PaxosEvent.Propose(long operation, Bytes proposal) ->
           propose(operation, KeyRound.Aim.OWN, proposal);
       case PaxosEvent.ProposeNothing(long operation, Bytes view) ->
@@ -94,14 +94,14 @@ public final class Proposer {
     end();
   }
 
-  /// Others promise and accept from now on. What some of the former have promised or accepted may
-  /// not be enough of them: every round begins anew.
+  /// Switches to another set of acceptors. Promises and acceptances of the previous set may not be
+  /// a quorum of the new one, so every round restarts.
   public void reconfigure(Acceptors next, Now now, List<PaxosEffect> effects) {
-    begin(now, effects);
+    start(now, effects);
     acceptors = next;
-    keys.values().forEach(key -> key.held = null);
+    keys.values().forEach(key -> key.lastDecided = null);
     for (KeyRound key : List.copyOf(byRound.values())) {
-      if (key.isAsking()) {
+      if (key.isAbortable()) {
         prepare(key);
       } else {
         key.isVoid = true;
@@ -110,17 +110,17 @@ public final class Proposer {
     end();
   }
 
-  private void begin(Now stepNow, List<PaxosEffect> stepEffects) {
+  private void start(Now stepNow, List<PaxosEffect> stepEffects) {
     now = stepNow;
     effects = stepEffects;
   }
 
-  /// Effects can be large, and are not kept until the next step.
+  /// Releases the effects, which can be large, at the end of a step.
   private void end() {
     effects = List.of();
   }
 
-  private void begin(PaxosEvent.Begin begun) {
+  private void start(PaxosEvent.Begin begun) {
     KeyRound key = keys.computeIfAbsent(begun.key(), KeyRound::new);
     key.operations.add(new KeyRound.Operation(begun));
     byOperation.put(begun.operation(), key);
@@ -129,15 +129,15 @@ public final class Proposer {
     }
   }
 
-  /// Begins the first operation of a key.
+  /// Starts the first queued operation of a key.
   private void next(KeyRound key) {
-    Ballot held = key.held;
+    Ballot held = key.lastDecided;
     Ballot following = held == null || BallotFloor.isBelow(held, floor) ? null : held.following();
     if (held == null || following == null || key.needsPromises() || PREPARE_AGAIN.isTaken()) {
       prepare(key);
       return;
     }
-    // Nobody has come between as far as is known; acceptors will say if somebody has.
+    // No other proposer is known to have intervened. The acceptors reject the round if one has.
     newRound(key, following, held);
     effects.add(key.choose(List.of()));
   }
@@ -149,7 +149,7 @@ public final class Proposer {
   }
 
   private void prepare(KeyRound key) {
-    key.held = null;
+    key.lastDecided = null;
     long roundMin = Math.max(Math.max(floor, unusedRound), now.wallMillis());
     Ballot ballot = key.highest.next(proposer, roundMin);
     newRound(key, ballot, ballot);
@@ -158,7 +158,7 @@ public final class Proposer {
     send(key);
   }
 
-  /// Sends what the key's round is about to every acceptor that has not answered.
+  /// Sends the message of the current phase to every acceptor that has not responded.
   private void send(KeyRound key) {
     due(key, now.monotonicNanos() + config.resendNanos());
     for (NodeId acceptor : acceptors.asked()) {
@@ -189,7 +189,7 @@ public final class Proposer {
     switch (answer) {
       case PaxosMessage.Promise promise -> promised(key, from, promise);
       case PaxosMessage.Accepted(_, Ballot ballot) -> accepted(key, from, ballot);
-      case PaxosMessage.Refused refused -> refused(key, from, refused);
+      case PaxosMessage.Refused refused -> rejected(key, from, refused);
       case PaxosMessage.Committed(_, Ballot ballot) -> {
         if (key.phase == KeyRound.Phase.COMMIT_HERE
             && from.equals(self)
@@ -205,12 +205,12 @@ public final class Proposer {
       return;
     }
     key.promises.put(from, promise);
-    key.forgetOutdated();
+    key.discardOutdatedPromises();
     if (!acceptors.isQuorum(key.promises.keySet())) {
       return;
     }
     key.roundTripNanos = now.monotonicNanos() - key.preparedAtNanos;
-    PaxosMessage.Promise doubtful = key.doubtful();
+    PaxosMessage.Promise doubtful = key.proposalInDoubt();
     if (doubtful == null) {
       effects.add(key.choose(key.views()));
     } else {
@@ -233,7 +233,8 @@ public final class Proposer {
     accept(key);
   }
 
-  /// Whether whatever it proposes now counts for nothing: others promise, and it is asked again.
+  /// Returns whether an operation's next proposal will be discarded because the acceptors have
+  /// changed. The caller is then asked to choose again.
   public boolean isVoid(long operation) {
     return choosing(operation).isVoid;
   }
@@ -246,7 +247,7 @@ public final class Proposer {
   /// Returns whether a new operation on a key can probably skip the prepare phase.
   public boolean mayContinue(Bytes key) {
     KeyRound round = keys.get(key);
-    return round != null && (round.held != null || !round.operations.isEmpty());
+    return round != null && (round.lastDecided != null || !round.operations.isEmpty());
   }
 
   private KeyRound choosing(long operation) {
@@ -257,8 +258,8 @@ public final class Proposer {
     return key;
   }
 
-  /// First here: a proposal, with the dot in it, is durable at its proposer before anybody else has
-  /// it, so that no crash can give the dot twice.
+  /// Starts the accept phase on the local acceptor. A proposal is durable at its proposer before
+  /// any other node has it, so that a crash cannot cause its dot to be assigned twice.
   private void accept(KeyRound key) {
     key.phase = KeyRound.Phase.ACCEPT_HERE;
     send(key);
@@ -272,7 +273,7 @@ public final class Proposer {
     boolean here = key.phase == KeyRound.Phase.ACCEPT_HERE;
     key.phase = KeyRound.Phase.ACCEPT;
     if (key.refusals == 0 && PREEMPTED.isTaken()) {
-      pause(key);
+      backOff(key);
     } else if (acceptors.isQuorum(key.accepted)) {
       decided(key);
     } else if (here) {
@@ -305,7 +306,7 @@ public final class Proposer {
     if (key.aim == KeyRound.Aim.OWN) {
       reportOutcome(key);
     }
-    key.held = key.isVoid ? null : key.ballot;
+    key.lastDecided = key.isVoid ? null : key.ballot;
     proceed(key);
   }
 
@@ -351,25 +352,25 @@ public final class Proposer {
     }
   }
 
-  private void refused(KeyRound key, NodeId from, PaxosMessage.Refused refused) {
+  private void rejected(KeyRound key, NodeId from, PaxosMessage.Refused refused) {
     Ballot promised = refused.promised();
     key.highest = promised.compareTo(key.highest) > 0 ? promised : key.highest;
-    if (!key.isAsking() || !refused.ballot().equals(key.ballot)) {
+    if (!key.isAbortable() || !refused.ballot().equals(key.ballot)) {
       return;
     }
     if (promised.compareTo(key.ballot) > 0) {
       if (key.phase == KeyRound.Phase.PREPARE && !from.equals(self)) {
         key.roundTripNanos = now.monotonicNanos() - key.preparedAtNanos;
       }
-      pause(key);
+      backOff(key);
     } else if (key.isStuck(from, self, acceptors)) {
-      // One that only lacks the decision that this round continues is no reason to give up.
+      // The acceptor only lacks the decision that this round continues, so no backoff is needed.
       prepare(key);
     }
   }
 
-  private void pause(KeyRound key) {
-    key.held = null;
+  private void backOff(KeyRound key) {
+    key.lastDecided = null;
     key.isContended = true;
     key.phase = KeyRound.Phase.PAUSE;
     long limit = Math.max(config.backoffNanosMax(), BACKOFF_ROUND_TRIPS * key.roundTripNanos);

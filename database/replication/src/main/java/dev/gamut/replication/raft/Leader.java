@@ -26,9 +26,9 @@ import dev.gamut.replication.raft.message.RaftTimer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The leader (Raft §3.5, §3.6.2): counts copies, commits, and keeps the followers fed. Its own
-/// copy counts once it is durable, like any other; entries leave for the followers meanwhile
-/// (§10.2.1).
+/// The leader role (Raft §3.5, §3.6.2): replicates entries to the followers, and commits them once
+/// a majority has them. The leader's own copy counts only when it is durable, but entries are sent
+/// to the followers concurrently with the local write (§10.2.1).
 final class Leader {
   private final RaftState state;
   private final CommittedEntries applier;
@@ -63,9 +63,9 @@ final class Leader {
     changes = new MemberChanges(state, followers, transfer, backlog);
   }
 
-  // Taking and leaving office.
+  // Starting and ending leadership.
 
-  void begin() {
+  void start() {
     long last = state.log.lastIndex();
     state.ownFirstIndex = last + 1;
     followers.begin(state.quorum, last, state.nowNanos());
@@ -77,10 +77,10 @@ final class Leader {
     watchQuorum(state.nowNanos());
     times.beginLeading();
     backlog.begin(last, state.nowNanos());
-    append(inbox.begin());
+    append(inbox.firstEntry());
   }
 
-  void end() {
+  void stop() {
     readIndex.endLeading(state.leader);
     followers.forEach(snapshots::detach);
     followers.clear();
@@ -89,7 +89,7 @@ final class Leader {
   }
 
   void propose(List<Proposal> proposals) {
-    append(inbox.take(proposals, uncommitted));
+    append(inbox.accept(proposals, uncommitted));
   }
 
   void changeMember(NodeId node, MemberRole role, @Nullable NodeId replaced) {
@@ -101,7 +101,7 @@ final class Leader {
     if (refusal == null) {
       Membership next = present.toward(node, role, replaced);
       if (!next.isMember(node)) {
-        append(inbox.gone(followers.of(node)));
+        append(inbox.removed(followers.of(node)));
       }
       append(inbox.members(next));
     } else {
@@ -109,21 +109,22 @@ final class Leader {
     }
   }
 
-  /// The followers are those of the lists in force. Called after every step, so that nobody goes
-  /// while an answer of his is being handled.
-  void followMembers() {
+  /// Aligns the followers with the current membership. Called after every step, so that no follower
+  /// is removed while its response is being handled.
+  void syncFollowers() {
     if (!followers.areOf(state.quorum)) {
       long last = state.log.lastIndex();
       followers
           .follow(state.quorum, last, state.nowNanos(), readIndex.latest())
           .forEach(snapshots::end);
-      followers.forEach(replicator::feed);
-      countCopies();
+      followers.forEach(replicator::replicate);
+      advanceCommit();
     }
   }
 
-  /// A follower has what this log contradicts, and gives that up once it is noted here.
-  private void lost(NodeId from, LostTail tail) {
+  /// Records a follower's conflicting entries in this log. The follower discards them once that
+  /// record is durable.
+  private void recordLostTail(NodeId from, LostTail tail) {
     append(inbox.lost(tail.entries()));
     Entry last = tail.entries().getLast();
     LostTailTaken taken = new LostTailTaken(state.term, last.index(), last.term());
@@ -140,37 +141,37 @@ final class Leader {
     uncommitted.add(state.log.lastIndex(), entries.bytes());
     backlog.appended(state.log.lastIndex(), entries.bytes());
     state.persist(entries);
-    followers.forEach(replicator::feed);
+    followers.forEach(replicator::replicate);
     if (Defect.LEADER_COUNTS_ITSELF_EARLY.isPlanted()) {
-      countCopies();
+      advanceCommit();
     }
   }
 
-  // Answers.
+  // Responses.
 
-  /// What a follower says of how far it is: what one says that recovers does not count, and neither
-  /// does what it had said before.
-  void take(NodeId from, FollowerResponse message) {
-    if (message instanceof NonVotingResponse || isOfNow(from, message)) {
-      hand(from, message);
+  /// Handles a follower's report of its progress. The reports of a recovering follower do not count
+  /// toward a majority, and neither do those that it sent before it lost its log.
+  void receive(NodeId from, FollowerResponse message) {
+    if (message instanceof NonVotingResponse || isCurrent(from, message)) {
+      dispatch(from, message);
     }
   }
 
-  private void hand(NodeId from, FollowerResponse message) {
+  private void dispatch(NodeId from, FollowerResponse message) {
     switch (message) {
       case AppendEntriesAccepted appended -> appended(from, appended);
-      case AppendEntriesRejected refused -> refused(from, refused);
-      case HeartbeatResponse response -> heartbeatAnswered(from, response);
-      case InstallSnapshotResponse response -> chunkAnswered(from, response);
-      case LostTail tail -> lost(from, tail);
+      case AppendEntriesRejected rejected -> rejected(from, rejected);
+      case HeartbeatResponse response -> handleHeartbeatResponse(from, response);
+      case InstallSnapshotResponse response -> handleChunkResponse(from, response);
+      case LostTail tail -> recordLostTail(from, tail);
       case NonVotingResponse(FollowerResponse answer) -> {
         recovering(from);
-        hand(from, answer);
+        dispatch(from, answer);
       }
     }
   }
 
-  /// A follower recovers what it lost: what it had acknowledged is void.
+  /// Voids the acknowledgements of a follower that is recovering from a loss of state.
   void recovering(NodeId from) {
     Progress follower = contacted(from);
     if (follower != null) {
@@ -182,29 +183,31 @@ final class Leader {
     }
   }
 
-  /// Whether what a follower says without reserve is of now, and not of before it lost its log.
-  private boolean isOfNow(NodeId from, FollowerResponse answer) {
+  /// Returns whether a voting response is current, rather than sent before the follower lost its
+  /// log.
+  private boolean isCurrent(NodeId from, FollowerResponse answer) {
     Progress follower = followers.of(from);
     if (follower == null || follower.counted) {
       return true;
     }
-    if (follower.speaksOfNow(answer.round())) {
-      countCopies();
+    if (follower.isCurrentResponse(answer.round())) {
+      advanceCommit();
     }
     return follower.counted;
   }
 
-  /// Of the commit index, what a replica has to have that takes part in this leader's term; 0 when
-  /// that is not known yet, or nobody waits for the replica to learn of the latest members.
+  /// Returns the commit index that a recovering replica must reach to take part in this term.
+  /// Returns 0 if that is not known yet, or if nothing waits for the replica to learn the latest
+  /// membership.
   ///
   /// In a group that reports lost writes, it is also 0 until a majority has the entry that records
   /// the replica's loss. Once the replica has recovered, no later leader would learn of that loss.
   /// The replica must then have that entry too: it may have lost it again since acknowledging it.
-  long ownCommit(NodeId recovering) {
+  long recoveryCommitIndex(NodeId recovering) {
     Progress follower = followers.of(recovering);
     long required = state.commit;
     if (state.config.reportsTails() && follower != null && follower.hasLostLog) {
-      if (!followers.haveJoinOf(follower, ownCopy())) {
+      if (!followers.haveJoinOf(follower, ownMatchIndex())) {
         return 0;
       }
       required = Math.max(required, follower.joinedIndex);
@@ -219,7 +222,7 @@ final class Leader {
       acknowledged(follower, message.matchIndex());
       append(inbox.joined(follower));
       confirmRounds(follower, message.round());
-      replicator.feed(follower);
+      replicator.replicate(follower);
       transfer.maybeTell(follower);
     }
   }
@@ -230,7 +233,7 @@ final class Leader {
         "a follower has entry %d, the leader only %d",
         index,
         state.log.lastIndex());
-    boolean news = index > follower.matchIndex;
+    boolean hasAdvanced = index > follower.matchIndex;
     boolean hasEnough = index >= Math.max(follower.nextIndex, state.log.baseIndex());
     follower.acknowledged(index);
     switch (follower.stage) {
@@ -247,19 +250,19 @@ final class Leader {
         }
       }
     }
-    if (news && (follower.voter || state.quorum.replacesAll())) {
-      countCopies();
+    if (hasAdvanced && (follower.voter || state.quorum.replacesAll())) {
+      advanceCommit();
     }
   }
 
-  private void refused(NodeId from, AppendEntriesRejected message) {
+  private void rejected(NodeId from, AppendEntriesRejected message) {
     Progress follower = contacted(from);
     if (follower == null) {
       return;
     }
     confirmRounds(follower, message.round());
     if (!follower.counted) {
-      // It may have lost its log once more meanwhile.
+      // It may have lost its log again in the meantime.
       follower.matchIndex = Math.min(follower.matchIndex, message.hintIndex());
     }
     if (follower.stage == Stage.SNAPSHOT) {
@@ -271,17 +274,17 @@ final class Leader {
       snapshots.begin(follower);
     } else if (follower.stage == Stage.REPLICATE) {
       if (message.prevIndex() > follower.matchIndex) {
-        replicator.startOver(follower);
+        replicator.restartProbing(follower);
       }
     } else if (message.prevIndex() == follower.nextIndex - 1) {
       long hint = Math.min(message.hintIndex(), message.prevIndex() - 1);
       long common = state.log.lastIndexUpToTerm(hint, message.hintTerm());
       follower.probeFrom(Math.max(common, follower.matchIndex) + 1);
-      replicator.feed(follower);
+      replicator.replicate(follower);
     }
   }
 
-  private void heartbeatAnswered(NodeId from, HeartbeatResponse message) {
+  private void handleHeartbeatResponse(NodeId from, HeartbeatResponse message) {
     Progress follower = contacted(from);
     if (follower == null) {
       return;
@@ -290,21 +293,21 @@ final class Leader {
     if (message.matchIndex() > follower.matchIndex) {
       acknowledged(follower, message.matchIndex());
       append(inbox.joined(follower));
-      replicator.feed(follower);
+      replicator.replicate(follower);
     }
     boolean lost =
-        follower.tellsOfLoss(
+        follower.indicatesLoss(
             message.round(),
             message.receivedIndex(),
             state.nowNanos(),
             state.config.heartbeatNanos());
     switch (follower.stage) {
-      case PROBE -> replicator.heard(follower, message.receivedIndex(), lost);
+      case PROBE -> replicator.handleProbeResponse(follower, message.receivedIndex(), lost);
       case REPLICATE -> {
         if (lost) {
           long known = Math.max(message.receivedIndex(), follower.matchIndex);
           follower.probeFrom(known + 1);
-          replicator.feed(follower);
+          replicator.replicate(follower);
         }
       }
       case SNAPSHOT -> snapshots.heartbeatAnswered(follower);
@@ -312,7 +315,7 @@ final class Leader {
     transfer.maybeTell(follower);
   }
 
-  private void chunkAnswered(NodeId from, InstallSnapshotResponse message) {
+  private void handleChunkResponse(NodeId from, InstallSnapshotResponse message) {
     Progress follower = contacted(from);
     if (follower != null) {
       snapshots.answered(follower, message.snapshotId(), message.nextChunk());
@@ -333,13 +336,13 @@ final class Leader {
   void peerEnded(NodeId peer) {
     Progress follower = followers.of(peer);
     if (follower != null && follower.stage == Stage.REPLICATE) {
-      follower.probeWhenHeard();
+      follower.probeAfterResponse();
     }
   }
 
-  /// Its own copy, too, is a copy once it is durable.
+  /// Counts the leader's own copy of the entries that have become durable.
   void persisted() {
-    countCopies();
+    advanceCommit();
   }
 
   private @Nullable Progress contacted(NodeId from) {
@@ -352,11 +355,11 @@ final class Leader {
 
   // Committing.
 
-  /// §3.6.2 and figure 3.7 (§5.4.2 of the paper): counting copies commits entries of the leader's
-  /// own term only, and with them all before.
-  private void countCopies() {
-    long copies = followers.agreed(follower -> follower.matchIndex, ownCopy(), 0);
-    long agreed = Math.min(copies, followers.matchOfReplaced(ownCopy()));
+  /// Advances the commit index. Only entries of the leader's own term are committed by counting
+  /// replicas, and they commit all earlier ones (§3.6.2 and figure 3.7; §5.4.2 of the paper).
+  private void advanceCommit() {
+    long copies = followers.agreed(follower -> follower.matchIndex, ownMatchIndex(), 0);
+    long agreed = Math.min(copies, followers.matchOfReplaced(ownMatchIndex()));
     boolean own = agreed >= state.ownFirstIndex || Defect.COMMIT_OLDER_TERM.isPlanted();
     DefensiveBranch.OLDER_TERM_NOT_COMMITTED.takenIf(agreed > state.commit && !own);
     if (agreed > state.commit && own) {
@@ -364,7 +367,7 @@ final class Leader {
       state.advanceCommit(agreed);
       if (isChangePending) {
         // A departing voter may now receive its removal, see Replicator.lastSendable.
-        followers.forEach(replicator::feed);
+        followers.forEach(replicator::replicate);
       }
       heartbeats.committed();
       startWaitingReads();
@@ -373,7 +376,7 @@ final class Leader {
     applier.run();
   }
 
-  private long ownCopy() {
+  private long ownMatchIndex() {
     return Defect.LEADER_COUNTS_ITSELF_EARLY.isPlanted()
         ? state.log.lastIndex()
         : state.durability.durableIndex();
@@ -384,17 +387,17 @@ final class Leader {
   void readRequested(long id, boolean isUrgent) {
     readIndex.requested(id);
     if (isUrgent || readIndex.wantsRound()) {
-      beginRound();
+      startRound();
     }
   }
 
   private void startWaitingReads() {
     if (readIndex.wantsRound()) {
-      beginRound();
+      startRound();
     }
   }
 
-  private void beginRound() {
+  private void startRound() {
     readIndex.begin();
     followers.forEach(heartbeats::send);
     if (state.quorum.isSelfEnough()) {
@@ -413,30 +416,30 @@ final class Leader {
     startWaitingReads();
   }
 
-  // Time.
+  // Timers.
 
   void heartbeatTimerFired() {
     heartbeats.timerFired(
         () -> {
-          beginRound();
+          startRound();
           backlog.beat(followers.slowestMatch(), state.nowNanos());
           retention.update(followers, backlog);
         });
   }
 
-  /// §6.2: whether to step down, so that clients look elsewhere, because no majority has answered
-  /// for an election timeout. A leader that stood still itself asks again first. Sets the timer by
-  /// which it looks again.
+  /// Returns whether to step down because no majority has responded for an election timeout, so
+  /// that clients try another node (§6.2). A leader whose own loop was stalled first sends another
+  /// round of heartbeats. Also sets the timer for the next check.
   boolean hasLostQuorum() {
     long now = state.nowNanos();
     transfer.expire();
     long since = now - state.config.electionTimeoutMinNanos() - state.roundTripNanos;
     long contact = followers.agreed(follower -> follower.contactNanos, now, since);
     boolean silent = contact <= since;
-    state.excused &= silent;
+    state.timeoutIgnored &= silent;
     watchQuorum(silent ? now : contact);
-    if (silent && state.excusesSilence()) {
-      beginRound();
+    if (silent && state.ignoresTimeout()) {
+      startRound();
       return false;
     }
     DefensiveBranch.LEADER_LOST_QUORUM.takenIf(silent);
@@ -448,7 +451,7 @@ final class Leader {
     state.ensure(RaftTimer.ELECTION, Math.min(due, transfer.deadlineNanos()));
   }
 
-  // Handing over.
+  // Leadership transfer.
 
   void transfer(NodeId to) {
     Progress follower = followers.of(to);
@@ -457,11 +460,11 @@ final class Leader {
     }
     transfer.begin(follower);
     state.ensure(RaftTimer.ELECTION, transfer.deadlineNanos());
-    replicator.feed(follower);
+    replicator.replicate(follower);
     transfer.maybeTell(follower);
   }
 
-  /// Up to where every follower has the log, and this node was given it to apply.
+  /// Returns the last index that every follower has, and that was passed to this node to apply.
   long settled() {
     return Math.min(applier.given(), followers.slowestMatch());
   }

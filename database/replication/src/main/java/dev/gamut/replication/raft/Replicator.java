@@ -10,7 +10,7 @@ import dev.gamut.replication.raft.message.RaftEffect;
 import dev.gamut.replication.raft.message.RaftMessage.AppendEntries;
 import java.util.List;
 
-/// Feeds followers with the leader's log, from memory, from the journal, or with a snapshot.
+/// Sends the leader's log to followers: from memory, from the journal, or as a snapshot.
 final class Replicator {
   private final RaftState state;
   private final CommittedEntries applier;
@@ -25,8 +25,8 @@ final class Replicator {
     this.readIndex = readIndex;
   }
 
-  /// Sends what may be sent now.
-  void feed(Progress follower) {
+  /// Sends a follower whatever its stage and flow control allow.
+  void replicate(Progress follower) {
     switch (follower.stage) {
       case PROBE -> probe(follower);
       case REPLICATE -> stream(follower);
@@ -34,8 +34,9 @@ final class Replicator {
     }
   }
 
-  /// A follower in `PROBE` says itself up to where the logs agree, unless it has yet to find out.
-  void heard(Progress follower, long receivedIndex, boolean lost) {
+  /// Handles a heartbeat response in `PROBE`. It reports up to where the logs match, if the
+  /// follower knows that yet.
+  void handleProbeResponse(Progress follower, long receivedIndex, boolean lost) {
     if (receivedIndex == 0 && state.nowNanos() < follower.snapshotRetryNanos) {
       // It waits for a snapshot and would reject any entries.
       return;
@@ -45,13 +46,13 @@ final class Replicator {
     } else if (lost) {
       follower.probing = false;
     }
-    feed(follower);
+    replicate(follower);
   }
 
-  /// Nothing that was sent lately counts as sent.
-  void startOver(Progress follower) {
+  /// Treats all unacknowledged entries as lost, and probes again after the match index.
+  void restartProbing(Progress follower) {
     follower.probeFrom(follower.matchIndex + 1);
-    feed(follower);
+    replicate(follower);
   }
 
   void loaded(Progress follower, long from, List<Entry> entries) {
@@ -66,12 +67,12 @@ final class Replicator {
       snapshots.begin(follower);
       return;
     }
-    if (follower.nextIndex == from && isOurs(from, entries)) {
+    if (follower.nextIndex == from && matchesLog(from, entries)) {
       int count = (int) Math.min(entries.size(), lastSendable(follower) + 1 - from);
       List<Entry> sendable = entries.subList(0, count);
       send(follower, sendable, bytesOf(sendable));
     }
-    feed(follower);
+    replicate(follower);
   }
 
   /// Returns the last index that may be sent to a follower.
@@ -116,8 +117,8 @@ final class Replicator {
   private void sendNext(Progress follower) {
     long next = follower.nextIndex;
     if (next == 1 && mustWait(follower)) {
-      follower.probeWhenHeard();
-    } else if (next <= state.log.baseIndex() || beginsBySnapshot(next)) {
+      follower.probeAfterResponse();
+    } else if (next <= state.log.baseIndex() || needsInitialSnapshot(next)) {
       snapshots.begin(follower);
     } else if (next < state.log.cachedFrom()) {
       follower.loadingFrom = next;
@@ -130,14 +131,14 @@ final class Replicator {
     }
   }
 
-  /// Once members have changed, whoever holds nothing gets a snapshot, and no log from its first
-  /// entry on: what a state machine begins with may depend on the members that it knows. A leader
-  /// that has applied nothing may need that follower before it can.
-  private boolean beginsBySnapshot(long next) {
+  /// Returns whether an empty follower needs a snapshot instead of the log from its first entry. It
+  /// does once the membership has changed, because a state machine's initial state may depend on
+  /// the members. A leader that has applied nothing is exempt: it may need this follower to commit.
+  private boolean needsInitialSnapshot(long next) {
     return next == 1 && state.members.haveChanged() && applier.applied() > 0;
   }
 
-  /// Nothing hangs on a learner, so it waits until there is a snapshot.
+  /// Returns whether a learner must wait until a snapshot exists. No commit depends on a learner.
   private boolean mustWait(Progress follower) {
     return !follower.voter && state.members.haveChanged() && applier.applied() == 0;
   }
@@ -163,8 +164,9 @@ final class Replicator {
     }
   }
 
-  /// Whether the journal's answer is of this log: it may have been asked of an earlier one.
-  private boolean isOurs(long from, List<Entry> entries) {
+  /// Returns whether entries read from the journal belong to the current log. They may have been
+  /// requested before it changed.
+  private boolean matchesLog(long from, List<Entry> entries) {
     for (int i = 0; i < entries.size(); i++) {
       Entry entry = entries.get(i);
       Invariant.check(entry.index() == from + i, "the journal has a gap at %d", from + i);
