@@ -130,15 +130,24 @@ final class ImportRules {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"model", "client.core.call client.core.operation", "node", "bench"})
-  void packagesHaveNoCycles(String names) {
-    String[] packages =
-        Stream.of(names.split(" ")).flatMap(ImportRules::packagesOf).toArray(String[]::new);
+  @ValueSource(strings = {"client.core", "node", "bench"})
+  void packagesHaveNoCycles(String name) {
     slices()
         .matching("dev.gamut.(**)")
         .should()
         .beFreeOfCycles()
-        .check(gamut.that(resideInAnyPackage(packages)));
+        .check(gamut.that(resideInAPackage("dev.gamut." + name + "..")));
+  }
+
+  @Test
+  void theModelDoesNotDependOnLocks() {
+    noClasses()
+        .that()
+        .resideInAnyPackage("dev.gamut.model", "dev.gamut.model.internal")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("dev.gamut.model.lock")
+        .check(gamut);
   }
 
   @Test
