@@ -3,8 +3,8 @@ package dev.gamut.client;
 import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.snapshot.ClusterClient;
 import dev.gamut.client.snapshot.ClusterSnapshot;
-import dev.gamut.client.snapshot.SnapshotCalls;
 import dev.gamut.model.Catalog;
 import java.io.IOException;
 import java.util.List;
@@ -15,13 +15,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Gives snapshots the connection of an application, and reports failures as [GamutException]s.
-record ClientSnapshotCalls(Gamut gamut) implements SnapshotCalls {
+/// Closing it leaves the application's client open.
+record ClientSnapshotCalls(Gamut gamut) implements ClusterClient {
   /// Blocking work on a snapshot.
-  interface Work<T extends @Nullable Object> {
+  interface SnapshotWork<T extends @Nullable Object> {
     T run() throws IOException, InterruptedException;
   }
 
-  static <T extends @Nullable Object> T unchecked(Work<T> work) {
+  static <T extends @Nullable Object> T unchecked(SnapshotWork<T> work) {
     try {
       return work.run();
     } catch (IOException lost) {
@@ -104,11 +105,6 @@ record ClientSnapshotCalls(Gamut gamut) implements SnapshotCalls {
   }
 
   @Override
-  public SnapshotCalls openForAllSites() {
-    return this;
-  }
-
-  @Override
   public RuntimeException failure(Reply reply) {
     return Results.failure(reply);
   }
@@ -117,8 +113,4 @@ record ClientSnapshotCalls(Gamut gamut) implements SnapshotCalls {
   public RuntimeException unsupported(String cause, String remedy) {
     return new GamutException.BadRequestException(cause + ". " + remedy);
   }
-
-  /// Leaves the application's client open.
-  @Override
-  public void close() {}
 }

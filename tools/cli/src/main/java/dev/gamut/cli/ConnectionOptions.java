@@ -5,6 +5,7 @@ import dev.gamut.base.NameSuggestions;
 import dev.gamut.cli.local.LocalCluster;
 import dev.gamut.cli.local.LocalNode;
 import dev.gamut.client.core.ClientConfig;
+import dev.gamut.client.snapshot.ClusterClient;
 import dev.gamut.io.Credentials;
 import dev.gamut.iosystem.network.SiteLinks;
 import dev.gamut.model.Member;
@@ -157,6 +158,12 @@ public final class ConnectionOptions {
     TcpClient client = openIn(site);
     distanceNanos = client::distanceNanos;
     return client;
+  }
+
+  /// Returns a connection as the backup, snapshot and import libraries use it, with the timeout of
+  /// these options. Closing the result closes `client`.
+  public ClusterClient calls(TcpClient client) {
+    return client.asClusterClient(this::timeoutNanos, () -> calls(openIn("")));
   }
 
   /// A client that asks the nodes of a site first.

@@ -1,6 +1,7 @@
 package dev.gamut.cli;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.gamut.backup.ClusterConnection;
 import dev.gamut.base.NodeId;
 import dev.gamut.cli.data.Replies;
 import dev.gamut.client.ClientOptions;
@@ -12,6 +13,7 @@ import dev.gamut.client.core.AdminCall;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ClientConfig;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.snapshot.ClusterClient;
 import dev.gamut.io.Credentials;
 import dev.gamut.iosystem.RealClientWorld;
 import dev.gamut.iosystem.network.NettyDialer;
@@ -26,10 +28,11 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The connection of a command to a cluster, in calls and replies. From any thread; replies
-/// complete on the client's loop.
+/// A command's connection to a cluster. It confirms catalog changes, and translates unexpected
+/// replies to [CommandException]s. Thread-safe; replies complete on the client's event loop.
 public final class TcpClient implements AutoCloseable {
   /// A change of a table's name or options takes up to this many steps. Each may use the whole
   /// timeout, and the command fails with the first that exceeds it.
@@ -174,6 +177,12 @@ public final class TcpClient implements AutoCloseable {
   /// What each node says of itself.
   public List<Reply.MemberStatus> members(long timeoutNanos) throws InterruptedException {
     return ask(new Call.GetStatus(timeoutNanos), Reply.Statuses.class).members();
+  }
+
+  /// Returns this connection for libraries, which do not know [CommandException]. Closing the
+  /// result closes this client.
+  ClusterClient asClusterClient(LongSupplier timeoutNanos, ClusterConnection.Opener allSites) {
+    return new ClusterConnection(gamut, this::ask, timeoutNanos, allSites);
   }
 
   @Override

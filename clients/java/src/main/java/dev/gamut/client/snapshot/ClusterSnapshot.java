@@ -47,7 +47,7 @@ public final class ClusterSnapshot implements AutoCloseable {
   static final long PAUSE_MILLIS = 500;
   public static final String DROPPED = "it was dropped or renamed while it was being read";
 
-  private final SnapshotCalls client;
+  private final ClusterClient client;
   private final boolean isBackup;
   private final long timeoutNanos;
   private final long begun;
@@ -86,11 +86,11 @@ public final class ClusterSnapshot implements AutoCloseable {
   /// @param millis the time by which expired items are omitted
   public record Contents(String state, long millis) {}
 
-  public ClusterSnapshot(SnapshotCalls client) {
+  public ClusterSnapshot(ClusterClient client) {
     this(client, false);
   }
 
-  private ClusterSnapshot(SnapshotCalls client, boolean isBackup) {
+  private ClusterSnapshot(ClusterClient client, boolean isBackup) {
     this.isBackup = isBackup;
     this.client = client;
     this.begun = client.currentMillis();
@@ -98,7 +98,7 @@ public final class ClusterSnapshot implements AutoCloseable {
   }
 
   /// Returns a snapshot that can be taken even if other snapshots have reached a partition's limit.
-  public static ClusterSnapshot forBackup(SnapshotCalls client) {
+  public static ClusterSnapshot forBackup(ClusterClient client) {
     return new ClusterSnapshot(client, true);
   }
 
@@ -273,8 +273,8 @@ public final class ClusterSnapshot implements AutoCloseable {
 
   /// Returns how often a read that has failed in this way is worth retrying.
   ///
-  /// @throws RuntimeException see [SnapshotCalls#failure], if the user may not read the table
-  static int retries(SnapshotCalls client, Reply reply) {
+  /// @throws RuntimeException see [ClusterClient#failure], if the user may not read the table
+  static int retries(ClusterClient client, Reply reply) {
     if (!(reply instanceof Reply.Failed(Failure failure))) {
       return 0;
     }
@@ -288,7 +288,7 @@ public final class ClusterSnapshot implements AutoCloseable {
 
   /// Reports a forbidden read as a lost snapshot if a restore has moved the table to another name,
   /// on which the user need not have a privilege.
-  static void checkReplaced(SnapshotCalls client, Reply reply, String name, TableId id)
+  static void checkReplaced(ClusterClient client, Reply reply, String name, TableId id)
       throws ViewLostException, InterruptedException {
     if (reply instanceof Reply.Failed(Failure why) && why.reason() == Failure.Reason.FORBIDDEN) {
       Catalog now = client.catalog();

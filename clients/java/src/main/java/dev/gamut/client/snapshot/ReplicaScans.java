@@ -29,7 +29,7 @@ public final class ReplicaScans implements AutoCloseable {
           Failure.Reason.FORBIDDEN,
           "the user was granted the table only after the read began: take a new snapshot");
 
-  private final SnapshotCalls client;
+  private final ClusterClient client;
   private final long timeoutNanos;
   private final Omissions omissions;
 
@@ -42,9 +42,9 @@ public final class ReplicaScans implements AutoCloseable {
   /// These nodes are asked once if they are needed, because they may only have been slow.
   private final List<NodeId> downAtStart;
 
-  private @Nullable SnapshotCalls ofAllSites;
+  private @Nullable ClusterClient ofAllSites;
 
-  public ReplicaScans(SnapshotCalls client, List<Reply.MemberStatus> members, Omissions omissions) {
+  public ReplicaScans(ClusterClient client, List<Reply.MemberStatus> members, Omissions omissions) {
     this.client = client;
     this.timeoutNanos = client.timeoutNanos();
     this.omissions = omissions;
@@ -80,11 +80,11 @@ public final class ReplicaScans implements AutoCloseable {
   }
 
   /// A multi-leader table is read in every site, whichever site `--site` prefers.
-  public SnapshotCalls clientFor(Table table) throws IOException, InterruptedException {
+  public ClusterClient clientFor(Table table) throws IOException, InterruptedException {
     return table.spec().strategy().isOfSites() ? clientForAllSites(table) : client;
   }
 
-  private synchronized SnapshotCalls clientForAllSites(Table table)
+  private synchronized ClusterClient clientForAllSites(Table table)
       throws IOException, InterruptedException {
     if (ofAllSites == null) {
       ofAllSites = client.openForAllSites();
@@ -101,7 +101,7 @@ public final class ReplicaScans implements AutoCloseable {
   }
 
   private final class MergedPages implements RowPages {
-    private final SnapshotCalls through;
+    private final ClusterClient through;
     private final Table table;
     private final PartitionDescriptor partition;
     private List<NodeId> skipped = down;
@@ -109,7 +109,7 @@ public final class ReplicaScans implements AutoCloseable {
     private @Nullable Bytes from;
     private boolean isIncomplete;
 
-    MergedPages(SnapshotCalls through, Table table, PartitionDescriptor partition, Bytes from) {
+    MergedPages(ClusterClient through, Table table, PartitionDescriptor partition, Bytes from) {
       this.through = through;
       this.table = table;
       this.partition = partition;
@@ -215,7 +215,7 @@ public final class ReplicaScans implements AutoCloseable {
   /// Returns whether the table was dropped.
   ///
   /// @throws ViewLostException if another table has taken its place
-  private boolean isGone(SnapshotCalls through, Table table)
+  private boolean isGone(ClusterClient through, Table table)
       throws ViewLostException, InterruptedException {
     Catalog now = through.catalog();
     Table current = now.table(table.id());

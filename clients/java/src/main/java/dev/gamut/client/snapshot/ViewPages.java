@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class ViewPages implements RowPages {
   private static final RarePath SHORT_PAGE = new RarePath("client.view-short-page");
 
-  private final SnapshotCalls client;
+  private final ClusterClient client;
   private final Omissions omissions;
   private final String table;
   private final TableId tableId;
@@ -24,7 +24,7 @@ public final class ViewPages implements RowPages {
 
   /// @param from the first encoded key
   public ViewPages(
-      SnapshotCalls client,
+      ClusterClient client,
       Omissions omissions,
       String table,
       TableId tableId,

@@ -3,7 +3,6 @@ package dev.gamut.backup.archive;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.backup.BackupException;
-import dev.gamut.backup.Calls;
 import dev.gamut.backup.read.Captured;
 import dev.gamut.backup.read.ChangeCapture;
 import dev.gamut.backup.read.Snapshots;
@@ -20,6 +19,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.snapshot.ClusterClient;
 import dev.gamut.client.snapshot.ReplicaScans;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.FencingTokens;
@@ -55,7 +55,7 @@ public final class Archiver {
 
   private static final int REASONS_MAX = 3;
 
-  private final Calls calls;
+  private final ClusterClient calls;
   private final String archive;
   private final LongSupplier clock;
   private final LongSupplier random;
@@ -73,7 +73,7 @@ public final class Archiver {
   /// @param clock returns milliseconds since 1970
   /// @param pageCount see [ChangeCapture#pageCount]
   public Archiver(
-      Calls calls,
+      ClusterClient calls,
       String archive,
       @Nullable RestorePoint last,
       LongSupplier clock,

@@ -1,6 +1,5 @@
 package dev.gamut.backup.archive;
 
-import dev.gamut.backup.ClusterClient;
 import dev.gamut.backup.read.BackupJob;
 import dev.gamut.backup.repository.Backups;
 import dev.gamut.backup.repository.ChunkWriter;
@@ -8,6 +7,7 @@ import dev.gamut.backup.repository.PruneRun;
 import dev.gamut.backup.repository.Retention;
 import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.base.LogLine;
+import dev.gamut.client.snapshot.ClusterClient;
 import dev.gamut.model.BackupSchedule;
 import dev.gamut.model.Priority;
 import java.io.IOException;
@@ -116,7 +116,8 @@ final class BackupWorker implements AutoCloseable {
         Backups repository = host.openRepository(schedule, BackupStorage.Access.BACKUP, true)) {
       memory.requireForBackup(repository.storage());
       BackupJob.Done done =
-          new BackupJob(client, repository, options, _ -> hasReread.set(true)).run(owner);
+          new BackupJob(client, host.platform(), repository, options, _ -> hasReread.set(true))
+              .run(owner);
       hasThrown = false;
       host.info(
           LogLine.of(

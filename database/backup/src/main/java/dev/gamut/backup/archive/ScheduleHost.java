@@ -1,12 +1,12 @@
 package dev.gamut.backup.archive;
 
 import dev.gamut.backup.BackupException;
-import dev.gamut.backup.ClusterClient;
 import dev.gamut.backup.Platform;
 import dev.gamut.backup.repository.Backups;
 import dev.gamut.backup.storage.BackupStorage.Access;
 import dev.gamut.backup.storage.FolderStorage;
 import dev.gamut.backup.storage.Secret;
+import dev.gamut.client.snapshot.ClusterClient;
 import dev.gamut.model.BackupSchedule;
 import dev.gamut.model.Priority;
 import java.io.IOException;

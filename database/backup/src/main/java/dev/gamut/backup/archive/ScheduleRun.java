@@ -3,7 +3,6 @@ package dev.gamut.backup.archive;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.backup.BackupException;
-import dev.gamut.backup.ClusterClient;
 import dev.gamut.backup.Platform;
 import dev.gamut.backup.read.BackupJob;
 import dev.gamut.backup.read.ChangeCapture;
@@ -17,6 +16,7 @@ import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.LogLine;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.snapshot.ClusterClient;
 import dev.gamut.model.BackupSchedule;
 import dev.gamut.model.BackupState;
 import dev.gamut.model.BackupStatus;
@@ -162,7 +162,9 @@ public final class ScheduleRun {
       ScheduleRepository repository)
       throws IOException, InterruptedException {
     repository.refresh(); // First, because it verifies that the manifests fit in memory.
-    BackupJob job = new BackupJob(client, repository.backups(), BackupJob.Options.DEFAULT, _ -> {});
+    BackupJob job =
+        new BackupJob(
+            client, host.platform(), repository.backups(), BackupJob.Options.DEFAULT, _ -> {});
     try {
       job.admit();
     } catch (IOException failure) {

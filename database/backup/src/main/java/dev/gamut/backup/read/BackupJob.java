@@ -3,7 +3,7 @@ package dev.gamut.backup.read;
 import static java.util.Objects.requireNonNullElse;
 
 import dev.gamut.backup.BackupException;
-import dev.gamut.backup.ClusterClient;
+import dev.gamut.backup.Platform;
 import dev.gamut.backup.repository.BackupWriter;
 import dev.gamut.backup.repository.Backups;
 import dev.gamut.backup.repository.ChunkWriter;
@@ -13,6 +13,7 @@ import dev.gamut.backup.repository.Manifest;
 import dev.gamut.base.Json;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.snapshot.ClusterClient;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Flag;
 import dev.gamut.model.LastBackup;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// cluster, reads the tables, commits the manifest, and records the backup in the cluster.
 public final class BackupJob {
   private final ClusterClient client;
+  private final Platform platform;
   private final Backups backups;
   private final Options options;
   private final Consumer<String> progress;
@@ -72,8 +74,13 @@ public final class BackupJob {
       String id, Manifest manifest, long storedBytes, long readItems, List<String> damaged) {}
 
   public BackupJob(
-      ClusterClient client, Backups backups, Options options, Consumer<String> progress) {
+      ClusterClient client,
+      Platform platform,
+      Backups backups,
+      Options options,
+      Consumer<String> progress) {
     this.client = client;
+    this.platform = platform;
     this.backups = backups;
     this.options = options;
     this.progress = progress;
@@ -90,7 +97,7 @@ public final class BackupJob {
     Catalog catalog = client.catalog();
     Snapshots.requireNoRestore(catalog);
     var _ = history(catalog);
-    Lease.forBackup(backups.storage(), client.platform()).close();
+    Lease.forBackup(backups.storage(), platform).close();
     identify(catalog);
   }
 
@@ -103,7 +110,7 @@ public final class BackupJob {
             backups.storage(),
             history,
             requireNonNullElse(verify, ChunkWriter.Verify.checksum),
-            client.platform())) {
+            platform)) {
       identify(catalog);
       ChunkWriter chunks = writer.chunks();
       chunks.beforeEachNewChunk(owner::requireMemory);
@@ -115,7 +122,7 @@ public final class BackupJob {
               chunks,
               options.isFull() ? List.of() : history,
               requireNonNullElse(verify, ChunkWriter.Verify.size));
-      BackupRun running = new BackupRun(client, chunks, incremental, owner::millis);
+      BackupRun running = new BackupRun(client, platform, chunks, incremental, owner::millis);
       run = running;
       String follows = owner.lastPoint();
       Manifest read = running.run(options.tables(), progress);
@@ -153,7 +160,7 @@ public final class BackupJob {
   /// Gives the cluster an instance id before cluster version 1, if the user may do that.
   private void identify(Catalog catalog) throws InterruptedException {
     if (Lineage.of(catalog).instance().isEmpty()) {
-      Reply _ = setFlag(Lineage.newInstanceFlag(client.platform().randomLong()));
+      Reply _ = setFlag(Lineage.newInstanceFlag(platform.randomLong()));
     }
   }
 

@@ -3,7 +3,6 @@ package dev.gamut.backup.read;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.backup.BackupException;
-import dev.gamut.backup.ClusterClient;
 import dev.gamut.backup.Platform;
 import dev.gamut.backup.item.ItemLines;
 import dev.gamut.backup.repository.ChunkWriter;
@@ -19,6 +18,7 @@ import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.NameSuggestions;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.snapshot.ClusterClient;
 import dev.gamut.client.snapshot.ClusterSnapshot;
 import dev.gamut.client.snapshot.ClusterSnapshot.ViewLostException;
 import dev.gamut.model.Catalog;
@@ -73,6 +73,7 @@ public final class BackupRun {
   private static final RarePath UNKNOWN_PARTITION = new RarePath("backup.unknown-partition");
 
   private final ClusterClient client;
+  private final Platform platform;
   private final ChunkWriter chunks;
   private final AtomicLong items = new AtomicLong();
   private final IncrementalReads incremental;
@@ -109,10 +110,15 @@ public final class BackupRun {
 
   /// @param clock for [#readUntil]
   public BackupRun(
-      ClusterClient client, ChunkWriter chunks, IncrementalReads incremental, LongSupplier clock) {
+      ClusterClient client,
+      Platform platform,
+      ChunkWriter chunks,
+      IncrementalReads incremental,
+      LongSupplier clock) {
     this.incremental = incremental;
     this.clock = clock;
     this.client = client;
+    this.platform = platform;
     this.chunks = chunks;
   }
 
@@ -196,7 +202,6 @@ public final class BackupRun {
   /// Saves tables, and returns why another attempt is needed, or null.
   private @Nullable String read(ClusterSnapshot reader, List<Table> tables, boolean isLast)
       throws IOException, InterruptedException {
-    Platform platform = client.platform();
     ExecutorService readers =
         platform.newThreads(
             "backup-reader", platform.fittingHeap(READER_BYTES, AT_A_TIME.getInt()));

@@ -1,12 +1,12 @@
 package dev.gamut.backup.read;
 
-import dev.gamut.backup.Calls;
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.snapshot.ClusterClient;
 import dev.gamut.client.snapshot.RowPages;
 import dev.gamut.model.Item;
 import dev.gamut.model.Table;
@@ -32,7 +32,11 @@ import java.util.function.Function;
 /// @param down the nodes that are not waited for
 /// @param pageCount the number of changes or keys in one request
 public record ChangeCapture(
-    Calls calls, List<Reply.PartitionView> views, List<NodeId> down, int pageCount, Sink sink) {
+    ClusterClient calls,
+    List<Reply.PartitionView> views,
+    List<NodeId> down,
+    int pageCount,
+    Sink sink) {
   public static final Limit PAGE_COUNT = new Limit("backup.capture-page-count", 2_000, 1, 8);
 
   /// The size of the responses that are requested together.
@@ -98,7 +102,7 @@ public record ChangeCapture(
   }
 
   /// The last round has no calls, and only delivers.
-  private void run(Iterator<PartitionCapture> waiting, Calls.Work delivery)
+  private void run(Iterator<PartitionCapture> waiting, ClusterClient.Work delivery)
       throws IOException, InterruptedException {
     ArrayDeque<PartitionCapture> running = new ArrayDeque<>();
     while (!running.isEmpty() || waiting.hasNext()) {

@@ -1,7 +1,5 @@
 package dev.gamut.backup.read;
 
-import dev.gamut.backup.Calls;
-import dev.gamut.backup.ClusterClient;
 import dev.gamut.backup.repository.ChangeWriter;
 import dev.gamut.backup.repository.ChunkWriter;
 import dev.gamut.backup.repository.Lineage;
@@ -10,6 +8,7 @@ import dev.gamut.backup.repository.Manifest.TableBackup;
 import dev.gamut.backup.repository.Tracking;
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
+import dev.gamut.client.snapshot.ClusterClient;
 import dev.gamut.client.snapshot.ClusterSnapshot;
 import dev.gamut.client.snapshot.ReplicaScans;
 import dev.gamut.model.Table;
@@ -137,8 +136,7 @@ public final class IncrementalReads {
       ClusterSnapshot reader, Table table, Map<String, Bytes> positions, ChangeCapture.Sink sink)
       throws IOException, InterruptedException {
     ReplicaScans scans = reader.replicas();
-    // The reader was opened with a ClusterClient, and so are the connections that it opens.
-    Calls calls = (ClusterClient) scans.clientFor(table);
+    ClusterClient calls = scans.clientFor(table);
     return Objects.requireNonNull(
         new ChangeCapture(
                 calls, reader.viewsOf(table), scans.down(), ChangeCapture.PAGE_COUNT.getInt(), sink)

@@ -1,14 +1,13 @@
 package dev.gamut.backup.read;
 
 import dev.gamut.backup.BackupException;
-import dev.gamut.backup.Calls;
-import dev.gamut.backup.ClusterClient;
 import dev.gamut.backup.repository.Lineage;
 import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.repository.Manifest.TableBackup;
 import dev.gamut.base.Release;
 import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.snapshot.ClusterClient;
 import dev.gamut.client.snapshot.ClusterSnapshot;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.FencingTokens;
@@ -32,7 +31,7 @@ public final class Snapshots {
   ///
   /// @param missing what could not be read, apart from the given tables
   public static Manifest manifest(
-      Calls calls,
+      ClusterClient calls,
       Catalog catalog,
       LongSupplier millis,
       boolean isOfCluster,
@@ -57,7 +56,7 @@ public final class Snapshots {
         users);
   }
 
-  private static List<Manifest.SavedUser> users(Calls calls, List<String> missing)
+  private static List<Manifest.SavedUser> users(ClusterClient calls, List<String> missing)
       throws InterruptedException {
     Reply reply = calls.ask(new BackupCall.GetUsers(calls.timeoutNanos()));
     if (!(reply instanceof Reply.CatalogIs(Catalog catalog))) {

@@ -1,7 +1,6 @@
 package dev.gamut.backup.read;
 
 import dev.gamut.backup.BackupException;
-import dev.gamut.backup.Calls;
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.ClusterVersion;
@@ -11,6 +10,7 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.MigrationCall;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.TableBoundCall;
+import dev.gamut.client.snapshot.ClusterClient;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.FencingTokens;
 import dev.gamut.model.PartitionDescriptor;
@@ -38,7 +38,7 @@ public final class TableFences {
 
   /// @param replica null for the leader, or for any replica of a convergent partition
   private record Part(Table table, PartitionDescriptor partition, @Nullable NodeId replica) {
-    Call call(MigrationRequest request, Calls calls) {
+    Call call(MigrationRequest request, ClusterClient calls) {
       return new TableBoundCall(
           table.id(),
           new MigrationCall.SendRequest(
@@ -57,7 +57,7 @@ public final class TableFences {
   /// @param missing receives the reason if they cannot be read. If it already has one, only the
   ///   views are used
   public static FencingTokens read(
-      Calls calls,
+      ClusterClient calls,
       Catalog catalog,
       Table table,
       List<Reply.PartitionView> views,
@@ -81,8 +81,8 @@ public final class TableFences {
   }
 
   /// Returns null if the table was dropped or is unavailable.
-  private static @Nullable FencingTokens readPages(Calls calls, Table table, List<String> missing)
-      throws InterruptedException {
+  private static @Nullable FencingTokens readPages(
+      ClusterClient calls, Table table, List<String> missing) throws InterruptedException {
     List<Part> parts =
         new ArrayList<>(table.partitions().stream().map(it -> new Part(table, it, null)).toList());
     if (table.spec().strategy().hasQuorums()
@@ -112,7 +112,7 @@ public final class TableFences {
     return new ReadFences(FencePage.Position.START, ReadFences.SIZE_MAX, from);
   }
 
-  private static FencingTokens readPart(Calls calls, Part part, Reply first)
+  private static FencingTokens readPart(ClusterClient calls, Part part, Reply first)
       throws InterruptedException, MalformedException {
     SortedMap<String, Long> tokens = new TreeMap<>();
     long floor = 0;
@@ -131,7 +131,7 @@ public final class TableFences {
 
   /// A table that has taken the name in the meantime has also taken the tokens.
   private static @Nullable FencingTokens readSuccessor(
-      Calls calls, Table table, BackupException failure, List<String> missing)
+      ClusterClient calls, Table table, BackupException failure, List<String> missing)
       throws InterruptedException {
     Table current = calls.catalog().table(table.name());
     if (current != null && !current.id().equals(table.id())) {
@@ -144,7 +144,7 @@ public final class TableFences {
   }
 
   /// Returns the calls that add tokens to a table, grouped by page. Requires [#arePaged].
-  public static List<List<Call>> write(Calls calls, Table table, FencingTokens tokens)
+  public static List<List<Call>> write(ClusterClient calls, Table table, FencingTokens tokens)
       throws InterruptedException {
     if (tokens.equals(FencingTokens.NONE)) {
       return List.of();
@@ -158,7 +158,8 @@ public final class TableFences {
 
   /// Omits the convergent replicas that are down, unless their partition has no other. A staged
   /// table needs all, because a restore marks those that it omits as rebuilding.
-  private static List<Part> liveParts(Calls calls, Table table) throws InterruptedException {
+  private static List<Part> liveParts(ClusterClient calls, Table table)
+      throws InterruptedException {
     if (!table.spec().strategy().hasQuorums()) {
       return table.partitions().stream().map(each -> new Part(table, each, null)).toList();
     }

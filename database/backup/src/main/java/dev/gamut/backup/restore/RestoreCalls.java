@@ -1,7 +1,6 @@
 package dev.gamut.backup.restore;
 
 import dev.gamut.backup.BackupException;
-import dev.gamut.backup.ClusterClient;
 import dev.gamut.backup.Platform;
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Buggify.RarePath;
@@ -9,6 +8,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.snapshot.ClusterClient;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Table;
@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 
 /// Sends the calls of a restore. All of them are idempotent, so each is retried after a transient
 /// failure or an unknown outcome.
-public record RestoreCalls(ClusterClient client) {
+public record RestoreCalls(ClusterClient client, Platform platform) {
   /// A call is retried for this many timeouts.
   private static final Limit TIMEOUTS_MAX = new Limit("restore.timeouts", 6, 1, 2);
 
@@ -30,8 +30,9 @@ public record RestoreCalls(ClusterClient client) {
   private static final long PAUSE_MILLIS = 100;
   private static final RarePath REPLY_LOST = new RarePath("restore.reply-lost");
 
-  Platform platform() {
-    return client.platform();
+  /// Uses the clocks and threads of the JDK.
+  public RestoreCalls(ClusterClient client) {
+    this(client, Platform.SYSTEM);
   }
 
   public long timeoutNanos() {

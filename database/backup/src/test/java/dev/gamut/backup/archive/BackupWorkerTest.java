@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.backup.ClusterClient;
 import dev.gamut.backup.read.BackupJob;
 import dev.gamut.backup.storage.Layout;
+import dev.gamut.client.snapshot.ClusterClient;
 import dev.gamut.model.BackupSchedule;
 import dev.gamut.model.Priority;
 import java.io.IOException;

@@ -1,23 +1,20 @@
 package dev.gamut.server.jobs;
 
 import dev.gamut.backup.BackupException;
-import dev.gamut.backup.ClusterClient;
+import dev.gamut.backup.ClusterConnection;
 import dev.gamut.backup.archive.ScheduleHost;
 import dev.gamut.backup.archive.ScheduleRun;
 import dev.gamut.client.DistributedLock;
 import dev.gamut.client.Gamut;
 import dev.gamut.client.GamutException;
 import dev.gamut.client.HeldLock;
-import dev.gamut.client.core.Call;
-import dev.gamut.client.core.Reply;
+import dev.gamut.client.snapshot.ClusterClient;
 import dev.gamut.gateway.GatewayClient;
 import dev.gamut.model.BackupSchedule;
 import dev.gamut.model.Priority;
 import dev.gamut.rpc.RoundTripEstimate;
 import dev.gamut.server.ServerNode;
 import java.time.Duration;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -119,7 +116,12 @@ public final class BackupScheduler implements AutoCloseable {
 
     @Override
     public ClusterClient connect(Priority priority) {
-      return new Client(node, GatewayClient.connectAsNode(node, priority), priority);
+      return new ClusterConnection(
+          GatewayClient.connectAsNode(node, priority),
+          null,
+          () ->
+              node.gateways().withRoundTrips(TIMEOUT_NANOS, RoundTripEstimate.PER_DEFAULT_TIMEOUT),
+          () -> connect(priority));
     }
 
     @Override
@@ -147,33 +149,6 @@ public final class BackupScheduler implements AutoCloseable {
     @Override
     public void warn(String line) {
       LOG.warn(line);
-    }
-  }
-
-  private record Client(ServerNode node, Gamut gamut, Priority priority) implements ClusterClient {
-    @Override
-    public CompletableFuture<Reply> submit(Call call) {
-      return gamut.send(call);
-    }
-
-    @Override
-    public Reply ask(Call call) throws InterruptedException {
-      return askAll(List.of(call)).getFirst();
-    }
-
-    @Override
-    public long timeoutNanos() {
-      return node.gateways().withRoundTrips(TIMEOUT_NANOS, RoundTripEstimate.PER_DEFAULT_TIMEOUT);
-    }
-
-    @Override
-    public ClusterClient openForAllSites() {
-      return new Client(node, GatewayClient.connectAsNode(node, priority), priority);
-    }
-
-    @Override
-    public void close() {
-      gamut.close();
     }
   }
 

@@ -285,7 +285,8 @@ public final class BackupSimulation implements Simulation, ServerCluster.Setup {
       throws IOException, InterruptedException {
     long startMillis = world.wallMillis();
     BackupJob.Done done =
-        new BackupJob(command, repository.open(command), options, command::progress)
+        new BackupJob(
+                command, command.platform(), repository.open(command), options, command::progress)
             .run(BackupJob.Owner.NONE);
     command.progress("stored " + done.id());
     checks.backupReported(done.id(), new Period(startMillis, world.wallMillis()));

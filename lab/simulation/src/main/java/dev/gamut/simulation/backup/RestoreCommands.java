@@ -73,7 +73,7 @@ final class RestoreCommands {
     Selection selected =
         new BackupSelector(backups, backup.id(), BackupSelector.Incomplete.REJECT)
             .forTables(savedNames.values(), Lineage.of(command.catalog()));
-    RestoreCalls calls = new RestoreCalls(command);
+    RestoreCalls calls = command.restoreCalls();
     if (isFinishing) {
       // The last step may still take effect, after which the command would reject a repeat.
       calls.take(
@@ -103,7 +103,7 @@ final class RestoreCommands {
   }
 
   void restoreCluster(SimulatedCommand command) throws IOException, InterruptedException {
-    RestoreCalls calls = new RestoreCalls(command);
+    RestoreCalls calls = command.restoreCalls();
     RestoreRun run = newRun(backup, command);
     ClusterRestore cluster = new ClusterRestore(calls, run, backup.id(), backup.manifest());
     cluster.requireEmpty(calls.catalog());
@@ -120,7 +120,7 @@ final class RestoreCommands {
 
   private RestoreRun newRun(Selection selected, SimulatedCommand command) {
     return new RestoreRun(
-        new RestoreCalls(command),
+        command.restoreCalls(),
         new Chunks(repository.open(command).storage()),
         selected.id(),
         targets(selected),
@@ -129,7 +129,7 @@ final class RestoreCommands {
 
   private RestoreRun publish(Selection selected, SimulatedCommand command, Runnable beforeSwap)
       throws IOException, InterruptedException {
-    RestoreCalls calls = new RestoreCalls(command);
+    RestoreCalls calls = command.restoreCalls();
     Map<String, TableBackup> targets = targets(selected);
     RestoreRun run = newRun(selected, command);
     Invariant.check(

@@ -1,8 +1,8 @@
 package dev.gamut.simulation.backup;
 
 import dev.gamut.backup.BackupException;
-import dev.gamut.backup.ClusterClient;
 import dev.gamut.backup.ProgressListener;
+import dev.gamut.backup.restore.RestoreCalls;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.RandomSource;
 import dev.gamut.client.core.Call;
@@ -12,6 +12,7 @@ import dev.gamut.client.core.MigrationCall;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.TableBoundCall;
 import dev.gamut.client.core.call.ClientCore;
+import dev.gamut.client.snapshot.ClusterClient;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.simulation.world.SimulatedWorld;
@@ -107,8 +108,11 @@ final class SimulatedCommand implements ClusterClient, ProgressListener {
         });
   }
 
-  @Override
-  public SimulatedPlatform platform() {
+  RestoreCalls restoreCalls() {
+    return new RestoreCalls(this, platform);
+  }
+
+  SimulatedPlatform platform() {
     return platform;
   }
 
@@ -137,12 +141,24 @@ final class SimulatedCommand implements ClusterClient, ProgressListener {
   }
 
   @Override
-  public ClusterClient openForAllSites() {
-    return this;
+  public RuntimeException failure(Reply reply) {
+    return BackupException.of(reply);
   }
 
   @Override
-  public void close() {}
+  public long randomId() {
+    return platform.randomLong();
+  }
+
+  @Override
+  public long currentMillis() {
+    return platform.millis();
+  }
+
+  @Override
+  public void sleep(long millis) {
+    platform.sleep(millis);
+  }
 
   @Override
   public void progress(String line) {

@@ -1,10 +1,10 @@
 package dev.gamut.simulation.backup;
 
-import dev.gamut.backup.ClusterClient;
 import dev.gamut.backup.Platform;
 import dev.gamut.backup.archive.ScheduleHost;
 import dev.gamut.backup.repository.Backups;
 import dev.gamut.backup.storage.BackupStorage;
+import dev.gamut.client.snapshot.ClusterClient;
 import dev.gamut.model.BackupSchedule;
 import dev.gamut.model.Priority;
 import dev.gamut.simulation.backup.WriteHistory.Period;

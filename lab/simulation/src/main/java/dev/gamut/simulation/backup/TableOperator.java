@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.repository.BackupSelector.Selection;
 import dev.gamut.backup.repository.Manifest.TableBackup;
-import dev.gamut.backup.restore.RestoreCalls;
 import dev.gamut.backup.restore.SwapUndo;
 import dev.gamut.base.RandomSource;
 import dev.gamut.client.core.Call;
@@ -272,7 +271,7 @@ final class TableOperator {
     change.start();
     commands.run(
         "undo " + restored,
-        command -> new SwapUndo(new RestoreCalls(command), command.catalog(), number).run(false));
+        command -> new SwapUndo(command.restoreCalls(), command.catalog(), number).run(false));
     change.finish();
     for (int i = 0; i < restored.size(); i++) {
       history

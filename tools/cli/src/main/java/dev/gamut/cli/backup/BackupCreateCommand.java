@@ -1,5 +1,6 @@
 package dev.gamut.cli.backup;
 
+import dev.gamut.backup.Platform;
 import dev.gamut.backup.read.BackupJob;
 import dev.gamut.backup.repository.BackupText;
 import dev.gamut.backup.repository.Backups;
@@ -108,7 +109,7 @@ public final class BackupCreateCommand extends DataCommand {
       BackupJob.Done done =
           run(
               new BackupJob(
-                  new CommandClient(client, connection), backups, options, output::progress));
+                  connection.calls(client), Platform.SYSTEM, backups, options, output::progress));
       output.endProgress();
       say(done, (System.nanoTime() - begun) / 1e9);
       return done.manifest().isComplete() ? ExitCode.DONE : ExitCode.UNAVAILABLE;

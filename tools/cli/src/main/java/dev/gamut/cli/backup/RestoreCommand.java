@@ -168,7 +168,7 @@ public final class RestoreCommand extends DataCommand {
     client.forceNameChanges(force);
 
     checkUsage();
-    RestoreCalls calls = new RestoreCalls(new CommandClient(client, connection));
+    RestoreCalls calls = new RestoreCalls(connection.calls(client));
     if (undone != null) {
       return new RestoreUndo(calls, undone, again, output).run(isDryRun, skipsFences);
     }

@@ -1,6 +1,5 @@
 package dev.gamut.cli.backup;
 
-import dev.gamut.backup.ClusterClient;
 import dev.gamut.backup.repository.BackupSelector.Selection;
 import dev.gamut.backup.repository.Chunks;
 import dev.gamut.backup.repository.Manifest.TableBackup;
@@ -11,6 +10,7 @@ import dev.gamut.base.JsonFields;
 import dev.gamut.base.Text;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.OutputOptions;
+import dev.gamut.client.snapshot.ClusterClient;
 import dev.gamut.client.snapshot.ClusterSnapshot;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Table;

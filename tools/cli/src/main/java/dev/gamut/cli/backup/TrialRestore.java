@@ -67,8 +67,7 @@ final class TrialRestore {
       manifest.tables().forEach(table -> tables.put(table.name(), table));
       RestoreCalls calls =
           new RestoreCalls(
-              new CommandClient(
-                  client, new ConnectionOptions("", List.of(), null, TIMEOUT_NANOS / 1e9)));
+              new ConnectionOptions("", List.of(), null, TIMEOUT_NANOS / 1e9).calls(client));
       RestoreRun restore = new RestoreRun(calls, chunks, ID, tables, output);
       if (manifest.isOfCluster()) {
         new ClusterRestore(calls, restore, ID, manifest).restore();

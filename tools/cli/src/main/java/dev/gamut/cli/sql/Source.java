@@ -7,7 +7,6 @@ import dev.gamut.backup.repository.SavedTables;
 import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.cli.ConnectionOptions;
 import dev.gamut.cli.TcpClient;
-import dev.gamut.cli.backup.CommandClient;
 import dev.gamut.cli.backup.KeyOptions;
 import dev.gamut.cli.backup.TimeOption;
 import dev.gamut.client.snapshot.ClusterSnapshot;
@@ -52,7 +51,7 @@ interface Source extends AutoCloseable {
           throws IOException, InterruptedException {
         List<Table> named =
             tables.stream().filter(table -> files.containsKey(table.name())).toList();
-        try (ClusterSnapshot reader = new ClusterSnapshot(new CommandClient(client, connection))) {
+        try (ClusterSnapshot reader = new ClusterSnapshot(connection.calls(client))) {
           reader.open(named);
           for (Table table : named) {
             TableFile file = requireNonNull(files.get(table.name()));

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.backup.BackupException;
+import dev.gamut.backup.Platform;
 import dev.gamut.backup.read.BackupRun;
 import dev.gamut.backup.read.IncrementalReads;
 import dev.gamut.backup.repository.ChunkWriter;
@@ -111,7 +112,8 @@ final class BackupRunTest {
     try (TcpClient client = connection().open()) {
       BackupRun run =
           new BackupRun(
-              new CommandClient(client, connection()),
+              connection().calls(client),
+              Platform.SYSTEM,
               chunks,
               new IncrementalReads(chunks, List.of(), ChunkWriter.Verify.size),
               () -> 0);

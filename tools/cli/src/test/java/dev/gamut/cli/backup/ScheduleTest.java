@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.backup.ClusterClient;
 import dev.gamut.backup.archive.ScheduleHost;
 import dev.gamut.backup.archive.ScheduleRun;
 import dev.gamut.backup.repository.Backups;
@@ -14,6 +13,7 @@ import dev.gamut.cli.ConnectionOptions;
 import dev.gamut.cli.Run;
 import dev.gamut.client.EmbeddedConfig;
 import dev.gamut.client.Table;
+import dev.gamut.client.snapshot.ClusterClient;
 import dev.gamut.model.BackupSchedule;
 import dev.gamut.model.BackupState;
 import dev.gamut.model.Priority;
@@ -223,9 +223,7 @@ final class ScheduleTest {
           () -> {
             throw new OutOfMemoryError();
           };
-      var host =
-          new TestHost(
-              new CommandClient(connection.open(), connection), exhausted, new ArrayList<>());
+      var host = new TestHost(connection.calls(connection.open()), exhausted, new ArrayList<>());
       var schedule = new BackupSchedule(1, path("backups"), 10_000, 0, false, "");
       ScheduleRun.run(host, schedule, BackupState.NONE);
       assertTrue(host.warnings().toString().contains("OutOfMemoryError"), host::toString);
@@ -248,7 +246,7 @@ final class ScheduleTest {
               new ConnectionOptions(), "--server", fixture.cluster.addresses().getFirst());
       var host =
           new TestHost(
-              new CommandClient(connection.open(), connection),
+              connection.calls(connection.open()),
               () -> System.currentTimeMillis() + 60_000,
               new ArrayList<>());
       ScheduleRun.run(
@@ -281,7 +279,7 @@ final class ScheduleTest {
       long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
       var host =
           new TestHost(
-              new CommandClient(connection.open(), connection),
+              connection.calls(connection.open()),
               () -> System.currentTimeMillis() + 60_000,
               new ArrayList<>(),
               () ->

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.backup.Platform;
 import dev.gamut.backup.read.BackupRun;
 import dev.gamut.backup.read.IncrementalReads;
 import dev.gamut.backup.repository.ChunkWriter;
@@ -60,7 +61,8 @@ final class UnchangedPartitionsTest {
     try (TcpClient client = connection.open()) {
       BackupRun run =
           new BackupRun(
-              new CommandClient(client, connection),
+              connection.calls(client),
+              Platform.SYSTEM,
               chunks,
               new IncrementalReads(chunks, List.of(), ChunkWriter.Verify.size),
               () -> 0);
