@@ -1,5 +1,11 @@
 package dev.gamut.cli.importing;
 
+import dev.gamut.importing.ImportRun;
+import dev.gamut.importing.MergedReads;
+import dev.gamut.importing.MissingCollections;
+import dev.gamut.importing.RedisCollections;
+import dev.gamut.importing.RepeatedKeys;
+import dev.gamut.importing.TableWriter;
 import dev.gamut.backup.item.ExportedItem;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NameSuggestions;
@@ -11,11 +17,10 @@ import dev.gamut.cli.TcpClient;
 import dev.gamut.cli.data.DataCommand;
 import dev.gamut.cli.data.Tables;
 import dev.gamut.cli.data.TypedValues;
-import dev.gamut.cli.importing.ImportRun.Rejects;
-import dev.gamut.cli.records.FileEntry;
-import dev.gamut.cli.records.FileOptions;
-import dev.gamut.cli.records.JsonDocuments;
-import dev.gamut.cli.records.RecordFile;
+import dev.gamut.importing.ImportRun.Rejects;
+import dev.gamut.importing.records.FileEntry;
+import dev.gamut.importing.records.JsonDocuments;
+import dev.gamut.importing.records.RecordFile;
 import dev.gamut.model.ItemConversion;
 import dev.gamut.model.Limits;
 import dev.gamut.model.Table;

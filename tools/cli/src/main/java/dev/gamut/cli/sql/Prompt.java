@@ -1,5 +1,6 @@
 package dev.gamut.cli.sql;
 
+import dev.gamut.sql.SqlText;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.OutputOptions;

@@ -1,5 +1,9 @@
 package dev.gamut.cli.sql;
 
+import dev.gamut.sql.Queries;
+import dev.gamut.sql.Result;
+import dev.gamut.sql.ResultFile;
+import dev.gamut.sql.Source;
 import dev.gamut.backup.BackupException;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;

@@ -3,6 +3,7 @@ package dev.gamut.cli.importing;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.importing.ImportWriter;
 import dev.gamut.cli.Run;
 import dev.gamut.client.EmbeddedCluster;
 import dev.gamut.client.EmbeddedConfig;

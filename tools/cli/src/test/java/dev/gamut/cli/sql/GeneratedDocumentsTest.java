@@ -3,6 +3,10 @@ package dev.gamut.cli.sql;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.gamut.sql.Queries;
+import dev.gamut.sql.ResultFile;
+import dev.gamut.sql.Source;
+import dev.gamut.sql.TableFile;
 import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.CsvRecord;
 import dev.gamut.cli.DocumentGenerator;

@@ -1,0 +1,411 @@
+package dev.gamut.importing;
+
+import dev.gamut.backup.item.ExportedItem;
+import dev.gamut.backup.item.KeptValue;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Text;
+import dev.gamut.cli.CommandException;
+import dev.gamut.cli.OutputException;
+import dev.gamut.cli.data.Replies;
+import dev.gamut.importing.records.FileEntry;
+import dev.gamut.importing.records.JsonDocuments;
+import dev.gamut.client.core.Failure;
+import dev.gamut.client.core.Reply;
+import dev.gamut.model.Item;
+import dev.gamut.model.Key;
+import dev.gamut.model.Limits;
+import dev.gamut.model.Outcome;
+import dev.gamut.model.Value;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Imports records into a table, in batches of which a few are in flight at a time.
+///
+///     parse    derive the key and value of each record, and check their sizes
+///     batch    collect records up to a count and size limit
+///     write    send the batch, after waiting for the oldest one if too many are in flight
+///     retry    resend with backoff what the cluster cannot accept now, as long as the import makes
+///              progress; repeating a write whose outcome is unknown is harmless
+///     reject   save a record that cannot be written for a later import ([Rejects]), and report the
+///              first few with their line numbers
+///
+/// The last record of a key wins, because a key is never in two batches in flight. The import is
+/// not atomic: if it fails, the records already written remain.
+public final class ImportRun {
+  /// The reply for a record that is deliberately not written.
+  static final Reply SKIPPED = Reply.Failed.of(Failure.Reason.LIMIT, "skipped");
+
+  private static final int BATCH = 500;
+  private static final int BATCH_BYTES = 4 << 20;
+  private static final int UNDER_WAY = 8;
+  private static final int SAID_MAX = 10;
+  private static final long PAUSE_MILLIS = 100;
+  private static final long PAUSE_MILLIS_MAX = 2000;
+
+  private final Target writer;
+  private final Plan plan;
+  private final Rejects rejects;
+  private final Consumer<String> say;
+  private final long begun = System.nanoTime();
+  private final Deque<UnderWay> underWay = new ArrayDeque<>();
+  private final Set<Key> keysUnderWay = new HashSet<>();
+  private Map<Key, Line> batch = new LinkedHashMap<>();
+  private long batchBytes;
+  private final RepeatedKeys repeated = new RepeatedKeys();
+  private long lines;
+  private long undated;
+  private long skipped;
+  private double share = -1;
+  private long progressed = begun;
+
+  /// Also read when the process is told to end.
+  private final AtomicLong written = new AtomicLong();
+
+  /// Where the records go.
+  public interface Target {
+    /// @return a reply for each, in their order
+    CompletableFuture<List<Reply>> write(List<Wanted> wanted);
+  }
+
+  /// Holds back exported items that must be written after the others.
+  interface Deferral {
+    Deferral NONE = (_, _) -> false;
+
+    /// Returns whether it has taken over the item.
+    boolean defer(FileEntry entry, Wanted item) throws IOException;
+  }
+
+  /// What a key is to hold.
+  ///
+  /// @param values several are to be concurrent
+  public record Wanted(Key key, List<KeptValue> values) {}
+
+  /// What is a key, and for how long to go on when nothing gets in.
+  ///
+  /// @param ttlMillis of records that do not say when they expire; 0 for the table's
+  /// @param ifAbsent whether existing keys are skipped, so that the first record of a key wins
+  public record Plan(
+      String keyField,
+      @Nullable String sortField,
+      long patienceNanos,
+      long ttlMillis,
+      boolean ifAbsent) {}
+
+  /// @param records how many there were of this key in a row: only the last is written
+  private record Line(Wanted wanted, FileEntry entry, int records) {}
+
+  /// @param share what part of the file was read by then
+  private record UnderWay(List<Line> lines, double share, CompletableFuture<List<Reply>> answer) {}
+
+  public ImportRun(Target writer, Plan plan, Rejects rejects, Consumer<String> say) {
+    this.writer = writer;
+    this.plan = plan;
+    this.rejects = rejects;
+    this.say = say;
+  }
+
+  /// Takes the next record.
+  ///
+  /// @param read what part of the file has been read; negative if nobody knows
+  public void add(FileEntry entry, double read) throws IOException, InterruptedException {
+    add(entry, read, Deferral.NONE);
+  }
+
+  void add(FileEntry entry, double read, Deferral deferral)
+      throws IOException, InterruptedException {
+    lines = entry.line();
+    ExportedItem item = entry.error().isEmpty() ? ExportedItem.parse(entry.text()) : null;
+    if (item != null) {
+      undated += item.values().stream().allMatch(KeptValue::isDated) ? 0 : 1;
+      List<KeptValue> values = item.values().stream().map(this::kept).toList();
+      Wanted wanted = new Wanted(item.key(), values);
+      if (!deferral.defer(entry, wanted)) {
+        add(entry, wanted, read);
+      }
+      return;
+    }
+    JsonDocuments.Keyed keyed =
+        JsonDocuments.keyOf(entry.text(), plan.keyField(), plan.sortField());
+    String name = keyed.key();
+    if (name == null || !entry.error().isEmpty()) {
+      reject(entry, entry.error().isEmpty() ? keyed.error() : entry.error());
+      return;
+    }
+    String sort = keyed.sort();
+    Key key = new Key(Bytes.utf8(name), sort == null ? Bytes.EMPTY : Bytes.utf8(sort));
+    Value value = new Value(Value.Kind.DOCUMENT, entry.text());
+    add(entry, new Wanted(key, List.of(KeptValue.fresh(value.withTtl(plan.ttlMillis())))), read);
+  }
+
+  private KeptValue kept(KeptValue value) {
+    if (!value.isDated() && plan.ifAbsent() && plan.ttlMillis() == 0) {
+      // The item was permanent, and a second import could not remove the table's TTL from it.
+      return value.until(Long.MAX_VALUE);
+    }
+    return value.isDated() ? value : KeptValue.fresh(value.value().withTtl(plan.ttlMillis()));
+  }
+
+  void add(FileEntry entry, Wanted wanted, double read) throws IOException, InterruptedException {
+    String error = error(wanted);
+    if (!error.isEmpty()) {
+      reject(entry, error);
+      return;
+    }
+    if (!plan.ifAbsent()) {
+      repeated.add(wanted.key(), entry.line());
+    } else if (batch.containsKey(wanted.key())) {
+      skipped++;
+      return;
+    }
+    while (keysUnderWay.contains(wanted.key())) {
+      settle(underWay.removeFirst());
+    }
+    Line before = batch.remove(wanted.key());
+    batch.put(wanted.key(), new Line(wanted, entry, before == null ? 1 : before.records() + 1));
+    batchBytes += entry.text().length();
+    if (batch.size() == BATCH || batchBytes > BATCH_BYTES) {
+      send(read);
+    }
+  }
+
+  private String error(Wanted wanted) {
+    if (wanted.key().size() > Limits.KEY_SIZE_MAX) {
+      return tooLong("key", wanted.key().size(), Limits.KEY_SIZE_MAX);
+    }
+    int total = 0;
+    for (KeptValue kept : wanted.values()) {
+      int size = kept.value().bytes().length();
+      total += size;
+      if (size > Limits.VALUE_SIZE_MAX) {
+        return tooLong("value", size, Limits.VALUE_SIZE_MAX);
+      }
+    }
+    return total > Item.SIBLING_BYTES_MAX
+        ? tooLong("list of siblings", total, Item.SIBLING_BYTES_MAX)
+        : "";
+  }
+
+  private static String tooLong(String what, int size, int sizeMax) {
+    return Text.format(
+        "the %s has %,d bytes%s, but the limit is %,d",
+        what, size, size >= FileEntry.SIZE_MAX ? " or more" : "", sizeMax);
+  }
+
+  private void send(double read) throws IOException, InterruptedException {
+    if (underWay.size() == UNDER_WAY) {
+      settle(underWay.removeFirst());
+    }
+    keysUnderWay.addAll(batch.keySet());
+    List<Line> sent = List.copyOf(batch.values());
+    underWay.addLast(new UnderWay(sent, read, write(sent)));
+    batch = new LinkedHashMap<>();
+    batchBytes = 0;
+  }
+
+  private CompletableFuture<List<Reply>> write(List<Line> sent) {
+    return writer.write(sent.stream().map(Line::wanted).toList());
+  }
+
+  /// Waits until every record taken so far is answered for.
+  public void finish(double read) throws IOException, InterruptedException {
+    if (!batch.isEmpty()) {
+      send(read);
+    }
+    while (!underWay.isEmpty()) {
+      settle(underWay.removeFirst());
+    }
+  }
+
+  private void settle(UnderWay sent) throws IOException, InterruptedException {
+    List<Line> left = settle(sent.lines(), join(sent.answer()));
+    long pause = PAUSE_MILLIS;
+    while (!left.isEmpty()) {
+      TimeUnit.MILLISECONDS.sleep(pause);
+      int before = left.size();
+      left = settle(left, join(write(left)));
+      pause = left.size() < before ? PAUSE_MILLIS : Math.min(PAUSE_MILLIS_MAX, 2 * pause);
+    }
+    sent.lines().forEach(line -> keysUnderWay.remove(line.wanted().key()));
+    share = sent.share();
+  }
+
+  /// @return what is to be sent again
+  private List<Line> settle(List<Line> sent, List<Reply> replies) throws IOException {
+    List<Line> again = new ArrayList<>();
+    Reply obstacle = null;
+    for (int i = 0; i < sent.size(); i++) {
+      Line line = sent.get(i);
+      Reply reply = replies.get(i);
+      if (reply instanceof Reply.Written(Outcome.Applied _, _)) {
+        var _ = written.addAndGet(line.records());
+        progressed = System.nanoTime();
+      } else if (reply.equals(SKIPPED)) {
+        skipped++;
+        progressed = System.nanoTime();
+      } else if (isPassing(reply)) {
+        again.add(line);
+        obstacle = reply;
+      } else if (isForThisOneOnly(reply)) {
+        reject(line.entry(), ((Reply.Failed) reply).failure().message());
+      } else {
+        throw Replies.unexpected(reply);
+      }
+    }
+    if (obstacle != null && System.nanoTime() - progressed > plan.patienceNanos()) {
+      throw obstacle instanceof Reply.Written(Outcome.Rejected _, _)
+          ? CommandException.unavailable("other clients keep writing the same keys", "")
+          : Replies.unexpected(obstacle);
+    }
+    return again;
+  }
+
+  /// Whether it may go better later. Repeating what was perhaps written does no harm.
+  private static boolean isPassing(Reply reply) {
+    return switch (reply) {
+      case Reply.Written(Outcome outcome, _) -> !(outcome instanceof Outcome.Applied);
+      case Reply.Failed(Failure failure) ->
+          failure.reason() == Failure.Reason.UNAVAILABLE
+              || failure.reason() == Failure.Reason.OVERLOADED;
+      default -> false;
+    };
+  }
+
+  private static boolean isForThisOneOnly(Reply reply) {
+    return reply instanceof Reply.Failed(Failure failure)
+        && failure.reason() == Failure.Reason.LIMIT;
+  }
+
+  void reject(FileEntry entry, String reason) throws IOException {
+    rejects.add(entry);
+    if (rejects.count() <= SAID_MAX) {
+      say.accept("line " + entry.line() + ": " + reason);
+    } else if (rejects.count() == SAID_MAX + 1) {
+      say.accept("further rejected lines are not shown");
+    }
+  }
+
+  private static List<Reply> join(CompletableFuture<List<Reply>> answer)
+      throws InterruptedException {
+    try {
+      return answer.get();
+    } catch (ExecutionException broken) {
+      throw new IllegalStateException("the client broke", broken.getCause());
+    }
+  }
+
+  long lines() {
+    return lines;
+  }
+
+  /// Records that replaced others of this file.
+  RepeatedKeys repeated() {
+    return repeated;
+  }
+
+  /// Exported items that do not say when they expire: earlier releases did not write "never".
+  long undated() {
+    return undated;
+  }
+
+  void skip() {
+    skipped++;
+  }
+
+  long rejected() {
+    return rejects.count();
+  }
+
+  long skipped() {
+    return skipped;
+  }
+
+  public long written() {
+    return written.get();
+  }
+
+  double seconds() {
+    return Math.max(1e-9, (System.nanoTime() - begun) / 1e9);
+  }
+
+  /// A bar, if the end is known, the count and the rate, all of what is written.
+  public String progress() {
+    String bar = "";
+    if (share >= 0) {
+      int full = (int) (share * 20);
+      bar = Text.format("[%s%s] %3.0f %%  ", "#".repeat(full), "-".repeat(20 - full), share * 100);
+    }
+    return bar + Text.format("%,d records, %,.0f/s", written.get(), written.get() / seconds());
+  }
+
+  /// The lines that did not get in, as they were, in a file that is made for the first of them:
+  /// once they are corrected it can be imported as the file that they are from. For several
+  /// threads.
+  public static final class Rejects implements AutoCloseable {
+    private final Path file;
+    private final Bytes head;
+    private final Function<FileEntry, Bytes> form;
+    private @Nullable OutputStream out;
+    private long count;
+
+    /// @param head stands above them
+    /// @param form what is written of each, with the end of its line
+    public Rejects(Path file, Bytes head, Function<FileEntry, Bytes> form) throws IOException {
+      this.file = file;
+      this.head = head;
+      this.form = form;
+      Files.deleteIfExists(file);
+    }
+
+    synchronized void add(FileEntry rejected) throws IOException {
+      OutputStream to = out;
+      if (to == null) {
+        to = new BufferedOutputStream(Files.newOutputStream(file));
+        out = to;
+        write(to, head);
+      }
+      write(to, form.apply(rejected));
+      count++;
+    }
+
+    private void write(OutputStream to, Bytes bytes) {
+      try {
+        to.write(bytes.array(), bytes.offset(), bytes.length());
+      } catch (IOException broken) {
+        throw OutputException.of(file, broken);
+      }
+    }
+
+    public synchronized long count() {
+      return count;
+    }
+
+    @Override
+    public synchronized void close() throws IOException {
+      if (out != null) {
+        try {
+          out.close();
+        } catch (IOException broken) {
+          throw OutputException.of(file, broken);
+        }
+      }
+    }
+  }
+}

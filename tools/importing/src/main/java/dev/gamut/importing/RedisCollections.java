@@ -1,0 +1,137 @@
+package dev.gamut.importing;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.cli.TcpClient;
+import dev.gamut.importing.ImportRun.Wanted;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.Failure;
+import dev.gamut.client.core.PageRequest;
+import dev.gamut.client.core.ReadTerms;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.ScanRange;
+import dev.gamut.redis.data.InternalKeys;
+import dev.gamut.redis.data.ItemFormat;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Protects large Redis collections during an import. Each consists of a header and one internal
+/// item per element, which are valid only together.
+final class RedisCollections implements ImportRun.Target {
+  /// The table may hold another state of the same collections, and a mixture would be damaged.
+  private static final String HAS_COLLECTIONS =
+      "part of a large Redis collection, and the table already has such collections: import the"
+          + " file into a new table";
+
+  /// The table's next executor would replay the commit over newer writes.
+  private static final String UNFINISHED_COMMIT =
+      "part of a large Redis write that was unfinished during the export, so the file may have"
+          + " only some of its changes: run a Redis command on the source table, export it again,"
+          + " and import that file into a new table";
+
+  private final ImportRun.Target writer;
+  private final boolean ifAbsent;
+  private final Supplier<CompletableFuture<Reply>> probe;
+
+  /// The table's first internal item before the import; null until the file has such an item.
+  private @Nullable CompletableFuture<Reply> existing;
+
+  private volatile boolean hasHeaders;
+  private volatile boolean hasElements;
+
+  /// @param ifAbsent whether collections come from [MissingCollections], which makes them safe
+  RedisCollections(
+      ImportRun.Target writer,
+      TcpClient client,
+      String table,
+      long timeoutNanos,
+      boolean ifAbsent) {
+    this.ifAbsent = ifAbsent;
+    this.writer = writer;
+    ScanRange collections =
+        new ScanRange.Sorted(
+            InternalKeys.PARTITION_KEY,
+            Bytes.utf8("data/"),
+            Bytes.utf8(InternalKeys.REGISTRY).prefixEnd());
+    Call scan =
+        new Call.Scan(table, collections, PageRequest.first(1), ReadTerms.within(timeoutNanos));
+    this.probe = () -> client.submit(scan);
+  }
+
+  /// Returns whether the file has had a part of a large collection so far.
+  boolean hasCollections() {
+    return hasHeaders || hasElements;
+  }
+
+  /// Returns whether the file had the key of a collection, but no elements.
+  boolean lacksElements() {
+    return hasHeaders && !hasElements;
+  }
+
+  static boolean isHeader(Wanted item) {
+    return item.values().stream().anyMatch(each -> ItemFormat.collectionOf(each.value()) != null);
+  }
+
+  private static boolean isPart(Wanted item) {
+    return InternalKeys.isInternal(item.key()) || isHeader(item);
+  }
+
+  @Override
+  public CompletableFuture<List<Reply>> write(List<Wanted> wanted) {
+    return rejecting(
+        wanted,
+        each -> InternalKeys.isOfStagedCommit(each.key()),
+        UNFINISHED_COMMIT,
+        this::writeData);
+  }
+
+  private CompletableFuture<List<Reply>> writeData(List<Wanted> wanted) {
+    if (ifAbsent || wanted.stream().noneMatch(RedisCollections::isPart)) {
+      return writer.write(wanted);
+    }
+    hasHeaders |= wanted.stream().anyMatch(RedisCollections::isHeader);
+    hasElements |= wanted.stream().anyMatch(each -> InternalKeys.isInternal(each.key()));
+    if (existing == null || (existing.isDone() && !(existing.join() instanceof Reply.Page))) {
+      existing = probe.get();
+    }
+    return existing.thenCompose(
+        reply -> {
+          if (!(reply instanceof Reply.Page page)) {
+            return CompletableFuture.completedFuture(ImportWriter.each(reply, wanted.size()));
+          }
+          return page.rows().isEmpty()
+              ? writer.write(wanted.stream().map(RedisCollections::withoutTtl).toList())
+              : rejecting(wanted, RedisCollections::isPart, HAS_COLLECTIONS, writer::write);
+        });
+  }
+
+  /// Only the header expires, because a client can change its TTL.
+  private static Wanted withoutTtl(Wanted item) {
+    return InternalKeys.isInternal(item.key())
+        ? new Wanted(
+            item.key(), item.values().stream().map(each -> each.until(Long.MAX_VALUE)).toList())
+        : item;
+  }
+
+  /// Rejects the items that pass a test, and writes the others.
+  private static CompletableFuture<List<Reply>> rejecting(
+      List<Wanted> wanted,
+      Predicate<Wanted> isRejected,
+      String reason,
+      Function<List<Wanted>, CompletableFuture<List<Reply>>> write) {
+    Reply rejection = Reply.Failed.of(Failure.Reason.LIMIT, reason);
+    return write
+        .apply(wanted.stream().filter(isRejected.negate()).toList())
+        .thenApply(
+            replies -> {
+              Iterator<Reply> next = replies.iterator();
+              return wanted.stream()
+                  .map(each -> isRejected.test(each) ? rejection : next.next())
+                  .toList();
+            });
+  }
+}

@@ -1,0 +1,117 @@
+package dev.gamut.importing;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Version;
+import dev.gamut.cli.CommandException;
+import dev.gamut.cli.ExitCode;
+import dev.gamut.importing.ImportRun.Rejects;
+import dev.gamut.importing.records.FileEntry;
+import dev.gamut.client.core.Failure;
+import dev.gamut.client.core.Reply;
+import dev.gamut.model.Key;
+import dev.gamut.model.Outcome;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class ImportRunTest {
+  private static final Reply WRITTEN = new Reply.Written(new Outcome.Applied(Version.NONE), null);
+  private static final Reply LOST =
+      new Reply.Written(new Outcome.Unknown(Outcome.Cause.TIMED_OUT), null);
+  private static final Reply BUSY =
+      new Reply.Failed(new Failure(Failure.Reason.OVERLOADED, "too much to do"));
+
+  @TempDir private Path folder = Path.of("replaced");
+
+  /// A cluster that takes one write of a batch and has no time for the others.
+  private static final class Slow implements ImportRun.Target {
+    private final Map<String, String> items = new TreeMap<>();
+    private final boolean takesAny;
+    private int calls;
+
+    Slow(boolean takesAny) {
+      this.takesAny = takesAny;
+    }
+
+    @Override
+    public CompletableFuture<List<Reply>> write(List<ImportRun.Wanted> wanted) {
+      List<Reply> replies = new ArrayList<>();
+      for (ImportRun.Wanted one : wanted) {
+        boolean taken = takesAny && replies.isEmpty();
+        replies.add(taken ? WRITTEN : calls % 2 == 0 ? BUSY : LOST);
+        if (taken) {
+          items.put(one.key().toString(), one.values().getFirst().value().toString());
+        }
+      }
+      calls++;
+      return CompletableFuture.completedFuture(replies);
+    }
+  }
+
+  private long write(ImportRun.Target target, long patienceNanos, String... documents)
+      throws IOException, InterruptedException {
+    try (Rejects rejects = new Rejects(folder.resolve("rejects"), Bytes.EMPTY, FileEntry::text)) {
+      ImportRun run =
+          new ImportRun(
+              target, new ImportRun.Plan("id", null, patienceNanos, 0, false), rejects, _ -> {});
+      for (int i = 0; i < documents.length; i++) {
+        run.add(new FileEntry(i + 1, Bytes.utf8(documents[i]), ""), -1);
+      }
+      run.finish(-1);
+      assertEquals(0, rejects.count());
+      return run.written();
+    }
+  }
+
+  @Test
+  void anImportGoesOnWhileAnythingGetsIn() throws IOException, InterruptedException {
+    Slow slow = new Slow(true);
+    long minute = TimeUnit.MINUTES.toNanos(1);
+    assertEquals(3, write(slow, minute, "{\"id\":1}", "{\"id\":2}", "{\"id\":3}"));
+    assertEquals(3, slow.items.size());
+    assertEquals(3, slow.calls);
+  }
+
+  @Test
+  void anImportThatGetsNothingInGivesUpWithTheReason() {
+    CommandException gaveUp =
+        assertThrows(CommandException.class, () -> write(new Slow(false), 0, "{\"id\":1}"));
+    assertEquals(ExitCode.UNAVAILABLE, gaveUp.exit());
+    assertEquals("too much to do", gaveUp.text());
+  }
+
+  @Test
+  void theLastRecordOfAKeyWins() throws IOException, InterruptedException {
+    Slow slow = new Slow(true);
+    assertEquals(2, write(slow, 0, "{\"id\":1,\"n\":1}", "{\"id\":1,\"n\":2}"));
+    assertEquals(List.of("{\"id\":1,\"n\":2}"), List.copyOf(slow.items.values()));
+  }
+
+  @Test
+  void recordsThatReplaceOthersOfTheirFileAreCounted() {
+    RepeatedKeys repeated = new RepeatedKeys();
+    for (int i = 1; i <= 5_000; i++) {
+      repeated.add(Key.of("k" + i, "s"), i);
+    }
+    assertEquals(0, repeated.replaced());
+    repeated.add(Key.of("k7"), 5_001);
+    for (int i = 2; i <= 6; i++) {
+      repeated.add(Key.of("k" + i, "s"), 5_000 + i);
+    }
+    assertEquals(5, repeated.replaced());
+    assertTrue(
+        repeated.examples().startsWith("line 5002 replaced line 2 (k2"), repeated.examples());
+    assertTrue(repeated.examples().endsWith(", …"), repeated.examples());
+  }
+}

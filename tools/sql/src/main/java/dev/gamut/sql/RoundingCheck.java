@@ -1,0 +1,140 @@
+package dev.gamut.sql;
+
+import dev.gamut.sql.SqlText.Token;
+import dev.gamut.schema.Identifiers;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/// Determines whether the statements of a session can round numbers without a cast that requests
+/// it. A statement with fractions counts as exact only if its plan shows that.
+final class RoundingCheck {
+  private static final String TOO_MANY_DIGITS =
+      "the result is rounded, because it needs more than 38 digits; to accept that, cast an operand"
+          + " to DOUBLE";
+  private static final String LOSSY_CAST =
+      "the result can be rounded; cast the numbers that it combines to one type";
+  private static final String UNCHECKED =
+      "the result can be rounded, because the statement cannot be analyzed; copy its other inputs"
+          + " into temporary tables first";
+
+  /// The sources of decimals other than Gamut's tables.
+  private static final Pattern FRACTIONS =
+      Pattern.compile("(?i)\\.\\d|\\b(dec|decimal|numeric|attach)\\b|parquet");
+
+  private final DuckDb database;
+  private final SqlParser parser;
+  private final EvaluatedQueries evaluated = new EvaluatedQueries();
+  private final InlinedDefinitions definitions = new InlinedDefinitions();
+
+  /// The columns of each temporary table that derive from [LoadedTables#floatFields].
+  private final Map<String, Set<String>> storedFloats = new HashMap<>();
+
+  private boolean hasStoredFractions;
+  private boolean hasStoredJsonFractions;
+
+  /// Whether a view or macro may contain casts, which [LossyCasts] would take for DuckDB's own.
+  private boolean hasStoredCasts;
+
+  RoundingCheck(DuckDb database, SqlParser parser) {
+    this.database = database;
+    this.parser = parser;
+  }
+
+  /// Returns why the result of a statement can be rounded, or null if it is exact.
+  ///
+  /// @throws SQLException if it is a plain query of decimal fields that would be rounded
+  @Nullable String check(Statement statement, LoadedTables loaded) throws SQLException {
+    boolean hasExactCasts = !hasFractions(statement, loaded) || checkPlainQuery(statement, loaded);
+    String sql = evaluated.of(statement);
+    if (sql.isEmpty()) {
+      return null;
+    }
+    String inlined = definitions.inline(sql);
+    if (loaded.isRounded() || floatArithmetic(inlined, loaded).isFound()) {
+      return TOO_MANY_DIGITS;
+    }
+    return hasExactCasts
+        ? null
+        : checkCasts(Stream.of(inlined, sql, statement.sql()).distinct().toList(), loaded);
+  }
+
+  /// Records a statement that has succeeded.
+  void record(Statement statement, LoadedTables loaded) {
+    if (statement.isQuery()) {
+      return;
+    }
+    if (statement.created() != null) {
+      String sql = definitions.inline(evaluated.of(statement));
+      storedFloats.put(statement.created(), floatArithmetic(sql, loaded).names());
+    }
+    evaluated.record(statement);
+    definitions.record(statement);
+    hasStoredFractions = hasFractions(statement, loaded);
+    hasStoredJsonFractions |= loaded.hasJsonFractions();
+    hasStoredCasts |= statement.sql().matches("(?is)create.*(view|macro|function).*(::|cast).*");
+  }
+
+  private boolean hasFractions(Statement statement, LoadedTables loaded) {
+    return hasStoredFractions
+        || loaded.hasDecimals()
+        || loaded.hasJsonFractions()
+        || FRACTIONS.matcher(statement.sql()).find();
+  }
+
+  private FloatArithmetic floatArithmetic(String sql, LoadedTables loaded) {
+    Set<String> floats = new HashSet<>(loaded.floatFields());
+    List<Token> tokens = SqlText.tokens(sql);
+    for (Token token : tokens) {
+      floats.addAll(storedFloats.getOrDefault(Identifiers.fold(token.text()), Set.of()));
+    }
+    JsonNode tree = parser.parseQuery(floats.isEmpty() ? "" : sql);
+    return new FloatArithmetic(tree, tokens, floats, definitions.macroNames());
+  }
+
+  /// Rejects the queries that release 0.5.0 rejects. All others return their result.
+  ///
+  /// @return whether the statement was checked
+  private boolean checkPlainQuery(Statement statement, LoadedTables loaded) throws SQLException {
+    boolean isPlain = !hasStoredCasts && (loaded.hasDecimals() || loaded.hasJsonFractions());
+    JsonNode tree = parser.parseQuery(isPlain ? statement.query() : "");
+    if (tree.isMissingNode()) {
+      return false;
+    }
+    JsonNode plan = SqlParser.read(loaded.planOf(statement.query()));
+    LossyCasts.reject(tree, plan, loaded.hasJsonFractions());
+    return !plan.path("error").asBoolean() && !hasStoredJsonFractions;
+  }
+
+  /// Checks the first form of a statement for which DuckDB returns a plan.
+  private @Nullable String checkCasts(List<String> forms, LoadedTables loaded) throws SQLException {
+    if (PipedInput.isReadBy(forms.getFirst())) {
+      return PipedInput.isExact(parser.parseQuery(forms.getFirst())) ? null : UNCHECKED;
+    }
+    for (String form : forms) {
+      JsonNode casts;
+      JsonNode plan;
+      try (EmptyFiles files = new EmptyFiles(database)) {
+        String sql = files.substitute(PivotColumns.resolve(database, form));
+        casts = parser.explicitCasts(sql);
+        plan = SqlParser.read(loaded.planOf(sql));
+      }
+      try {
+        LossyCasts.reject(casts, plan, hasStoredJsonFractions || loaded.hasJsonFractions());
+      } catch (SQLException rounding) {
+        return loaded.adaptTo(SqlErrors.message(rounding)) ? checkCasts(forms, loaded) : LOSSY_CAST;
+      }
+      if (!plan.path("error").asBoolean()) {
+        return null;
+      }
+    }
+    return UNCHECKED;
+  }
+}
