@@ -62,6 +62,16 @@
       <artifactId>gamut-server</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <dependency>
+      <groupId>dev.gamut</groupId>
+      <artifactId>gamut-sql</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>dev.gamut</groupId>
+      <artifactId>gamut-importing</artifactId>
+      <version>${project.version}</version>
+    </dependency>
     <!-- Unused here; applications compile against it from the release's lib directory. -->
     <dependency>
       <groupId>dev.gamut</groupId>
@@ -75,10 +85,6 @@
     <dependency>
       <groupId>org.jline</groupId>
       <artifactId>jline</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>de.siegmar</groupId>
-      <artifactId>fastcsv</artifactId>
     </dependency>
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
@@ -110,10 +116,6 @@
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>signin</artifactId>
       <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>tools.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.gamut</groupId>

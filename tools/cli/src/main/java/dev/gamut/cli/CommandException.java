@@ -2,12 +2,14 @@ package dev.gamut.cli;
 
 import dev.gamut.backup.BackupException;
 import dev.gamut.base.NameSuggestions;
+import dev.gamut.importing.records.InputException;
 import dev.gamut.model.Refusal;
+import dev.gamut.sql.QueryException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A command that ends without doing what was asked. It says what happened, why, and what to do:
-/// whoever reads it has only this text.
+/// An expected failure of a command, with its exit code. The message names the object and the
+/// cause, and the remedy tells the user what to do.
 public final class CommandException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
@@ -52,6 +54,22 @@ public final class CommandException extends RuntimeException {
   public static CommandException of(BackupException failure) {
     ExitCode exit = ExitCode.valueOf(failure.kind().name());
     return new CommandException(exit, failure.text(), failure.remedy(), failure.refusal());
+  }
+
+  /// Returns the command's form of a failure of a SQL statement.
+  public static CommandException of(QueryException failure) {
+    ExitCode exit =
+        switch (failure.kind()) {
+          case REFUSED -> ExitCode.REFUSED;
+          case USAGE -> ExitCode.USAGE;
+          case UNAVAILABLE -> ExitCode.UNAVAILABLE;
+        };
+    return new CommandException(exit, failure.text(), failure.remedy());
+  }
+
+  /// Returns the command's form of an unreadable input file.
+  public static CommandException of(InputException failure) {
+    return usage(failure.text(), failure.remedy());
   }
 
   /// Refuses what an option cannot be.

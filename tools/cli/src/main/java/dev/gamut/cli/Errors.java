@@ -4,8 +4,10 @@ import dev.gamut.backup.BackupException;
 import dev.gamut.base.Json;
 import dev.gamut.base.JsonFields;
 import dev.gamut.base.NameSuggestions;
+import dev.gamut.importing.records.InputException;
 import dev.gamut.iosystem.tls.CredentialsException;
 import dev.gamut.server.config.ConfigException;
+import dev.gamut.sql.QueryException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -97,6 +99,12 @@ final class Errors {
       return say(command, json, withCommandHint(expected, result));
     }
     if (failure instanceof BackupException expected) {
+      return say(command, json, CommandException.of(expected));
+    }
+    if (failure instanceof QueryException expected) {
+      return say(command, json, withCommandHint(CommandException.of(expected), result));
+    }
+    if (failure instanceof InputException expected) {
       return say(command, json, CommandException.of(expected));
     }
     if (failure instanceof OutputException lost) {

@@ -1,13 +1,13 @@
 package dev.gamut.importing;
 
 import dev.gamut.backup.item.KeptValue;
-import dev.gamut.cli.TcpClient;
-import dev.gamut.importing.ImportRun.Wanted;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.TableBoundCall;
+import dev.gamut.client.snapshot.ClusterClient;
+import dev.gamut.importing.ImportRun.Wanted;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Item;
 import dev.gamut.model.ItemConversion;
@@ -25,12 +25,12 @@ import org.jspecify.annotations.Nullable;
 /// conditionally where the table supports that. Elsewhere, a write between the two steps is
 /// concurrent with the import, and the table's conflict policy applies.
 final class AbsentWriter implements ImportRun.Target {
-  private final TcpClient client;
+  private final ClusterClient client;
   private final Table table;
   private final long timeoutNanos;
   private final @Nullable MergedReads merged;
 
-  AbsentWriter(TcpClient client, Table table, long timeoutNanos, @Nullable MergedReads merged) {
+  AbsentWriter(ClusterClient client, Table table, long timeoutNanos, @Nullable MergedReads merged) {
     this.client = client;
     this.table = table;
     this.timeoutNanos = timeoutNanos;

@@ -1,13 +1,13 @@
 package dev.gamut.importing;
 
-import dev.gamut.cli.TcpClient;
-import dev.gamut.importing.ImportRun.Wanted;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.TableBoundCall;
 import dev.gamut.client.core.WriteTerms;
+import dev.gamut.client.snapshot.ClusterClient;
+import dev.gamut.importing.ImportRun.Wanted;
 import dev.gamut.model.Change;
 import dev.gamut.model.Condition;
 import dev.gamut.model.DocumentChange;
@@ -26,18 +26,18 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Makes counters that all replicas add to have given sums: what is missing is added. They are read
-/// from as many replicas as see every acknowledged amount, or else an import that is repeated would
-/// count twice. For a multi-leader table that takes the replicas of every site.
+/// Sets replicated counters to given values by adding the difference. It reads enough replicas to
+/// see every acknowledged increment, because a repeated import would otherwise count twice. For a
+/// multi-leader table, that requires the replicas of every site.
 final class CounterWriter implements ImportRun.Target {
-  private final TcpClient client;
+  private final ClusterClient client;
   private final TableId id;
   private final TableSpec table;
   private final long timeoutNanos;
   private final @Nullable MergedReads sites;
 
   /// @param sites null to read only the nearest site
-  CounterWriter(TcpClient client, Table table, long timeoutNanos, @Nullable MergedReads sites) {
+  CounterWriter(ClusterClient client, Table table, long timeoutNanos, @Nullable MergedReads sites) {
     this.sites = sites;
     this.client = client;
     this.id = table.id();

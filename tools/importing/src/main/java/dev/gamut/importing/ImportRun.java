@@ -4,13 +4,10 @@ import dev.gamut.backup.item.ExportedItem;
 import dev.gamut.backup.item.KeptValue;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
-import dev.gamut.cli.CommandException;
-import dev.gamut.cli.OutputException;
-import dev.gamut.cli.data.Replies;
-import dev.gamut.importing.records.FileEntry;
-import dev.gamut.importing.records.JsonDocuments;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
+import dev.gamut.importing.records.FileEntry;
+import dev.gamut.importing.records.JsonDocuments;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.Limits;
@@ -86,7 +83,7 @@ public final class ImportRun {
   }
 
   /// Holds back exported items that must be written after the others.
-  interface Deferral {
+  public interface Deferral {
     Deferral NONE = (_, _) -> false;
 
     /// Returns whether it has taken over the item.
@@ -129,7 +126,7 @@ public final class ImportRun {
     add(entry, read, Deferral.NONE);
   }
 
-  void add(FileEntry entry, double read, Deferral deferral)
+  public void add(FileEntry entry, double read, Deferral deferral)
       throws IOException, InterruptedException {
     lines = entry.line();
     ExportedItem item = entry.error().isEmpty() ? ExportedItem.parse(entry.text()) : null;
@@ -266,13 +263,11 @@ public final class ImportRun {
       } else if (isForThisOneOnly(reply)) {
         reject(line.entry(), ((Reply.Failed) reply).failure().message());
       } else {
-        throw Replies.unexpected(reply);
+        throw new ImportException(reply);
       }
     }
     if (obstacle != null && System.nanoTime() - progressed > plan.patienceNanos()) {
-      throw obstacle instanceof Reply.Written(Outcome.Rejected _, _)
-          ? CommandException.unavailable("other clients keep writing the same keys", "")
-          : Replies.unexpected(obstacle);
+      throw new ImportException(obstacle);
     }
     return again;
   }
@@ -311,17 +306,17 @@ public final class ImportRun {
     }
   }
 
-  long lines() {
+  public long lines() {
     return lines;
   }
 
   /// Records that replaced others of this file.
-  RepeatedKeys repeated() {
+  public RepeatedKeys repeated() {
     return repeated;
   }
 
   /// Exported items that do not say when they expire: earlier releases did not write "never".
-  long undated() {
+  public long undated() {
     return undated;
   }
 
@@ -333,7 +328,7 @@ public final class ImportRun {
     return rejects.count();
   }
 
-  long skipped() {
+  public long skipped() {
     return skipped;
   }
 
@@ -341,7 +336,7 @@ public final class ImportRun {
     return written.get();
   }
 
-  double seconds() {
+  public double seconds() {
     return Math.max(1e-9, (System.nanoTime() - begun) / 1e9);
   }
 
@@ -355,19 +350,26 @@ public final class ImportRun {
     return bar + Text.format("%,d records, %,.0f/s", written.get(), written.get() / seconds());
   }
 
-  /// The lines that did not get in, as they were, in a file that is made for the first of them:
-  /// once they are corrected it can be imported as the file that they are from. For several
-  /// threads.
+  /// Saves rejected lines in their original form, so that they can be corrected and imported like
+  /// the input. The file is created for the first of them. Thread-safe.
   public static final class Rejects implements AutoCloseable {
     private final Path file;
     private final Bytes head;
     private final Function<FileEntry, Bytes> form;
+    private final Function<IOException, RuntimeException> writeFailure;
     private @Nullable OutputStream out;
     private long count;
 
-    /// @param head stands above them
-    /// @param form what is written of each, with the end of its line
-    public Rejects(Path file, Bytes head, Function<FileEntry, Bytes> form) throws IOException {
+    /// @param head precedes the first rejected line
+    /// @param form formats a rejected record, including its line terminator
+    /// @param writeFailure returns the exception to throw if the open file cannot be written
+    public Rejects(
+        Path file,
+        Bytes head,
+        Function<FileEntry, Bytes> form,
+        Function<IOException, RuntimeException> writeFailure)
+        throws IOException {
+      this.writeFailure = writeFailure;
       this.file = file;
       this.head = head;
       this.form = form;
@@ -389,7 +391,7 @@ public final class ImportRun {
       try {
         to.write(bytes.array(), bytes.offset(), bytes.length());
       } catch (IOException broken) {
-        throw OutputException.of(file, broken);
+        throw writeFailure.apply(broken);
       }
     }
 
@@ -403,7 +405,7 @@ public final class ImportRun {
         try {
           out.close();
         } catch (IOException broken) {
-          throw OutputException.of(file, broken);
+          throw writeFailure.apply(broken);
         }
       }
     }

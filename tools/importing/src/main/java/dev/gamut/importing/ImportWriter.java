@@ -2,13 +2,13 @@ package dev.gamut.importing;
 
 import dev.gamut.backup.item.KeptValue;
 import dev.gamut.base.Version;
-import dev.gamut.cli.TcpClient;
-import dev.gamut.importing.ImportRun.Wanted;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.TableBoundCall;
 import dev.gamut.client.core.WriteTerms;
+import dev.gamut.client.snapshot.ClusterClient;
+import dev.gamut.importing.ImportRun.Wanted;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Context;
 import dev.gamut.model.GuaranteedCopies;
@@ -28,12 +28,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Makes keys hold given values, however often it is told to.
+/// Sets keys to given values, idempotently.
 ///
-/// Where writes are in one order, a plain put does that. On a leaderless table a put that does not
-/// know what is there stays beside it: so the keys are read before, and what was read is replaced
-/// if it is something else. They are read from as many replicas as see every acknowledged write,
-/// whatever the table's read quorum; those of which so many do not answer, from that quorum.
+/// If writes are totally ordered, a plain put suffices. In a leaderless table, a put without a
+/// causal context would become a sibling, so the keys are read first, and values that differ are
+/// replaced. The read uses enough replicas to see every acknowledged write, and falls back to the
+/// table's read quorum for keys of which too few replicas respond.
 final class ImportWriter implements ImportRun.Target {
   /// A read from more replicas than the table requires gets this fraction of the timeout.
   private static final int PATIENCE_PARTS = 5;
@@ -41,12 +41,12 @@ final class ImportWriter implements ImportRun.Target {
   /// A key holds what it is to hold.
   static final Reply UNCHANGED = new Reply.Written(new Outcome.Applied(Version.NONE), null);
 
-  private final TcpClient client;
+  private final ClusterClient client;
   private final TableId id;
   private final TableSpec table;
   private final long timeoutNanos;
 
-  ImportWriter(TcpClient client, Table table, long timeoutNanos) {
+  ImportWriter(ClusterClient client, Table table, long timeoutNanos) {
     this.client = client;
     this.id = table.id();
     this.table = table.spec();

@@ -2,24 +2,20 @@ package dev.gamut.importing;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
-import dev.gamut.cli.ConnectionOptions;
-import dev.gamut.cli.NodeReleases;
-import dev.gamut.cli.TcpClient;
 import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.snapshot.ClusterClient;
 import dev.gamut.model.Key;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
-import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /// Reads items from all sites and handoff nodes, including writes that have not been replicated
 /// yet. Thread-safe.
-final class MergedReads implements AutoCloseable {
-  private final TcpClient client;
+public final class MergedReads implements AutoCloseable {
+  private final ClusterClient client;
   private final Table table;
   private final long timeoutNanos;
 
@@ -28,30 +24,19 @@ final class MergedReads implements AutoCloseable {
 
   private volatile boolean isReplaced;
 
-  private MergedReads(TcpClient client, Table table, long timeoutNanos) {
+  /// @param client prefers no site, and is closed with this reader
+  public MergedReads(ClusterClient client, Table table, long timeoutNanos) {
     this.client = client;
     this.table = table;
     this.timeoutNanos = timeoutNanos;
   }
 
   /// Returns whether a quorum read of a table can miss acknowledged writes.
-  static boolean areNeededFor(TableSpec table) {
+  public static boolean areNeededFor(TableSpec table) {
     return table.strategy().isOfSites() || table.quorums().sloppy();
   }
 
-  /// Returns null if the table does not need such reads.
-  static @Nullable MergedReads open(TcpClient client, ConnectionOptions connection, TableSpec spec)
-      throws IOException, InterruptedException {
-    if (!areNeededFor(spec)) {
-      return null;
-    }
-    long timeoutNanos = connection.timeoutNanos();
-    NodeReleases.requireSupported(client.members(timeoutNanos));
-    Table table = client.catalog(timeoutNanos).table(spec.name());
-    return table != null ? new MergedReads(connection.openIn(""), table, timeoutNanos) : null;
-  }
-
-  /// Returns whether the table was converted or dropped, so that it must be read by name.
+  /// Returns whether the table was migrated or dropped, so that it must be read by name.
   boolean isReplaced() {
     return isReplaced;
   }

@@ -6,13 +6,12 @@ import dev.gamut.backup.item.ExportedItem;
 import dev.gamut.backup.item.KeptValue;
 import dev.gamut.backup.repository.TemporaryFiles;
 import dev.gamut.base.Bytes;
-import dev.gamut.cli.TcpClient;
-import dev.gamut.cli.data.Replies;
-import dev.gamut.importing.ImportRun.Wanted;
-import dev.gamut.importing.records.FileEntry;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.snapshot.ClusterClient;
+import dev.gamut.importing.ImportRun.Wanted;
+import dev.gamut.importing.records.FileEntry;
 import dev.gamut.model.Key;
 import dev.gamut.model.Value;
 import dev.gamut.redis.data.CollectionCopy;
@@ -35,12 +34,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Elements can precede their header in the input, so they wait in a temporary file. Then each
 /// missing collection is written as a [CollectionCopy].
-final class MissingCollections implements ImportRun.Deferral, AutoCloseable {
+public final class MissingCollections implements ImportRun.Deferral, AutoCloseable {
   private static final String INCOMPLETE =
       "the elements of this large Redis collection are incomplete: import one complete export,"
           + " including its items with the key @redis";
 
-  private final TcpClient client;
+  private final ClusterClient client;
   private final String table;
   private final long timeoutNanos;
   private final SecureRandom random = new SecureRandom();
@@ -52,7 +51,7 @@ final class MissingCollections implements ImportRun.Deferral, AutoCloseable {
 
   private record Spool(FileChannel file, DataOutputStream out) {}
 
-  MissingCollections(TcpClient client, String table, long timeoutNanos) {
+  public MissingCollections(ClusterClient client, String table, long timeoutNanos) {
     this.client = client;
     this.table = table;
     this.timeoutNanos = timeoutNanos;
@@ -93,7 +92,7 @@ final class MissingCollections implements ImportRun.Deferral, AutoCloseable {
   }
 
   /// Writes the deferred collections whose keys are absent, and skips the other deferred records.
-  void write(ImportRun run, double share) throws IOException, InterruptedException {
+  public void write(ImportRun run, double share) throws IOException, InterruptedException {
     long rejected = run.rejected();
     Map<String, List<Header>> missing = new LinkedHashMap<>();
     for (Header header : headers) {
@@ -130,7 +129,7 @@ final class MissingCollections implements ImportRun.Deferral, AutoCloseable {
     if (reply instanceof Reply.Read read) {
       return read.item() == null;
     }
-    throw Replies.unexpected(reply);
+    throw new ImportException(reply);
   }
 
   private void writeElements(ImportRun run, Map<String, List<Header>> missing, double share)

@@ -1,14 +1,14 @@
 package dev.gamut.importing;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.cli.TcpClient;
-import dev.gamut.importing.ImportRun.Wanted;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ScanRange;
+import dev.gamut.client.snapshot.ClusterClient;
+import dev.gamut.importing.ImportRun.Wanted;
 import dev.gamut.redis.data.InternalKeys;
 import dev.gamut.redis.data.ItemFormat;
 import java.util.Iterator;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Protects large Redis collections during an import. Each consists of a header and one internal
 /// item per element, which are valid only together.
-final class RedisCollections implements ImportRun.Target {
+public final class RedisCollections implements ImportRun.Target {
   /// The table may hold another state of the same collections, and a mixture would be damaged.
   private static final String HAS_COLLECTIONS =
       "part of a large Redis collection, and the table already has such collections: import the"
@@ -44,9 +44,9 @@ final class RedisCollections implements ImportRun.Target {
   private volatile boolean hasElements;
 
   /// @param ifAbsent whether collections come from [MissingCollections], which makes them safe
-  RedisCollections(
+  public RedisCollections(
       ImportRun.Target writer,
-      TcpClient client,
+      ClusterClient client,
       String table,
       long timeoutNanos,
       boolean ifAbsent) {
@@ -63,12 +63,12 @@ final class RedisCollections implements ImportRun.Target {
   }
 
   /// Returns whether the file has had a part of a large collection so far.
-  boolean hasCollections() {
+  public boolean hasCollections() {
     return hasHeaders || hasElements;
   }
 
   /// Returns whether the file had the key of a collection, but no elements.
-  boolean lacksElements() {
+  public boolean lacksElements() {
     return hasHeaders && !hasElements;
   }
 

@@ -1,21 +1,22 @@
 package dev.gamut.importing;
 
 import dev.gamut.base.Text;
-import dev.gamut.cli.data.Replies;
 import dev.gamut.model.Key;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.Token;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
-/// Finds records of one file that have the same key, each of which replaces the one before: nearly
-/// always the wrong field was named as the key.
+/// Detects records of one file that have the same key, each of which overwrites the previous one.
+/// This nearly always means that the wrong field was specified as the key.
 ///
-/// It keeps a hash of each key and its line, in up to 48 MiB. Of a longer file, the keys of the
-/// first two million records are compared with all others.
-final class RepeatedKeys {
+/// It stores a hash of each key and its line, in up to 48 MiB. In a longer file, only the first two
+/// million keys are compared with all others.
+public final class RepeatedKeys {
   private static final int KEYS_MAX = 2 << 20;
-  private static final int SAID_MAX = 3;
+  private static final int EXAMPLES_MAX = 3;
 
   private long[] hashes = new long[1 << 10];
 
@@ -24,15 +25,17 @@ final class RepeatedKeys {
 
   private int keyCount;
   private long replaced;
-  private final List<String> said = new ArrayList<>();
+  private final List<Example> examples = new ArrayList<>();
+
+  private record Example(long line, int replacedLine, Key key) {}
 
   void add(Key key, long line) {
     long hash = Token.of(key.encodedKey(PartitionBy.RANGE));
-    int at = place(hash);
+    int at = slotOf(hash);
     if (lines[at] != 0) {
       replaced++;
-      if (said.size() < SAID_MAX) {
-        said.add(Text.format("line %d replaced line %d (%s)", line, lines[at], Replies.shown(key)));
+      if (examples.size() < EXAMPLES_MAX) {
+        examples.add(new Example(line, lines[at], key));
       }
     } else if (keyCount == KEYS_MAX) {
       return;
@@ -46,8 +49,8 @@ final class RepeatedKeys {
     }
   }
 
-  /// Where a hash is, or would be.
-  private int place(long hash) {
+  /// Returns the slot that contains a hash, or the free slot for it.
+  private int slotOf(long hash) {
     int mask = lines.length - 1;
     int at = (int) hash & mask;
     while (lines[at] != 0 && hashes[at] != hash) {
@@ -63,7 +66,7 @@ final class RepeatedKeys {
     lines = new int[hashes.length];
     for (int i = 0; i < oldLines.length; i++) {
       if (oldLines[i] != 0) {
-        int at = place(oldHashes[i]);
+        int at = slotOf(oldHashes[i]);
         hashes[at] = oldHashes[i];
         lines[at] = oldLines[i];
       }
@@ -71,12 +74,19 @@ final class RepeatedKeys {
   }
 
   /// How many records replaced one before.
-  long replaced() {
+  public long replaced() {
     return replaced;
   }
 
-  /// Some of them, for people.
-  String examples() {
-    return String.join(", ", said) + (replaced > said.size() ? ", …" : "");
+  /// Describes the first few replacements.
+  public String examples(Function<Key, String> keyFormat) {
+    return examples.stream()
+            .map(
+                each ->
+                    Text.format(
+                        "line %d replaced line %d (%s)",
+                        each.line(), each.replacedLine(), keyFormat.apply(each.key())))
+            .collect(Collectors.joining(", "))
+        + (replaced > examples.size() ? ", …" : "");
   }
 }

@@ -1,10 +1,10 @@
 package dev.gamut.importing;
 
-import dev.gamut.cli.TcpClient;
-import dev.gamut.importing.ImportRun.Wanted;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.snapshot.ClusterClient;
+import dev.gamut.importing.ImportRun.Wanted;
 import dev.gamut.model.ItemConversion;
 import dev.gamut.model.Table;
 import java.util.List;
@@ -12,17 +12,17 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /// Writes each batch of an import in the way that the table requires at that moment, so that an
-/// import continues across a conversion. Thread-safe.
-final class TableWriter implements ImportRun.Target {
-  private final TcpClient client;
+/// import continues across an online migration. Thread-safe.
+public final class TableWriter implements ImportRun.Target {
+  private final ClusterClient client;
   private final String name;
   private final long timeoutNanos;
   private final @Nullable MergedReads sites;
   private final boolean ifAbsent;
 
   /// @param sites null to read counters from the nearest site only
-  TableWriter(
-      TcpClient client,
+  public TableWriter(
+      ClusterClient client,
       String name,
       long timeoutNanos,
       @Nullable MergedReads sites,

@@ -1,20 +1,20 @@
 package dev.gamut.importing;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Version;
-import dev.gamut.cli.CommandException;
-import dev.gamut.cli.ExitCode;
-import dev.gamut.importing.ImportRun.Rejects;
-import dev.gamut.importing.records.FileEntry;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
+import dev.gamut.importing.ImportRun.Rejects;
+import dev.gamut.importing.records.FileEntry;
 import dev.gamut.model.Key;
 import dev.gamut.model.Outcome;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,7 +61,9 @@ final class ImportRunTest {
 
   private long write(ImportRun.Target target, long patienceNanos, String... documents)
       throws IOException, InterruptedException {
-    try (Rejects rejects = new Rejects(folder.resolve("rejects"), Bytes.EMPTY, FileEntry::text)) {
+    try (Rejects rejects =
+        new Rejects(
+            folder.resolve("rejects"), Bytes.EMPTY, FileEntry::text, UncheckedIOException::new)) {
       ImportRun run =
           new ImportRun(
               target, new ImportRun.Plan("id", null, patienceNanos, 0, false), rejects, _ -> {});
@@ -85,10 +87,11 @@ final class ImportRunTest {
 
   @Test
   void anImportThatGetsNothingInGivesUpWithTheReason() {
-    CommandException gaveUp =
-        assertThrows(CommandException.class, () -> write(new Slow(false), 0, "{\"id\":1}"));
-    assertEquals(ExitCode.UNAVAILABLE, gaveUp.exit());
-    assertEquals("too much to do", gaveUp.text());
+    ImportException gaveUp =
+        assertThrows(ImportException.class, () -> write(new Slow(false), 0, "{\"id\":1}"));
+    Failure failure = assertInstanceOf(Reply.Failed.class, gaveUp.reply()).failure();
+    assertEquals(Failure.Reason.OVERLOADED, failure.reason());
+    assertEquals("too much to do", failure.message());
   }
 
   @Test
@@ -110,8 +113,8 @@ final class ImportRunTest {
       repeated.add(Key.of("k" + i, "s"), 5_000 + i);
     }
     assertEquals(5, repeated.replaced());
-    assertTrue(
-        repeated.examples().startsWith("line 5002 replaced line 2 (k2"), repeated.examples());
-    assertTrue(repeated.examples().endsWith(", …"), repeated.examples());
+    String examples = repeated.examples(key -> key.partitionKey().toUtf8());
+    assertTrue(examples.startsWith("line 5002 replaced line 2 (k2"), examples);
+    assertTrue(examples.endsWith(", …"), examples);
   }
 }

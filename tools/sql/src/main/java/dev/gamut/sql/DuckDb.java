@@ -2,7 +2,6 @@ package dev.gamut.sql;
 
 import static java.util.Objects.requireNonNullElse;
 
-import dev.gamut.cli.CommandException;
 import java.io.File;
 import java.io.IOException;
 import java.net.URL;
@@ -62,7 +61,7 @@ final class DuckDb implements AutoCloseable {
       database.execute(String.join(";", setup));
       return database;
     } catch (ReflectiveOperationException | SQLException | LinkageError e) {
-      throw CommandException.unavailable(
+      throw QueryException.unavailable(
           "DuckDB does not run here: " + requireNonNullElse(e.getCause(), e).getMessage(),
           "It needs Linux with glibc, macOS or Windows, and a temporary directory from which it"
               + " can load a native library.");

@@ -1,7 +1,6 @@
 package dev.gamut.sql;
 
 import dev.gamut.base.Text;
-import dev.gamut.cli.CommandException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -57,7 +56,7 @@ final class DuckDbJar {
       Files.createDirectories(directory);
       fetch(jar, progress);
     } else if (!isIntact(jar)) {
-      throw CommandException.unavailable(
+      throw QueryException.unavailable(
           jar + " is not DuckDB " + VERSION + ": SHA-256 checksum mismatch",
           "Delete the file to download it again, or replace it with an intact copy.");
     }
@@ -74,7 +73,7 @@ final class DuckDbJar {
     try {
       download(source, part);
     } catch (IOException e) {
-      throw CommandException.unavailable(
+      throw QueryException.unavailable(
           Text.format("DuckDB cannot be fetched from %s: %s", source, e),
           "Set GAMUT_MAVEN_REPOSITORY to a repository that this machine reaches, or copy "
               + JAR
@@ -83,7 +82,7 @@ final class DuckDbJar {
               + ".");
     }
     if (!isIntact(part)) {
-      throw CommandException.unavailable(
+      throw QueryException.unavailable(
           source + " is not DuckDB " + VERSION + ": SHA-256 checksum mismatch",
           "Set GAMUT_MAVEN_REPOSITORY to another repository.");
     }

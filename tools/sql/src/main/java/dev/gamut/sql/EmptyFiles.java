@@ -1,7 +1,7 @@
 package dev.gamut.sql;
 
-import dev.gamut.sql.SqlText.Token;
 import dev.gamut.schema.Identifiers;
+import dev.gamut.sql.SqlText.Token;
 import java.sql.SQLException;
 import java.util.List;
 

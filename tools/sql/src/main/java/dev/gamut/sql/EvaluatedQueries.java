@@ -2,8 +2,8 @@ package dev.gamut.sql;
 
 import static dev.gamut.sql.Statement.findFirst;
 
-import dev.gamut.sql.SqlText.Token;
 import dev.gamut.schema.Identifiers;
+import dev.gamut.sql.SqlText.Token;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,9 +2,9 @@ package dev.gamut.sql;
 
 import static java.util.Objects.requireNonNullElse;
 
-import dev.gamut.sql.SqlText.Token;
 import dev.gamut.schema.Content;
 import dev.gamut.schema.Identifiers;
+import dev.gamut.sql.SqlText.Token;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.gamut.sql;
 
-import dev.gamut.sql.SqlText.Token;
 import dev.gamut.schema.Identifiers;
+import dev.gamut.sql.SqlText.Token;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

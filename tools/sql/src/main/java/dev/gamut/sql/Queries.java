@@ -3,11 +3,10 @@ package dev.gamut.sql;
 import static java.util.stream.Collectors.joining;
 
 import dev.gamut.base.Text;
-import dev.gamut.cli.CommandException;
-import dev.gamut.sql.SqlText.Token;
 import dev.gamut.client.snapshot.ClusterSnapshot.ViewLostException;
 import dev.gamut.schema.Content;
 import dev.gamut.schema.Identifiers;
+import dev.gamut.sql.SqlText.Token;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.HashMap;
@@ -32,7 +31,7 @@ import tools.jackson.databind.JsonNode;
 /// Each statement reads its tables again, and starts over, up to a limit, if it loses its snapshot.
 /// No statement changes the source. A result that is incomplete or rounded is reported as such
 /// ([#isExact]).
-final class Queries implements AutoCloseable {
+public final class Queries implements AutoCloseable {
   private static final int WARNING_COUNT_MAX = 10;
   private static final int READ_ATTEMPTS_MAX = 3;
 
@@ -58,7 +57,7 @@ final class Queries implements AutoCloseable {
   /// @param fields including its aliases
   private record Definition(Set<List<Token>> statements, Fields fields) {}
 
-  Queries(Source source, Consumer<String> progress, long bytesMax) throws IOException {
+  public Queries(Source source, Consumer<String> progress, long bytesMax) throws IOException {
     this.source = source;
     this.progress = progress;
     this.bytesMax = bytesMax;
@@ -69,13 +68,13 @@ final class Queries implements AutoCloseable {
 
   /// Returns whether every statement so far has read all the data of its tables, and has kept their
   /// decimals exact.
-  boolean isExact() {
+  public boolean isExact() {
     return isExact;
   }
 
   /// Runs statements that are separated by semicolons, and passes on the result of each that has
   /// one.
-  void run(String sql, Result.Encoding encoding, Result.Sink<Result> results)
+  public void run(String sql, Result.Encoding encoding, Result.Sink<Result> results)
       throws IOException, InterruptedException {
     List<String> statements = SqlText.split(sql, ";");
     for (int i = 0; i < statements.size(); i++) {
@@ -131,7 +130,7 @@ final class Queries implements AutoCloseable {
         return result;
       } catch (ViewLostException e) {
         if (++attempts > READ_ATTEMPTS_MAX) {
-          throw CommandException.unavailable(
+          throw QueryException.unavailable(
               "the snapshot was lost while it was read: " + e.getMessage(),
               "Retry when no node is restarting and no table is being converted.");
         }

@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// DuckDB formats the values, because the JDBC driver would convert timestamps through the
 /// machine's time zone. A query that fails halfway has produced no output.
-record Result(List<Field> columns, Path file, long rowCount) {
+public record Result(List<Field> columns, Path file, long rowCount) {
   /// How the file holds the values.
-  enum Encoding {
+  public enum Encoding {
     /// For [#forEachRow].
     TEXT,
     /// For [#forEachObject].
@@ -39,7 +39,7 @@ record Result(List<Field> columns, Path file, long rowCount) {
     PARQUET
   }
 
-  interface Sink<T> {
+  public interface Sink<T> {
     void accept(T row) throws IOException;
   }
 
@@ -91,12 +91,12 @@ record Result(List<Field> columns, Path file, long rowCount) {
     return type.name().endsWith("HUGEINT") ? new Scalar("DECIMAL(38,0)", Content.PLAIN) : type;
   }
 
-  List<String> names() {
+  public List<String> names() {
     return columns.stream().map(Field::name).toList();
   }
 
   /// Passes each row as the text of its cells, with null for NULL.
-  void forEachRow(Sink<List<@Nullable String>> sink) throws IOException {
+  public void forEachRow(Sink<List<@Nullable String>> sink) throws IOException {
     read(
         members -> {
           List<@Nullable String> cells = new ArrayList<>();
@@ -108,7 +108,7 @@ record Result(List<Field> columns, Path file, long rowCount) {
   }
 
   /// Passes each row as a JSON object on one line.
-  void forEachObject(Sink<String> sink) throws IOException {
+  public void forEachObject(Sink<String> sink) throws IOException {
     read(
         members -> {
           List<Member> row = new ArrayList<>();

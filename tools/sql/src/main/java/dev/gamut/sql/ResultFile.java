@@ -1,6 +1,5 @@
 package dev.gamut.sql;
 
-import dev.gamut.cli.CommandException;
 import dev.gamut.schema.SqlType.Scalar;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -17,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// The file that `--to` names: CSV, JSON Lines or Parquet, by its extension.
 ///
 /// @param isForSpreadsheet whether CSV cells are protected from conversion and evaluation
-record ResultFile(Path path, Result.Encoding encoding, boolean isForSpreadsheet) {
+public record ResultFile(Path path, Result.Encoding encoding, boolean isForSpreadsheet) {
   private static final Pattern NEEDS_QUOTES = Pattern.compile("^$|[,\"#\r\n]");
 
   /// Spreadsheets in many locales also split cells at these.
@@ -35,7 +34,7 @@ record ResultFile(Path path, Result.Encoding encoding, boolean isForSpreadsheet)
   /// Tells spreadsheets that the file is UTF-8.
   private static final char BYTE_ORDER_MARK = 0xfeff;
 
-  static ResultFile of(Path path, boolean isForSpreadsheet) {
+  public static ResultFile of(Path path, boolean isForSpreadsheet) {
     String name = path.toString().toLowerCase(Locale.ROOT);
     Result.Encoding encoding =
         switch (name.substring(Math.max(0, name.lastIndexOf('.')))) {
@@ -43,14 +42,14 @@ record ResultFile(Path path, Result.Encoding encoding, boolean isForSpreadsheet)
           case ".json" -> Result.Encoding.JSON;
           case ".parquet" -> Result.Encoding.PARQUET;
           default ->
-              throw CommandException.usage(
+              throw QueryException.usage(
                   "the extension of " + path + " is not a supported format",
                   "Specify a file that ends in .csv, .json or .parquet.");
         };
     return new ResultFile(path, encoding, isForSpreadsheet);
   }
 
-  void write(Result result) throws IOException {
+  public void write(Result result) throws IOException {
     if (encoding == Result.Encoding.PARQUET) {
       try (OutputStream out = Files.newOutputStream(path)) {
         Files.copy(result.file(), out);

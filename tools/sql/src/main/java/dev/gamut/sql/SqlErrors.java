@@ -1,7 +1,6 @@
 package dev.gamut.sql;
 
 import dev.gamut.base.NameSuggestions;
-import dev.gamut.cli.CommandException;
 import dev.gamut.schema.Identifiers;
 import java.sql.SQLException;
 import java.util.List;
@@ -37,18 +36,18 @@ final class SqlErrors {
     return new SQLException(message, error);
   }
 
-  static CommandException readOnly() {
-    return CommandException.usage(
+  static QueryException readOnly() {
+    return QueryException.usage(
         "`gamut sql` is read-only, and the statement writes",
         "Change data with `gamut put`, `delete` or `import`, and tables with `gamut table`. For"
             + " intermediate results, use `create temp table`.");
   }
 
-  static CommandException explain(SQLException error, String statement, List<String> tables) {
+  static QueryException explain(SQLException error, String statement, List<String> tables) {
     String message = CastMacros.hide(message(error));
     String missing = missingTable(error);
     if (missing != null) {
-      return CommandException.refused(
+      return QueryException.refused(
           "there is no table " + missing + NameSuggestions.hint(missing, tables),
           tables.isEmpty()
               ? "There are no tables."
@@ -59,7 +58,7 @@ final class SqlErrors {
             && message.matches("(?si).*near \"(insert|update|delete|merge)\".*"))) {
       return readOnly();
     }
-    return CommandException.usage(message, remedy(message, statement, tables));
+    return QueryException.usage(message, remedy(message, statement, tables));
   }
 
   private static String remedy(String message, String statement, List<String> tables) {

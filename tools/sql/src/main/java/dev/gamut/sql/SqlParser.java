@@ -2,8 +2,8 @@ package dev.gamut.sql;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.gamut.sql.SqlText.Token;
 import dev.gamut.schema.JsonValue;
+import dev.gamut.sql.SqlText.Token;
 import java.sql.SQLException;
 import java.util.List;
 import tools.jackson.databind.JsonNode;

@@ -5,7 +5,6 @@ import static java.util.stream.Collectors.joining;
 import dev.gamut.backup.item.ExportedItem;
 import dev.gamut.backup.item.KeptValue;
 import dev.gamut.base.Text;
-import dev.gamut.cli.CommandException;
 import dev.gamut.model.Key;
 import dev.gamut.model.Value;
 import dev.gamut.schema.Content;
@@ -36,7 +35,7 @@ import java.util.function.Function;
 ///
 /// The encoding of a value depends on the type of its column, which depends on all rows. So [#add]
 /// spools the rows and collects their [Shape], and [#finish] encodes them in a second pass.
-final class TableFile implements AutoCloseable {
+public final class TableFile implements AutoCloseable {
 
   /// DuckDB allocates its read buffers by the size of the longest line, and needs at least this.
   private static final long LINE_BYTES_MIN = 16 << 20;
@@ -71,16 +70,16 @@ final class TableFile implements AutoCloseable {
   }
 
   /// Adds one row for each sibling.
-  void add(ExportedItem item) throws IOException {
+  public void add(ExportedItem item) throws IOException {
     for (KeptValue value : item.values()) {
       add(item.key(), value.value());
     }
   }
 
-  synchronized void add(Key key, Value value) throws IOException {
+  public synchronized void add(Key key, Value value) throws IOException {
     long size = (long) key.size() + value.bytes().length();
     if (bytesLeft.addAndGet(-size) < 0) {
-      throw CommandException.refused(
+      throw QueryException.refused(
           "the tables of the query exceed 1 GB, and a query reads them in full",
           "Add --large. "
               + file.getParent()
@@ -103,8 +102,8 @@ final class TableFile implements AutoCloseable {
     out.append(row.added().toJson()).append('\n').append(row.content().toJson()).append('\n');
   }
 
-  private static CommandException tooManyColumns(String cause) {
-    return CommandException.usage(
+  private static QueryException tooManyColumns(String cause) {
+    return QueryException.usage(
         cause,
         "Select fewer fields with columns('REGEX'), or read the rare fields as rows with"
             + " unnest(map_entries(_extra)).");

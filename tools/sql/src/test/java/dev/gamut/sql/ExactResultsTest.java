@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.cli.CommandException;
 import dev.gamut.model.Key;
 import dev.gamut.model.Value;
 import java.io.IOException;
@@ -98,7 +97,7 @@ final class ExactResultsTest {
             "select if(true, sum(price) * 0.9, sum(price)) from t",
             "select coalesce(sum(price) filter (false), 0.125) from t",
             "select count(*) from t where r = n")) {
-      String error = assertThrows(CommandException.class, () -> column(query)).text();
+      String error = assertThrows(QueryException.class, () -> column(query)).text();
       assertTrue(error.contains("would round"), error);
     }
     assertEquals(
@@ -224,7 +223,7 @@ final class ExactResultsTest {
       for (String statement : SqlText.split(script, ";")) {
         try {
           var _ = column(statement + "; select 1");
-        } catch (CommandException e) {
+        } catch (QueryException e) {
           warnings.add(e.text());
         }
         warnings.forEach(each -> reported.add(statement + ": " + each));
@@ -377,7 +376,7 @@ final class ExactResultsTest {
     fill("{'n':1.5}", "{'n':1.5}", "{'n':2}");
     assertEquals("a c", keysWhere("rowid in (select min(rowid) from t group by n)"));
     assertEquals("0 1 2", column("create view v as select rowid from t; from v"));
-    assertThrows(CommandException.class, () -> column("delete from t where rowid = 0; from t"));
+    assertThrows(QueryException.class, () -> column("delete from t where rowid = 0; from t"));
   }
 
   private void fillRareFields(int from, int to) {
@@ -397,7 +396,7 @@ final class ExactResultsTest {
     fillRareFields(600, 2_100);
     assertEquals("2099", column("select sum(columns('^f20[9]9')) from t"));
     assertEquals("2098", column("create view v as select sum(f2098) from t; from v"));
-    assertThrows(CommandException.class, () -> column("select * like 'f%' from t"));
+    assertThrows(QueryException.class, () -> column("select * like 'f%' from t"));
   }
 
   @Test
@@ -410,7 +409,7 @@ final class ExactResultsTest {
     assertEquals("2026", column("prepare q as select max(year(s)) from t; execute q"));
     assertTrue(column("explain select year(s) from t").contains("plan"));
     assertThrows(
-        CommandException.class,
+        QueryException.class,
         () -> column("create temp table w as select if(true, sum(p) * 0.9, sum(p)) from t"));
   }
 

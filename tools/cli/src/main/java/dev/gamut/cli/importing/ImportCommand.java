@@ -1,11 +1,5 @@
 package dev.gamut.cli.importing;
 
-import dev.gamut.importing.ImportRun;
-import dev.gamut.importing.MergedReads;
-import dev.gamut.importing.MissingCollections;
-import dev.gamut.importing.RedisCollections;
-import dev.gamut.importing.RepeatedKeys;
-import dev.gamut.importing.TableWriter;
 import dev.gamut.backup.item.ExportedItem;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NameSuggestions;
@@ -13,16 +7,31 @@ import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.Interruption;
+import dev.gamut.cli.NodeReleases;
+import dev.gamut.cli.OutputException;
 import dev.gamut.cli.TcpClient;
 import dev.gamut.cli.data.DataCommand;
+import dev.gamut.cli.data.Replies;
 import dev.gamut.cli.data.Tables;
 import dev.gamut.cli.data.TypedValues;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.snapshot.ClusterClient;
+import dev.gamut.importing.ImportException;
+import dev.gamut.importing.ImportRun;
 import dev.gamut.importing.ImportRun.Rejects;
+import dev.gamut.importing.KeySample;
+import dev.gamut.importing.MergedReads;
+import dev.gamut.importing.MissingCollections;
+import dev.gamut.importing.RedisCollections;
+import dev.gamut.importing.RepeatedKeys;
+import dev.gamut.importing.TableWriter;
 import dev.gamut.importing.records.FileEntry;
+import dev.gamut.importing.records.InputException;
 import dev.gamut.importing.records.JsonDocuments;
 import dev.gamut.importing.records.RecordFile;
 import dev.gamut.model.ItemConversion;
 import dev.gamut.model.Limits;
+import dev.gamut.model.Outcome;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.TimeToLive;
@@ -34,7 +43,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -154,10 +162,10 @@ public final class ImportCommand extends DataCommand.OfTable {
       Table known = Tables.find(client, tableName, connection.timeoutNanos());
       InitialSplit split = new InitialSplit(client, known, connection.timeoutNanos(), output);
       if (split.isDue()) {
-        Sample sample = sample(source);
+        KeySample sample = sample(source);
         // Without a valid key, nothing is imported, and the next import splits the table.
         if (!sample.isEmpty()) {
-          split.apply(sample.cuts(split.partitions()));
+          split.apply(sample.splitPoints(split.partitions()));
         }
       }
       return copy(client, known.spec(), source, rejected);
@@ -165,7 +173,7 @@ public final class ImportCommand extends DataCommand.OfTable {
   }
 
   private RecordFile open() throws IOException {
-    return new RecordFile(file, options, keyField);
+    return new RecordFile(file, options.settings(), keyField);
   }
 
   /// When no record at the beginning has the field, the name is wrong.
@@ -202,28 +210,31 @@ public final class ImportCommand extends DataCommand.OfTable {
   private ExitCode copy(TcpClient client, TableSpec spec, RecordFile source, Path rejected)
       throws IOException, InterruptedException {
     long timeout = connection.timeoutNanos();
-    try (Rejects rejects = new Rejects(rejected, source.head(), source::line);
+    ClusterClient calls = connection.calls(client);
+    try (Rejects rejects =
+            new Rejects(
+                rejected, source.head(), source::line, e -> OutputException.of(rejected, e));
         MergedReads sites =
-            ifAbsent || ItemConversion.counts(spec)
-                ? MergedReads.open(client, connection, spec)
-                : null) {
+            ifAbsent || ItemConversion.counts(spec) ? openMergedReads(client, spec) : null) {
       ImportRun.Plan plan =
           new ImportRun.Plan(
               source.keyField(), sortField, PATIENCE_TIMES * timeout, ttlMillis(), ifAbsent);
       RedisCollections writer =
           new RedisCollections(
-              new TableWriter(client, tableName, timeout, sites, ifAbsent),
-              client,
+              new TableWriter(calls, tableName, timeout, sites, ifAbsent),
+              calls,
               tableName,
               timeout,
               ifAbsent);
       ImportRun run = new ImportRun(writer, plan, rejects, output::progress);
       try (Interruption _ = new Interruption(() -> sayInterrupted(run, writer, rejects));
-          MissingCollections missing = new MissingCollections(client, tableName, timeout)) {
+          MissingCollections missing = new MissingCollections(calls, tableName, timeout)) {
         copy(source, run, ifAbsent ? missing : ImportRun.Deferral.NONE);
         missing.write(run, source.share());
-      } catch (CommandException stopped) {
-        throw stopped.adding(soFar(run, writer));
+      } catch (InputException stopped) {
+        throw CommandException.of(stopped).adding(soFar(run, writer));
+      } catch (ImportException stopped) {
+        throw translate(stopped).adding(soFar(run, writer));
       } finally {
         output.endProgress();
       }
@@ -243,6 +254,26 @@ public final class ImportCommand extends DataCommand.OfTable {
       }
       return rejects.count() > 0 ? ExitCode.REFUSED : ExitCode.DONE;
     }
+  }
+
+  /// Returns null if the table does not need such reads.
+  private @Nullable MergedReads openMergedReads(TcpClient client, TableSpec spec)
+      throws IOException, InterruptedException {
+    if (!MergedReads.areNeededFor(spec)) {
+      return null;
+    }
+    long timeoutNanos = connection.timeoutNanos();
+    NodeReleases.requireSupported(client.members(timeoutNanos));
+    Table table = client.catalog(timeoutNanos).table(spec.name());
+    return table == null
+        ? null
+        : new MergedReads(connection.calls(connection.openIn("")), table, timeoutNanos);
+  }
+
+  private static CommandException translate(ImportException failure) {
+    return failure.reply() instanceof Reply.Written(Outcome.Rejected _, _)
+        ? CommandException.unavailable("other clients keep writing the same keys", "")
+        : Replies.unexpected(failure.reply());
   }
 
   private long ttlMillis() {
@@ -297,8 +328,8 @@ public final class ImportCommand extends DataCommand.OfTable {
 
   /// Of a file all of it, which is read twice. What comes from elsewhere can be read only once: a
   /// part that fits in memory, and often that is all.
-  private Sample sample(RecordFile source) throws IOException {
-    Sample sample = new Sample(1);
+  private KeySample sample(RecordFile source) throws IOException {
+    KeySample sample = new KeySample(1);
     if (!RecordFile.isReadOnce(file)) {
       try (RecordFile before = open()) {
         for (FileEntry entry = before.next(); entry != null; entry = before.next()) {
@@ -314,7 +345,7 @@ public final class ImportCommand extends DataCommand.OfTable {
     return sample;
   }
 
-  private void sampleKey(FileEntry entry, String field, Sample sample) {
+  private void sampleKey(FileEntry entry, String field, KeySample sample) {
     ExportedItem item = ExportedItem.parse(entry.text());
     String key = item == null ? JsonDocuments.keyOf(entry.text(), field, sortField).key() : null;
     Bytes bytes =
@@ -343,7 +374,7 @@ public final class ImportCommand extends DataCommand.OfTable {
       throws IOException, InterruptedException {
     try {
       return source.next();
-    } catch (CommandException unreadable) {
+    } catch (InputException unreadable) {
       run.finish(source.share());
       throw unreadable;
     }
@@ -382,55 +413,9 @@ public final class ImportCommand extends DataCommand.OfTable {
         "%,d of them overwrote earlier records in this file with the same %s: %s%s",
         repeated.replaced(),
         sortField == null ? "key" : "key and sort key",
-        repeated.examples(),
+        repeated.examples(Replies::shown),
         sortField == null
             ? "\nto keep all of them, use --sort with a field that distinguishes them"
             : "");
-  }
-
-  /// A fair sample of keys of which nobody knows how many will come (reservoir sampling, Vitter
-  /// 1985), and where they would cut a table into parts of like size.
-  static final class Sample {
-    private static final int SIZE = 10_000;
-
-    private final SplittableRandom random;
-    private final List<Bytes> kept = new ArrayList<>();
-    private long seen;
-
-    Sample(long seed) {
-      random = new SplittableRandom(seed);
-    }
-
-    void add(Bytes key) {
-      seen++;
-      if (kept.size() < SIZE) {
-        kept.add(key);
-        return;
-      }
-      long place = random.nextLong(seen);
-      if (place < SIZE) {
-        kept.set((int) place, key);
-      }
-    }
-
-    boolean isEmpty() {
-      return kept.isEmpty();
-    }
-
-    /// Rising keys at which at most so many parts begin; fewer where there are fewer different
-    /// keys.
-    List<Bytes> cuts(int parts) {
-      List<Bytes> sorted = new ArrayList<>(kept);
-      sorted.sort(null);
-      List<Bytes> cuts = new ArrayList<>();
-      for (int i = 1; i < parts && !sorted.isEmpty(); i++) {
-        Bytes key = sorted.get((int) ((long) i * sorted.size() / parts));
-        Bytes last = cuts.isEmpty() ? sorted.getFirst() : cuts.getLast();
-        if (key.compareTo(last) > 0) {
-          cuts.add(key);
-        }
-      }
-      return cuts;
-    }
   }
 }

@@ -1,9 +1,5 @@
 package dev.gamut.cli.sql;
 
-import dev.gamut.sql.Queries;
-import dev.gamut.sql.Result;
-import dev.gamut.sql.ResultFile;
-import dev.gamut.sql.Source;
 import dev.gamut.backup.BackupException;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
@@ -14,6 +10,12 @@ import dev.gamut.cli.OutputOptions;
 import dev.gamut.cli.Terminal;
 import dev.gamut.cli.backup.KeyOptions;
 import dev.gamut.cli.backup.TimeOption;
+import dev.gamut.sql.Queries;
+import dev.gamut.sql.QueryException;
+import dev.gamut.sql.Result;
+import dev.gamut.sql.ResultFile;
+import dev.gamut.sql.Source;
+import dev.gamut.sql.SqlScript;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -119,8 +121,8 @@ public final class SqlCommand implements Callable<Integer> {
     }
     try (Source source =
             backup == null
-                ? Source.ofCluster(connection)
-                : Source.ofBackup(backup, key, id, at, output::progress);
+                ? Sources.ofCluster(connection)
+                : Sources.ofBackup(backup, key, id, at, output::progress);
         Queries queries =
             new Queries(source, output::progress, isLarge ? Long.MAX_VALUE : BYTES_MAX)) {
       if (query != null) {
@@ -129,7 +131,7 @@ public final class SqlCommand implements Callable<Integer> {
         Prompt.run(source.tables(), sql -> runOrExplain(queries, sql, file), output);
       } else {
         // A script stops at its first error.
-        Prompt.readAll(sql -> run(queries, sql, file));
+        SqlScript.run(System.in, sql -> run(queries, sql, file));
       }
       return (queries.isExact() ? ExitCode.DONE : ExitCode.UNAVAILABLE).code();
     }
@@ -169,6 +171,8 @@ public final class SqlCommand implements Callable<Integer> {
       run(queries, sql, file);
     } catch (CommandException wrong) {
       explain(wrong);
+    } catch (QueryException wrong) {
+      explain(CommandException.of(wrong));
     } catch (BackupException wrong) {
       explain(CommandException.of(wrong));
     }

@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// Rows below the names of their columns. Columns of numbers end in one line.
+/// Formats rows as a text table below their column names. Numeric columns are right-aligned.
 final class TextTable {
   private static final Pattern NUMBER = Pattern.compile("-?[0-9][0-9.eE+-]*|");
 

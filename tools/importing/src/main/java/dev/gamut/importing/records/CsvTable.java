@@ -1,14 +1,12 @@
 package dev.gamut.importing.records;
 
-import dev.gamut.cli.importing.FileOptions;
 import de.siegmar.fastcsv.reader.CsvRecord;
 import de.siegmar.fastcsv.writer.CsvWriter;
 import de.siegmar.fastcsv.writer.LineDelimiter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Json;
 import dev.gamut.base.Text;
-import dev.gamut.cli.CommandException;
-import dev.gamut.cli.importing.FileOptions.Decimal;
+import dev.gamut.importing.records.FileSettings.Decimal;
 import dev.gamut.importing.records.Header.Column;
 import dev.gamut.importing.records.Header.ColumnTypes;
 import dev.gamut.importing.records.RecordFile.Rows;
@@ -23,10 +21,11 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The rows of CSV as documents, with a field for each cell that is not empty.
+/// Converts the rows of a CSV file to documents, with a field for each cell that is not empty.
 ///
-/// A column is one of numbers only if every cell in it is: one that holds `27`, `03` and `LA` is
-/// text. So all rows are looked at before the first is given out, or what fits in memory of them.
+/// A column is numeric only if all its cells are: one that contains `27`, `03` and `LA` is text.
+/// All rows are therefore examined before the first is returned, or as many as fit in memory if the
+/// input can be read only once.
 final class CsvTable implements FileEntries {
   /// Characters of a cell that a message has.
   private static final int SHOWN_MAX = 40;
@@ -52,16 +51,16 @@ final class CsvTable implements FileEntries {
   private final Deque<CsvRecord> ahead = new ArrayDeque<>();
 
   /// @param before the same rows, to look at them; null if they can be read only once
-  CsvTable(String name, Rows rows, @Nullable Rows before, Header header, FileOptions options)
+  CsvTable(String name, Rows rows, @Nullable Rows before, Header header, FileSettings options)
       throws IOException {
     this.name = name;
     this.rows = rows;
     this.header = header;
     columns = header.columns();
     look(before);
-    texts = asked("--text", options.texts);
+    texts = asked("--text", options.texts());
     List<ColumnTypes> types = header.types();
-    Decimal asked = options.decimal();
+    Decimal asked = options.decimalMark();
     if (asked == null && types.contains(ColumnTypes.NUMBER_COMMA)) {
       asked = Decimal.COMMA;
     } else if (asked == null && types.contains(ColumnTypes.NUMBER_POINT)) {
@@ -69,7 +68,7 @@ final class CsvTable implements FileEntries {
     }
     decimal = asked != null ? asked : decimal();
     areNumbers = new boolean[columns.size()];
-    numbers = asked("--number", options.numbers);
+    numbers = asked("--number", options.numbers());
     for (int i = 0; i < areNumbers.length; i++) {
       Column column = columns.get(i);
       boolean isKnown = i < types.size() && types.get(i) != ColumnTypes.OPEN;
@@ -136,7 +135,7 @@ final class CsvTable implements FileEntries {
       doubtful = isClear || doubtful != null ? doubtful : column;
     }
     if (point != null && comma != null) {
-      throw CommandException.usage(
+      throw new InputException(
           Text.format(
               "%s uses two decimal separators: %s in line %d, and %s in line %d",
               name, point.text(), point.line(), comma.text(), comma.line()),
@@ -145,7 +144,7 @@ final class CsvTable implements FileEntries {
     }
     Column.Cell cell = doubtful == null ? null : doubtful.ambiguous();
     if (point == null && comma == null && doubtful != null && cell != null) {
-      throw CommandException.usage(
+      throw new InputException(
           Text.format(
               "%s has the ambiguous number %s in column %s, line %d: it is %s with a decimal"
                   + " point and %s with a decimal comma",

@@ -1,9 +1,7 @@
 package dev.gamut.importing.records;
 
-import dev.gamut.cli.importing.FileOptions;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
-import dev.gamut.cli.CommandException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -20,8 +18,9 @@ import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
-/// How the text of a file is encoded. Byte-order marks and the zeros of UTF-16 say it; code pages
-/// leave no mark, so that a file which is not UTF-8 is refused until somebody names its own.
+/// Detects the character encoding and compression of a file. Byte order marks and the zero bytes of
+/// UTF-16 identify an encoding. Code pages cannot be detected, so other text that is not UTF-8 is
+/// rejected unless the user specifies its encoding.
 final class Encodings {
   private static final Charset WINDOWS = Charset.forName("windows-1252");
 
@@ -103,7 +102,7 @@ final class Encodings {
       begin = end + (end + 1 < head.length && head[end] == '\r' && head[end + 1] == '\n' ? 2 : 1);
     }
     if (wrong > 0) {
-      throw CommandException.usage(
+      throw new InputException(
           Text.format(
               "%s is not valid UTF-8. Decoded as windows-1252, line %d reads: %s",
               name, wrong, text.length() > 120 ? text.substring(0, 120) + "…" : text),
@@ -214,15 +213,15 @@ final class Encodings {
       }
     }
 
-    private static CommandException packed(String name, String tool) {
+    private static InputException packed(String name, String tool) {
       return refused(
           name,
           "compressed with " + tool,
           Text.format("Decompress it in a pipeline: %s -dc %s | gamut import TABLE -", tool, name));
     }
 
-    private static CommandException refused(String name, String what, String remedy) {
-      return CommandException.usage(name + " is " + what, remedy);
+    private static InputException refused(String name, String what, String remedy) {
+      return new InputException(name + " is " + what, remedy);
     }
   }
 
@@ -293,7 +292,7 @@ final class Encodings {
           Pattern.compile("\\s*(\\[\\p{L}(?!rue|alse|ull)|\\{[0-9a-fA-F]{8}-)");
 
       /// @param head the beginning of the text, whole lines
-      static Form of(byte[] head, FileOptions.@Nullable Format asked) throws IOException {
+      static Form of(byte[] head, FileSettings.@Nullable Format asked) throws IOException {
         Lines lines = new Lines(new ByteArrayInputStream(head));
         Bytes first = nextFilled(lines);
         if (first == null) {
@@ -318,7 +317,7 @@ final class Encodings {
             return LINES;
           }
         }
-        return asked == FileOptions.Format.json ? LINES : TABLE;
+        return asked == FileSettings.Format.json ? LINES : TABLE;
       }
 
       /// Returns whether a line break does not separate the first object from the next: it is

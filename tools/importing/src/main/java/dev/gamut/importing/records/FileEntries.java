@@ -2,14 +2,13 @@ package dev.gamut.importing.records;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
-import dev.gamut.cli.CommandException;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 
-/// The records of a file, one after the other.
+/// Reads the records of a file in order.
 interface FileEntries {
   /// Null after the last.
   @Nullable FileEntry next() throws IOException;
@@ -69,16 +68,16 @@ interface FileEntries {
       return null;
     }
 
-    private CommandException notObjects(String found) {
-      return CommandException.usage(
+    private InputException notObjects(String found) {
+      return new InputException(
           Text.format(
               "%s was read as JSON, but line %d has %s where an object {…} was expected",
               name, line, found),
           "The input must be a JSON array of objects, or one object per line.");
     }
 
-    private static CommandException cutOff(String message) {
-      return CommandException.usage(message, "Download or generate the file again.");
+    private static InputException cutOff(String message) {
+      return new InputException(message, "Download or generate the file again.");
     }
 
     private FileEntry object() throws IOException {

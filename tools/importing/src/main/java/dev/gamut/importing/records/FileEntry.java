@@ -4,11 +4,11 @@ import dev.gamut.base.Bytes;
 import dev.gamut.importing.records.Encodings.Lines;
 import java.util.List;
 
-/// A record of a file, from the line where it begins.
+/// A record of an input file, with the number of its first line.
 ///
-/// @param text the JSON document; what there was instead, if there is trouble
-/// @param error why it is no document; empty when it is one, as far as is known yet
-/// @param cells of a row of a table, as they were; none of a JSON document
+/// @param text the JSON document, or the original text if the record is malformed
+/// @param error why the record is not a document; empty if no error has been found yet
+/// @param cells the original cells of a CSV row; empty for a JSON record
 public record FileEntry(long line, Bytes text, String error, List<String> cells) {
   /// Longer than any value may be: longer records are cut there.
   public static final int SIZE_MAX = Lines.SIZE_MAX;

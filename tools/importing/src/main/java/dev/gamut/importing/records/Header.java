@@ -1,10 +1,8 @@
 package dev.gamut.importing.records;
 
-import dev.gamut.cli.importing.FileOptions;
 import de.siegmar.fastcsv.reader.CsvRecord;
 import dev.gamut.base.Text;
-import dev.gamut.cli.CommandException;
-import dev.gamut.cli.importing.FileOptions.Decimal;
+import dev.gamut.importing.records.FileSettings.Decimal;
 import dev.gamut.importing.records.RecordFile.Rows;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -14,12 +12,12 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The names of a table's columns: the first row with the one of the keys, whatever stands above
-/// it.
+/// The column names of a CSV file. The header is the first row that contains the key column; the
+/// rows above it are not records.
 ///
-/// @param line where that row begins
-/// @param key the column of the keys, as the file writes its name
-/// @param types what a row above says of the columns; empty without one
+/// @param line the line on which the header starts
+/// @param key the name of the key column, as the file spells it
+/// @param types the column types that a row above the header declares; empty without such a row
 record Header(char delimiter, long line, List<String> names, String key, List<ColumnTypes> types) {
   /// Titles and remarks above a header are short.
   private static final int ROWS_MAX = 50;
@@ -36,9 +34,9 @@ record Header(char delimiter, long line, List<String> names, String key, List<Co
   }
 
   /// @param head the beginning of the file, whole lines
-  static Header find(String name, byte[] head, FileOptions options, String keyField)
+  static Header find(String name, byte[] head, FileSettings options, String keyField)
       throws IOException {
-    if (!options.columns.isEmpty()) {
+    if (!options.columns().isEmpty()) {
       return Headerless.named(name, head, options, keyField);
     }
     Header found = null;
@@ -87,7 +85,7 @@ record Header(char delimiter, long line, List<String> names, String key, List<Co
   private static @Nullable CsvRecord next(Rows rows) throws IOException {
     try {
       return rows.next();
-    } catch (CommandException _) {
+    } catch (InputException _) {
       return null;
     }
   }
@@ -100,21 +98,21 @@ record Header(char delimiter, long line, List<String> names, String key, List<Co
   }
 
   /// @param rows from the one on that has the most cells
-  private static CommandException missing(String name, List<Row> rows, String keyField) {
+  private static InputException missing(String name, List<Row> rows, String keyField) {
     List<String> widest = rows.getFirst().filled();
     if (widest.size() < 2) {
-      return CommandException.usage(
+      return new InputException(
           name + " is neither JSON nor CSV with a column named " + keyField,
           "The supported formats are JSON Lines, JSON arrays, CSV and TSV, optionally compressed"
               + " with gzip. Specify the key column with --key. If the file has no header, list"
               + " its columns with --columns.");
     }
     if (Headerless.isRecord(rows)) {
-      return CommandException.usage(
+      return new InputException(
           noHeader(name, rows.getFirst()),
           "List the columns in order: " + Headerless.advice(rows.getFirst(), keyField));
     }
-    return CommandException.usage(
+    return new InputException(
         Text.format(
             "%s looks like CSV, but has no column named %s; its columns are %s",
             name, keyField, String.join(", ", widest)),
@@ -135,7 +133,7 @@ record Header(char delimiter, long line, List<String> names, String key, List<Co
     if (types.isEmpty()
         && rows.size() > 1
         && Headerless.isLikeThoseBelow(rows, names.indexOf(key))) {
-      throw CommandException.usage(
+      throw new InputException(
           noHeader(name, rows.getFirst()),
           Text.format(
               "List the columns in order: %s. If that line is the header, use: --columns %s --key"
@@ -148,7 +146,7 @@ record Header(char delimiter, long line, List<String> names, String key, List<Co
     Set<String> seen = new HashSet<>();
     for (String column : names) {
       if (!column.isEmpty() && !seen.add(column)) {
-        throw CommandException.usage(
+        throw new InputException(
             Text.format("%s has two columns named %s in line %d", name, column, line),
             "Field names must be unique. Rename one of the columns.");
       }
@@ -159,7 +157,7 @@ record Header(char delimiter, long line, List<String> names, String key, List<Co
   String column(String option, String asked) {
     String column = key(names, asked);
     if (column == null) {
-      throw CommandException.usage(
+      throw new InputException(
           Text.format("%s refers to column %s, which does not exist", option, asked),
           "Available columns: " + String.join(", ", names) + ".");
     }

@@ -1,9 +1,7 @@
 package dev.gamut.importing.records;
 
-import dev.gamut.cli.importing.FileOptions;
 import dev.gamut.base.Text;
-import dev.gamut.cli.CommandException;
-import dev.gamut.cli.importing.FileOptions.Decimal;
+import dev.gamut.importing.records.FileSettings.Decimal;
 import dev.gamut.importing.records.Header.ColumnTypes;
 import dev.gamut.importing.records.Header.Row;
 import java.io.IOException;
@@ -13,8 +11,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/// Tables whose first row is a record, as many databases write them: how they are recognized, and
-/// how their columns get names.
+/// Detects CSV files whose first row is a record, as many databases export them, and names their
+/// columns.
 final class Headerless {
   private static final Pattern YEAR = Pattern.compile("(19|20)\\d\\d");
   private static final Pattern ID =
@@ -70,9 +68,9 @@ final class Headerless {
 
   /// The header that `--columns` stands for. A row with just these names is a header all the same,
   /// as above the rows that an import rejected.
-  static Header named(String name, byte[] head, FileOptions options, String keyField)
+  static Header named(String name, byte[] head, FileSettings options, String keyField)
       throws IOException {
-    List<String> names = options.columns.stream().map(String::strip).toList();
+    List<String> names = options.columns().stream().map(String::strip).toList();
     String key = key(names, keyField);
     char best = options.delimiters().charAt(0);
     long bestCount = -1;
@@ -94,7 +92,7 @@ final class Headerless {
       width = Math.max(width, rows.isEmpty() ? 0 : rows.getLast().cells().size());
     }
     if (bestCount == 0 && width > 0) {
-      throw CommandException.usage(
+      throw new InputException(
           Text.format("--columns lists %d columns, but %s has %d", names.size(), name, width),
           "List all columns, in order.");
     }
@@ -105,13 +103,13 @@ final class Headerless {
     Set<String> seen = new HashSet<>();
     for (String column : names) {
       if (!column.isEmpty() && !seen.add(column)) {
-        throw CommandException.usage(
+        throw new InputException(
             "--columns lists " + column + " twice", "Field names must be unique.");
       }
     }
     String key = Header.key(names, keyField);
     if (key == null) {
-      throw CommandException.usage(
+      throw new InputException(
           "--columns does not include the key column, " + keyField,
           "Give a column that name, or specify the key column: --key '" + names.getFirst() + "'");
     }

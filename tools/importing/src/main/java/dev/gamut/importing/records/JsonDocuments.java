@@ -21,7 +21,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 
-/// Reads JSON documents token by token, only as far as a command needs to know them.
+/// Validates JSON documents and extracts their keys and field names, without building a tree.
 public final class JsonDocuments {
   private static final String NO_FIELD = "missing field ";
 

@@ -2,13 +2,11 @@ package dev.gamut.importing.records;
 
 import static dev.gamut.base.Text.format;
 
-import dev.gamut.cli.importing.FileOptions;
 import de.siegmar.fastcsv.reader.CloseableIterator;
 import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.CsvRecord;
 import dev.gamut.base.Bytes;
-import dev.gamut.cli.CommandException;
 import dev.gamut.importing.records.Encodings.Lines.Form;
 import dev.gamut.importing.records.Encodings.Lines.LiteralQuotes;
 import dev.gamut.importing.records.Encodings.Packing;
@@ -35,8 +33,8 @@ import java.util.function.Consumer;
 import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
-/// The records of a file or of standard input, in whichever of the known forms they are: packed or
-/// not, in any encoding, JSON or a table. Also how much of the file has been read.
+/// Reads the records of a file or of standard input, and tracks how much has been read. The input
+/// is JSON or CSV, optionally compressed, in any character encoding.
 public final class RecordFile implements AutoCloseable {
   /// Of the beginning, which shows the form.
   private static final int HEAD_SIZE = 1 << 18;
@@ -46,7 +44,7 @@ public final class RecordFile implements AutoCloseable {
 
   private final Path file;
   private final String name;
-  private final FileOptions options;
+  private final FileSettings options;
   private final Counted raw;
   private final long size;
   private final FileEntries entries;
@@ -83,7 +81,7 @@ public final class RecordFile implements AutoCloseable {
 
   /// @param file `-` for standard input
   /// @param keyField the field that is the key, by which the header of a table is known
-  public RecordFile(Path file, FileOptions options, String keyField) throws IOException {
+  public RecordFile(Path file, FileSettings options, String keyField) throws IOException {
     this.file = file;
     this.options = options;
     this.keyField = keyField;
@@ -95,7 +93,7 @@ public final class RecordFile implements AutoCloseable {
     } catch (IOException broken) {
       raw.close();
       throw translate(broken);
-    } catch (CommandException refused) {
+    } catch (InputException refused) {
       raw.close();
       throw refused;
     }
@@ -110,7 +108,7 @@ public final class RecordFile implements AutoCloseable {
     try (InputStream in = open(isStandardInput(file) ? file : requireReadable(file))) {
       byte[] text = text(name, in, StandardCharsets.UTF_8).in().readNBytes(sizeMax + 1);
       if (text.length > sizeMax) {
-        throw CommandException.usage(name + " is larger than " + sizeMax + " bytes", "");
+        throw new InputException(name + " is larger than " + sizeMax + " bytes", "");
       }
       return text;
     } catch (ZipException | EOFException broken) {
@@ -133,10 +131,10 @@ public final class RecordFile implements AutoCloseable {
 
   private static Path requireReadable(Path file) {
     if (Files.isDirectory(file)) {
-      throw CommandException.usage(file + " is a directory", "Specify a file.");
+      throw new InputException(file + " is a directory", "Specify a file.");
     }
     if (!Files.isReadable(file)) {
-      throw CommandException.usage(
+      throw new InputException(
           "file " + file + " does not exist or is not readable", "Specify a JSON or CSV file.");
     }
     return file;
@@ -170,7 +168,7 @@ public final class RecordFile implements AutoCloseable {
 
   private FileEntries entries(Text text) throws IOException {
     byte[] head = wholeLines(text.head().toByteArray());
-    return switch (options.isTable() ? Form.TABLE : Form.of(head, options.format)) {
+    return switch (options.isTable() ? Form.TABLE : Form.of(head, options.format())) {
       case LINES -> new JsonLines(text.in());
       case VALUES -> new JsonValues(name, text.in());
       case TABLE -> table(text.in(), head);
@@ -271,8 +269,8 @@ public final class RecordFile implements AutoCloseable {
     throw broken;
   }
 
-  private static CommandException damaged(String name) {
-    return CommandException.usage(
+  private static InputException damaged(String name) {
+    return new InputException(
         name + " is a truncated or corrupt gzip file",
         "Get an intact copy of the file and import it again.");
   }
@@ -348,7 +346,7 @@ public final class RecordFile implements AutoCloseable {
         throw broken.getCause();
       } catch (CsvParseException wrong) {
         String cause = wrong.getCause() == null ? "" : ": " + wrong.getCause().getMessage();
-        throw CommandException.usage(
+        throw new InputException(
             name + " cannot be read as CSV: " + wrong.getMessage() + cause,
             "Correct the line. A quote inside a quoted cell must be doubled.");
       }
@@ -358,7 +356,7 @@ public final class RecordFile implements AutoCloseable {
     private void requireClosed(CsvRecord row) {
       String cell = row.getField(row.getFieldCount() - 1);
       if (cell.indexOf('\n') >= 0 || cell.indexOf('\r') >= 0) {
-        throw CommandException.usage(
+        throw new InputException(
             format(
                 "%s cannot be read as CSV: a quote after line %d is not closed",
                 name, row.getStartingLineNumber() - 1),

@@ -4,9 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.cli.importing.FileOptions;
 import dev.gamut.base.Bytes;
-import dev.gamut.cli.CommandException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 /// Tables without a header, and the rows that an import rejected, which get one.
 final class HeaderlessTest {
@@ -32,8 +29,7 @@ final class HeaderlessTest {
 
   private Import read(String text, String key, String... options) throws IOException {
     Path file = Files.writeString(folder.resolve("file"), text);
-    FileOptions parsed = new FileOptions();
-    CommandLine.populateCommand(parsed, options);
+    FileSettings parsed = TestSettings.of(options);
     List<String> documents = new ArrayList<>();
     List<Bytes> rejects = new ArrayList<>();
     try (RecordFile records = new RecordFile(file, parsed, key)) {
@@ -51,7 +47,7 @@ final class HeaderlessTest {
   }
 
   private String refusal(String text, String key, String... options) {
-    CommandException refused = assertThrows(CommandException.class, () -> read(text, key, options));
+    InputException refused = assertThrows(InputException.class, () -> read(text, key, options));
     return refused.text() + ". " + refused.remedy();
   }
 

@@ -4,11 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.cli.importing.FileOptions;
 import dev.gamut.backup.item.ExportedItem;
 import dev.gamut.base.Bytes;
-import dev.gamut.cli.CommandException;
-import dev.gamut.cli.ExitCode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -25,7 +22,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import picocli.CommandLine;
 
 /// The same records in all the forms in which people, Windows and spreadsheets save them.
 final class RecordFileTest {
@@ -43,14 +39,7 @@ final class RecordFileTest {
   private RecordFile open(byte[] content, String... options) throws IOException {
     Path file = folder.resolve("file");
     Files.write(file, content);
-    FileOptions parsed = new FileOptions();
-    new CommandLine(CommandLine.Model.CommandSpec.create().addMixin("file", mixin(parsed)))
-        .parseArgs(options);
-    return new RecordFile(file, parsed, "id");
-  }
-
-  private static CommandLine.Model.CommandSpec mixin(FileOptions options) {
-    return CommandLine.Model.CommandSpec.forAnnotatedObject(options);
+    return new RecordFile(file, TestSettings.of(options), "id");
   }
 
   /// The documents, and the troubles of those that are none.
@@ -72,11 +61,10 @@ final class RecordFileTest {
   }
 
   private void refused(String message, String remedy, byte[] content, String... options) {
-    CommandException refused = assertThrows(CommandException.class, () -> read(content, options));
+    InputException refused = assertThrows(InputException.class, () -> read(content, options));
     String text = refused.text() + " / " + refused.remedy();
-    assertEquals(ExitCode.USAGE, refused.exit());
     assertTrue(refused.text().contains(message), text);
-    assertTrue(String.valueOf(refused.remedy()).contains(remedy), text);
+    assertTrue(refused.remedy().contains(remedy), text);
   }
 
   private void refused(String message, String remedy, String content, String... options) {
@@ -112,7 +100,7 @@ final class RecordFileTest {
     try (OutputStream in = writer.getOutputStream()) {
       in.write(CSV.getBytes(StandardCharsets.UTF_8));
     }
-    try (RecordFile file = new RecordFile(pipe, new FileOptions(), "id")) {
+    try (RecordFile file = new RecordFile(pipe, TestSettings.of(), "id")) {
       assertEquals(CITIES.getFirst(), Objects.requireNonNull(file.next()).text().toUtf8());
       assertEquals(CITIES.getLast(), Objects.requireNonNull(file.next()).text().toUtf8());
     } finally {

@@ -3,16 +3,10 @@ package dev.gamut.cli.importing;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.importing.ImportWriter;
 import dev.gamut.cli.Run;
 import dev.gamut.client.EmbeddedCluster;
 import dev.gamut.client.EmbeddedConfig;
 import dev.gamut.client.Gamut;
-import dev.gamut.model.ConflictPolicy;
-import dev.gamut.model.PartitionBy;
-import dev.gamut.model.Quorums;
-import dev.gamut.model.StrategyKind;
-import dev.gamut.model.TableSpec;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,26 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Imports into leaderless tables whose quorums do not overlap.
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
-final class ImportWriterTest {
+final class LeaderlessImportTest {
   @TempDir private Path folder = Path.of("replaced");
-
-  private static int readQuorum(int read, int write, boolean conditionalOnly) {
-    TableSpec plain =
-        new TableSpec("carts", StrategyKind.LEADERLESS, PartitionBy.HASH, 1, 3, List.of());
-    Quorums quorums = new Quorums(read, write, false, ConflictPolicy.SIBLINGS);
-    return ImportWriter.readQuorum(
-        plain.with(conditionalOnly ? quorums.onlyConditional() : quorums));
-  }
-
-  @Test
-  void asManyReplicasAreReadAsSeeWhatAnEarlierImportWrote() {
-    assertEquals(3, readQuorum(1, 1, false));
-    assertEquals(3, readQuorum(2, 1, false));
-    assertEquals(2, readQuorum(1, 2, false));
-    assertEquals(0, readQuorum(2, 2, false), "the table's own quorum");
-    assertEquals(0, readQuorum(1, 3, false));
-    assertEquals(0, readQuorum(2, 2, true));
-  }
 
   @Test
   void anImportGoesOnWhileAReplicaIsAway() throws Exception {

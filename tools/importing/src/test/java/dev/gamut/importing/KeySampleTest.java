@@ -5,18 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
-import dev.gamut.cli.importing.ImportCommand.Sample;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-final class SampleTest {
+final class KeySampleTest {
   @Test
   void partsHaveLikeShares() {
-    Sample sample = new Sample(1);
+    KeySample sample = new KeySample(1);
     for (int i = 0; i < 100_000; i++) {
       sample.add(Bytes.utf8(Text.format("%06d", i)));
     }
-    List<Bytes> cuts = sample.cuts(4);
+    List<Bytes> cuts = sample.splitPoints(4);
     assertEquals(3, cuts.size());
     for (int i = 0; i < 3; i++) {
       int at =
@@ -28,11 +27,11 @@ final class SampleTest {
 
   @Test
   void fewKeysMakeFewParts() {
-    Sample sample = new Sample(1);
-    assertEquals(List.of(), sample.cuts(8));
+    KeySample sample = new KeySample(1);
+    assertEquals(List.of(), sample.splitPoints(8));
     for (int i = 0; i < 50; i++) {
       sample.add(Bytes.utf8(i % 2 == 0 ? "a" : "b"));
     }
-    assertEquals(List.of(Bytes.utf8("b")), sample.cuts(8));
+    assertEquals(List.of(Bytes.utf8("b")), sample.splitPoints(8));
   }
 }
