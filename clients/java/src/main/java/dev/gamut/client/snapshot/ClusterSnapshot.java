@@ -61,7 +61,7 @@ public final class ClusterSnapshot implements AutoCloseable {
   private @Nullable ReplicaScans replicas;
 
   /// A part cannot be read to its end, because its nodes restarted, or its leaderless table was
-  /// converted. A new [ClusterSnapshot] can read it.
+  /// migrated. A new [ClusterSnapshot] can read it.
   public static final class ViewLostException extends IOException {
     private static final long serialVersionUID = 1;
 
@@ -122,8 +122,8 @@ public final class ClusterSnapshot implements AutoCloseable {
       throws InterruptedException {
     List<Reply.MemberStatus> members = client.responsiveMembers();
     requireSupported(members);
-    long cut = client.randomId() | 1;
-    Reply reply = client.ask(new BackupCall.OpenViews(names, cut, isBackup, openNanos));
+    long snapshotId = client.randomId() | 1;
+    Reply reply = client.ask(new BackupCall.OpenViews(names, snapshotId, isBackup, openNanos));
     if (!(reply instanceof Reply.Views opened)) {
       throw client.failure(reply);
     }

@@ -194,7 +194,7 @@ public final class Archiver {
       since.put(
           id,
           previous == null || known == null || result.isBroken()
-              ? stamped.cut()
+              ? stamped.timeMillis()
               : previous.since(known));
       if (!result.isTracked()) {
         lacking.add(id);

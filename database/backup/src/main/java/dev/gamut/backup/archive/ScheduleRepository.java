@@ -102,7 +102,7 @@ final class ScheduleRepository implements AutoCloseable {
                 each.isOfCluster()
                     && each.isComplete()
                     && (each.link() != null || !schedule.isContinuous()))
-        .reduce(0L, (_, each) -> each.cut(), (_, last) -> last);
+        .reduce(0L, (_, each) -> each.timeMillis(), (_, last) -> last);
   }
 
   /// Returns whether a backup before a time may have been replaced by another one before it.
@@ -116,7 +116,9 @@ final class ScheduleRepository implements AutoCloseable {
   }
 
   private long countUntil(long millis) {
-    return outlines.values().stream().filter(each -> each.manifest().cut() <= millis).count();
+    return outlines.values().stream()
+        .filter(each -> each.manifest().timeMillis() <= millis)
+        .count();
   }
 
   /// Returns whether the given restore points exist, as far as they follow the last base backup.

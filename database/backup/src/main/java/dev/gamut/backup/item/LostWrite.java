@@ -17,9 +17,9 @@ import dev.gamut.model.LostValue.Absence;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionToken;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.wire.Intent;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -39,9 +39,10 @@ public record LostWrite(Ledger ledger, Reply.Conflict loss, boolean areDeletesKn
       return new LostWrite(ledger, loss, Absence.of(loss.lost()) != Absence.UNKNOWN);
     }
     long origin = loss.lost().dot().origin();
+    TableState state = TableState.of(table);
     boolean isOfReplacedTable =
-        TableCopy.isReplaced(table.spec())
-            || (TableCopy.replaced(table.spec()) != null
+        state.isReplaced()
+            || (state.hasPredecessor()
                 && table.partitions().stream().noneMatch(each -> each.origin() == origin));
     return new LostWrite(
         ledger,

@@ -89,9 +89,9 @@ public final class BackupRun {
   private final Map<TableId, TableContents> saved = new HashMap<>();
 
   /// The transactional tables of the snapshot in use; null before the first.
-  private @Nullable List<TableId> inCut;
+  private @Nullable List<TableId> snapshotTables;
 
-  private long cutMillis;
+  private long snapshotMillis;
 
   /// Tells the readers of an attempt that has ended to stop.
   private volatile boolean isAbandoned;
@@ -186,10 +186,11 @@ public final class BackupRun {
   private List<Table> unsaved(ClusterSnapshot reader, List<Table> tables) {
     List<TableId> transactional =
         tables.stream().filter(BackupRun::isTransactional).map(Table::id).toList();
-    if (!transactional.equals(inCut) || !transactional.stream().allMatch(saved::containsKey)) {
+    if (!transactional.equals(snapshotTables)
+        || !transactional.stream().allMatch(saved::containsKey)) {
       transactional.forEach(saved::remove);
-      inCut = transactional;
-      cutMillis = reader.cutMillis();
+      snapshotTables = transactional;
+      snapshotMillis = reader.cutMillis();
     }
     return tables.stream()
         .filter(table -> !saved.containsKey(table.id()))
@@ -359,7 +360,7 @@ public final class BackupRun {
         reader.missing(name).forEach(reason -> missing.add("table " + name + ": " + reason));
       }
     }
-    return Snapshots.manifest(client, catalog, () -> cutMillis, isOfCluster, backups, missing);
+    return Snapshots.manifest(client, catalog, () -> snapshotMillis, isOfCluster, backups, missing);
   }
 
   private static TableBackup backup(Table table, TableContents contents) {

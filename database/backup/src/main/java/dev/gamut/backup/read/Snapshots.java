@@ -17,6 +17,7 @@ import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.User;
+import dev.gamut.model.internal.TableState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -76,15 +77,14 @@ public final class Snapshots {
   ///
   /// @param table including its global indexes
   public static TableBackup table(Table table, List<String> reasons, FencingTokens fences) {
-    TableSpec before = TableCopy.kindBefore(table.spec());
+    TableState state = TableState.of(table);
+    TableSpec before = state.previousLayout();
     return new TableBackup(
         TableCopy.forNew(table.spec()),
         table.indexes().stream().map(Snapshots::index).toList(),
         List.of(),
         reasons,
-        before == null
-            ? null
-            : new Manifest.Migration(before, TableCopy.switchedMillis(table.spec())),
+        before == null ? null : new Manifest.Migration(before, state.cutoverMillis()),
         new Manifest.SavedFences(fences.floor(), fences.tokens()));
   }
 

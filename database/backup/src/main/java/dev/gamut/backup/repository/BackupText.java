@@ -37,7 +37,7 @@ public final class BackupText {
         "backup",
         id,
         "time",
-        Instant.ofEpochMilli(manifest.cut()).toString(),
+        Instant.ofEpochMilli(manifest.timeMillis()).toString(),
         "cluster",
         manifest.cluster(),
         "instance",

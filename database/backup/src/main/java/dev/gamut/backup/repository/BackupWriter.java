@@ -141,7 +141,7 @@ public final class BackupWriter implements AutoCloseable {
     requireChunks(manifest);
     byte[] encoded = ManifestCodec.encode(manifest);
     // If a clock was wrong, the newest backup must still not be taken for an old one and pruned.
-    String id = ManifestCodec.id(Math.max(manifest.cut(), latestMillis + 1), encoded);
+    String id = ManifestCodec.id(Math.max(manifest.timeMillis(), latestMillis + 1), encoded);
     lease.condemn(List.of(Layout.manifest(id)));
     storage.write(Layout.manifest(id), encoded);
     try {

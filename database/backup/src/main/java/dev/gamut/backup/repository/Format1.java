@@ -51,7 +51,7 @@ final class Format1 {
     return new Manifest(
         Lineage.parse(read.cluster(), instances.size() == 1 ? instances.getFirst() : "", ancestors),
         read.release(),
-        read.cut(),
+        read.timeMillis(),
         read.isOfCluster(),
         read.numbers(),
         other,

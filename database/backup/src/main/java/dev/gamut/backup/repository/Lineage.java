@@ -41,15 +41,15 @@ public record Lineage(String cluster, String instance, List<Ancestor> ancestors)
   private static final int ANCESTORS_MAX = 6;
 
   /// @param backup the id of the backup that was restored
-  /// @param cut the time of that backup, in milliseconds since 1970; 0 if data was left out in that
-  ///   or a later restore
-  record Ancestor(String cluster, String instance, String backup, long cut) {
+  /// @param timeMillis the time of that backup, in milliseconds since 1970; 0 if data was left out
+  ///   in that or a later restore
+  record Ancestor(String cluster, String instance, String backup, long timeMillis) {
     /// Returns whether a backup is the restored one or precedes it. Ids keep their order when a
     /// clock is set back, but only within one repository, so the times have to agree as well.
     boolean includes(String id, Manifest manifest) {
       return wrote(manifest.lineage())
           && (id.equals(backup) || isBefore(id))
-          && manifest.cut() <= cut;
+          && manifest.timeMillis() <= timeMillis;
     }
 
     /// Concurrent backups can have the same time in their ids, and then have no known order.
@@ -94,7 +94,8 @@ public record Lineage(String cluster, String instance, List<Ancestor> ancestors)
   /// Returns the flag that makes a cluster the successor of the one that wrote a backup.
   public static Flag flagAfterRestoring(String id, Manifest backup) {
     List<Ancestor> ancestors = new ArrayList<>(backup.lineage().ancestors());
-    ancestors.add(new Ancestor(backup.cluster(), backup.lineage().instance(), id, backup.cut()));
+    ancestors.add(
+        new Ancestor(backup.cluster(), backup.lineage().instance(), id, backup.timeMillis()));
     if (!backup.isComplete()) {
       // Earlier backups have data that this cluster lacks, so its backups must not replace them.
       ancestors.replaceAll(each -> new Ancestor(each.cluster(), each.instance(), each.backup(), 0));
@@ -127,8 +128,8 @@ public record Lineage(String cluster, String instance, List<Ancestor> ancestors)
   /// [Long#MAX_VALUE] unless it is an ancestor.
   public long forkMillis(Lineage other) {
     return ancestors.stream()
-        .filter(each -> each.wrote(other) && each.cut() > 0)
-        .mapToLong(Ancestor::cut)
+        .filter(each -> each.wrote(other) && each.timeMillis() > 0)
+        .mapToLong(Ancestor::timeMillis)
         .max()
         .orElse(Long.MAX_VALUE);
   }
@@ -190,20 +191,20 @@ public record Lineage(String cluster, String instance, List<Ancestor> ancestors)
                     "backup",
                     each.backup(),
                     "cut",
-                    Instant.ofEpochMilli(each.cut()).toString()))
+                    Instant.ofEpochMilli(each.timeMillis()).toString()))
         .toList();
   }
 
   static Lineage decode(String cluster, String instance, JsonNode ancestors) {
     List<Ancestor> decoded = new ArrayList<>();
     for (JsonNode each : ancestors) {
-      long cut = Instant.parse(each.path("cut").asString()).toEpochMilli();
+      long timeMillis = Instant.parse(each.path("cut").asString()).toEpochMilli();
       decoded.add(
           new Ancestor(
               each.path("cluster").asString(),
               each.path("instance").asString(""),
               each.path("backup").asString(""),
-              cut));
+              timeMillis));
     }
     return new Lineage(cluster, instance, decoded);
   }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// The contents of one backup. [ManifestCodec] stores it as `docs/internals/formats/backup.md`
 /// specifies.
 ///
-/// @param cut the time of the snapshot, in milliseconds since 1970
+/// @param timeMillis the time of the snapshot, in milliseconds since 1970
 /// @param isOfCluster whether it is a backup of all tables, with flags and users
 /// @param numbers the cluster's counters of table ids and client ids
 /// @param otherMissing what could not be read apart from tables, such as the users
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public record Manifest(
     Lineage lineage,
     String release,
-    long cut,
+    long timeMillis,
     boolean isOfCluster,
     Numbers numbers,
     List<String> otherMissing,
@@ -60,24 +60,52 @@ public record Manifest(
   public Manifest(
       Lineage lineage,
       String release,
-      long cut,
+      long timeMillis,
       boolean isOfCluster,
       Numbers numbers,
       List<String> otherMissing,
       List<TableBackup> tables,
       List<SavedFlag> flags,
       List<SavedUser> users) {
-    this(lineage, release, cut, isOfCluster, numbers, otherMissing, tables, flags, users, null);
+    this(
+        lineage,
+        release,
+        timeMillis,
+        isOfCluster,
+        numbers,
+        otherMissing,
+        tables,
+        flags,
+        users,
+        null);
   }
 
   public Manifest with(List<TableBackup> other) {
     return new Manifest(
-        lineage, release, cut, isOfCluster, numbers, otherMissing, other, flags, users, link);
+        lineage,
+        release,
+        timeMillis,
+        isOfCluster,
+        numbers,
+        otherMissing,
+        other,
+        flags,
+        users,
+        link);
   }
 
   public Manifest with(ArchiveLink other) {
     return new Manifest(
-        lineage, release, cut, isOfCluster, numbers, otherMissing, tables, flags, users, other);
+        lineage,
+        release,
+        timeMillis,
+        isOfCluster,
+        numbers,
+        otherMissing,
+        tables,
+        flags,
+        users,
+        other);
   }
 
   public record Numbers(int table, long client) {}
@@ -117,14 +145,14 @@ public record Manifest(
   /// @param spec without the options that refer to other tables by id
   /// @param partitions the ranges of regions that a later backup may reuse without reading them
   /// @param reasons why the table is not complete, without its name; empty if it is
-  /// @param conversion the last conversion by `gamut table alter`; null if there was none
+  /// @param migration the last migration by `gamut table alter`; null if there was none
   public record TableBackup(
       TableSpec spec,
       List<SavedIndex> indexes,
       List<Region> regions,
       List<SavedPartition> partitions,
       List<String> reasons,
-      @Nullable Migration conversion,
+      @Nullable Migration migration,
       SavedFences fences,
       Tracking tracking) {
     public TableBackup {
@@ -145,20 +173,20 @@ public record Manifest(
         List<SavedIndex> indexes,
         List<Region> regions,
         List<String> reasons,
-        @Nullable Migration conversion,
+        @Nullable Migration migration,
         SavedFences fences) {
-      this(spec, indexes, regions, List.of(), reasons, conversion, fences, Tracking.NONE);
+      this(spec, indexes, regions, List.of(), reasons, migration, fences, Tracking.NONE);
     }
 
     /// Returns this table with other items.
     public TableBackup with(List<Region> items, List<SavedPartition> reusable, Tracking changes) {
-      return new TableBackup(spec, indexes, items, reusable, reasons, conversion, fences, changes);
+      return new TableBackup(spec, indexes, items, reusable, reasons, migration, fences, changes);
     }
 
     /// Returns this table with other fencing tokens.
     public TableBackup with(SavedFences other) {
       return new TableBackup(
-          spec, indexes, regions, partitions, reasons, conversion, other, tracking);
+          spec, indexes, regions, partitions, reasons, migration, other, tracking);
     }
 
     public String name() {
@@ -180,7 +208,7 @@ public record Manifest(
 
     TableBackup withReasons(List<String> other) {
       return new TableBackup(
-          spec, indexes, regions, partitions, other, conversion, fences, tracking);
+          spec, indexes, regions, partitions, other, migration, fences, tracking);
     }
 
     private TableBackup outline(
@@ -196,7 +224,7 @@ public record Manifest(
           total,
           List.of(),
           reasons,
-          conversion,
+          migration,
           SavedFences.NONE,
           tracking.outline(changes.apply(tracking)));
     }
@@ -228,7 +256,7 @@ public record Manifest(
     }
   }
 
-  /// What a table was before its last conversion.
+  /// What a table was before its last migration.
   ///
   /// @param from the earlier strategy, replicas and partitions: what [TableSpec#write] stores
   /// @param millis the time of the cutover, in milliseconds since 1970
@@ -313,7 +341,7 @@ public record Manifest(
     return new Manifest(
         lineage,
         release,
-        cut,
+        timeMillis,
         isOfCluster,
         numbers,
         otherMissing,
@@ -329,9 +357,9 @@ public record Manifest(
   }
 
   /// Returns the time after which a restore point is newer than this backup. The nodes round the
-  /// [#cut] up, so for a base backup it can be later than the next point.
+  /// [#timeMillis] up, so for a base backup it can be later than the next point.
   long snapshotMillis() {
-    return lastReadMillis() == 0 ? cut : Math.min(cut, lastReadMillis());
+    return lastReadMillis() == 0 ? timeMillis : Math.min(timeMillis, lastReadMillis());
   }
 
   /// Returns the UUID of the cluster that was backed up.

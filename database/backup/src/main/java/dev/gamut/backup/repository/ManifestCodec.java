@@ -79,7 +79,7 @@ public final class ManifestCodec {
         "lineage",
         Lineage.encode(manifest.lineage().ancestors()),
         "cut",
-        Instant.ofEpochMilli(manifest.cut()).toString(),
+        Instant.ofEpochMilli(manifest.timeMillis()).toString(),
         "all",
         manifest.isOfCluster(),
         "numbers",
@@ -101,7 +101,7 @@ public final class ManifestCodec {
   private static Map<String, Object> tableFields(TableBackup table) {
     ByteWriter create = new ByteWriter();
     new CatalogChange.CreateTable(table.spec()).write(create);
-    Migration conversion = table.conversion();
+    Migration migration = table.migration();
     SavedFences fences = table.fences();
     return JsonFields.of(
         "name",
@@ -115,7 +115,7 @@ public final class ManifestCodec {
         "options",
         options(table.spec()),
         "converted",
-        conversion == null ? JsonFields.NONE : conversionFields(conversion),
+        migration == null ? JsonFields.NONE : migrationFields(migration),
         "fences",
         JsonFields.of("floor", fences.floor(), "tokens", fences.tokens()),
         "indexes",
@@ -144,11 +144,11 @@ public final class ManifestCodec {
         "end", partition.end());
   }
 
-  private static Map<String, Object> conversionFields(Migration conversion) {
+  private static Map<String, Object> migrationFields(Migration migration) {
     ByteWriter from = new ByteWriter();
-    conversion.from().write(from);
+    migration.from().write(from);
     return JsonFields.of(
-        "from", from.take().toHex(), "time", Instant.ofEpochMilli(conversion.millis()).toString());
+        "from", from.take().toHex(), "time", Instant.ofEpochMilli(migration.millis()).toString());
   }
 
   private static Map<String, Object> indexFields(SavedIndex index) {
@@ -262,7 +262,7 @@ public final class ManifestCodec {
         list(table, "regions", ManifestCodec::region),
         list(table, "partitions", ManifestCodec::partition),
         list(table, "reasons", JsonNode::asString),
-        conversion(table.path("converted")),
+        migration(table.path("converted")),
         fences(table.path("fences")),
         Tracking.read(table.path("tracking")));
   }
@@ -284,9 +284,9 @@ public final class ManifestCodec {
         index.path("global").asBoolean());
   }
 
-  private static @Nullable Migration conversion(JsonNode converted) throws MalformedException {
-    return converted.isObject()
-        ? new Migration(TableSpec.read(hex(converted, "from")), millis(converted, "time"))
+  private static @Nullable Migration migration(JsonNode node) throws MalformedException {
+    return node.isObject()
+        ? new Migration(TableSpec.read(hex(node, "from")), millis(node, "time"))
         : null;
   }
 

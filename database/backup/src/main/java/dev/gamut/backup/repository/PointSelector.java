@@ -140,7 +140,9 @@ final class PointSelector {
       Lineage successor = isChosen && head != null ? head : chosen.lineage();
       long fork = successor.forkMillis(archive.lineage());
       boolean isAncestor = fork != Long.MAX_VALUE;
-      if (isAncestor ? Layout.millis(end) > fork : !isChosen && Layout.millis(end) > chosen.cut()) {
+      if (isAncestor
+          ? Layout.millis(end) > fork
+          : !isChosen && Layout.millis(end) > chosen.timeMillis()) {
         skipped.add(
             Text.format(
                 "skipped the restore points up to %s: they belong to cluster %s%s",

@@ -22,8 +22,8 @@ import tools.jackson.databind.json.JsonMapper;
 /// since the previous restore point. See `docs/internals/formats/backup.md`.
 ///
 /// @param id its time and checksum, in the form of a backup's id
-/// @param manifest has no regions. Its `cut` is the time of the point, which contains no write that
-///   started later
+/// @param manifest has no regions. Its `timeMillis` is the time of the point, which contains no
+///   write that started later
 /// @param startedMillis the point contains every write that was acknowledged before this time
 /// @param previous the id of the previous point; empty for the first
 /// @param since by table id: the time of the point after which no change of the table is missing
@@ -44,7 +44,7 @@ public record RestorePoint(
   public record Span(long fromMillis, String previous) {}
 
   public long millis() {
-    return manifest.cut();
+    return manifest.timeMillis();
   }
 
   public long since(Manifest.TableBackup table) {
@@ -65,7 +65,7 @@ public record RestorePoint(
     Span span =
         previous != null && previous.isContinuedBy(manifest, since)
             ? previous.span()
-            : new Span(manifest.cut(), previousId);
+            : new Span(manifest.timeMillis(), previousId);
     Map<String, Object> fields =
         JsonFields.of(
             "format",
@@ -81,16 +81,16 @@ public record RestorePoint(
             "manifest",
             ManifestCodec.fields(manifest));
     byte[] encoded = Compression.fast(Json.write(fields).getBytes(StandardCharsets.UTF_8));
-    String id = ManifestCodec.id(manifest.cut(), encoded);
+    String id = ManifestCodec.id(manifest.timeMillis(), encoded);
     String archive = manifest.lineage().archive();
     storage.sync(Layout.archiveDay(archive, startedMillis));
     storage.write(Layout.point(archive, id), encoded);
-    storage.sync(Layout.archiveDay(archive, manifest.cut()));
+    storage.sync(Layout.archiveDay(archive, manifest.timeMillis()));
     return new RestorePoint(id, manifest, startedMillis, previousId, since, span);
   }
 
   private boolean isContinuedBy(Manifest next, Map<Integer, Long> nextSince) {
-    return next.cut() - millis() <= BackupStatus.GAP_MILLIS
+    return next.timeMillis() - millis() <= BackupStatus.GAP_MILLIS
         && since.equals(nextSince)
         && condition(manifest).equals(condition(next));
   }

@@ -177,12 +177,12 @@ public final class Retention {
       }
     } else if (older.link() != null
         && !newer.lineage().includes(writer, archiveEnd(writer))
-        && archiveEnd(writer) > newer.cut()) {
+        && archiveEnd(writer) > newer.timeMillis()) {
       return "precede the last restore point of cluster " + writer.label();
     }
     // A base backup is usable only from the next restore point on.
     long usableMillis =
-        Math.max(newer.cut(), newer.lastReadMillis())
+        Math.max(newer.timeMillis(), newer.lastReadMillis())
             + (newer.link() == null ? 0 : BackupStatus.GAP_MILLIS);
     if (usableMillis > policy.horizonMillis()) {
       return "are within the retention period";
@@ -190,7 +190,7 @@ public final class Retention {
     if (older.link() != null
         && newer.link() == null
         && newer.lineage().continues(writer)
-        && archiveEnd(writer) > newer.cut() - ARCHIVE_IDLE_MILLIS) {
+        && archiveEnd(writer) > newer.timeMillis() - ARCHIVE_IDLE_MILLIS) {
       return "are not base backups of its restore points";
     }
     if (policy.horizonMillis() != Long.MAX_VALUE && newer.isOfCluster() && newer.isComplete()) {

@@ -50,7 +50,7 @@ public final class SavedTables implements AutoCloseable {
   /// Reads one of the selected tables.
   public void read(Selection selection, String table, Reader each) throws IOException {
     // An item is tracked as deleted only some time after it has expired.
-    long millis = selection.manifest().cut();
+    long millis = selection.manifest().timeMillis();
     new BaseFallback(backups, _ -> {})
         .read(
             selection,

@@ -30,8 +30,8 @@ import dev.gamut.model.TableId;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.TableSwap;
-import dev.gamut.wire.NodeStatus;
 import dev.gamut.wire.RestoreStep;
+import dev.gamut.wire.report.NodeReport;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -192,7 +192,7 @@ public final class RestoreRun {
         calls.client().members().stream()
             .map(Reply.MemberStatus::status)
             .filter(Objects::nonNull)
-            .map(status -> status.figures().get(NodeStatus.REPLICA_LIMIT))
+            .map(status -> NodeReport.of(status).replicaLimit())
             .filter(Objects::nonNull)
             .reduce((long) Integer.MAX_VALUE, Math::min);
     Catalog catalog = calls.catalog();
@@ -245,12 +245,12 @@ public final class RestoreRun {
     return table;
   }
 
-  /// Returns the conversion history. An adapted table counts as converted, so that applications
-  /// that specify its original options can open it.
+  /// Returns the migration history. An adapted table counts as migrated, so that applications that
+  /// specify its original options can open it.
   private static @Nullable TableSpec before(TableBackup saved, TableSpec spec, TableSpec fitted) {
-    Manifest.Migration conversion = saved.conversion();
-    if (conversion != null && fitted.strategy() == spec.strategy()) {
-      return conversion.from();
+    Manifest.Migration migration = saved.migration();
+    if (migration != null && fitted.strategy() == spec.strategy()) {
+      return migration.from();
     }
     return fitted.equals(spec) ? null : spec;
   }

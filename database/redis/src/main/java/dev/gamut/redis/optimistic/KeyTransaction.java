@@ -234,7 +234,12 @@ public final class KeyTransaction {
     long size = watches.stream().mapToLong(ForeignWatch::size).sum();
     for (Call.Part part : own) {
       size += part.key().size();
-      size += part.write() instanceof Call.Put put ? put.value().bytes().length() : 0;
+      size +=
+          switch (part.write()) {
+            case Call.Put put -> put.value().bytes().length();
+            case Call.Delete _, Call.Update _, Call.Transact _, Call.PutMany _ -> 0;
+            case null -> 0;
+          };
     }
     if (size > Limits.TRANSACTION_SIZE_MAX) {
       refuse(TOO_LARGE);

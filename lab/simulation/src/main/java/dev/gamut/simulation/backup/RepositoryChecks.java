@@ -137,7 +137,7 @@ final class RepositoryChecks {
         Selection latest =
             new BackupSelector(backups, null, Incomplete.REJECT).forTables(List.of(name), null);
         Invariant.check(
-            latest.manifest().cut() >= point.startedMillis() - ARCHIVER_AHEAD_MILLIS
+            latest.manifest().timeMillis() >= point.startedMillis() - ARCHIVER_AHEAD_MILLIS
                 && latest.missing().isEmpty()
                 && !(latest.isOutdated() && latest.skipped().isEmpty()),
             "the default for table %s is its newest state: %s, after %s",
@@ -166,7 +166,7 @@ final class RepositoryChecks {
     ZonedDateTime time = Instant.ofEpochMilli(millis).atZone(ZoneOffset.UTC);
     Selection point = new BackupSelector(backups, null, time, Incomplete.REJECT).forCluster();
     Invariant.check(
-        point.manifest().cut() == millis && point.missing().isEmpty(),
+        point.manifest().timeMillis() == millis && point.missing().isEmpty(),
         "the time of a complete restore point selects it: %s, %s",
         time,
         point.id());
@@ -189,7 +189,8 @@ final class RepositoryChecks {
 
   Period periodOf(Selection selection) {
     return selection.isPoint()
-        ? new Period(selection.startedMillis() - ARCHIVER_AHEAD_MILLIS, selection.manifest().cut())
+        ? new Period(
+            selection.startedMillis() - ARCHIVER_AHEAD_MILLIS, selection.manifest().timeMillis())
         : requireNonNull(reported.get(selection.id()));
   }
 
@@ -316,7 +317,7 @@ final class RepositoryChecks {
         || newer.stream()
             .anyMatch(
                 each ->
-                    each.cut() <= horizon.getAsLong()
+                    each.timeMillis() <= horizon.getAsLong()
                         && (covers.test(each) || (each.isOfCluster() && each.isComplete())));
   }
 
@@ -335,7 +336,7 @@ final class RepositoryChecks {
           }
           Selection latest = new BackupSelector(backups, null, Incomplete.REJECT).forCluster();
           Invariant.check(
-              latest.manifest().cut() >= lastPointMillis(),
+              latest.manifest().timeMillis() >= lastPointMillis(),
               "the default is the newest state: %s",
               latest.id());
         });

@@ -15,9 +15,9 @@ import dev.gamut.model.CopyRules;
 import dev.gamut.model.Flag;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.TableSwap;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.simulation.backup.WriteHistory.Binding;
 import dev.gamut.simulation.backup.WriteHistory.Period;
 import dev.gamut.simulation.world.SimulatedWorld;
@@ -142,15 +142,15 @@ final class TableOperator {
     if (wanted.strategy() == before.spec().strategy()) {
       return;
     }
-    CatalogChange copy =
+    CatalogChange migration =
         new CatalogChange.MigrateTable(CopyRules.plannedFor(before, wanted, catalog));
     commands.run(
         "migrate to " + wanted,
         command -> {
           Table now = requireNonNull(latest.get().table(data.name));
           if (now.id().equals(before.id())) {
-            if (TableCopy.copy(now.spec()) == null) {
-              var _ = command.ask(call(copy), Reply.Changed.class);
+            if (!TableState.of(now).isMigrating()) {
+              var _ = command.ask(call(migration), Reply.Changed.class);
             }
             throw new IOException("the migration is unfinished");
           }

@@ -136,7 +136,7 @@ final class BackupListCommand extends RepositoryCommand {
     return Text.format(
         "%s  %s  %s%s, %s, of %s%s",
         id,
-        Instant.ofEpochMilli(manifest.cut()).truncatedTo(ChronoUnit.SECONDS),
+        Instant.ofEpochMilli(manifest.timeMillis()).truncatedTo(ChronoUnit.SECONDS),
         showsCluster ? "cluster " + manifest.lineage().label() + "  " : "",
         BackupText.items(manifest),
         BackupText.size(manifest.bytes()),

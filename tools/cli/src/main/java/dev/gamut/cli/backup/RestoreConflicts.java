@@ -7,9 +7,9 @@ import dev.gamut.cli.CommandException;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.CopyRules;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSwap;
+import dev.gamut.model.internal.TableState;
 import java.util.List;
 
 /// Checks whether a restore of named tables may publish them.
@@ -27,7 +27,7 @@ record RestoreConflicts(RestoreRun run, Selection backup, TimeOption at) {
             "table " + table.name() + " already exists",
             "Restore under another name with --as, or replace the table with --replace.");
       }
-      if (TableCopy.copy(table.spec()) != null) {
+      if (TableState.of(table).isMigrating()) {
         throw CommandException.refused(CopyRules.isBeingCopied(table.name()), "");
       }
     }
@@ -38,7 +38,7 @@ record RestoreConflicts(RestoreRun run, Selection backup, TimeOption at) {
     List<String> replaced = run.existingTables(catalog).stream().map(Table::name).toList();
     for (TableSwap swap : TableSwap.all(catalog).toList().reversed()) {
       // The same command with a relative time selects a later point in each run.
-      boolean mayRepeat = at.isRelative() && backup.manifest().cut() < swap.millis();
+      boolean mayRepeat = at.isRelative() && backup.manifest().timeMillis() < swap.millis();
       if (replaced.contains(swap.name()) && (run.repeats(swap) || mayRepeat)) {
         throw CommandException.refused(
             Text.format(

@@ -64,7 +64,7 @@ record RestoreReport(
       counts.add(count);
       total += then;
     }
-    lines.addFirst("the data is from " + at.withAge(backup.manifest().cut()));
+    lines.addFirst("the data is from " + at.withAge(backup.manifest().timeMillis()));
     lines.addFirst("would restore " + summary(total));
     Map<String, Object> fields = fields(total, run.notes());
     fields.put("dryRun", true);
@@ -129,8 +129,8 @@ record RestoreReport(
     Map<String, Object> fields =
         JsonFields.of(
             "backup", backup.id(), "tables", List.copyOf(targets.keySet()), "items", items);
-    fields.put("time", Instant.ofEpochMilli(backup.manifest().cut()).toString());
-    fields.put("ageMillis", at.ageMillis(backup.manifest().cut()));
+    fields.put("time", Instant.ofEpochMilli(backup.manifest().timeMillis()).toString());
+    fields.put("ageMillis", at.ageMillis(backup.manifest().timeMillis()));
     fields.put("restorePoint", backup.isPoint());
     if (backup.isPoint()) {
       fields.put("started", Instant.ofEpochMilli(backup.startedMillis()).toString());

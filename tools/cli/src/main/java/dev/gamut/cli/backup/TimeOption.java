@@ -53,7 +53,7 @@ public final class TimeOption {
     return selection.isPoint()
         ? Text.format(
             "the restore point at %s (%sid %s)",
-            RecoveryTime.text(selection.manifest().cut(), zone), region, selection.id())
+            RecoveryTime.text(selection.manifest().timeMillis(), zone), region, selection.id())
         : selection.id();
   }
 }

@@ -16,6 +16,7 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.NodeStatus;
+import dev.gamut.wire.report.NodeReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -207,7 +208,7 @@ public final class IndexCommand implements Runnable {
             silent++;
             continue;
           }
-          Long seen = status.figures().get(NodeStatus.buildingFigure(index.id(), partition.id()));
+          Long seen = NodeReport.of(status).indexBuildItems(index.id(), partition.id());
           boolean hasHeard = status.catalogVersion() >= index.id();
           building += seen != null || !hasHeard ? 1 : 0;
           items += seen == null ? 0 : seen;

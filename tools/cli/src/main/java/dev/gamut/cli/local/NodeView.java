@@ -7,6 +7,7 @@ import dev.gamut.cli.local.Startup.Health;
 import dev.gamut.client.core.Reply;
 import dev.gamut.server.config.MemberAddress;
 import dev.gamut.wire.NodeStatus;
+import dev.gamut.wire.report.NodeReport;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -123,16 +124,12 @@ record NodeView(
     long leads =
         status.replicas().stream().filter(replica -> replica.role().equals("leader")).count();
     long led = status.replicas().stream().filter(NodeStatus.ReplicaStatus::hasLeader).count();
-    String busy = busy(status.figures());
+    String busy = busy(NodeReport.of(status).busyPercent());
     return "leads " + leads + (busy.isEmpty() ? " of " + led : busy);
   }
 
-  /// Of loop and disk the busier; nothing for a node that has little to do.
-  private static String busy(Map<String, Long> figures) {
-    long percent =
-        Math.max(
-            figures.getOrDefault(NodeStatus.LOOP_BUSY, 0L),
-            figures.getOrDefault(NodeStatus.DISK_BUSY, 0L));
+  /// Describes the utilization of the event loop or the disk; empty if it is low.
+  private static String busy(long percent) {
     return percent < BUSY_PERCENT_MIN ? "" : ", " + Math.min(100, percent) + " % busy";
   }
 

@@ -380,9 +380,9 @@ public final class StatusCommand implements Callable<Integer> {
     private void addTable(Table table, PartitionView.Known known, boolean all, List<String> lines) {
       String kind = GlobalIndex.isTable(table.spec()) ? " (a global index)" : "";
       lines.add((all ? TableText.text(table.spec()) : TableText.shortText(table.spec())) + kind);
-      MigrationView copying = copyOf(table);
-      if (copying != null) {
-        lines.add(copying.toText());
+      MigrationView migration = migrationOf(table);
+      if (migration != null) {
+        lines.add(migration.toText());
       }
       Catalog catalog = facts.catalog();
       if (catalog != null && catalog.isInPlace(table)) {
@@ -397,7 +397,7 @@ public final class StatusCommand implements Callable<Integer> {
       }
     }
 
-    private @Nullable MigrationView copyOf(Table table) {
+    private @Nullable MigrationView migrationOf(Table table) {
       Catalog catalog = facts.catalog();
       return catalog == null ? null : MigrationView.of(catalog, table, facts.members());
     }
@@ -456,9 +456,9 @@ public final class StatusCommand implements Callable<Integer> {
         Map<String, Object> one = TableText.fields(table.spec());
         List<PartitionView> partitions = PartitionView.of(table, known);
         one.put("partitionList", partitions.stream().map(PartitionView::toMap).toList());
-        MigrationView copying = copyOf(table);
-        if (copying != null) {
-          one.put("becomes", copying.toMap());
+        MigrationView migration = migrationOf(table);
+        if (migration != null) {
+          one.put("becomes", migration.toMap());
         }
         ReplacedTableView.put(catalog, table, one);
         List<SiteLag> sites = SiteLag.of(table, facts);

@@ -14,9 +14,9 @@ import dev.gamut.model.Member;
 import dev.gamut.model.Move;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.wire.CatalogChange;
-import dev.gamut.wire.NodeStatus;
+import dev.gamut.wire.report.NodeReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -53,9 +53,7 @@ record Departure(
   /// The catalog's leader drops the replaced tables that cannot do without the node.
   private void reportDroppedTables(Catalog before) {
     List<Table> replaced =
-        before.tables().values().stream()
-            .filter(each -> TableCopy.isReplaced(each.spec()))
-            .toList();
+        before.tables().values().stream().filter(each -> TableState.of(each).isReplaced()).toList();
     if (replaced.isEmpty()
         || !(client.submit(new Call.GetCatalog(timeoutNanos)).join()
             instanceof Reply.CatalogIs(Catalog after))) {
@@ -110,8 +108,7 @@ record Departure(
         && members.stream()
             .filter(each -> each.member().id().equals(node))
             .map(Reply.MemberStatus::status)
-            .anyMatch(
-                status -> status != null && status.figures().containsKey(NodeStatus.OPEN_VIEWS));
+            .anyMatch(status -> status != null && NodeReport.of(status).hasOpenViews());
   }
 
   /// Tells whoever waits that the node does not answer, once each time that it stops to.

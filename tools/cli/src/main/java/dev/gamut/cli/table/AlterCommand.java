@@ -24,6 +24,7 @@ import dev.gamut.model.Table;
 import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.wire.CatalogChange;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -185,7 +186,7 @@ final class AlterCommand extends DataCommand.OfTable {
     Catalog catalog = client.catalog(connection.timeoutNanos());
     Table table = catalog.table(tableName);
     if (table != null && usable(() -> change.needsCopy(table.spec()))) {
-      return replace(
+      return migrate(
           client, catalog, table, usable(() -> change.ofCopy(table.spec(), catalog.members())));
     }
     List<String> warnings =
@@ -240,7 +241,7 @@ final class AlterCommand extends DataCommand.OfTable {
   private void validate(TcpClient client, Catalog catalog, TableAlteration change)
       throws InterruptedException {
     Table table = Tables.find(client, tableName, connection.timeoutNanos());
-    if (TableCopy.copy(table.spec()) != null) {
+    if (TableState.of(table).isMigrating()) {
       throw CommandException.usage(CopyRules.isBeingCopied(tableName), "");
     }
     Table _ = usable(() -> AlterationRules.apply(catalog, table, change));
@@ -264,7 +265,7 @@ final class AlterCommand extends DataCommand.OfTable {
     }
   }
 
-  /// Applies the options that a running conversion takes.
+  /// Applies the options that a running migration accepts.
   private void adjust(MigrationRun run, Table table) throws InterruptedException {
     if (maxPauseSeconds != null) {
       run.proceed(
@@ -282,23 +283,23 @@ final class AlterCommand extends DataCommand.OfTable {
     return siblings.equals("latest");
   }
 
-  private MigrationRun replacement(TcpClient client) {
+  private MigrationRun migrationRun(TcpClient client) {
     return new MigrationRun(client, output, connection.timeoutNanos(), tableName);
   }
 
-  /// Cancels a copy that another command has begun, or adjusts it.
+  /// Cancels a migration that another command has started, or adjusts it.
   private ExitCode proceed(TcpClient client) throws InterruptedException {
     Table table = Tables.find(client, tableName, connection.timeoutNanos());
-    if (TableCopy.copy(table.spec()) == null) {
+    if (!TableState.of(table).isMigrating()) {
       throw CommandException.refused(
           "table " + tableName + " is not being migrated",
           cancel
               ? "There is nothing to cancel."
               : "Specify a change, such as --strategy consensus.");
     }
-    MigrationRun run = replacement(client);
+    MigrationRun run = migrationRun(client);
     if (!cancel) {
-      if (maxPauseSeconds != null && Cutover.of(table.spec()) == null) {
+      if (maxPauseSeconds != null && TableState.of(table).cutover() == null) {
         throw CommandException.refused(
             "the migration of "
                 + tableName
@@ -322,24 +323,24 @@ final class AlterCommand extends DataCommand.OfTable {
   private ExitCode back(TcpClient client) throws InterruptedException {
     Table table = Tables.find(client, tableName, connection.timeoutNanos());
     TableSpec before =
-        usable(() -> Optional.ofNullable(TableCopy.before(table.spec()))).orElse(null);
+        usable(() -> Optional.ofNullable(TableState.of(table).revertedSpec())).orElse(null);
     if (before == null) {
       throw CommandException.refused(
           "table " + tableName + " still has its original strategy and partitions",
           "There is no migration to revert.");
     }
-    if (TableCopy.reverts(table.spec(), TableCopy.replaced(table.spec()))) {
+    if (TableState.of(table).revertsPredecessor()) {
       throw CommandException.refused(
           "the last migration of table " + tableName + " was already reverted",
           "To migrate it again, specify the options, such as --strategy.");
     }
-    return replace(client, client.catalog(connection.timeoutNanos()), table, before);
+    return migrate(client, client.catalog(connection.timeoutNanos()), table, before);
   }
 
-  private ExitCode replace(TcpClient client, Catalog catalog, Table table, TableSpec asked)
+  private ExitCode migrate(TcpClient client, Catalog catalog, Table table, TableSpec asked)
       throws InterruptedException {
-    MigrationRun run = replacement(client);
-    if (asked.equals(TableCopy.forNew(table.spec())) && TableCopy.copy(table.spec()) == null) {
+    MigrationRun run = migrationRun(client);
+    if (asked.equals(TableCopy.forNew(table.spec())) && !TableState.of(table).isMigrating()) {
       output.sayDone(TableText.text(asked) + ", unchanged", TableText.fields(asked));
       return ExitCode.DONE;
     }

@@ -24,10 +24,10 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// What a table is to become, and what people have to know before its copy begins.
+/// The target of an online migration, and what the user must know before it starts.
 ///
 /// @param unreported former leaders that may hold acknowledged writes
-/// @param leftOver keys with values that the copy has no place for
+/// @param leftOver keys with values that the target table cannot store
 /// @param firstLeftOver one of them; null for none
 record MigrationPlan(
     TableSpec wanted,

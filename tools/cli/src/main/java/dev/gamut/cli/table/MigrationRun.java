@@ -11,12 +11,11 @@ import dev.gamut.cli.TcpClient;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
-import dev.gamut.model.Cutover;
 import dev.gamut.model.ItemConversion;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.CatalogChange.MigrationStep;
 import java.util.HashSet;
@@ -26,8 +25,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Replaces a table by a copy of itself with another strategy or other partitions, and shows how
-/// far that is. The cluster does it; this begins it, and waits.
+/// Runs an online migration of a table to another strategy or other partitions, and shows its
+/// progress.
 final class MigrationRun {
   private static final long LOOK_MILLIS = 200;
 
@@ -75,15 +74,17 @@ final class MigrationRun {
             new CatalogChange.AdvanceMigration(table.id(), step, argument), timeoutNanos));
   }
 
-  /// Whether a node of release 0.4.0 began the conversion. It rejects the later steps.
+  /// Whether a node of release 0.4.0 started the migration. It rejects the later steps.
   private boolean isOfEarlierRelease(TableId id) throws InterruptedException {
     Table table = client.catalog(timeoutNanos).table(id);
-    return table != null
-        && TableCopy.copy(table.spec()) != null
-        && Cutover.of(table.spec()) == null;
+    if (table == null) {
+      return false;
+    }
+    TableState state = TableState.of(table);
+    return state.isMigrating() && state.cutover() == null;
   }
 
-  /// Waits until the copy has the place of the table, and says what came of it.
+  /// Waits for the cutover, and prints the result.
   ///
   /// @param waitSeconds how long nothing may change before this gives up waiting
   /// @param fields for programs
@@ -98,7 +99,7 @@ final class MigrationRun {
     }
     fields.putAll(TableText.fields(table.spec()));
     String text = TableText.text(table.spec());
-    TableId others = TableCopy.leftOverIn(table.spec());
+    TableId others = TableState.of(table).leftOverTable();
     Table leftOver = others == null ? null : catalog.table(others);
     if (leftOver != null) {
       fields.put("leftOverIn", leftOver.name());
@@ -110,7 +111,7 @@ final class MigrationRun {
     return ExitCode.DONE;
   }
 
-  /// The catalog in which the copy has the place; null when it has not got on for too long.
+  /// Returns the catalog after the cutover, or null if there is no progress for too long.
   private @Nullable Catalog await(TableId before, int waitSeconds) throws InterruptedException {
     try (Interruption _ = new Interruption(() -> output.progress(goesOn()))) {
       long changed = System.nanoTime();
@@ -131,7 +132,7 @@ final class MigrationRun {
             output.progressInPlace(name + ": " + view.progress());
           }
         } catch (CommandException failure) {
-          // The conversion has begun, so a failed poll does not mean "not carried out".
+          // The migration has started, so a failed poll does not mean "not carried out".
           if (failure.exit() != ExitCode.UNAVAILABLE) {
             throw failure;
           }
@@ -146,11 +147,11 @@ final class MigrationRun {
     }
   }
 
-  /// Returns the progress of a conversion, or null once the copy has replaced the table.
+  /// Returns the progress of a migration, or null after its cutover.
   private @Nullable MigrationView view(Catalog catalog, TableId before)
       throws InterruptedException {
     Table table = catalog.table(name);
-    if (table != null && before.equals(TableCopy.replaced(table.spec()))) {
+    if (table != null && before.equals(TableState.of(table).predecessor())) {
       return null;
     }
     if (table == null || !table.id().equals(before)) {

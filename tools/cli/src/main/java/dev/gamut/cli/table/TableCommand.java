@@ -24,10 +24,10 @@ import dev.gamut.model.Catalog;
 import dev.gamut.model.Level;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableOption;
 import dev.gamut.model.TableOptions;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.internal.TableState;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -235,9 +235,8 @@ public final class TableCommand implements Runnable {
         String now = degradation.isOn() ? " (now, on " + degradation.where() + ")" : "";
         lines.add("  when overloaded: " + degradation.declared() + now);
       }
-      TableCopy.forNew(table.spec())
-          .settings()
-          .more()
+      TableState.of(table)
+          .declaredOptions()
           .forEach((option, value) -> lines.add("  " + TableOption.words(option) + ": " + value));
       List<PartitionView> partitions = PartitionView.of(table, PartitionView.known(members));
       partitions.forEach(partition -> lines.add(partition.toText()));

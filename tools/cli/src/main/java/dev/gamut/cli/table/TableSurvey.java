@@ -19,8 +19,8 @@ import dev.gamut.wire.Intent;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads all items of a table once, for what has to be known before it is copied: which keys divide
-/// it into ranges with about as many items each, and which values a copy has no place for.
+/// Scans a table before an online migration, to find the keys that divide it into ranges of similar
+/// item counts, and the values that the target table cannot store.
 final class TableSurvey {
   private static final int PAGE_COUNT = 10_000;
   private static final int PAGE_SIZE = 1 << 20;

@@ -211,7 +211,7 @@ final class BackupRunTest {
     TableBackup carts = saved(manifest, "carts", Status.COMPLETE);
     assertEquals(ITEMS, carts.items());
     assertEquals(StrategyKind.CONSENSUS, carts.spec().strategy());
-    assertEquals(StrategyKind.LEADERLESS, requireNonNull(carts.conversion()).from().strategy());
+    assertEquals(StrategyKind.LEADERLESS, requireNonNull(carts.migration()).from().strategy());
     assertEquals(
         List.of(ClusterSnapshot.DROPPED), saved(manifest, "scratch", Status.MISSING).reasons());
   }
