@@ -3,7 +3,6 @@ package dev.gamut.backup.read;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.backup.BackupException;
-import dev.gamut.backup.ClusterClient;
 import dev.gamut.backup.Platform;
 import dev.gamut.backup.item.ItemLines;
 import dev.gamut.backup.repository.ChunkWriter;
@@ -19,6 +18,7 @@ import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.NameSuggestions;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.snapshot.ClusterClient;
 import dev.gamut.client.snapshot.ClusterSnapshot;
 import dev.gamut.client.snapshot.ClusterSnapshot.ViewLostException;
 import dev.gamut.model.Catalog;
@@ -73,6 +73,7 @@ public final class BackupRun {
   private static final RarePath UNKNOWN_PARTITION = new RarePath("backup.unknown-partition");
 
   private final ClusterClient client;
+  private final Platform platform;
   private final ChunkWriter chunks;
   private final AtomicLong items = new AtomicLong();
   private final IncrementalReads incremental;
@@ -88,9 +89,9 @@ public final class BackupRun {
   private final Map<TableId, TableContents> saved = new HashMap<>();
 
   /// The transactional tables of the snapshot in use; null before the first.
-  private @Nullable List<TableId> inCut;
+  private @Nullable List<TableId> snapshotTables;
 
-  private long cutMillis;
+  private long snapshotMillis;
 
   /// Tells the readers of an attempt that has ended to stop.
   private volatile boolean isAbandoned;
@@ -109,10 +110,15 @@ public final class BackupRun {
 
   /// @param clock for [#readUntil]
   public BackupRun(
-      ClusterClient client, ChunkWriter chunks, IncrementalReads incremental, LongSupplier clock) {
+      ClusterClient client,
+      Platform platform,
+      ChunkWriter chunks,
+      IncrementalReads incremental,
+      LongSupplier clock) {
     this.incremental = incremental;
     this.clock = clock;
     this.client = client;
+    this.platform = platform;
     this.chunks = chunks;
   }
 
@@ -180,10 +186,11 @@ public final class BackupRun {
   private List<Table> unsaved(ClusterSnapshot reader, List<Table> tables) {
     List<TableId> transactional =
         tables.stream().filter(BackupRun::isTransactional).map(Table::id).toList();
-    if (!transactional.equals(inCut) || !transactional.stream().allMatch(saved::containsKey)) {
+    if (!transactional.equals(snapshotTables)
+        || !transactional.stream().allMatch(saved::containsKey)) {
       transactional.forEach(saved::remove);
-      inCut = transactional;
-      cutMillis = reader.cutMillis();
+      snapshotTables = transactional;
+      snapshotMillis = reader.cutMillis();
     }
     return tables.stream()
         .filter(table -> !saved.containsKey(table.id()))
@@ -196,7 +203,6 @@ public final class BackupRun {
   /// Saves tables, and returns why another attempt is needed, or null.
   private @Nullable String read(ClusterSnapshot reader, List<Table> tables, boolean isLast)
       throws IOException, InterruptedException {
-    Platform platform = client.platform();
     ExecutorService readers =
         platform.newThreads(
             "backup-reader", platform.fittingHeap(READER_BYTES, AT_A_TIME.getInt()));
@@ -354,7 +360,7 @@ public final class BackupRun {
         reader.missing(name).forEach(reason -> missing.add("table " + name + ": " + reason));
       }
     }
-    return Snapshots.manifest(client, catalog, () -> cutMillis, isOfCluster, backups, missing);
+    return Snapshots.manifest(client, catalog, () -> snapshotMillis, isOfCluster, backups, missing);
   }
 
   private static TableBackup backup(Table table, TableContents contents) {

@@ -1,14 +1,13 @@
 package dev.gamut.backup.read;
 
 import dev.gamut.backup.BackupException;
-import dev.gamut.backup.Calls;
-import dev.gamut.backup.ClusterClient;
 import dev.gamut.backup.repository.Lineage;
 import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.repository.Manifest.TableBackup;
 import dev.gamut.base.Release;
 import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.snapshot.ClusterClient;
 import dev.gamut.client.snapshot.ClusterSnapshot;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.FencingTokens;
@@ -18,6 +17,7 @@ import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.User;
+import dev.gamut.model.internal.TableState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +32,7 @@ public final class Snapshots {
   ///
   /// @param missing what could not be read, apart from the given tables
   public static Manifest manifest(
-      Calls calls,
+      ClusterClient calls,
       Catalog catalog,
       LongSupplier millis,
       boolean isOfCluster,
@@ -57,7 +57,7 @@ public final class Snapshots {
         users);
   }
 
-  private static List<Manifest.SavedUser> users(Calls calls, List<String> missing)
+  private static List<Manifest.SavedUser> users(ClusterClient calls, List<String> missing)
       throws InterruptedException {
     Reply reply = calls.ask(new BackupCall.GetUsers(calls.timeoutNanos()));
     if (!(reply instanceof Reply.CatalogIs(Catalog catalog))) {
@@ -77,15 +77,14 @@ public final class Snapshots {
   ///
   /// @param table including its global indexes
   public static TableBackup table(Table table, List<String> reasons, FencingTokens fences) {
-    TableSpec before = TableCopy.kindBefore(table.spec());
+    TableState state = TableState.of(table);
+    TableSpec before = state.previousLayout();
     return new TableBackup(
         TableCopy.forNew(table.spec()),
         table.indexes().stream().map(Snapshots::index).toList(),
         List.of(),
         reasons,
-        before == null
-            ? null
-            : new Manifest.Migration(before, TableCopy.switchedMillis(table.spec())),
+        before == null ? null : new Manifest.Migration(before, state.cutoverMillis()),
         new Manifest.SavedFences(fences.floor(), fences.tokens()));
   }
 

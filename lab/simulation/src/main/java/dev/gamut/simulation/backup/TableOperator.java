@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.repository.BackupSelector.Selection;
 import dev.gamut.backup.repository.Manifest.TableBackup;
-import dev.gamut.backup.restore.RestoreCalls;
 import dev.gamut.backup.restore.SwapUndo;
 import dev.gamut.base.RandomSource;
 import dev.gamut.client.core.Call;
@@ -16,9 +15,9 @@ import dev.gamut.model.CopyRules;
 import dev.gamut.model.Flag;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.TableSwap;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.simulation.backup.WriteHistory.Binding;
 import dev.gamut.simulation.backup.WriteHistory.Period;
 import dev.gamut.simulation.world.SimulatedWorld;
@@ -143,15 +142,15 @@ final class TableOperator {
     if (wanted.strategy() == before.spec().strategy()) {
       return;
     }
-    CatalogChange copy =
+    CatalogChange migration =
         new CatalogChange.MigrateTable(CopyRules.plannedFor(before, wanted, catalog));
     commands.run(
         "migrate to " + wanted,
         command -> {
           Table now = requireNonNull(latest.get().table(data.name));
           if (now.id().equals(before.id())) {
-            if (TableCopy.copy(now.spec()) == null) {
-              var _ = command.ask(call(copy), Reply.Changed.class);
+            if (!TableState.of(now).isMigrating()) {
+              var _ = command.ask(call(migration), Reply.Changed.class);
             }
             throw new IOException("the migration is unfinished");
           }
@@ -272,7 +271,7 @@ final class TableOperator {
     change.start();
     commands.run(
         "undo " + restored,
-        command -> new SwapUndo(new RestoreCalls(command), command.catalog(), number).run(false));
+        command -> new SwapUndo(command.restoreCalls(), command.catalog(), number).run(false));
     change.finish();
     for (int i = 0; i < restored.size(); i++) {
       history
