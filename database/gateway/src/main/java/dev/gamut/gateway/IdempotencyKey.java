@@ -1,7 +1,6 @@
 package dev.gamut.gateway;
 
 import com.linecorp.armeria.common.RequestHeaders;
-import dev.gamut.admin.ApiFormats;
 import dev.gamut.client.core.Call;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.OperationId;

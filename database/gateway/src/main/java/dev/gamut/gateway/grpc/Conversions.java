@@ -1,8 +1,8 @@
 package dev.gamut.gateway.grpc;
 
+import dev.gamut.gateway.ApiFormats;
 import com.google.protobuf.ByteString;
 import com.linecorp.armeria.server.ServiceRequestContext;
-import dev.gamut.admin.ApiFormats;
 import dev.gamut.api.v1.AcquireLockRequest;
 import dev.gamut.api.v1.Addition;
 import dev.gamut.api.v1.BatchPutRequest;

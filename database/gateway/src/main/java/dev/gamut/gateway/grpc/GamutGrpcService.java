@@ -1,9 +1,9 @@
 package dev.gamut.gateway.grpc;
 
+import dev.gamut.gateway.ApiFormats;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import com.linecorp.armeria.server.grpc.GrpcService;
-import dev.gamut.admin.ApiFormats;
 import dev.gamut.api.v1.AcquireLockRequest;
 import dev.gamut.api.v1.AcquireLockResponse;
 import dev.gamut.api.v1.AlterTableRequest;

@@ -1,8 +1,8 @@
 package dev.gamut.gateway.http;
 
+import dev.gamut.gateway.ApiFormats;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpResponse;
-import dev.gamut.admin.ApiFormats;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Release;

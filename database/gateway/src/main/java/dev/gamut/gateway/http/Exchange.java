@@ -1,11 +1,11 @@
 package dev.gamut.gateway.http;
 
+import dev.gamut.gateway.ApiFormats;
 import com.linecorp.armeria.common.AggregatedHttpRequest;
 import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.server.ServiceRequestContext;
-import dev.gamut.admin.ApiFormats;
 import dev.gamut.base.Bytes;
 import dev.gamut.gateway.ApiException;
 import dev.gamut.gateway.GatewayClient;

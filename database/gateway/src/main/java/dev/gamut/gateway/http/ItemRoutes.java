@@ -1,5 +1,6 @@
 package dev.gamut.gateway.http;
 
+import dev.gamut.gateway.ApiFormats;
 import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpMethod;
@@ -8,7 +9,6 @@ import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.common.ResponseHeadersBuilder;
-import dev.gamut.admin.ApiFormats;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
 import dev.gamut.base.Version;

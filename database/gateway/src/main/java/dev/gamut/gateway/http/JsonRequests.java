@@ -1,6 +1,6 @@
 package dev.gamut.gateway.http;
 
-import dev.gamut.admin.ApiFormats;
+import dev.gamut.gateway.ApiFormats;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
 import dev.gamut.gateway.ApiException;

@@ -1,5 +1,6 @@
 package dev.gamut.gateway.http;
 
+import dev.gamut.gateway.ApiFormats;
 import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpRequest;
@@ -7,7 +8,6 @@ import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.ResponseHeaders;
-import dev.gamut.admin.ApiFormats;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Version;
 import dev.gamut.gateway.ApiError;

@@ -1,9 +1,9 @@
 package dev.gamut.gateway.http;
 
+import dev.gamut.gateway.ApiFormats;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.util.SafeCloseable;
-import dev.gamut.admin.ApiFormats;
 import dev.gamut.backup.item.LostWrite;
 import dev.gamut.backup.item.LostWrite.Ledger;
 import dev.gamut.backup.item.LostWrite.Restoration;

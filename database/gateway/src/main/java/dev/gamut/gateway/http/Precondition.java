@@ -1,6 +1,6 @@
 package dev.gamut.gateway.http;
 
-import dev.gamut.admin.ApiFormats;
+import dev.gamut.gateway.ApiFormats;
 import dev.gamut.base.Dot;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;

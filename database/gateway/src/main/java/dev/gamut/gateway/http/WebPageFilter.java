@@ -1,5 +1,6 @@
 package dev.gamut.gateway.http;
 
+import dev.gamut.gateway.AllowedOrigins;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.HttpResponse;
@@ -13,7 +14,6 @@ import dev.gamut.base.Text;
 import dev.gamut.gateway.ApiError;
 import dev.gamut.gateway.ReceiptHeader;
 import dev.gamut.model.Refusal;
-import dev.gamut.server.config.AllowedOrigins;
 import dev.gamut.server.config.NodeConfig;
 import java.util.List;
 import java.util.Locale;

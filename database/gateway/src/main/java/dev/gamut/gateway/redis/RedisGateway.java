@@ -7,7 +7,6 @@ import dev.gamut.iosystem.tls.TlsEndpoint;
 import dev.gamut.node.request.Access;
 import dev.gamut.redis.protocol.RedisError;
 import dev.gamut.server.ServerNode;
-import dev.gamut.server.config.RedisConfig;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

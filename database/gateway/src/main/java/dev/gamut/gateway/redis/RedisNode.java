@@ -2,7 +2,6 @@ package dev.gamut.gateway.redis;
 
 import dev.gamut.node.request.Access;
 import dev.gamut.server.ServerNode;
-import dev.gamut.server.config.RedisConfig;
 import io.netty.channel.EventLoop;
 
 /// The node as the Redis connections of one event loop see it. Confined to that loop.

@@ -8,7 +8,6 @@ import dev.gamut.redis.cluster.RedisService;
 import dev.gamut.redis.command.CommandTable;
 import dev.gamut.server.ServerNode;
 import dev.gamut.server.config.MemoryPlan;
-import dev.gamut.server.config.RedisConfig;
 import io.netty.channel.EventLoop;
 import java.util.Collection;
 import java.util.Collections;

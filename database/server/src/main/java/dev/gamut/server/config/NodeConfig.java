@@ -2,6 +2,8 @@ package dev.gamut.server.config;
 
 import static dev.gamut.base.Invariant.require;
 
+import dev.gamut.gateway.redis.RedisConfig;
+import dev.gamut.gateway.AllowedOrigins;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
 import java.net.InetAddress;

@@ -1,5 +1,7 @@
 package dev.gamut.server.config;
 
+import dev.gamut.gateway.redis.RedisConfig;
+import dev.gamut.gateway.AllowedOrigins;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
 import dev.gamut.iosystem.disk.DurableFile;

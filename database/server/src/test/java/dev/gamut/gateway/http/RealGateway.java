@@ -1,5 +1,6 @@
 package dev.gamut.gateway.http;
 
+import dev.gamut.gateway.AllowedOrigins;
 import dev.gamut.base.NodeId;
 import dev.gamut.iosystem.network.SiteLinks;
 import dev.gamut.replication.leaderless.merkle.ConsistencyCheckConfig;
@@ -8,7 +9,6 @@ import dev.gamut.server.BootstrapFile;
 import dev.gamut.server.DirectoryStorage;
 import dev.gamut.server.NodeSetup;
 import dev.gamut.server.ServerNode;
-import dev.gamut.server.config.AllowedOrigins;
 import dev.gamut.server.config.MemberAddress;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.config.TlsConfig;

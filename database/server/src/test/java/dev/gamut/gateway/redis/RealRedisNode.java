@@ -11,7 +11,6 @@ import dev.gamut.server.NodeSetup;
 import dev.gamut.server.ServerNode;
 import dev.gamut.server.config.MemberAddress;
 import dev.gamut.server.config.NodeConfig;
-import dev.gamut.server.config.RedisConfig;
 import dev.gamut.storage.journal.segment.JournalConfig;
 import dev.gamut.testing.FreePorts;
 import java.io.IOException;

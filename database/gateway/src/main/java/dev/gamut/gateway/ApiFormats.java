@@ -1,10 +1,9 @@
-package dev.gamut.admin;
+package dev.gamut.gateway;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.Text;
 import dev.gamut.base.Version;
-import dev.gamut.gateway.ApiException;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Context;
 import dev.gamut.model.JsonSyntax;

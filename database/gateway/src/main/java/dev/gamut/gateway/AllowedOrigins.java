@@ -1,4 +1,4 @@
-package dev.gamut.server.config;
+package dev.gamut.gateway;
 
 import static dev.gamut.base.Invariant.require;
 

@@ -1,4 +1,4 @@
-package dev.gamut.server.config;
+package dev.gamut.gateway.redis;
 
 import dev.gamut.base.Invariant;
 import dev.gamut.model.TableSpec;
