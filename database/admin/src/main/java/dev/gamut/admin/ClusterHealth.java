@@ -9,9 +9,10 @@ import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.wire.LongLock;
 import dev.gamut.wire.NodeStatus;
+import dev.gamut.wire.report.NodeReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -168,7 +169,7 @@ public record ClusterHealth(
     PartitionView.Known known = facts.known();
     return catalog.tables().values().stream()
         .filter(table -> table.spec().strategy() == StrategyKind.SINGLE_LEADER)
-        .filter(table -> !TableCopy.isReplaced(table.spec()))
+        .filter(table -> !TableState.of(table).isReplaced())
         .filter(table -> !table.spec().acknowledgement().goesOn())
         .filter(
             table ->
@@ -194,16 +195,17 @@ public record ClusterHealth(
     for (NodeReach node : facts.nodes()) {
       NodeStatus status = facts.status(node.id());
       if (status != null) {
-        long behind = status.figures().getOrDefault(NodeStatus.REPLICAS_BEHIND, 0L);
+        NodeReport report = NodeReport.of(status);
+        long behind = report.replicasBehind();
         if (!status.mode().equals("serving")) {
           troubles.add(node.id() + " is " + status.mode());
         } else if (behind > 0) {
           troubles.add(node.id() + " is behind on " + Text.count(behind, "replica"));
         }
-        if (status.figures().getOrDefault(NodeStatus.REFUSING, 0L) != 0) {
+        if (report.isRejectingRequests()) {
           troubles.add(node.id() + " is overloaded and is rejecting some requests");
         }
-        addClock(node.id(), status.figures(), troubles);
+        addClock(node.id(), report, troubles);
         addLinks(facts, status, troubles);
       }
     }
@@ -233,8 +235,9 @@ public record ClusterHealth(
     Collection<NodeStatus> statuses = facts.known().nodes().values();
     for (NodeReach node : facts.nodes()) {
       for (ClusterVersion required : ClusterVersion.values()) {
-        String figure = required.rejectionFigure(node.id());
-        if (statuses.stream().anyMatch(status -> status.figures().containsKey(figure))) {
+
+        if (statuses.stream()
+            .anyMatch(status -> NodeReport.of(status).rejects(node.id(), required))) {
           rejections.add(required.rejectionOf(node.id()));
         }
       }
@@ -295,7 +298,7 @@ public record ClusterHealth(
     List<String> peers =
         facts.nodes().stream()
             .map(NodeReach::id)
-            .filter(peer -> status.figures().containsKey(NodeStatus.linkDownFigure(peer)))
+            .filter(NodeReport.of(status)::isLinkDown)
             .map(NodeId::toString)
             .toList();
     if (!peers.isEmpty()) {
@@ -303,9 +306,9 @@ public record ClusterHealth(
     }
   }
 
-  private static void addClock(NodeId node, Map<String, Long> figures, List<String> troubles) {
-    long ahead = figures.getOrDefault("clock_ahead_millis", 0L);
-    long behind = figures.getOrDefault("clock_behind_millis", 0L);
+  private static void addClock(NodeId node, NodeReport report, List<String> troubles) {
+    long ahead = report.clockAheadMillis();
+    long behind = report.clockBehindMillis();
     if (ahead != 0 || behind != 0) {
       troubles.add(
           Text.format(

@@ -11,12 +11,14 @@ import dev.gamut.model.Table;
 import dev.gamut.wire.LoadFigures;
 import dev.gamut.wire.LoadFigures.TableLoad;
 import dev.gamut.wire.NodeStatus;
+import dev.gamut.wire.report.NodeReport;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A cluster as programs and the web console get it: what `gamut status` says, and in sums what is
@@ -109,24 +111,24 @@ public record ClusterOverview(
     fields.put("replicas", status.replicas().size());
     fields.put(
         "leads", status.replicas().stream().filter(each -> each.role().equals("leader")).count());
-    Map<String, Long> figures = status.figures();
-    fields.put("busyPercent", figures.getOrDefault(NodeStatus.LOOP_BUSY, 0L));
-    fields.put("diskBusyPercent", figures.getOrDefault(NodeStatus.DISK_BUSY, 0L));
-    fields.put("isRefusing", figures.getOrDefault(NodeStatus.REFUSING, 0L) != 0);
-    fields.put("perSecond", perSecond(status));
+    NodeReport report = NodeReport.of(status);
+    fields.put("busyPercent", report.loopBusyPercent());
+    fields.put("diskBusyPercent", report.diskBusyPercent());
+    fields.put("isRefusing", report.isRejectingRequests());
+    fields.put("perSecond", perSecond(report));
     if (isWhole) {
-      fields.put("dataBytes", figures.getOrDefault(NodeStatus.DATA_BYTES, 0L));
+      fields.put("dataBytes", Objects.requireNonNullElse(report.dataBytes(), 0L));
     }
   }
 
-  private long perSecond(NodeStatus status) {
+  private long perSecond(NodeReport report) {
     Catalog catalog = facts.catalog();
     return isWhole
-        ? LoadFigures.perSecond(status)
+        ? report.requestsPerSecond()
         : catalog == null
             ? 0
             : catalog.tables().values().stream()
-                .mapToLong(table -> LoadFigures.perSecond(status, table.id()))
+                .mapToLong(table -> report.requestsPerSecond(table.id()))
                 .sum();
   }
 

@@ -4,6 +4,7 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.model.Degradation;
 import dev.gamut.model.Table;
 import dev.gamut.wire.NodeStatus;
+import dev.gamut.wire.report.NodeReport;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,11 +13,10 @@ import java.util.List;
 /// @param nodes that give less at present
 public record DegradationView(Degradation declared, List<String> nodes) {
   public static DegradationView of(Table table, List<Reply.MemberStatus> members) {
-    String figure = NodeStatus.degradedFigure(table.id());
     List<String> nodes = new ArrayList<>();
     for (Reply.MemberStatus member : members) {
       NodeStatus status = member.status();
-      if (status != null && status.figures().getOrDefault(figure, 0L) != 0) {
+      if (status != null && NodeReport.of(status).isDegraded(table.id())) {
         nodes.add(member.member().id().toString());
       }
     }

@@ -1,5 +1,6 @@
 package dev.gamut.admin;
 
+import dev.gamut.backup.item.ItemFormat;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
 import dev.gamut.model.Key;
@@ -10,6 +11,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /// A key that has a good part of the load of its partition.
@@ -86,7 +88,7 @@ record HotKey(KeyLoad load, boolean isOneItem, long percent) {
 
   /// `key` for a text, `keyBase64` for other bytes.
   private static void put(String name, Bytes bytes, Map<String, Object> fields) {
-    ApiFormats.text(bytes)
+    Optional.ofNullable(ItemFormat.utf8(bytes))
         .ifPresentOrElse(
             text -> fields.put(name, text),
             () ->

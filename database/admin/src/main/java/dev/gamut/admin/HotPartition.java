@@ -6,6 +6,7 @@ import dev.gamut.wire.KeyLoad;
 import dev.gamut.wire.LoadFigures;
 import dev.gamut.wire.LoadFigures.PartitionLoad;
 import dev.gamut.wire.NodeStatus;
+import dev.gamut.wire.report.NodeReport;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -76,7 +77,7 @@ record HotPartition(
               ? view.descriptor().replicas().contains(node.node())
               : view.leader().equals(node.node());
       if (counts) {
-        busy = Math.max(busy, node.figures().getOrDefault(NodeStatus.LOOP_BUSY, 0L));
+        busy = Math.max(busy, NodeReport.of(node).loopBusyPercent());
       }
     }
     long readsNow = perSecond * reads / Math.max(1, reads + writes);

@@ -8,11 +8,14 @@ import dev.gamut.model.Cutover;
 import dev.gamut.model.ItemConversion;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.wire.MigrationRequest;
-import dev.gamut.wire.NodeStatus;
+import dev.gamut.wire.report.NodeReport;
+import dev.gamut.wire.report.NodeReport.MigrationProgress;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -42,12 +45,15 @@ public record MigrationView(
     if (copy == null) {
       return null;
     }
+    MigrationProgress progress =
+        members.stream()
+            .map(Reply.MemberStatus::status)
+            .filter(Objects::nonNull)
+            .map(status -> NodeReport.of(status).migrationProgress(copy.id()))
+            .reduce(MigrationProgress.NONE, MigrationProgress::max);
     var figures =
         new MigrationRequest.Figures(
-            figure(members, NodeStatus.copiedItemsFigure(copy.id())),
-            (int) figure(members, NodeStatus.copiedPermilleFigure(copy.id())),
-            figure(members, NodeStatus.leftOverFigure(copy.id())),
-            figure(members, NodeStatus.copySecondsFigure(copy.id())));
+            progress.items(), progress.permille(), progress.leftOverKeys(), progress.secondsLeft());
     String away = away(List.of(table, copy), members);
     if (away.isEmpty()) {
       away = unreported(table, members);
@@ -55,7 +61,7 @@ public record MigrationView(
     return new MigrationView(
         table,
         copy,
-        phase(away.isEmpty() && TableCopy.switching(table.spec()) != 0, figures),
+        phase(away.isEmpty() && TableState.of(table).isCuttingOver(), figures),
         figures,
         away.isEmpty() ? obstacle(table, copy, figures.leftOver()) : away);
   }
@@ -68,14 +74,6 @@ public record MigrationView(
       return Phase.FOLLOWING;
     }
     return figures.permille() + figures.items() == 0 ? Phase.STARTING : Phase.COPYING;
-  }
-
-  private static long figure(List<Reply.MemberStatus> members, String name) {
-    return members.stream()
-        .map(Reply.MemberStatus::status)
-        .mapToLong(status -> status == null ? 0 : status.figures().getOrDefault(name, 0L))
-        .max()
-        .orElse(0);
   }
 
   /// Every replica of a leaderless table takes part, and that of a local one.
@@ -95,7 +93,7 @@ public record MigrationView(
   }
 
   private static String unreported(Table table, List<Reply.MemberStatus> members) {
-    Cutover cutover = Cutover.of(table.spec());
+    Cutover cutover = TableState.of(table).cutover();
     List<NodeId> nodes = PartitionView.unreportedLeaders(table, members);
     return cutover == null || cutover.acceptsLoss() || nodes.isEmpty()
         ? ""
@@ -116,7 +114,7 @@ public record MigrationView(
       return Text.format(
           "waiting because %s: the limit is %,d", keys, ItemConversion.LEFT_OVER_COUNT_MAX);
     }
-    if (leftOver > 0 && !TableCopy.takesLatest(table.spec())) {
+    if (leftOver > 0 && !TableState.of(table).takesLatest()) {
       return Text.format(
           "waiting because %s: overwrite them from an application, or run `gamut table"
               + " alter %s --siblings latest`",
@@ -129,12 +127,12 @@ public record MigrationView(
 
   /// `45 % copied, 120000 items; takes over in about 2m`.
   public String progress() {
-    Cutover cutover = Cutover.of(table.spec());
+    Cutover cutover = TableState.of(table).cutover();
     return hasFailed() && cutover != null ? stage() + "; " + failures(cutover) : stage();
   }
 
   private boolean hasFailed() {
-    Cutover cutover = Cutover.of(table.spec());
+    Cutover cutover = TableState.of(table).cutover();
     return cutover != null && cutover.failedAttempts() > 0;
   }
 
@@ -194,7 +192,7 @@ public record MigrationView(
     fields.put("secondsLeft", figures.secondsLeft());
     fields.put("leftOver", figures.leftOver());
     fields.put("progress", progress());
-    Cutover cutover = Cutover.of(table.spec());
+    Cutover cutover = TableState.of(table).cutover();
     if (cutover != null) {
       fields.put("failedAttempts", cutover.failedAttempts());
       if (hasFailed()) {

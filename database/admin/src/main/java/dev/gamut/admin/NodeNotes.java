@@ -7,6 +7,7 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
 import dev.gamut.wire.NodeStatus;
+import dev.gamut.wire.report.NodeReport;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -45,14 +46,17 @@ public record NodeNotes(ObservedCluster facts) {
   /// Replica transfers and open circuit breakers, one line each. They are too long for the row.
   public List<String> activity(NodeId node) {
     List<String> notes = new ArrayList<>();
-    long running = figure(node, NodeStatus.TRANSFERS_RUNNING);
-    long waiting = figure(node, NodeStatus.TRANSFERS_WAITING);
+    NodeStatus status = facts.status(node);
+    NodeReport.Transfers transfers =
+        status == null ? NodeReport.Transfers.NONE : NodeReport.of(status).transfers();
+    long running = transfers.running();
+    long waiting = transfers.waiting();
     if (running + waiting > 0) {
       notes.add(
           Text.format(
               "receiving %s (%s so far%s)",
               Text.count(running, "replica"),
-              Text.size(figure(node, NodeStatus.TRANSFERS_RUNNING_BYTES)),
+              Text.size(transfers.runningBytes()),
               waiting == 0 ? "" : "; " + waiting + " more waiting"));
     }
     List<String> by = avoidedBy(node);
@@ -73,11 +77,6 @@ public record NodeNotes(ObservedCluster facts) {
     }
     fields.put("hasEarlierRelease", isOlder(node));
     fields.put("avoidedBy", avoidedBy(node));
-  }
-
-  private long figure(NodeId node, String name) {
-    NodeStatus status = facts.status(node);
-    return status == null ? 0 : status.figures().getOrDefault(name, 0L);
   }
 
   private @Nullable Member member(NodeId node) {
@@ -111,7 +110,7 @@ public record NodeNotes(ObservedCluster facts) {
     return facts.members().stream()
         .map(Reply.MemberStatus::status)
         .filter(Objects::nonNull)
-        .filter(status -> status.figures().getOrDefault("breaker_open_" + node, 0L) != 0)
+        .filter(status -> NodeReport.of(status).isBreakerOpen(node))
         .map(status -> status.node().toString())
         .toList();
   }

@@ -6,8 +6,8 @@ import dev.gamut.base.Text;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
-import dev.gamut.wire.LongLock;
 import dev.gamut.wire.NodeStatus;
+import dev.gamut.wire.report.NodeReport;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
@@ -74,18 +74,7 @@ public record ObservedCluster(
 
   private static @Nullable NodeStatus only(
       Set<PartitionId> partitions, @Nullable NodeStatus status) {
-    return status == null
-        ? null
-        : new NodeStatus(
-                status.node(),
-                status.mode(),
-                status.uptimeMillis(),
-                status.catalogVersion(),
-                status.replicas().stream()
-                    .filter(replica -> partitions.contains(replica.partition()))
-                    .toList(),
-                LongLock.only(partitions::contains, status.figures()))
-            .withKeysOf(partitions::contains);
+    return status == null ? null : NodeReport.of(status).restrictedTo(partitions::contains);
   }
 
   /// Those that are still wanted. A local cluster's files may name one that has left.

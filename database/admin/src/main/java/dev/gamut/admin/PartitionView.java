@@ -15,6 +15,7 @@ import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
 import dev.gamut.wire.LossRange;
 import dev.gamut.wire.NodeStatus;
+import dev.gamut.wire.report.NodeReport;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -90,7 +91,7 @@ public record PartitionView(
               ofLeader == null ? Map.of() : Backlog.of(ofLeader, replicas.get(leader)),
               ofLeader == null || table.spec().strategy() != StrategyKind.SINGLE_LEADER
                   ? null
-                  : ofLeader.figures().get(NodeStatus.tooFewFigure(descriptor.id())),
+                  : NodeReport.of(ofLeader).tooFewReached(descriptor.id()),
               known.lossRanges().of(descriptor.id())));
     }
     return views;
@@ -306,11 +307,8 @@ public record PartitionView(
       Map<NodeId, Backlog> found = new TreeMap<>();
       if (replica != null && replica.role().equals("leader")) {
         for (NodeStatus.PeerStatus peer : replica.peers()) {
-          String bytes = NodeStatus.backlogFigure(replica.partition(), peer.node());
-          found.put(
-              peer.node(),
-              new Backlog(
-                  peer.lacks(), leader.figures().getOrDefault(bytes, 0L), peer.behindMillis()));
+          long bytes = NodeReport.of(leader).backlogBytes(replica.partition(), peer.node());
+          found.put(peer.node(), new Backlog(peer.lacks(), bytes, peer.behindMillis()));
         }
       }
       return found;

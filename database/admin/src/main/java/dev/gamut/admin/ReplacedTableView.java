@@ -4,7 +4,7 @@ import dev.gamut.base.Text;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.LossReports;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
+import dev.gamut.model.internal.TableState;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -62,7 +62,7 @@ public record ReplacedTableView(Table table) {
   }
 
   private String until() {
-    Instant until = Instant.ofEpochMilli(TableCopy.until(table.spec()));
+    Instant until = Instant.ofEpochMilli(TableState.of(table).retainedUntilMillis());
     return until.truncatedTo(ChronoUnit.SECONDS).toString();
   }
 }

@@ -2,7 +2,6 @@ package dev.gamut.admin;
 
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
-import dev.gamut.base.PartitionId;
 import dev.gamut.base.Text;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
@@ -11,6 +10,7 @@ import dev.gamut.wire.NodeStatus;
 import dev.gamut.wire.SlowDetails;
 import dev.gamut.wire.SlowRequest;
 import dev.gamut.wire.SlowTable;
+import dev.gamut.wire.report.NodeReport;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -75,20 +75,18 @@ public final class SlowRequests {
       if (status == null) {
         continue;
       }
-      Map<String, SlowDetails> details = SlowDetails.of(status);
-      Map<PartitionId, SlowTable> tables = SlowTable.of(status);
-      for (Map.Entry<String, Long> figure : status.figures().entrySet()) {
-        SlowRequest slow = SlowRequest.of(figure.getKey());
-        SlowTable table = slow == null ? null : table(catalog, tables, slow);
-        if (slow != null && table != null) {
+      for (NodeReport.Slow reported : NodeReport.of(status).slowRequests()) {
+        SlowRequest slow = reported.request();
+        SlowTable table = reported.table() != null ? reported.table() : table(catalog, slow);
+        if (table != null) {
           all.add(
               new Entry(
                   slow.kind().name().toLowerCase(Locale.ROOT),
                   table.name(),
                   key(table, slow),
-                  figure.getValue() / MICROS_PER_MILLI,
+                  reported.micros() / MICROS_PER_MILLI,
                   member.member().id(),
-                  details.get(figure.getKey())));
+                  reported.details()));
         }
       }
     }
@@ -97,11 +95,7 @@ public final class SlowRequests {
   }
 
   /// Falls back to the catalog for nodes of earlier releases, which do not report the table.
-  private static @Nullable SlowTable table(
-      Catalog catalog, Map<PartitionId, SlowTable> reported, SlowRequest slow) {
-    if (reported.containsKey(slow.partition())) {
-      return reported.get(slow.partition());
-    }
+  private static @Nullable SlowTable table(Catalog catalog, SlowRequest slow) {
     return catalog.tables().values().stream()
         .filter(table -> table.partitions().stream().anyMatch(p -> p.id().equals(slow.partition())))
         .map(table -> new SlowTable(table.name(), table.spec().partitionBy()))

@@ -19,10 +19,12 @@ import dev.gamut.wire.RequestShape;
 import dev.gamut.wire.RequestShape.Guard;
 import dev.gamut.wire.RequestShape.Kind;
 import dev.gamut.wire.TableUse;
+import dev.gamut.wire.report.NodeReport;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -223,10 +225,7 @@ public record TableDifference(
     public static DiskNeed of(
         Table table, TableSpec wanted, Catalog catalog, List<NodeStatus> nodes) {
       long stored =
-          nodes.stream()
-              .mapToLong(
-                  node -> node.figures().getOrDefault(NodeStatus.tableBytesFigure(table.id()), 0L))
-              .sum();
+          nodes.stream().mapToLong(node -> NodeReport.of(node).tableBytes(table.id())).sum();
       int sites = wanted.strategy().isOfSites() ? Member.sites(catalog.replicaNodes()).size() : 1;
       long replicas = (long) sites * wanted.replicaCount();
       long bytes = stored / table.partitions().getFirst().replicas().size() * replicas;
@@ -240,7 +239,7 @@ public record TableDifference(
       each += changes / Math.max(1, catalog.replicaNodes().size());
       List<String> shortage = new ArrayList<>();
       for (NodeStatus node : nodes) {
-        long free = node.figures().getOrDefault(NodeStatus.FREE_DISK_BYTES, Long.MAX_VALUE);
+        long free = Objects.requireNonNullElse(NodeReport.of(node).freeDiskBytes(), Long.MAX_VALUE);
         if (free < each + Math.min(each, SPARE_BYTES)) {
           shortage.add(
               Text.format(

@@ -1,5 +1,6 @@
 package dev.gamut.admin;
 
+import dev.gamut.backup.item.ItemFields;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
 import dev.gamut.model.Acknowledgement;
@@ -9,7 +10,6 @@ import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableOptions;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.TimeToLive;
-import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -20,8 +20,7 @@ public final class TableText {
 
   /// Text where it is text, Base64 where it is not.
   public static String text(Bytes bytes) {
-    return ApiFormats.text(bytes)
-        .orElseGet(() -> "base64:" + Base64.getEncoder().encodeToString(bytes.toByteArray()));
+    return ItemFields.text(bytes);
   }
 
   public static String text(TableSpec spec) {

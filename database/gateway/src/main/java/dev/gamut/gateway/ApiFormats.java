@@ -1,22 +1,15 @@
 package dev.gamut.gateway;
 
-import dev.gamut.base.Bytes;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.Text;
 import dev.gamut.base.Version;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Context;
-import dev.gamut.model.JsonSyntax;
 import dev.gamut.model.OperationId;
-import dev.gamut.model.Value;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Small things that both interfaces say alike.
+/// Parses and formats the tokens and identifiers that HTTP and gRPC have in common.
 public final class ApiFormats {
   private static final Pattern CLIENT = Pattern.compile("([0-9a-f]{1,16})-([0-9a-f]{1,16})");
 
@@ -34,24 +27,6 @@ public final class ApiFormats {
 
   public static Version version(String token) {
     return ApiException.reading(() -> Version.parse(token));
-  }
-
-  /// Whether a value is shown as a document.
-  public static boolean isDocument(Value value) {
-    return value.kind() == Value.Kind.DOCUMENT && JsonSyntax.isReadable(value.bytes());
-  }
-
-  /// Bytes as text, when they are UTF-8.
-  public static Optional<String> text(Bytes bytes) {
-    try {
-      return Optional.of(
-          StandardCharsets.UTF_8
-              .newDecoder()
-              .decode(ByteBuffer.wrap(bytes.array(), bytes.offset(), bytes.length()))
-              .toString());
-    } catch (CharacterCodingException e) {
-      return Optional.empty();
-    }
   }
 
   /// A client id as callers write it: `id-expires`, both in hexadecimal, so that every node can use

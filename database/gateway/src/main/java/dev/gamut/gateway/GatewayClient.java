@@ -26,8 +26,6 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.node.GatewayChannel;
 import dev.gamut.node.request.Access;
 import dev.gamut.rpc.RoundTripEstimate;
-import dev.gamut.server.ServerNode;
-import dev.gamut.server.config.NodeConfig;
 import dev.gamut.wire.ClientApi;
 import dev.gamut.world.ClientWorld;
 import io.netty.channel.EventLoop;
@@ -65,19 +63,18 @@ public final class GatewayClient implements AutoCloseable {
   /// The catalog version from which this node's own flags are current.
   private volatile long firstVersion = Long.MAX_VALUE;
 
-  private GatewayClient(PriorityClients clients, ServerNode node) {
+  private GatewayClient(PriorityClients clients, GatewayHost node) {
     this.clients = clients;
     this.catalog = node::catalog;
-    this.site = new CallerSite(catalog, node.config().self().id());
+    this.site = new CallerSite(catalog, node.gatewayConfig().nodeId());
     this.peers = node.gateways();
   }
 
   /// Opens a client on the event loop of each worker. Requests go to this node first, and fail over
   /// to the others. Close the result before the workers, and not on a worker's thread.
   public static GatewayClient open(
-      ServerNode node, ClientApi api, Iterable<? extends EventExecutor> workers) {
-    NodeConfig config = node.config();
-    UUID cluster = NodeConfig.clusterUuid(config.clusterId());
+      GatewayHost node, ClientApi api, Iterable<? extends EventExecutor> workers) {
+    UUID cluster = node.gatewayConfig().cluster();
     List<PriorityClients.Worker> clients = new ArrayList<>();
     for (EventExecutor worker : workers) {
       ClientWorld world =
@@ -91,19 +88,18 @@ public final class GatewayClient implements AutoCloseable {
   }
 
   /// Opens the event loop and network of a client that runs inside a node.
-  public static ClientWorld openWorld(ServerNode node) {
-    UUID cluster = NodeConfig.clusterUuid(node.config().clusterId());
-    return RealClientWorld.openWith(cluster, node.links(), node.tls());
+  public static ClientWorld openWorld(GatewayHost node) {
+    return RealClientWorld.openWith(node.gatewayConfig().cluster(), node.links(), node.tls());
   }
 
   /// Connects through `world`, which is closed with the client.
   public static Gamut connect(
-      ServerNode node, ClientWorld world, Priority priority, ClientApi api) {
+      GatewayHost node, ClientWorld world, Priority priority, ClientApi api) {
     return connect(node, world, api, config -> config.withPriority(priority));
   }
 
   /// Connects with all privileges, and to the nodes of all sites alike.
-  public static Gamut connectAsNode(ServerNode node, Priority priority) {
+  public static Gamut connectAsNode(GatewayHost node, Priority priority) {
     return connect(
         node,
         openWorld(node),
@@ -112,17 +108,12 @@ public final class GatewayClient implements AutoCloseable {
   }
 
   private static Gamut connect(
-      ServerNode node, ClientWorld world, ClientApi api, UnaryOperator<ClientConfig> adjust) {
-    NodeConfig config = node.config();
+      GatewayHost node, ClientWorld world, ClientApi api, UnaryOperator<ClientConfig> adjust) {
+    GatewayConfig config = node.gatewayConfig();
     TlsEndpoint tls = node.tls();
-    List<String> seeds = new ArrayList<>();
-    seeds.add(config.self().frameAddress());
-    config.members().stream()
-        .filter(member -> !member.equals(config.self()))
-        .forEach(member -> seeds.add(member.frameAddress()));
     ClientConfig client =
-        ClientConfig.of(seeds)
-            .withSite(config.self().frameAddress())
+        ClientConfig.of(config.frameAddresses())
+            .withSite(config.frameAddress())
             .withPrincipal(tls == null || tls.acceptsPlain() ? Principal.NODE : Access.NOBODY)
             .withLimits(new ClientConfig.LimitConfig(IN_FLIGHT_BYTES_MAX, PENDING_BYTES_MAX));
     Connection.Dialer dialer = node.internalDialer(world.dialer());

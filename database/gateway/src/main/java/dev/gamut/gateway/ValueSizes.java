@@ -1,5 +1,6 @@
 package dev.gamut.gateway;
 
+import dev.gamut.admin.LostWrites;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.TableChange;
@@ -43,10 +44,7 @@ public final class ValueSizes {
       case Reply.Page page -> page.rows().stream().mapToLong(row -> size(row.item())).sum();
       case Reply.Many many -> many.replies().stream().mapToLong(ValueSizes::of).sum();
       case Reply.Changes changes -> size(changes);
-      case Reply.Conflicts told ->
-          told.conflicts().stream()
-              .mapToLong(conflict -> conflict.lost().value().bytes().length())
-              .sum();
+      case Reply.Conflicts listed -> LostWrites.valueBytes(listed);
       default -> 0;
     };
   }

@@ -1,9 +1,6 @@
 package dev.gamut.server;
 
-import dev.gamut.base.NodeId;
 import dev.gamut.gateway.redis.RedisGateway;
-import dev.gamut.model.Catalog;
-import dev.gamut.model.Member;
 import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -14,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 ///
 /// A drained node fails its readiness check. Once the load balancer has had time to notice, the
 /// Redis connections end between two commands, so that their clients reconnect to other nodes.
-public final class DrainWatcher implements AutoCloseable {
+final class DrainWatcher implements AutoCloseable {
   /// Added to the shutdown delay, which in Kubernetes need not cover the interval of the checks.
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
 
@@ -33,23 +30,9 @@ public final class DrainWatcher implements AutoCloseable {
     var _ = timer.scheduleWithFixedDelay(this::poll, 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  /// Returns whether a node is leaving its cluster or has left it, and has no replica.
-  public static boolean isDrained(ServerNode node) {
-    Catalog catalog = node.catalog();
-    NodeId id = node.config().nodeId();
-    Member member = catalog.member(id);
-    boolean isLeaving =
-        member == null
-            ? id.compareTo(catalog.nextNode()) < 0
-            : member.state() == Member.State.DRAINING;
-    return isLeaving
-        && catalog.partitionsWithReplicas().values().stream()
-            .noneMatch(partition -> partition.participants().contains(id));
-  }
-
   private void poll() {
     Duration wait = node.config().process().shutdownDelay().plus(CHECK_INTERVAL);
-    if (!isDrained(node)) {
+    if (!node.isDrained()) {
       undrainedNanos = System.nanoTime();
       hasEndedConnections = false;
     } else if (!hasEndedConnections && System.nanoTime() - undrainedNanos >= wait.toNanos()) {

@@ -99,7 +99,7 @@ final class NodeProcess {
       started.searchSeeds(seeds);
 
       // Before the port that says whether the node serves.
-      redis = RedisGateway.open(started, config.redis());
+      redis = RedisGateway.open(started, config.redis(), started.redisCounters());
       http = HttpGateway.open(started);
       if (redis != null && config.process().shutdownDelay().isPositive()) {
         drainWatcher = new DrainWatcher(started, redis);
@@ -137,7 +137,7 @@ final class NodeProcess {
 
   private @Nullable ProbeServer openProbeServer() {
     try {
-      return ProbeServer.open(config, "starting");
+      return ProbePort.open(config, "starting");
     } catch (IOException e) {
       LOG.debug("no health checks during the start; the gateway reports the cause", e);
       return null;
@@ -202,7 +202,7 @@ final class NodeProcess {
   /// HTTP gateway can then serve from the other nodes even after its removal.
   boolean isDrained() {
     ServerNode running = node;
-    return running != null && running.hasReachedPeer() && DrainWatcher.isDrained(running);
+    return running != null && running.hasReachedPeer() && running.isDrained();
   }
 
   /// Returns whether the node stopped before its acknowledged `async` writes were committed.

@@ -2,7 +2,6 @@ package dev.gamut.server;
 
 import dev.gamut.base.LogLine;
 import dev.gamut.base.Text;
-import dev.gamut.gateway.http.ProbeServer;
 import dev.gamut.iosystem.loop.FatalHandler;
 import dev.gamut.iosystem.network.SiteLinks;
 import dev.gamut.node.NodeRemovedException;
@@ -192,7 +191,7 @@ final class NodeRunner {
   }
 
   private void idle(NodeConfig config) throws IOException {
-    try (var _ = ProbeServer.open(config, "removed")) {
+    try (var _ = ProbePort.open(config, "removed")) {
       stopped.await();
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();

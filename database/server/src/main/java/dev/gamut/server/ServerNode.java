@@ -7,6 +7,10 @@ import dev.gamut.base.LogLine;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.WallTime;
 import dev.gamut.channel.ChannelStatus;
+import dev.gamut.gateway.ConsumerLagCache;
+import dev.gamut.gateway.GatewayConfig;
+import dev.gamut.gateway.GatewayHost;
+import dev.gamut.gateway.MetricsExporter;
 import dev.gamut.gateway.RequestMemoryLimiter;
 import dev.gamut.gateway.redis.RedisCounters;
 import dev.gamut.io.Connection;
@@ -19,20 +23,23 @@ import dev.gamut.iosystem.network.PeerNetwork;
 import dev.gamut.iosystem.network.SiteLinks;
 import dev.gamut.iosystem.tls.TlsEndpoint;
 import dev.gamut.model.Catalog;
-import dev.gamut.model.GlobalIndex;
-import dev.gamut.model.TableCopy;
+import dev.gamut.model.Member;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.node.GatewayChannel;
 import dev.gamut.node.Node;
 import dev.gamut.node.environment.NodeSettings;
 import dev.gamut.node.environment.NodeWorld;
 import dev.gamut.node.metrics.HostFigures;
+import dev.gamut.node.metrics.NodeMetrics;
 import dev.gamut.node.request.Access;
 import dev.gamut.node.strategy.ReplicaStarter;
 import dev.gamut.server.config.FileDescriptorPlan;
+import dev.gamut.server.config.MemberAddress;
 import dev.gamut.server.config.MemoryPlan;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.config.TlsConfig;
 import dev.gamut.server.log.EventLog;
+import dev.gamut.server.metrics.PrometheusExporter;
 import dev.gamut.storage.Store;
 import dev.gamut.storage.journal.Journal;
 import dev.gamut.storage.journal.RecoveredJournal;
@@ -51,17 +58,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A node over the real interfaces: it claims its data directory, recovers its journal and store,
-/// and opens its port for peers and clients.
-public final class ServerNode implements AutoCloseable {
+/// Runs a node on the operating system's disk, network and clock. It locks the data directory,
+/// recovers the journal and the stores, and opens the port for peers and native clients. The other
+/// ports belong to the gateways, which use the node through [GatewayHost].
+public final class ServerNode implements GatewayHost, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ServerNode.class);
   private static final String SOFTWARE = "gamut";
 
   private final NodeConfig config;
+  private final GatewayConfig gatewayConfig;
   private final RealWorld world;
   private final List<Store> stores;
   private final RecoveredJournal recovered;
@@ -107,6 +117,7 @@ public final class ServerNode implements AutoCloseable {
             world.loops().getFirst(),
             world.dialer(cluster(config), SOFTWARE));
     this.journal = setup.storage().journal();
+    this.gatewayConfig = gatewayConfigOf(config, FileDescriptorPlan.of(config, journal));
     this.links = setup.links();
     this.fatal = setup.fatal();
     this.directory = setup.storage().directory();
@@ -197,8 +208,8 @@ public final class ServerNode implements AutoCloseable {
           addresses.follow(catalog);
           hasTableWork =
               catalog.tables().values().stream()
-                  .anyMatch(
-                      table -> GlobalIndex.isTable(table.spec()) || TableCopy.isCopy(table.spec()));
+                  .map(TableState::of)
+                  .anyMatch(state -> state.isGlobalIndex() || state.isTarget());
         });
   }
 
@@ -263,6 +274,31 @@ public final class ServerNode implements AutoCloseable {
     return world.network(identity, members);
   }
 
+  private static GatewayConfig gatewayConfigOf(NodeConfig config, FileDescriptorPlan files) {
+    MemberAddress self = config.self();
+    List<String> frameAddresses =
+        Stream.concat(
+                Stream.of(self), config.members().stream().filter(member -> !member.equals(self)))
+            .map(MemberAddress::frameAddress)
+            .toList();
+    MemoryPlan memory = MemoryPlan.of(config);
+    return new GatewayConfig(
+        cluster(config),
+        config.nodeId(),
+        self.site(),
+        frameAddresses,
+        config.members().stream().map(MemberAddress::host).toList(),
+        config.listenHost(),
+        self.httpPort(),
+        config.allowedOrigins(),
+        config.dataDirectory(),
+        config.loops(),
+        files.http(),
+        files.redis(),
+        memory.heapBytes(),
+        memory.redisCacheBytes());
+  }
+
   private static UUID cluster(NodeConfig config) {
     return NodeConfig.clusterUuid(config.clusterId());
   }
@@ -272,7 +308,7 @@ public final class ServerNode implements AutoCloseable {
     return ask(world.loops().getFirst(), node::mode);
   }
 
-  /// The same without waiting; completes on the node's loop, which must not be kept.
+  @Override
   public CompletableFuture<String> modeSoon() {
     return askSoon(world.loops().getFirst(), node::health);
   }
@@ -286,41 +322,37 @@ public final class ServerNode implements AutoCloseable {
     return FileDescriptorPlan.of(config, journal);
   }
 
-  /// The memory budget of the node's gateways.
+  @Override
   public RequestMemoryLimiter gatewayMemory() {
     return gatewayMemory;
   }
 
-  /// The data directory; null for a node without a disk.
+  @Override
   public @Nullable Path directory() {
     return directory;
   }
 
-  /// The activity of the node's Redis port.
+  /// Returns the counters that the Redis gateway updates and the metrics export.
   public RedisCounters redisCounters() {
     return redisCounters;
   }
 
-  /// The rights of all users, as this node knows them now; from any thread.
+  @Override
   public Access access() {
     return access;
   }
 
-  /// Returns whether [#access] may lack users that were created before this node started; from any
-  /// thread. Call it before [#access], which may gain them in between.
+  @Override
   public boolean mayLackUsers() {
     return mayLackUsers;
   }
 
-  /// Returns whether the cluster has declared this node lost, so that [#access] and [#catalog] are
-  /// no longer updated and must not be acted on; from any thread.
+  @Override
   public boolean isLost() {
     return isLost;
   }
 
-  /// By how much the stamps of writes are ahead of this machine's clock: they are the latest that
-  /// the time may be by the clocks of most nodes. Completes on the node's loop, which must not be
-  /// kept.
+  @Override
   public CompletableFuture<Long> stampLeadMillis() {
     WallTime wall = world.clock().wall();
     long errorMillis = (wall.latestMillis() - wall.earliestMillis()) / 2;
@@ -333,17 +365,17 @@ public final class ServerNode implements AutoCloseable {
         world.loops().getFirst(), () -> System.currentTimeMillis() - node.clockAheadMillis());
   }
 
-  /// See [Node#gateways].
+  @Override
   public GatewayChannel gateways() {
     return node.gateways();
   }
 
-  /// Ends the node if an event loop has hit a bug.
+  @Override
   public FatalHandler fatalHandler() {
     return fatal;
   }
 
-  /// As this node knows it now; from any thread.
+  @Override
   public Catalog catalog() {
     return catalog;
   }
@@ -354,26 +386,55 @@ public final class ServerNode implements AutoCloseable {
     return hasTableWork;
   }
 
-  /// Null for connections that are not encrypted.
+  @Override
   public @Nullable TlsEndpoint tls() {
     return tls;
   }
 
-  /// The simulated conditions of the ways from here to other sites.
+  @Override
   public SiteLinks links() {
     return links;
   }
 
-  /// Whether this node has an open connection to a peer; from any thread.
+  @Override
   public boolean isConnectedTo(NodeId peer) {
     return network.isReachable(peer);
+  }
+
+  @Override
+  public GatewayConfig gatewayConfig() {
+    return gatewayConfig;
+  }
+
+  @Override
+  public boolean isDrained() {
+    Catalog current = catalog;
+    NodeId id = config.nodeId();
+    Member member = current.member(id);
+    boolean isLeaving =
+        member == null
+            ? id.compareTo(current.nextNode()) < 0
+            : member.state() == Member.State.DRAINING;
+    return isLeaving
+        && current.partitionsWithReplicas().values().stream()
+            .noneMatch(partition -> partition.participants().contains(id));
+  }
+
+  @Override
+  public CompletableFuture<NodeMetrics> nodeMetrics() {
+    return metrics().thenApply(ServerMetrics::node);
+  }
+
+  @Override
+  public MetricsExporter openMetrics(ConsumerLagCache consumerLag) {
+    return new PrometheusExporter(this, gatewayMemory, consumerLag);
   }
 
   public void setHostFigures(HostFigures figures) {
     node.setHostFigures(figures);
   }
 
-  /// See [Node#breakerChanged].
+  @Override
   public void breakerChanged(ChannelStatus status) {
     node.breakerChanged(status);
   }
@@ -407,7 +468,7 @@ public final class ServerNode implements AutoCloseable {
     world.loops().getFirst().post(node::announceShutdown);
   }
 
-  /// Adapts the dialer of a client that runs inside this node.
+  @Override
   public Connection.Dialer internalDialer(Connection.Dialer dialer) {
     return new InternalDialer(dialer, config.localAliases(), network, gateways()::roundTripNanos);
   }
@@ -419,7 +480,7 @@ public final class ServerNode implements AutoCloseable {
     }
   }
 
-  /// See [Node#checkQuorum]. Completes on a loop, which must not be kept.
+  @Override
   public CompletableFuture<Boolean> checkQuorum() {
     CompletableFuture<Boolean> answer = new CompletableFuture<>();
     world.loops().getFirst().post(() -> node.checkQuorum(answer::complete));
@@ -451,7 +512,7 @@ public final class ServerNode implements AutoCloseable {
     return askEachLoop(node::hasWritesAtRisk);
   }
 
-  /// Completes when every event loop has run a task.
+  @Override
   public CompletableFuture<Void> pingLoops() {
     return CompletableFuture.allOf(
         world.loops().stream()

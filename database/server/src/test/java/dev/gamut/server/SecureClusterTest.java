@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.gateway.AllowedOrigins;
 import dev.gamut.base.NodeId;
 import dev.gamut.client.ClientOptions;
 import dev.gamut.client.Gamut;
@@ -15,6 +14,7 @@ import dev.gamut.client.GamutException;
 import dev.gamut.client.Table;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
+import dev.gamut.gateway.AllowedOrigins;
 import dev.gamut.iosystem.network.SiteLinks;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.User;

@@ -1,6 +1,5 @@
 package dev.gamut.gateway.grpc;
 
-import dev.gamut.gateway.ApiFormats;
 import com.google.protobuf.ByteString;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.gamut.api.v1.AcquireLockRequest;
@@ -31,6 +30,7 @@ import dev.gamut.api.v1.UpdateResponse;
 import dev.gamut.api.v1.Value;
 import dev.gamut.api.v1.WriteResponse;
 import dev.gamut.api.v1.WriteResult;
+import dev.gamut.backup.item.ItemFormat;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Release;
 import dev.gamut.base.Version;
@@ -40,6 +40,7 @@ import dev.gamut.client.core.ScanRange;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.gateway.ApiError;
 import dev.gamut.gateway.ApiException;
+import dev.gamut.gateway.ApiFormats;
 import dev.gamut.gateway.LockClient;
 import dev.gamut.model.Change;
 import dev.gamut.model.Context;
@@ -127,7 +128,7 @@ final class Conversions {
   /// with a text that is not UTF-8 cannot be read.
   private static Value value(dev.gamut.model.Value value) {
     Value.Builder sent = Value.newBuilder();
-    if (ApiFormats.isDocument(value)) {
+    if (ItemFormat.API.isDocument(value)) {
       sent.setDocumentBytes(bytes(value.bytes()));
     } else {
       sent.setBytes(bytes(value.bytes()));

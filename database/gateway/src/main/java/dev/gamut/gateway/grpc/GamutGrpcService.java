@@ -1,6 +1,5 @@
 package dev.gamut.gateway.grpc;
 
-import dev.gamut.gateway.ApiFormats;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import com.linecorp.armeria.server.grpc.GrpcService;
@@ -58,6 +57,7 @@ import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.gateway.ApiError;
 import dev.gamut.gateway.ApiException;
+import dev.gamut.gateway.ApiFormats;
 import dev.gamut.gateway.GatewayClient;
 import dev.gamut.gateway.LockClient;
 import dev.gamut.gateway.RequestMemoryLimiter;

@@ -1,6 +1,5 @@
 package dev.gamut.gateway.http;
 
-import dev.gamut.gateway.ApiFormats;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpResponse;
 import dev.gamut.base.Bytes;
@@ -10,6 +9,7 @@ import dev.gamut.base.Text;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.gateway.ApiException;
+import dev.gamut.gateway.ApiFormats;
 import dev.gamut.model.Limits;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;

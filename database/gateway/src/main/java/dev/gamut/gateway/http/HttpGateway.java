@@ -20,14 +20,15 @@ import dev.gamut.gateway.ApiError;
 import dev.gamut.gateway.CallerAttempt;
 import dev.gamut.gateway.ConsumerLagCache;
 import dev.gamut.gateway.GatewayClient;
+import dev.gamut.gateway.GatewayConfig;
+import dev.gamut.gateway.GatewayHost;
+import dev.gamut.gateway.MetricsExporter;
 import dev.gamut.gateway.RequestMemoryLimiter;
 import dev.gamut.gateway.grpc.LateGrpcService;
 import dev.gamut.gateway.http.Routes.LargeBodies;
 import dev.gamut.iosystem.tls.TlsEndpoint;
 import dev.gamut.model.Limits;
 import dev.gamut.model.Refusal;
-import dev.gamut.server.ServerNode;
-import dev.gamut.server.metrics.PrometheusExporter;
 import dev.gamut.wire.ClientApi;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.netty.channel.ChannelPipeline;
@@ -77,20 +78,21 @@ public final class HttpGateway implements AutoCloseable {
   private final EventLoopGroup workers;
   private final LargeBodies largeBodies = new LargeBodies();
   private final GatewayClient client;
-  private final PrometheusExporter metrics;
+  private final MetricsExporter metrics;
   private final FastPath fastPath;
   private final Probes probes;
   private final ConnectionDrain connections = new ConnectionDrain();
   private final ConnectionLimit limit;
   private final Server server;
 
-  private HttpGateway(ServerNode node) {
-    workers = EventLoopGroups.newEventLoopGroup(node.config().loops());
+  private HttpGateway(GatewayHost node) {
+    GatewayConfig config = node.gatewayConfig();
+    workers = EventLoopGroups.newEventLoopGroup(config.workers());
     client = GatewayClient.open(node, ClientApi.GATEWAY, workers);
     client.onBreakerChange(node::breakerChanged);
     RequestMemoryLimiter gate = node.gatewayMemory();
     ConsumerLagCache consumerLag = new ConsumerLagCache(client, node::catalog);
-    metrics = new PrometheusExporter(node, gate, consumerLag);
+    metrics = node.openMetrics(consumerLag);
     TlsEndpoint endpoint = node.tls();
     HttpTls tls = endpoint == null ? null : new HttpTls(endpoint);
     LostNodeFilter lost = new LostNodeFilter(node::isLost);
@@ -98,9 +100,10 @@ public final class HttpGateway implements AutoCloseable {
         new FastPath.Filters(
             lost,
             tls == null ? null : new SignIn(node::access, node::mayLackUsers, lost, tls),
-            new WebPageFilter(node.config()),
+            new WebPageFilter(
+                config.allowedOrigins(), config.hosts(), config.listenAddress(config.httpPort())),
             new RequestsAfterPause(workers));
-    limit = new ConnectionLimit(node.fileDescriptors().http());
+    limit = new ConnectionLimit(config.httpConnectionsMax());
     ServerBuilder builder = builder(node, workers, filters, tls).decorator(limit);
     Routes routes = new Routes(client, gate, largeBodies);
     routes.install(builder, new NodeRoutes(metrics).endpoints());
@@ -131,7 +134,7 @@ public final class HttpGateway implements AutoCloseable {
   }
 
   /// Blocks until the port is open.
-  public static HttpGateway open(ServerNode node) throws IOException {
+  public static HttpGateway open(GatewayHost node) throws IOException {
     HttpGateway gateway = new HttpGateway(node);
     try {
       gateway.server.start().join();
@@ -140,7 +143,7 @@ public final class HttpGateway implements AutoCloseable {
       BindException failure =
           new BindException(
               "cannot open HTTP port "
-                  + node.config().self().httpPort()
+                  + node.gatewayConfig().httpPort()
                   + ": it may be in use. Choose another with --port");
       failure.initCause(e);
       throw failure;
@@ -151,11 +154,12 @@ public final class HttpGateway implements AutoCloseable {
   /// The registry of each server is its own: one that two share warns of every meter that both
   /// have.
   private static ServerBuilder builder(
-      ServerNode node, EventLoopGroup workers, FastPath.Filters filters, @Nullable HttpTls tls) {
+      GatewayHost node, EventLoopGroup workers, FastPath.Filters filters, @Nullable HttpTls tls) {
+    GatewayConfig config = node.gatewayConfig();
     ServerBuilder builder =
         Server.builder()
             .workerGroup(workers, false)
-            .maxNumConnections(node.fileDescriptors().http())
+            .maxNumConnections(config.httpConnectionsMax())
             .maxRequestLength(BODY_MAX)
             .http1MaxInitialLineLength(FIRST_LINE_MAX)
             .http1MaxHeaderSize(FIRST_LINE_MAX)
@@ -172,14 +176,14 @@ public final class HttpGateway implements AutoCloseable {
             .decorator(filters.webPages().decorator())
             .decorator(filters.pauses())
             .decorator(new CallerAttempt());
-    HttpTls.open(builder, node.config().listenAddress(node.config().self().httpPort()), tls);
+    HttpTls.open(builder, config.listenAddress(config.httpPort()), tls);
     return builder;
   }
 
   private static void install(
       ServerBuilder builder,
       Routes routes,
-      ServerNode node,
+      GatewayHost node,
       ConsumerLagCache consumerLag,
       PeerHistory history) {
     routes.install(builder, new ItemRoutes(routes).endpoints());

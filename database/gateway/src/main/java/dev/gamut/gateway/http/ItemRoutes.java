@@ -1,6 +1,5 @@
 package dev.gamut.gateway.http;
 
-import dev.gamut.gateway.ApiFormats;
 import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpMethod;
@@ -9,6 +8,7 @@ import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.common.ResponseHeadersBuilder;
+import dev.gamut.backup.item.ItemFormat;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
 import dev.gamut.base.Version;
@@ -170,7 +170,7 @@ final class ItemRoutes {
     if (!exchange.isWanted(version.token())) {
       return JsonResponses.error(ApiError.rejected(version));
     }
-    boolean isDocument = ApiFormats.isDocument(value);
+    boolean isDocument = ItemFormat.API.isDocument(value);
     boolean isKnown = exchange.isKnown(version.token());
     ResponseHeadersBuilder headers =
         ResponseHeaders.builder(isKnown ? HttpStatus.NOT_MODIFIED : HttpStatus.OK)
@@ -180,7 +180,7 @@ final class ItemRoutes {
       headers.set(Exchange.CONTEXT, Context.of(item).token());
     }
     if (item.single().deadlineMillis() != Long.MAX_VALUE) {
-      headers.set(Exchange.EXPIRES, JsonResponses.expires(item.single()));
+      headers.set(Exchange.EXPIRES, ItemFormat.expires(item.single()));
     }
     return isKnown
         ? HttpResponse.of(headers.build())

@@ -1,9 +1,9 @@
 package dev.gamut.gateway.http;
 
-import dev.gamut.gateway.ApiFormats;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
 import dev.gamut.gateway.ApiException;
+import dev.gamut.gateway.ApiFormats;
 import dev.gamut.model.Condition;
 import dev.gamut.model.JsonSyntax;
 import dev.gamut.model.Key;

@@ -1,6 +1,5 @@
 package dev.gamut.gateway.http;
 
-import dev.gamut.gateway.ApiFormats;
 import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpRequest;
@@ -8,24 +7,21 @@ import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.ResponseHeaders;
+import dev.gamut.backup.item.ItemFormat;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Version;
 import dev.gamut.gateway.ApiError;
 import dev.gamut.gateway.grpc.GrpcErrors;
-import dev.gamut.model.Context;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
-import dev.gamut.model.Value;
 import java.io.ByteArrayOutputStream;
-import java.time.Instant;
-import java.util.Base64;
-import java.util.Optional;
+import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.json.JsonMapper;
 
-/// The answers of the HTTP interface, in JSON.
+/// Writes the JSON responses of the HTTP API.
 final class JsonResponses {
   static final JsonMapper JSON = new JsonMapper();
 
@@ -148,62 +144,36 @@ final class JsonResponses {
   }
 
   static void write(JsonGenerator json, Key key) {
-    writeText(json, "key", key.partitionKey());
-    if (!key.sortKey().isEmpty()) {
-      writeText(json, "sort", key.sortKey());
-    }
+    ItemFormat.API.writeKey(new GeneratorSink(json), key);
+  }
+
+  static void write(JsonGenerator json, Item item) {
+    ItemFormat.API.writeItem(new GeneratorSink(json), item, false);
+  }
+
+  static void write(JsonGenerator json, Item.Sibling sibling) {
+    ItemFormat.API.writeSibling(new GeneratorSink(json), sibling, false);
   }
 
   static void writeText(JsonGenerator json, String name, Bytes bytes) {
-    Optional<String> text = ApiFormats.text(bytes);
-    if (text.isPresent()) {
-      json.writeStringProperty(name, text.get());
-    } else {
-      json.writeStringProperty(name + "Base64", base64(bytes));
-    }
+    ItemFormat.API.writeBytes(new GeneratorSink(json), name, bytes);
   }
 
-  private static String base64(Bytes bytes) {
-    return Base64.getEncoder().encodeToString(bytes.toByteArray());
-  }
+  private record GeneratorSink(JsonGenerator generator) implements ItemFormat.Sink {
+    @Override
+    public void string(String name, String value) {
+      generator.writeStringProperty(name, value);
+    }
 
-  /// The version and the value; several values as siblings, each with its own, and then the context
-  /// always, since a write needs it to replace them.
-  static void write(JsonGenerator json, Item item) {
-    boolean isSingle = item.siblings().size() == 1;
-    if (isSingle) {
-      write(json, item.single());
-    } else {
-      list(json, "siblings", item.siblings(), JsonResponses::write);
+    @Override
+    public void json(String name, String json) {
+      generator.writeName(name);
+      generator.writeRawValue(json);
     }
-    if (!isSingle || !item.context().isEmpty()) {
-      json.writeStringProperty("context", Context.of(item).token());
-    }
-  }
 
-  /// When a value that expires is gone.
-  static String expires(Item.Sibling sibling) {
-    return Instant.ofEpochMilli(sibling.deadlineMillis()).toString();
-  }
-
-  /// A document as it is, bytes as text where they are. What an earlier release stored as a
-  /// document though it is none is shown as bytes are: it would make the whole page unreadable.
-  static void write(JsonGenerator json, Item.Sibling sibling) {
-    json.writeStringProperty("version", sibling.version().token());
-    if (sibling.deadlineMillis() != Long.MAX_VALUE) {
-      json.writeStringProperty("expires", expires(sibling));
-    }
-    Value value = sibling.value();
-    if (ApiFormats.isDocument(value)) {
-      json.writeName("document");
-      json.writeRawValue(value.bytes().toUtf8());
-      return;
-    }
-    Optional<String> text = ApiFormats.text(value.bytes());
-    if (text.isPresent()) {
-      json.writeStringProperty("text", text.get());
-    } else {
-      json.writeStringProperty("base64", base64(value.bytes()));
+    @Override
+    public <T> void objects(String name, List<T> elements, BiConsumer<ItemFormat.Sink, T> fields) {
+      list(generator, name, elements, (_, element) -> fields.accept(this, element));
     }
   }
 }

@@ -1,9 +1,10 @@
 package dev.gamut.gateway.http;
 
-import dev.gamut.gateway.ApiFormats;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.util.SafeCloseable;
+import dev.gamut.admin.LostWrites;
+import dev.gamut.admin.LostWrites.Overwrite;
 import dev.gamut.backup.item.LostWrite;
 import dev.gamut.backup.item.LostWrite.Ledger;
 import dev.gamut.backup.item.LostWrite.Restoration;
@@ -15,9 +16,9 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.LossRanges;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
-import dev.gamut.client.core.WriteTerms;
 import dev.gamut.gateway.ApiError;
 import dev.gamut.gateway.ApiException;
+import dev.gamut.gateway.ApiFormats;
 import dev.gamut.gateway.ValueSizes;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
@@ -26,28 +27,26 @@ import dev.gamut.model.Outcome;
 import dev.gamut.model.Refusal;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
-import dev.gamut.wire.Intent;
 import dev.gamut.wire.LossRange;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.JsonNode;
 
-/// What a table has lost to concurrent writes and in failovers, and the way to put it back.
+/// Serves the routes that list and restore lost writes, through [LostWrites].
 final class LedgerRoutes {
   private static final long BODY_MAX = 4L * Limits.KEY_SIZE_MAX;
 
   /// Values of one answer. A value may be large, so the first question is for a few.
   private static final int COUNT_FIRST = 4;
 
-  private static final int COUNT_GROWTH = 4;
   private static final int COUNT_MAX = Limits.BATCH_COUNT_MAX;
 
   private final Routes routes;
@@ -65,30 +64,59 @@ final class LedgerRoutes {
   }
 
   private Endpoint list(String path, Ledger ledger) {
-    return Endpoint.of(HttpMethod.GET, path, exchange -> list(new Search(exchange, ledger)))
+    return Endpoint.of(HttpMethod.GET, path, exchange -> list(new LedgerRequest(exchange, ledger)))
         .withQuery("key", "sort", "encoding", "limit")
         .withHeaders(Exchange.TIMEOUT, Exchange.PRIORITY, Exchange.SESSION)
         .withAnswer(Limits.PAGE_SIZE_MAX);
   }
 
   private Endpoint restore(String path, Ledger ledger) {
-    return Endpoint.of(HttpMethod.POST, path, exchange -> restore(new Search(exchange, ledger)))
+    return Endpoint.of(
+            HttpMethod.POST, path, exchange -> restore(new LedgerRequest(exchange, ledger)))
         .withHeaders(Exchange.TIMEOUT, Exchange.PRIORITY, Exchange.SESSION)
         .withBody(BODY_MAX);
   }
 
-  /// A request about a ledger, with the time that is left for the calls that it takes.
-  private record Search(Exchange exchange, Ledger ledger, long deadlineNanos) {
-    Search(Exchange exchange, Ledger ledger) {
-      this(exchange, ledger, System.nanoTime() + exchange.timeoutNanos());
+  /// A request about a ledger, whose calls share one deadline.
+  private final class LedgerRequest implements LostWrites.Cluster {
+    private final Exchange exchange;
+    private final Ledger ledger;
+    private final long deadlineNanos;
+
+    LedgerRequest(Exchange exchange, Ledger ledger) {
+      this.exchange = exchange;
+      this.ledger = ledger;
+      this.deadlineNanos = System.nanoTime() + exchange.timeoutNanos();
     }
 
-    String table() {
-      return exchange.table();
+    LostWrites lostWrites() {
+      return new LostWrites(this, ledger, exchange.table(), COUNT_FIRST);
     }
 
-    long leftNanos() {
+    @Override
+    public long timeoutNanos() {
       return Math.max(1, deadlineNanos - System.nanoTime());
+    }
+
+    @Override
+    public CompletableFuture<Reply> send(Call call) {
+      return routes.ask(exchange, call).thenApply(this::counted);
+    }
+
+    /// A list counts only its last page, in [LedgerRoutes#withKeys]. A restore counts every page.
+    private Reply counted(Reply reply) {
+      if (reply instanceof Reply.Conflicts && exchange.endpoint().method() == HttpMethod.POST) {
+        exchange.place().answers(reply);
+      }
+      return reply;
+    }
+
+    @Override
+    public RuntimeException failure(Reply reply) {
+      ApiError error = ApiError.of(reply);
+      return error == null
+          ? new IllegalStateException("unexpected reply: " + reply)
+          : new ApiException(error);
     }
   }
 
@@ -103,37 +131,24 @@ final class LedgerRoutes {
     }
   }
 
-  private <R extends Reply> CompletableFuture<R> ask(Search search, Call call, Class<R> kind) {
-    return routes.ask(search.exchange(), call).thenApply(reply -> require(reply, kind));
-  }
-
-  private static <R extends Reply> R require(Reply reply, Class<R> kind) {
-    ApiError error = ApiError.of(reply);
-    if (error != null) {
-      throw new ApiException(error);
-    }
-    return kind.cast(reply);
-  }
-
-  /// The tables whose ledgers are read, newest first. Without any it is the table itself, for which
-  /// the client explains why it has none.
-  private CompletableFuture<List<Table>> sources(Search search) {
-    return ask(search, new Call.GetTable(search.table(), search.leftNanos()), Reply.TableIs.class)
+  /// Returns the tables whose ledgers are read, newest first. If no predecessor has one, that is
+  /// the table itself, for which the client explains why it has none.
+  private static CompletableFuture<List<Table>> sources(LedgerRequest request) {
+    return request
+        .ask(
+            new Call.GetTable(request.exchange.table(), request.timeoutNanos()),
+            Reply.TableIs.class)
         .thenCompose(
             found ->
-                TableCopy.replaced(found.table().spec()) == null
-                    ? CompletableFuture.completedFuture(own(search, found.table()))
-                    : withPredecessors(search, found.table()));
+                request
+                    .lostWrites()
+                    .migratedSources(found.table())
+                    .thenApply(
+                        sources -> sources.isEmpty() ? own(request, found.table()) : sources));
   }
 
-  private CompletableFuture<List<Table>> withPredecessors(Search search, Table table) {
-    return ask(search, new Call.GetCatalog(search.leftNanos()), Reply.CatalogIs.class)
-        .thenApply(found -> search.ledger().sources(found.catalog(), table))
-        .thenApply(sources -> sources.isEmpty() ? own(search, table) : sources);
-  }
-
-  private static List<Table> own(Search search, Table table) {
-    require(table.spec(), search.ledger());
+  private static List<Table> own(LedgerRequest request, Table table) {
+    require(table.spec(), request.ledger);
     return List.of(table);
   }
 
@@ -158,17 +173,21 @@ final class LedgerRoutes {
     }
   }
 
-  private CompletableFuture<HttpResponse> list(Search search) {
-    Exchange exchange = search.exchange();
+  private CompletableFuture<HttpResponse> list(LedgerRequest request) {
+    Exchange exchange = request.exchange;
     Key key = key(exchange);
     int limit = ItemRoutes.limit(exchange, COUNT_MAX);
-    CompletableFuture<List<Table>> sources = sources(search);
+    CompletableFuture<List<Table>> sources = sources(request);
     CompletableFuture<Found> found =
         sources.thenCompose(
             tables ->
-                latest(search, tables.getFirst(), key, Math.min(limit, COUNT_FIRST), limit)
-                    .thenCompose(latest -> withKeys(search, latest))
-                    .thenCompose(latest -> withRanges(search, tables, latest)));
+                request
+                    .lostWrites()
+                    .page(tables.getFirst().name(), key, limit)
+                    .thenApply(
+                        page -> new Found(page.listed(), page.hasMore(), Map.of(), List.of()))
+                    .thenCompose(latest -> withKeys(request, latest))
+                    .thenCompose(latest -> withRanges(request, tables, latest)));
     return routes.answer(
         exchange,
         found,
@@ -176,7 +195,7 @@ final class LedgerRoutes {
         all ->
             JsonResponses.ok(
                 json -> {
-                  if (search.ledger() == Ledger.LOSSES) {
+                  if (request.ledger == Ledger.LOSSES) {
                     writeLosses(json, all, sources.join().getFirst());
                   } else {
                     writeConflicts(json, all, sources.join().getFirst());
@@ -208,25 +227,9 @@ final class LedgerRoutes {
     return null;
   }
 
-  /// Asks for more as long as the values are small: a hundred large ones have no room in a node.
-  private CompletableFuture<Found> latest(
-      Search search, Table source, @Nullable Key key, int count, int limit) {
-    Call call = new Call.GetConflicts(source.name(), key, count, search.leftNanos());
-    return ask(search, call, Reply.Conflicts.class)
-        .thenCompose(
-            told -> {
-              boolean hasMore = told.conflicts().size() >= count;
-              return !hasMore
-                      || count == limit
-                      || ValueSizes.of(told) * COUNT_GROWTH > Limits.PAGE_SIZE_MAX
-                  ? CompletableFuture.completedFuture(new Found(told, hasMore, Map.of(), List.of()))
-                  : latest(search, source, key, Math.min(limit, count * COUNT_GROWTH), limit);
-            });
-  }
-
   /// Reads what the keys have now.
-  private CompletableFuture<Found> withKeys(Search search, Found found) {
-    search.exchange().place().answers(found.told());
+  private CompletableFuture<Found> withKeys(LedgerRequest request, Found found) {
+    request.exchange.place().answers(found.told());
     List<Key> keys =
         List.copyOf(
             new LinkedHashSet<>(
@@ -235,11 +238,11 @@ final class LedgerRoutes {
       return CompletableFuture.completedFuture(found);
     }
     Call.GetMany call =
-        new Call.GetMany(search.table(), keys, ReadTerms.within(search.leftNanos()));
-    try (SafeCloseable _ = search.exchange().context().push()) {
+        new Call.GetMany(request.exchange.table(), keys, ReadTerms.within(request.timeoutNanos()));
+    try (SafeCloseable _ = request.exchange.context().push()) {
       return routes
           .client()
-          .readMany(call, search.exchange().place())
+          .readMany(call, request.exchange.place())
           .thenApply(
               reply -> {
                 Map<Key, Reply> now = new HashMap<>();
@@ -254,10 +257,12 @@ final class LedgerRoutes {
   }
 
   /// Adds what is not listed yet, or never will be.
-  private CompletableFuture<Found> withRanges(Search search, List<Table> tables, Found found) {
-    return search.ledger() == Ledger.CONFLICTS
+  private static CompletableFuture<Found> withRanges(
+      LedgerRequest request, List<Table> tables, Found found) {
+    return request.ledger == Ledger.CONFLICTS
         ? CompletableFuture.completedFuture(found)
-        : ask(search, new Call.GetStatus(search.leftNanos()), Reply.Statuses.class)
+        : request
+            .ask(new Call.GetStatus(request.timeoutNanos()), Reply.Statuses.class)
             .thenApply(
                 told ->
                     new Found(
@@ -329,7 +334,7 @@ final class LedgerRoutes {
   }
 
   /// A lost write that is to be done again.
-  private record Wanted(Key key, Version version, boolean isOverwriting) {
+  private record Wanted(Key key, Version version, Overwrite overwrite) {
     static Wanted read(Exchange exchange) {
       JsonNode body = JsonRequests.object(exchange.body(), 0);
       JsonRequests.allow(
@@ -337,87 +342,50 @@ final class LedgerRoutes {
       return new Wanted(
           JsonRequests.key(body),
           ApiFormats.version(JsonRequests.text(body, "version")),
-          JsonRequests.flag(body, "overwrite"));
+          JsonRequests.flag(body, "overwrite") ? Overwrite.ALWAYS : Overwrite.NEVER);
     }
   }
 
-  private CompletableFuture<HttpResponse> restore(Search search) {
-    search.exchange().refuseOtherParameters();
-    Wanted wanted = Wanted.read(search.exchange());
-    String table = search.table();
-    return sources(search)
+  private CompletableFuture<HttpResponse> restore(LedgerRequest request) {
+    request.exchange.refuseOtherParameters();
+    Wanted wanted = Wanted.read(request.exchange);
+    return sources(request)
         .thenCompose(
             tables ->
-                ask(search, new Call.RecallTable(table, search.leftNanos()), Reply.TableIs.class)
-                    .thenApply(is -> LostWrite.readTerms(is.table().spec(), search.leftNanos()))
-                    .thenCompose(
-                        terms ->
-                            ask(search, new Call.Get(table, wanted.key(), terms), Reply.Read.class))
-                    .thenCompose(
-                        read ->
-                            find(search, tables.getFirst(), wanted, COUNT_FIRST)
-                                .thenCompose(loss -> restore(search, wanted, loss, read))));
+                request
+                    .lostWrites()
+                    .restoreVersion(
+                        tables.getFirst().name(),
+                        wanted.key(),
+                        wanted.version(),
+                        wanted.overwrite(),
+                        found -> notListed(found, wanted.version())))
+        .thenCompose(result -> respond(request.exchange, result));
   }
 
-  /// Looks through the latest first, since all of them may be more than a node has room for.
-  private CompletableFuture<Reply.Conflict> find(
-      Search search, Table source, Wanted wanted, int count) {
-    Call call = new Call.GetConflicts(source.name(), wanted.key(), count, search.leftNanos());
-    return ask(search, call, Reply.Conflicts.class)
-        .thenCompose(
-            told -> {
-              search.exchange().place().answers(told);
-              for (Reply.Conflict loss : told.conflicts()) {
-                if (loss.lost().version().equals(wanted.version())) {
-                  return CompletableFuture.completedFuture(loss);
-                }
-              }
-              if (told.conflicts().size() >= count) {
-                return find(search, source, wanted, count * COUNT_GROWTH);
-              }
-              throw notListed(told, wanted.version());
-            });
-  }
-
-  private static ApiException notListed(Reply.Conflicts told, Version version) {
-    if (told.silent().isEmpty()) {
+  private static ApiException notListed(LostWrites.Search found, Version version) {
+    if (found.silent().isEmpty()) {
       return ApiException.of(
           Refusal.NOT_FOUND, "no write of this key with version %s is listed", version.token());
     }
     return ApiException.of(
         Refusal.UNAVAILABLE,
         "%s did not respond and may have a record of the write with version %s",
-        told.silent().getFirst().node(),
+        found.silent().getFirst().node(),
         version.token());
   }
 
-  private CompletableFuture<HttpResponse> write(
-      Search search, Restoration.Write write, TableSpec table) {
-    WriteTerms terms = WriteTerms.within(search.leftNanos()).withIntent(Intent.INTERNAL);
-    return routes.answer(
-        search.exchange(),
-        write.call(table, terms),
-        Reply.Written.class,
-        written ->
-            written.outcome() instanceof Outcome.Applied(Version version)
-                ? JsonResponses.written(version, "")
-                : Routes.unexpected(written));
-  }
-
-  /// Looks up the table after the key was read, because a conversion may have ended meanwhile.
-  private CompletableFuture<HttpResponse> restore(
-      Search search, Wanted wanted, Reply.Conflict loss, Reply.Read found) {
-    return ask(
-            search, new Call.RecallTable(search.table(), search.leftNanos()), Reply.TableIs.class)
-        .thenCompose(current -> restore(search, wanted, loss, found, current.table()));
-  }
-
-  private CompletableFuture<HttpResponse> restore(
-      Search search, Wanted wanted, Reply.Conflict loss, Reply.Read found, Table table) {
-    long now = System.currentTimeMillis();
-    LostWrite lost = LostWrite.of(search.ledger(), loss, table);
-    return switch (lost.restorationAfter(found, wanted.isOverwriting(), now)) {
-      case Restoration.Write write -> write(search, write, table.spec());
+  private CompletableFuture<HttpResponse> respond(Exchange exchange, LostWrites.Result result) {
+    return switch (result.decision()) {
+      case Restoration.Write _ ->
+          routes.answer(
+              exchange,
+              CompletableFuture.completedFuture(Objects.requireNonNull(result.reply())),
+              Reply.Written.class,
+              written ->
+                  written.outcome() instanceof Outcome.Applied(Version version)
+                      ? JsonResponses.written(version, "")
+                      : Routes.unexpected(written));
       case Restoration.Needless _ ->
           CompletableFuture.completedFuture(
               JsonResponses.ok(

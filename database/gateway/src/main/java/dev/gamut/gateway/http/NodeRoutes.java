@@ -5,9 +5,9 @@ import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
+import dev.gamut.gateway.MetricsExporter;
 import dev.gamut.model.TableOption;
 import dev.gamut.model.TableOptions;
-import dev.gamut.server.metrics.PrometheusExporter;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -23,9 +23,9 @@ final class NodeRoutes {
   /// More than the page of a node with a thousand tables.
   private static final long BYTES_HELD = 1 << 20;
 
-  private final PrometheusExporter metrics;
+  private final MetricsExporter metrics;
 
-  NodeRoutes(PrometheusExporter metrics) {
+  NodeRoutes(MetricsExporter metrics) {
     this.metrics = metrics;
   }
 

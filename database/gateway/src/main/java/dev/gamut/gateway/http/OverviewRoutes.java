@@ -21,12 +21,12 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.gateway.ApiError;
 import dev.gamut.gateway.ConsumerLagCache;
 import dev.gamut.gateway.GatewayClient.Principal;
+import dev.gamut.gateway.GatewayHost;
 import dev.gamut.gateway.http.NodeStatuses.Told;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Refusal;
 import dev.gamut.model.User;
 import dev.gamut.node.request.Access;
-import dev.gamut.server.ServerNode;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -48,7 +48,7 @@ final class OverviewRoutes {
   private static final int SLOW_LISTED_MAX = 100;
 
   private final Routes routes;
-  private final ServerNode node;
+  private final GatewayHost node;
   private final NodeStatuses statuses;
   private final ConsumerLagCache consumerLag;
   private final PeerHistory history;
@@ -57,13 +57,14 @@ final class OverviewRoutes {
   private final String dataOption;
 
   OverviewRoutes(
-      Routes routes, ServerNode node, ConsumerLagCache consumerLag, PeerHistory history) {
+      Routes routes, GatewayHost node, ConsumerLagCache consumerLag, PeerHistory history) {
     this.history = history;
     this.routes = routes;
     this.consumerLag = consumerLag;
     this.node = node;
     dataOption =
-        ClusterOption.ofNode(node.config().dataDirectory(), node.config().self().frameAddress());
+        ClusterOption.ofNode(
+            node.gatewayConfig().dataDirectory(), node.gatewayConfig().frameAddress());
     statuses =
         new NodeStatuses(() -> routes.client().askForNode(new Call.GetStatus(PATIENCE_NANOS)));
   }
@@ -195,7 +196,7 @@ final class OverviewRoutes {
     if (catalog != null) {
       fields.put("cluster", ObservedCluster.nameOf(catalog));
     }
-    fields.put("node", node.config().nodeId().toString());
+    fields.put("node", node.gatewayConfig().nodeId().toString());
     fields.put("time", now.toString());
     fields.put("user", principal.equals(Access.ADMINISTRATOR) ? "" : principal);
     fields.put("isAdministrator", access.mayAdministerCluster(principal));
@@ -204,7 +205,7 @@ final class OverviewRoutes {
         access.isOpen() && catalog != null ? OpenCluster.warnings(catalog.members()) : List.of());
     ObservedCluster facts = facts(principal, catalog, told, consumers);
     Set<String> cuts = node.links().cutSites();
-    String site = node.config().self().site();
+    String site = node.gatewayConfig().site();
     ClusterHealth health =
         ClusterHealth.of(facts, dataOption)
             .with(cuts.stream().map(other -> new Cut(site, other, dataOption)).toList());

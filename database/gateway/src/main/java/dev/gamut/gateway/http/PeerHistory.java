@@ -1,8 +1,8 @@
 package dev.gamut.gateway.http;
 
 import dev.gamut.base.NodeId;
+import dev.gamut.gateway.GatewayHost;
 import dev.gamut.model.Member;
-import dev.gamut.server.ServerNode;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
@@ -38,7 +38,7 @@ final class PeerHistory {
   }
 
   /// Returns a history that is updated until the executor is shut down.
-  static PeerHistory of(ServerNode node, ScheduledExecutorService executor) {
+  static PeerHistory of(GatewayHost node, ScheduledExecutorService executor) {
     PeerHistory history = new PeerHistory();
     var _ =
         executor.scheduleWithFixedDelay(
@@ -46,11 +46,11 @@ final class PeerHistory {
     return history;
   }
 
-  private static Map<NodeId, Boolean> connections(ServerNode node) {
+  private static Map<NodeId, Boolean> connections(GatewayHost node) {
     Set<String> cutSites = node.links().cutSites();
     Map<NodeId, Boolean> connections = new LinkedHashMap<>();
     for (Member member : node.catalog().members()) {
-      if (!member.id().equals(node.config().nodeId())) {
+      if (!member.id().equals(node.gatewayConfig().nodeId())) {
         connections.put(
             member.id(), node.isConnectedTo(member.id()) && !cutSites.contains(member.site()));
       }

@@ -1,12 +1,12 @@
 package dev.gamut.gateway.http;
 
-import dev.gamut.gateway.ApiFormats;
 import dev.gamut.base.Dot;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.Text;
 import dev.gamut.base.Version;
 import dev.gamut.gateway.ApiException;
+import dev.gamut.gateway.ApiFormats;
 import dev.gamut.model.Condition;
 import java.util.ArrayList;
 import java.util.List;

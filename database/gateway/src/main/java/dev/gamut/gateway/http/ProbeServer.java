@@ -3,8 +3,6 @@ package dev.gamut.gateway.http;
 import dev.gamut.gateway.ApiError;
 import dev.gamut.iosystem.tls.TlsEndpoint;
 import dev.gamut.model.Refusal;
-import dev.gamut.server.config.NodeConfig;
-import dev.gamut.server.config.TlsConfig;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -33,6 +31,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -58,23 +57,21 @@ public final class ProbeServer implements AutoCloseable {
     this.mode = mode;
   }
 
-  /// Opens the HTTP port of a configuration.
+  /// Blocks until the port is open.
   ///
+  /// @param tls null if the node's connections are not encrypted
   /// @param mode what the readiness check reports
-  public static ProbeServer open(NodeConfig config, String mode) throws IOException {
-    TlsConfig tls = config.tls();
-    ProbeServer server =
-        new ProbeServer(
-            tls == null ? null : TlsEndpoint.ofUnidentifiedNode(tls.folder(), tls.acceptPlain()),
-            mode);
-    int port = config.self().httpPort();
+  public static ProbeServer open(InetSocketAddress address, @Nullable TlsEndpoint tls, String mode)
+      throws IOException {
+    ProbeServer server = new ProbeServer(tls, mode);
+    int port = address.getPort();
     ChannelFuture bound =
         new ServerBootstrap()
             .group(server.loop)
             .channel(NioServerSocketChannel.class)
             .option(ChannelOption.SO_REUSEADDR, true)
             .childHandler(server.new Initializer())
-            .bind(config.listenAddress(port))
+            .bind(address)
             .awaitUninterruptibly();
     if (!bound.isSuccess()) {
       server.close();

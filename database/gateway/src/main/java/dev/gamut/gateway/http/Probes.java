@@ -4,9 +4,8 @@ import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.server.ServerBuilder;
+import dev.gamut.gateway.GatewayHost;
 import dev.gamut.node.request.Mode;
-import dev.gamut.server.DrainWatcher;
-import dev.gamut.server.ServerNode;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -30,14 +29,14 @@ final class Probes {
 
   static final String LIVE_BODY = "{\"live\":true}";
 
-  private final ServerNode node;
+  private final GatewayHost node;
   private final @Nullable DiskProbe disk;
   private final Rollout rollout;
   private final CatchUpLatch caughtUp = new CatchUpLatch();
   private volatile boolean isStopping;
   private volatile boolean hasReachedQuorum;
 
-  Probes(ServerNode node) {
+  Probes(GatewayHost node) {
     this.node = node;
     Path directory = node.directory();
     this.disk = directory == null ? null : new DiskProbe(directory);
@@ -73,7 +72,7 @@ final class Probes {
       // A rebuild cannot finish in isolation, and must not make the other tables unavailable.
       return isReadyInIsolation().thenApply(isReady -> isReady ? ISOLATED : mode);
     }
-    if (serves(mode) && DrainWatcher.isDrained(node)) {
+    if (serves(mode) && node.isDrained()) {
       return CompletableFuture.completedFuture("drained");
     }
     if (caughtUp.isOpen() || !serves(mode)) {
@@ -85,8 +84,8 @@ final class Probes {
   }
 
   private CompletableFuture<Boolean> isReadyInIsolation() {
-    return node.metrics()
-        .thenApply(metrics -> IsolatedReadiness.isReady(metrics.node()) && !rollout.isPending());
+    return node.nodeMetrics()
+        .thenApply(metrics -> IsolatedReadiness.isReady(metrics) && !rollout.isPending());
   }
 
   private CompletableFuture<String> checkCatchUp(String mode) {
@@ -104,10 +103,10 @@ final class Probes {
       return CompletableFuture.completedFuture(false);
     }
     var _ = rollout.complete();
-    return node.metrics()
+    return node.nodeMetrics()
         .thenApply(
             metrics -> {
-              caughtUp.observe(metrics.node(), System.nanoTime());
+              caughtUp.observe(metrics, System.nanoTime());
               return caughtUp.isOpen();
             });
   }

@@ -1,6 +1,6 @@
 package dev.gamut.gateway.http;
 
-import static dev.gamut.server.log.EventLog.AUDIT_LOG;
+import static dev.gamut.gateway.AuditLog.AUDIT_LOG;
 
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpRequest;

@@ -1,6 +1,5 @@
 package dev.gamut.gateway.http;
 
-import dev.gamut.gateway.AllowedOrigins;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.HttpResponse;
@@ -11,10 +10,11 @@ import com.linecorp.armeria.server.ServiceRequestContext;
 import com.linecorp.armeria.server.SimpleDecoratingHttpService;
 import com.linecorp.armeria.server.cors.CorsService;
 import dev.gamut.base.Text;
+import dev.gamut.gateway.AllowedOrigins;
 import dev.gamut.gateway.ApiError;
 import dev.gamut.gateway.ReceiptHeader;
 import dev.gamut.model.Refusal;
-import dev.gamut.server.config.NodeConfig;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
@@ -70,12 +70,12 @@ final class WebPageFilter {
   /// Saves matching patterns for each request: most requests specify the same authority.
   private volatile @Nullable String lastOwnAuthority;
 
-  WebPageFilter(NodeConfig config) {
-    allowed = config.allowedOrigins();
-    hosts =
-        config.members().stream().map(member -> member.host().toLowerCase(Locale.ROOT)).toList();
-    // A host that is not known cannot be listened on either.
-    var address = config.listenAddress(config.self().httpPort());
+  /// @param hosts the host names or addresses of the cluster's nodes
+  /// @param address where the HTTP port is bound
+  WebPageFilter(AllowedOrigins allowed, List<String> hosts, InetSocketAddress address) {
+    this.allowed = allowed;
+    this.hosts = hosts.stream().map(host -> host.toLowerCase(Locale.ROOT)).toList();
+    // The port cannot be bound to an unresolved host either.
     isLoopback = !address.isUnresolved() && address.getAddress().isLoopbackAddress();
   }
 

@@ -2,11 +2,11 @@ package dev.gamut.gateway.redis;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.LogLine;
+import dev.gamut.gateway.GatewayHost;
 import dev.gamut.iosystem.loop.Transport;
 import dev.gamut.iosystem.tls.TlsEndpoint;
 import dev.gamut.node.request.Access;
 import dev.gamut.redis.protocol.RedisError;
-import dev.gamut.server.ServerNode;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -56,7 +56,7 @@ public final class RedisGateway implements AutoCloseable {
   private static final long CLOSE_SECONDS_MAX = 10;
   private static final long TOKEN_CHECK_MILLIS = 100;
 
-  private final ServerNode server;
+  private final GatewayHost server;
   private final EventLoopGroup loops;
   private final Map<EventExecutor, RedisNode> nodes = new LinkedHashMap<>();
   private final ChannelGroup channels;
@@ -65,28 +65,28 @@ public final class RedisGateway implements AutoCloseable {
   private final int connectionsMax;
   private volatile boolean isDraining;
 
-  private RedisGateway(ServerNode node, @Nullable RedisConfig config) {
+  private RedisGateway(GatewayHost node, @Nullable RedisConfig config, RedisCounters counters) {
     this.server = node;
     this.loops =
         new MultiThreadIoEventLoopGroup(
-            config == null ? 1 : node.config().loops(),
+            config == null ? 1 : node.gatewayConfig().workers(),
             new DefaultThreadFactory("redis", true),
             Transport.preferred().ioHandlerFactory());
     this.channels = new DefaultChannelGroup(loops.next(), true);
-    this.shared = new RedisShared(node, config, loops.next());
+    this.shared = new RedisShared(node, config, counters, loops.next());
     if (config != null) {
       loops.forEach(loop -> nodes.put(loop, new RedisNode(node, config, shared, (EventLoop) loop)));
     }
     this.tls = node.tls();
-    this.connectionsMax = node.fileDescriptors().redis();
+    this.connectionsMax = node.gatewayConfig().redisConnectionsMax();
   }
 
   /// Blocks until the port is open.
   ///
   /// @param config null to open no port
-  public static RedisGateway open(ServerNode node, @Nullable RedisConfig config)
-      throws IOException {
-    RedisGateway gateway = new RedisGateway(node, config);
+  public static RedisGateway open(
+      GatewayHost node, @Nullable RedisConfig config, RedisCounters counters) throws IOException {
+    RedisGateway gateway = new RedisGateway(node, config, counters);
     gateway.shared.host.start(gateway.shared.service);
     if (config == null) {
       return gateway;
@@ -106,7 +106,7 @@ public final class RedisGateway implements AutoCloseable {
                     gateway.accept(channel);
                   }
                 })
-            .bind(node.config().listenAddress(config.port()))
+            .bind(node.gatewayConfig().listenAddress(config.port()))
             .awaitUninterruptibly();
     if (!bound.isSuccess()) {
       gateway.close();

@@ -1,18 +1,18 @@
 package dev.gamut.gateway.redis;
 
+import dev.gamut.gateway.GatewayHost;
 import dev.gamut.node.request.Access;
-import dev.gamut.server.ServerNode;
 import io.netty.channel.EventLoop;
 
 /// The node as the Redis connections of one event loop see it. Confined to that loop.
 final class RedisNode {
-  private final ServerNode node;
+  private final GatewayHost node;
   private final RedisConfig config;
   final RedisShared shared;
   final Tables tables;
   final KeyEstimates keyEstimates;
 
-  RedisNode(ServerNode node, RedisConfig config, RedisShared shared, EventLoop loop) {
+  RedisNode(GatewayHost node, RedisConfig config, RedisShared shared, EventLoop loop) {
     this.shared = shared;
     this.node = node;
     this.config = config;
@@ -28,7 +28,7 @@ final class RedisNode {
     return node.access();
   }
 
-  /// See [ServerNode#mayLackUsers].
+  /// See [GatewayHost#mayLackUsers].
   boolean mayLackUsers() {
     return node.mayLackUsers();
   }

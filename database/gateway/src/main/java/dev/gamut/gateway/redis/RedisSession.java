@@ -1,6 +1,6 @@
 package dev.gamut.gateway.redis;
 
-import static dev.gamut.server.log.EventLog.AUDIT_LOG;
+import static dev.gamut.gateway.AuditLog.AUDIT_LOG;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.LogLine;

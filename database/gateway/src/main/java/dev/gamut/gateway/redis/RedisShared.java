@@ -2,12 +2,12 @@ package dev.gamut.gateway.redis;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.RepeatFilter;
+import dev.gamut.gateway.GatewayConfig;
+import dev.gamut.gateway.GatewayHost;
 import dev.gamut.gateway.RequestMemoryLimiter;
 import dev.gamut.redis.Tuning;
 import dev.gamut.redis.cluster.RedisService;
 import dev.gamut.redis.command.CommandTable;
-import dev.gamut.server.ServerNode;
-import dev.gamut.server.config.MemoryPlan;
 import io.netty.channel.EventLoop;
 import java.util.Collection;
 import java.util.Collections;
@@ -48,12 +48,13 @@ final class RedisShared {
 
   /// @param config null if the node has no Redis port
   /// @param loop on which the service runs
-  RedisShared(ServerNode node, @Nullable RedisConfig config, EventLoop loop) {
+  RedisShared(
+      GatewayHost node, @Nullable RedisConfig config, RedisCounters counters, EventLoop loop) {
     this.memory = node.gatewayMemory();
-    this.counters = node.redisCounters();
+    this.counters = counters;
     this.host = new ServerRedisHost(node, loop);
-    MemoryPlan plan = MemoryPlan.of(node.config());
-    this.tuning = Tuning.of(plan.heapBytes(), plan.redisCacheBytes());
+    GatewayConfig limits = node.gatewayConfig();
+    this.tuning = Tuning.of(limits.heapBytes(), limits.redisCacheBytes());
     this.service =
         new RedisService(
             host,

@@ -10,6 +10,7 @@ import dev.gamut.base.RepeatFilter;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.gateway.GatewayClient;
+import dev.gamut.gateway.GatewayHost;
 import dev.gamut.io.Loop;
 import dev.gamut.io.Network;
 import dev.gamut.io.ThreadSteps;
@@ -24,7 +25,6 @@ import dev.gamut.redis.RedisHost;
 import dev.gamut.redis.cluster.RedisService;
 import dev.gamut.redis.data.KeyClock;
 import dev.gamut.redis.data.Meter;
-import dev.gamut.server.ServerNode;
 import dev.gamut.wire.ClientApi;
 import dev.gamut.world.Steps;
 import io.netty.channel.EventLoop;
@@ -51,7 +51,7 @@ final class ServerRedisHost implements RedisHost, Meter, AutoCloseable {
   private static final long STARTING_POLL_MILLIS = 20;
   private static final long POLL_MILLIS = 500;
 
-  private final ServerNode node;
+  private final GatewayHost node;
 
   /// As of the last [#findLeader] for each partition.
   private final Set<PartitionId> needingFullDisk = ConcurrentHashMap.newKeySet();
@@ -69,12 +69,12 @@ final class ServerRedisHost implements RedisHost, Meter, AutoCloseable {
 
   private volatile Mode mode = Mode.RECOVERING;
 
-  /// See [ServerNode#stampLeadMillis].
+  /// See [GatewayHost#stampLeadMillis].
   private volatile long stampLeadMillis;
 
   private volatile boolean isClosed;
 
-  ServerRedisHost(ServerNode node, EventLoop eventLoop) {
+  ServerRedisHost(GatewayHost node, EventLoop eventLoop) {
     this.node = node;
     this.eventLoop = eventLoop;
     this.loop = NettyLoop.sharing(eventLoop, "redis", new RealClock(0), node.fatalHandler());
@@ -141,7 +141,7 @@ final class ServerRedisHost implements RedisHost, Meter, AutoCloseable {
 
   @Override
   public NodeId self() {
-    return node.config().nodeId();
+    return node.gatewayConfig().nodeId();
   }
 
   @Override

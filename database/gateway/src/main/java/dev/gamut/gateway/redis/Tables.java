@@ -4,6 +4,7 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.gateway.ApiError;
 import dev.gamut.gateway.GatewayClient;
+import dev.gamut.gateway.GatewayHost;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
@@ -16,7 +17,6 @@ import dev.gamut.redis.data.Keyspace;
 import dev.gamut.redis.optimistic.TableClient;
 import dev.gamut.redis.protocol.RedisError;
 import dev.gamut.redis.protocol.Resp;
-import dev.gamut.server.ServerNode;
 import dev.gamut.wire.ClientApi;
 import dev.gamut.wire.RequestRules;
 import io.netty.channel.EventLoop;
@@ -34,7 +34,7 @@ final class Tables implements TableClient, AutoCloseable {
 
   private static final int PAUSE_NANOS = 300_000;
 
-  private final ServerNode node;
+  private final GatewayHost node;
   private final RedisShared shared;
   private final EventLoop loop;
 
@@ -43,7 +43,7 @@ final class Tables implements TableClient, AutoCloseable {
 
   private boolean isClosed;
 
-  Tables(ServerNode node, RedisShared shared, EventLoop loop) {
+  Tables(GatewayHost node, RedisShared shared, EventLoop loop) {
     this.shared = shared;
     this.node = node;
     this.loop = loop;

@@ -2,10 +2,10 @@ package dev.gamut.server.config;
 
 import static dev.gamut.base.Invariant.require;
 
-import dev.gamut.gateway.redis.RedisConfig;
-import dev.gamut.gateway.AllowedOrigins;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
+import dev.gamut.gateway.AllowedOrigins;
+import dev.gamut.gateway.redis.RedisConfig;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

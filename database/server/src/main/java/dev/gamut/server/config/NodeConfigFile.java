@@ -1,9 +1,9 @@
 package dev.gamut.server.config;
 
-import dev.gamut.gateway.redis.RedisConfig;
-import dev.gamut.gateway.AllowedOrigins;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
+import dev.gamut.gateway.AllowedOrigins;
+import dev.gamut.gateway.redis.RedisConfig;
 import dev.gamut.iosystem.disk.DurableFile;
 import java.io.IOException;
 import java.nio.file.Path;

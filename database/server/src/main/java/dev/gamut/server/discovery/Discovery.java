@@ -1,12 +1,12 @@
 package dev.gamut.server.discovery;
 
 import dev.gamut.base.LogLine;
-import dev.gamut.gateway.http.ProbeServer;
 import dev.gamut.iosystem.loop.FatalHandler;
 import dev.gamut.iosystem.network.UninitializedPort;
 import dev.gamut.iosystem.network.UninitializedPort.Probe;
 import dev.gamut.iosystem.network.UninitializedPort.State;
 import dev.gamut.iosystem.tls.TlsEndpoint;
+import dev.gamut.server.ProbePort;
 import dev.gamut.server.config.ConfigException;
 import dev.gamut.server.config.MemberAddress;
 import dev.gamut.server.config.NodeConfig;
@@ -120,7 +120,7 @@ public final class Discovery {
   }
 
   private Identity fromSeeds(FatalHandler fatal) throws IOException, InterruptedException {
-    try (var _ = ProbeServer.open(settings, "discovering");
+    try (var _ = ProbePort.open(settings, "discovering");
         var port = openPort(fatal)) {
       Identity found = poll(port);
       while (found == null) {

@@ -6,6 +6,7 @@ import dev.gamut.admin.Consumers;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Release;
 import dev.gamut.gateway.ConsumerLagCache;
+import dev.gamut.gateway.MetricsExporter;
 import dev.gamut.gateway.RequestMemoryLimiter;
 import dev.gamut.gateway.redis.RedisCounters;
 import dev.gamut.iosystem.loop.TrafficCounters;
@@ -49,7 +50,7 @@ import org.jspecify.annotations.Nullable;
 /// A node's metrics for Prometheus. What the node counts it counts in plain fields of its loops,
 /// which are asked at every scrape; nothing is registered, and nothing is kept between scrapes.
 /// What the JVM and the process tell comes from Micrometer.
-public final class PrometheusExporter implements AutoCloseable {
+public final class PrometheusExporter implements MetricsExporter {
   private final ServerNode node;
   private final RequestMemoryLimiter gate;
   private final ConsumerLagCache consumerLag;
@@ -72,11 +73,7 @@ public final class PrometheusExporter implements AutoCloseable {
     collections.bindTo(process);
   }
 
-  /// A scrape as it is sent.
-  public record Page(String contentType, Bytes content) {}
-
-  /// @param accept the header of that name, by which the format is chosen; null for none
-  /// @param executor does what may take a moment: the JVM's figures, and the text
+  @Override
   public CompletableFuture<Page> scrape(@Nullable String accept, Executor executor) {
     return node.metrics()
         .thenCombineAsync(

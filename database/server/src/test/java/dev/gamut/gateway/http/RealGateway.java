@@ -1,7 +1,7 @@
 package dev.gamut.gateway.http;
 
-import dev.gamut.gateway.AllowedOrigins;
 import dev.gamut.base.NodeId;
+import dev.gamut.gateway.AllowedOrigins;
 import dev.gamut.iosystem.network.SiteLinks;
 import dev.gamut.replication.leaderless.merkle.ConsistencyCheckConfig;
 import dev.gamut.replication.raft.message.RaftConfig;

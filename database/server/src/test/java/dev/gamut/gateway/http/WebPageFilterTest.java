@@ -4,15 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.gateway.AllowedOrigins;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.common.RequestHeadersBuilder;
 import com.linecorp.armeria.server.ServiceConfig;
-import dev.gamut.base.NodeId;
+import dev.gamut.gateway.AllowedOrigins;
 import dev.gamut.gateway.http.RealGateway.Sent;
-import dev.gamut.server.config.MemberAddress;
-import dev.gamut.server.config.NodeConfig;
+import java.net.InetSocketAddress;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,18 +25,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 final class WebPageFilterTest {
   private static WebPageFilter filter(String host) {
-    MemberAddress member = new MemberAddress(new NodeId(1), host, 7400, 7401);
     return new WebPageFilter(
-        new NodeConfig(
-            7,
-            member.id(),
-            List.of(member, new MemberAddress(new NodeId(2), "DB2", 7402, 7403)),
-            Path.of("data"),
-            1,
-            128,
-            null,
-            new AllowedOrigins(List.of("https://app.example.com", "http://my_app:3000")),
-            null));
+        new AllowedOrigins(List.of("https://app.example.com", "http://my_app:3000")),
+        List.of(host, "DB2"),
+        new InetSocketAddress(host, 7401));
   }
 
   /// What a node on loopback takes, and one that others reach.

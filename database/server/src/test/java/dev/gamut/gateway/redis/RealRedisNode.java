@@ -57,7 +57,7 @@ record RealRedisNode(ServerNode node, RedisGateway redis, int port, Gamut gamut)
                 }));
     // There is no HTTP here, so its port is free.
     RedisConfig wanted = new RedisConfig(member.httpPort(), List.of("redis", "cache", "carts"));
-    RedisGateway redis = RedisGateway.open(node, wanted);
+    RedisGateway redis = RedisGateway.open(node, wanted, node.redisCounters());
     while (!node.mode().equals("serving")) {
       LockSupport.parkNanos(1_000_000);
     }

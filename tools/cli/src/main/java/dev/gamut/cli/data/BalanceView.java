@@ -11,6 +11,7 @@ import dev.gamut.model.Member;
 import dev.gamut.model.Move;
 import dev.gamut.model.Table;
 import dev.gamut.wire.NodeStatus;
+import dev.gamut.wire.report.NodeReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -138,7 +139,7 @@ public record BalanceView(List<Share> nodes, List<Transit> moves) {
               leaders.getOrDefault(id, 0),
               count / all,
               member.takesReplicas() ? ideal : 0,
-              status == null ? null : status.figures().get(NodeStatus.DATA_BYTES),
+              status == null ? null : NodeReport.of(status).dataBytes(),
               requests(earlier.get(id), status)));
     }
     return new BalanceView(nodes, moves);
@@ -149,8 +150,8 @@ public record BalanceView(List<Share> nodes, List<Transit> moves) {
     if (before == null || now == null) {
       return null;
     }
-    Long first = before.figures().get(NodeStatus.REQUESTS_ANSWERED);
-    Long last = now.figures().get(NodeStatus.REQUESTS_ANSWERED);
+    Long first = NodeReport.of(before).requestsAnswered();
+    Long last = NodeReport.of(now).requestsAnswered();
     long millis = now.uptimeMillis() - before.uptimeMillis();
     return first == null || last == null || millis <= 0 ? null : 1_000.0 * (last - first) / millis;
   }

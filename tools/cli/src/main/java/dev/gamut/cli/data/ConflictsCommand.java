@@ -2,6 +2,8 @@ package dev.gamut.cli.data;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.gamut.admin.LostWrites;
+import dev.gamut.admin.LostWrites.Overwrite;
 import dev.gamut.backup.item.ItemFields;
 import dev.gamut.backup.item.LostWrite.Ledger;
 import dev.gamut.base.MalformedException;
@@ -11,8 +13,8 @@ import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.TcpClient;
 import dev.gamut.cli.data.LedgerOptions.LedgerNotes;
-import dev.gamut.cli.data.LossesCommand.LossRestore;
 import dev.gamut.client.core.Reply;
+import dev.gamut.model.Key;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +24,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+/// Implements `gamut conflicts`, which lists and restores values lost to concurrent writes.
 @Command(
     name = "conflicts",
     description = {
@@ -72,23 +75,22 @@ public final class ConflictsCommand extends DataCommand {
   @Override
   public ExitCode run(TcpClient client) throws InterruptedException {
     check();
+    LedgerClient ledger =
+        new LedgerClient(client, output, Ledger.CONFLICTS, wanted.table, connection.timeoutNanos());
+    Key key = wanted.keyOf(wanted.key);
     if (restore != null) {
-      return wanted.key == null
-          ? restorer(client)
-              .one(requireNonNull(wanted.keyOf(restore)), Ledger.CONFLICTS, isOverwriting)
-          : restore(client, version(restore));
+      Overwrite overwrite = isOverwriting ? Overwrite.ALWAYS : Overwrite.NEVER;
+      return key == null
+          ? ledger.restoreLatest(requireNonNull(wanted.keyOf(restore)), overwrite)
+          : restore(ledger, key, version(restore), overwrite);
     }
-    Reply.Conflicts told = ask(client, wanted.limit);
+    Reply.Conflicts told = ledger.list(key, wanted.limit);
     told.conflicts().forEach(this::say);
     if (told.conflicts().isEmpty() && told.silent().isEmpty() && !output.isJson()) {
       output.progress("(no concurrent value was lost in the last 24 hours)");
     }
     LedgerNotes.say(output, told, wanted.limit);
     return LedgerOptions.exitCode(told, wanted.limit);
-  }
-
-  private LossRestore restorer(TcpClient client) {
-    return new LossRestore(client, output, wanted, connection.timeoutNanos(), false);
   }
 
   private void check() {
@@ -111,19 +113,14 @@ public final class ConflictsCommand extends DataCommand {
     }
   }
 
-  private Reply.Conflicts ask(TcpClient client, int countMax) throws InterruptedException {
-    return wanted.ask(
-        client, Ledger.CONFLICTS, wanted.keyOf(wanted.key), countMax, connection.timeoutNanos());
-  }
-
-  private ExitCode restore(TcpClient client, Version version) throws InterruptedException {
-    Reply.Conflicts told = ask(client, LedgerOptions.ALL);
-    for (Reply.Conflict conflict : told.conflicts()) {
-      if (conflict.lost().version().equals(version)) {
-        return restorer(client).restore(conflict, Ledger.CONFLICTS, isOverwriting, true);
-      }
+  private ExitCode restore(LedgerClient ledger, Key key, Version version, Overwrite overwrite)
+      throws InterruptedException {
+    LostWrites.Search search = ledger.find(key, version);
+    Reply.Conflict loss = search.loss();
+    if (loss != null) {
+      return ledger.restore(loss, overwrite, true);
     }
-    String silent = names(told.silent());
+    String silent = names(search.silent());
     throw CommandException.refused(
         "no reachable replica has the lost version " + version.token() + " of " + wanted.key,
         silent.isEmpty()

@@ -1,29 +1,20 @@
 package dev.gamut.cli.data;
 
-import dev.gamut.backup.item.LostWrite.Ledger;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.OutputOptions;
-import dev.gamut.cli.TcpClient;
-import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
-import dev.gamut.model.Catalog;
 import dev.gamut.model.Key;
-import dev.gamut.model.Table;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Which lost values of a table a command is about.
+/// The arguments with which `gamut losses` and `gamut conflicts` select lost writes.
 final class LedgerOptions {
-  /// To ask for all that there are.
-  static final int ALL = Integer.MAX_VALUE;
-
   @Parameters(index = "0", paramLabel = "TABLE", description = "The table name.")
   String table = "";
 
@@ -55,29 +46,6 @@ final class LedgerOptions {
     return of == null
         ? null
         : new Key(Bytes.utf8(of), sort == null ? Bytes.EMPTY : Bytes.utf8(sort));
-  }
-
-  /// Returns the table and its predecessors that have a ledger of a kind, newest first.
-  List<Table> sources(TcpClient client, Ledger ledger, long timeoutNanos)
-      throws InterruptedException {
-    Catalog catalog = client.catalog(timeoutNanos);
-    Table found = catalog.table(table);
-    return found == null ? List.of() : ledger.sources(catalog, found);
-  }
-
-  /// Returns the name under which all [#sources] are listed.
-  String newestSource(TcpClient client, Ledger ledger, long timeoutNanos)
-      throws InterruptedException {
-    List<Table> sources = sources(client, ledger, timeoutNanos);
-    return sources.isEmpty() ? table : sources.getFirst().name();
-  }
-
-  Reply.Conflicts ask(
-      TcpClient client, Ledger ledger, @Nullable Key of, int countMax, long timeoutNanos)
-      throws InterruptedException {
-    String newest = newestSource(client, ledger, timeoutNanos);
-    return client.ask(
-        new Call.GetConflicts(newest, of, countMax, timeoutNanos), Reply.Conflicts.class);
   }
 
   /// What is said below a list of lost values: which may be missing in it.

@@ -2,47 +2,39 @@ package dev.gamut.cli.data;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.gamut.admin.LostWrites.Overwrite;
 import dev.gamut.backup.item.ItemFields;
 import dev.gamut.backup.item.LostWrite;
 import dev.gamut.backup.item.LostWrite.Ledger;
-import dev.gamut.backup.item.LostWrite.Restoration;
 import dev.gamut.backup.item.LostWrite.State;
-import dev.gamut.base.JsonFields;
 import dev.gamut.base.Text;
 import dev.gamut.base.Version;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ExitCode;
-import dev.gamut.cli.OutputOptions;
 import dev.gamut.cli.TcpClient;
 import dev.gamut.cli.data.LedgerOptions.LedgerNotes;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.LossRanges;
-import dev.gamut.client.core.MigrationCall;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
-import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Key;
-import dev.gamut.model.Outcome;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
-import dev.gamut.wire.Intent;
 import dev.gamut.wire.LossRange;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// `gamut losses`.
+/// Implements `gamut losses`, which lists and restores the writes that were lost in failovers.
 @Command(
     name = "losses",
     description = {
@@ -78,9 +70,6 @@ import picocli.CommandLine.Option;
 public final class LossesCommand extends DataCommand {
   private static final int KEYS_A_CALL = 500;
 
-  private static final Comparator<Reply.Conflict> BY_VERSION =
-      Comparator.comparing(loss -> loss.lost().version());
-
   @Mixin private LedgerOptions wanted = new LedgerOptions();
 
   @Option(
@@ -111,24 +100,18 @@ public final class LossesCommand extends DataCommand {
   public ExitCode run(TcpClient client) throws InterruptedException {
     check();
     Table table = Tables.find(client, wanted.table, connection.timeoutNanos());
-    List<Table> sources = wanted.sources(client, Ledger.LOSSES, connection.timeoutNanos());
+    LedgerClient ledger =
+        new LedgerClient(client, output, Ledger.LOSSES, wanted.table, connection.timeoutNanos());
+    List<Table> sources = ledger.sources();
     if (sources.isEmpty()) {
       requireSingleLeader(table.spec());
     }
     if (restore != null || isRestoringAll) {
-      LossRestore restoring =
-          new LossRestore(client, output, wanted, connection.timeoutNanos(), isAssumingNotDeleted);
       return restore == null
-          ? restoring.all()
-          : restoring.one(requireNonNull(wanted.keyOf(restore)), Ledger.LOSSES, isOverwriting);
+          ? ledger.restoreAll(overwrite())
+          : ledger.restoreLatest(requireNonNull(wanted.keyOf(restore)), overwrite());
     }
-    Reply.Conflicts told =
-        wanted.ask(
-            client,
-            Ledger.LOSSES,
-            wanted.keyOf(wanted.key),
-            wanted.limit,
-            connection.timeoutNanos());
+    Reply.Conflicts told = ledger.list(wanted.keyOf(wanted.key), wanted.limit);
     List<State> states = states(client, table, told.conflicts(), connection.timeoutNanos());
     for (int i = 0; i < states.size(); i++) {
       say(told.conflicts().get(i), states.get(i));
@@ -144,7 +127,14 @@ public final class LossesCommand extends DataCommand {
     return LedgerOptions.exitCode(told, wanted.limit);
   }
 
-  /// What is not listed yet, or never will be.
+  private Overwrite overwrite() {
+    if (isOverwriting) {
+      return Overwrite.ALWAYS;
+    }
+    return isAssumingNotDeleted ? Overwrite.UNRECORDED_DELETE : Overwrite.NEVER;
+  }
+
+  /// Prints the periods whose lost writes are not listed yet, or never will be.
   private void sayRanges(TcpClient client, List<Table> tables) throws InterruptedException {
     if (client.ask(new Call.GetStatus(connection.timeoutNanos()))
         instanceof Reply.Statuses(List<Reply.MemberStatus> members)) {
@@ -254,178 +244,5 @@ public final class LossesCommand extends DataCommand {
       case UNKNOWN -> ", and possibly deleted or written since";
       case MISSING -> "";
     };
-  }
-
-  /// Puts back what a failover or a concurrent write took away: of each key the last lost write,
-  /// and nothing over what was written since.
-  record LossRestore(
-      TcpClient client,
-      OutputOptions output,
-      LedgerOptions of,
-      long timeoutNanos,
-      boolean isAssumingNotDeleted) {
-    private static final int PROGRESS_EVERY = 500;
-
-    ExitCode one(Key key, Ledger ledger, boolean isOverwriting) throws InterruptedException {
-      String name = Replies.shown(key);
-      Reply.Conflicts told = of.ask(client, ledger, key, LedgerOptions.ALL, timeoutNanos);
-      Reply.Conflict loss = lastOf(told).get(key);
-      if (loss == null) {
-        throw CommandException.refused(
-            "no lost write found for key '" + name + "'",
-            told.silent().isEmpty()
-                ? Text.format(
-                    "`gamut %s %s` lists the lost writes. Use --sort to specify a sort key.",
-                    Text.label(ledger), of.table)
-                : "Some nodes did not respond and may have it. Try again.");
-      }
-      // A node that is away may know of a later one.
-      LedgerNotes.say(output, told, LedgerOptions.ALL);
-      return restore(loss, ledger, isOverwriting, told.silent().isEmpty());
-    }
-
-    /// Restores one lost write.
-    ///
-    /// @param isCertain false if an unreachable node may have the write that the user meant
-    ExitCode restore(Reply.Conflict loss, Ledger ledger, boolean isOverwriting, boolean isCertain)
-        throws InterruptedException {
-      String name = Replies.shown(loss.key());
-      Reply.Read read = read(loss.key());
-      Reply.Conflict listed = read.item() == null ? listAgain(ledger, loss) : loss;
-      return switch (restoration(ledger, listed, read, isOverwriting)) {
-        case Restoration.Write write -> Replies.written(output, ask(write), "restored");
-        case Restoration.Needless _ -> {
-          output.say(
-              name + " already matches the lost write: nothing to do", Map.of("outcome", "same"));
-          yield isCertain ? ExitCode.DONE : ExitCode.UNAVAILABLE;
-        }
-        case Restoration.WrittenSince(Version current) ->
-            throw CommandException.refused(
-                Text.format(
-                    "'%s' was written again after the lost write, at %s",
-                    name, LedgerNotes.time(current.time().millis())),
-                "Add --overwrite to restore the lost value anyway.");
-        case Restoration.DeletedSince _ ->
-            throw CommandException.refused(
-                "'" + name + "' was deleted after the lost write",
-                "Add --overwrite to restore the lost value anyway.");
-        case Restoration.PossiblyDeleted _ -> throw possiblyDeleted("'" + name + "' is", ledger);
-        case Restoration.Expired(long deadlineMillis) ->
-            throw CommandException.refused(
-                Text.format(
-                    "cannot restore the lost value of '%s': it expired at %s",
-                    name, LedgerNotes.time(deadlineMillis)),
-                "Use `gamut put` to write it again with a new TTL.");
-      };
-    }
-
-    /// All that are listed.
-    ExitCode all() throws InterruptedException {
-      Reply.Conflicts told = of.ask(client, Ledger.LOSSES, null, LedgerOptions.ALL, timeoutNanos);
-      int restored = 0;
-      int same = 0;
-      int later = 0;
-      int expired = 0;
-      int undecided = 0;
-      for (Reply.Conflict loss : lastOf(told).values()) {
-        Reply.Read read = read(loss.key());
-        boolean isUndecided =
-            read.item() == null && !LostWrite.of(Ledger.LOSSES, loss, table()).areDeletesKnown();
-        Reply.Conflict listed = isUndecided ? listAgain(Ledger.LOSSES, loss) : loss;
-        switch (restoration(Ledger.LOSSES, listed, read, false)) {
-          case Restoration.Needless _ -> same++;
-          case Restoration.Expired _ -> expired++;
-          case Restoration.PossiblyDeleted _ -> undecided++;
-          case Restoration.WrittenSince _, Restoration.DeletedSince _ -> later++;
-          case Restoration.Write write -> {
-            if (!isWritten(ask(write))) {
-              later++;
-            } else if (++restored % PROGRESS_EVERY == 0) {
-              output.progressInPlace("restored " + restored);
-            }
-          }
-        }
-      }
-      output.endProgress();
-      output.say(
-          Text.format(
-                  "restored %,d keys; %,d already matched their lost writes, and %,d were written"
-                      + " or deleted since",
-                  restored, same, later)
-              + (expired == 0 ? "" : Text.format("; %,d have expired", expired)),
-          JsonFields.of(
-              "restored", restored,
-              "same", same,
-              "writtenSince", later,
-              "expired", expired,
-              "possiblyDeleted", undecided));
-      LedgerNotes.say(output, told, LedgerOptions.ALL);
-      if (undecided > 0) {
-        throw possiblyDeleted(
-            Text.count(undecided, "key") + (undecided == 1 ? " is" : " are"), Ledger.LOSSES);
-      }
-      return LedgerOptions.exitCode(told, LedgerOptions.ALL);
-    }
-
-    private static CommandException possiblyDeleted(String subject, Ledger ledger) {
-      return CommandException.refused(
-          "not restored: " + subject + " absent, and may have been deleted after the lost write",
-          "Add "
-              + (ledger == Ledger.LOSSES ? "--assume-not-deleted" : "--overwrite")
-              + " to restore absent keys anyway.");
-    }
-
-    private static Map<Key, Reply.Conflict> lastOf(Reply.Conflicts told) {
-      Map<Key, Reply.Conflict> last = new LinkedHashMap<>();
-      for (Reply.Conflict loss : told.conflicts()) {
-        last.merge(loss.key(), loss, BinaryOperator.maxBy(BY_VERSION));
-      }
-      return last;
-    }
-
-    private Reply.Read read(Key key) throws InterruptedException {
-      Call get = new Call.Get(of.table, key, LostWrite.readTerms(table().spec(), timeoutNanos));
-      return client.ask(get, Reply.Read.class);
-    }
-
-    private Reply.Conflict listAgain(Ledger ledger, Reply.Conflict loss)
-        throws InterruptedException {
-      String source = of.newestSource(client, ledger, timeoutNanos);
-      Call list =
-          ledger == Ledger.LOSSES
-              ? new MigrationCall.RefreshLoss(source, loss, timeoutNanos)
-              : new Call.GetConflicts(source, loss.key(), LedgerOptions.ALL, timeoutNanos);
-      return client.ask(list, Reply.Conflicts.class).conflicts().stream()
-          .filter(each -> each.lost().version().equals(loss.lost().version()))
-          .findFirst()
-          .orElse(loss);
-    }
-
-    private Restoration restoration(
-        Ledger ledger, Reply.Conflict loss, Reply.Read found, boolean isOverwriting)
-        throws InterruptedException {
-      LostWrite lost = LostWrite.of(ledger, loss, table());
-      return (isAssumingNotDeleted ? lost.assumingNotDeleted() : lost)
-          .restorationAfter(found, isOverwriting, System.currentTimeMillis());
-    }
-
-    private Table table() throws InterruptedException {
-      return client.ask(new Call.RecallTable(of.table, timeoutNanos), Reply.TableIs.class).table();
-    }
-
-    private Reply ask(Restoration.Write write) throws InterruptedException {
-      TableSpec table = table().spec();
-      return client.ask(
-          write.call(table, WriteTerms.within(timeoutNanos).withIntent(Intent.INTERNAL)));
-    }
-
-    /// False if somebody else wrote in between.
-    private static boolean isWritten(Reply reply) {
-      if (reply instanceof Reply.Written(Outcome outcome, _)
-          && !(outcome instanceof Outcome.Unknown)) {
-        return outcome instanceof Outcome.Applied;
-      }
-      throw Replies.unexpected(reply);
-    }
   }
 }
