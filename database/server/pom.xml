@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>gamut-server</artifactId>
-  <description>The server process and embedded cluster: configuration, HTTP, gRPC, the Redis protocol and the web console.</description>
+  <description>The server process and embedded cluster: configuration, discovery, logs and metrics.</description>
 
   <properties>
     <module.name>dev.gamut.server</module.name>
@@ -83,33 +83,13 @@
     </dependency>
     <dependency>
       <groupId>dev.gamut</groupId>
-      <artifactId>gamut-redis</artifactId>
+      <artifactId>gamut-admin</artifactId>
       <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>com.linecorp.armeria</groupId>
-      <artifactId>armeria</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.linecorp.armeria</groupId>
-      <artifactId>armeria-grpc</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.gamut</groupId>
-      <artifactId>gamut-api</artifactId>
+      <artifactId>gamut-gateway</artifactId>
       <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-services</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.google.protobuf</groupId>
-      <artifactId>protobuf-java</artifactId>
     </dependency>
     <dependency>
       <groupId>tools.jackson.core</groupId>

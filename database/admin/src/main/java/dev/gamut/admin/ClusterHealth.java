@@ -249,7 +249,7 @@ public record ClusterHealth(
   private static List<String> locks(ObservedCluster facts) {
     Map<String, Long> longest = new TreeMap<>();
     for (NodeStatus status : facts.known().nodes().values()) {
-      for (LongLock lock : LongLock.of(status)) {
+      for (LongLock lock : NodeReport.of(status).longLocks()) {
         String what =
             Text.format(
                 "transactions coordinated by %s hold locks on keys of %s",

@@ -8,7 +8,6 @@ import dev.gamut.model.Catalog;
 import dev.gamut.model.LastBackup;
 import dev.gamut.model.Member;
 import dev.gamut.model.Table;
-import dev.gamut.wire.LoadFigures;
 import dev.gamut.wire.LoadFigures.TableLoad;
 import dev.gamut.wire.NodeStatus;
 import dev.gamut.wire.report.NodeReport;
@@ -160,7 +159,7 @@ public record ClusterOverview(
     Map<String, Object> fields = partition.toMap();
     long perSecond = 0;
     for (NodeStatus node : facts.known().nodes().values()) {
-      perSecond += LoadFigures.perSecond(node, partition.descriptor().id());
+      perSecond += NodeReport.of(node).requestsPerSecond(partition.descriptor().id());
     }
     fields.put("perSecond", perSecond);
     return fields;

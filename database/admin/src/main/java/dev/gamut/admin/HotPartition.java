@@ -3,7 +3,6 @@ package dev.gamut.admin;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Table;
 import dev.gamut.wire.KeyLoad;
-import dev.gamut.wire.LoadFigures;
 import dev.gamut.wire.LoadFigures.PartitionLoad;
 import dev.gamut.wire.NodeStatus;
 import dev.gamut.wire.report.NodeReport;
@@ -68,7 +67,7 @@ record HotPartition(
     long busy = 0;
     for (NodeStatus node : nodes.values()) {
       PartitionLoad load = PartitionLoad.of(node, view.descriptor().id());
-      perSecond += LoadFigures.perSecond(node, view.descriptor().id());
+      perSecond += NodeReport.of(node).requestsPerSecond(view.descriptor().id());
       reads += load.readsPerSecond();
       writes += load.writesPerSecond();
       appended = Math.max(appended, load.appendedPercent());

@@ -5,6 +5,7 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.SessionMarks;
+import dev.gamut.client.core.SliceScan;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.SessionToken;
 import org.jspecify.annotations.Nullable;
@@ -60,15 +61,22 @@ final class CallerSession {
   /// The same call in the session, if it is about items.
   Call in(Call call) {
     return switch (call) {
+      case Call.ItemRead read -> readInSession(read);
+      case Call.ItemWrite write -> WriteCalls.withTerms(write, in(write.terms()));
+      case Call.Named named -> new Call.Named(in(named.write()), named.operation(), named.age());
+      default -> call;
+    };
+  }
+
+  private Call readInSession(Call.ItemRead read) {
+    return switch (read) {
       case Call.Get get -> new Call.Get(get.table(), get.key(), in(withReceipt(get.terms())));
       case Call.GetMany many -> in(many);
-      case Call.ItemWrite write -> WriteCalls.withTerms(write, in(write.terms()));
       case Call.Scan scan ->
           new Call.Scan(scan.table(), scan.range(), scan.page(), in(scan.terms()));
       case Call.Query query ->
           new Call.Query(query.table(), query.range(), query.page(), in(query.terms()));
-      case Call.Named named -> new Call.Named(in(named.write()), named.operation(), named.age());
-      default -> call;
+      case SliceScan _ -> read;
     };
   }
 

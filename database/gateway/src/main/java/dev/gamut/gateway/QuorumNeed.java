@@ -16,8 +16,8 @@ import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
 import org.jspecify.annotations.Nullable;
 
-/// Says in a refusal for want of nodes how many replicas the call needs: that so many nodes answer
-/// tells a caller little without it.
+/// Adds the number of replicas that a call needs to its `unavailable` errors, which otherwise
+/// report only how many responded.
 final class QuorumNeed {
   private QuorumNeed() {}
 
@@ -51,11 +51,19 @@ final class QuorumNeed {
       case Call.Get get -> read(catalog.table(get.table()), get.terms());
       case Call.GetMany many -> read(catalog.table(many.table()), many.terms());
       case Call.Scan scan -> scan(catalog.table(scan.table()), scan.terms());
-      case Call.Put put -> write(catalog.table(put.table()), put.condition());
-      case Call.Delete delete -> write(catalog.table(delete.table()), delete.condition());
-      case Call.Update update -> write(catalog.table(update.table()), update.condition());
-      case Call.Transact of -> write(catalog.table(of.table()), new Condition.Always());
+      case Call.ItemWrite write -> needOfWrite(write, catalog.table(write.table()));
       default -> null;
+    };
+  }
+
+  private static @Nullable String needOfWrite(Call.ItemWrite write, @Nullable Table table) {
+    return switch (write) {
+      case Call.Put put -> write(table, put.condition());
+      case Call.Delete delete -> write(table, delete.condition());
+      case Call.Update update -> write(table, update.condition());
+      case Call.Transact _ -> write(table, new Condition.Always());
+      // Each entry has its own condition, and so its own quorum.
+      case Call.PutMany _ -> null;
     };
   }
 

@@ -7,8 +7,7 @@ import dev.gamut.client.core.TableChange;
 import dev.gamut.model.Item;
 import org.jspecify.annotations.Nullable;
 
-/// How large the values of requests and replies are, and which are so large that small requests
-/// must not wait for them.
+/// Measures the values in calls and replies, so that small requests need not wait for large ones.
 public final class ValueSizes {
   /// About what a core reads and writes in a millisecond.
   private static final long SMALL_MAX = 64 << 10;
@@ -28,12 +27,19 @@ public final class ValueSizes {
   private static long valuesOf(@Nullable Call call) {
     return switch (call) {
       case Call.Named named -> valuesOf(named.write());
+      case Call.ItemWrite write -> writtenBytes(write);
+      case null, default -> 0;
+    };
+  }
+
+  private static long writtenBytes(Call.ItemWrite write) {
+    return switch (write) {
       case Call.Put put -> put.value().bytes().length();
       case Call.PutMany many ->
           many.entries().stream().mapToLong(entry -> entry.value().bytes().length()).sum();
       case Call.Transact transact ->
           transact.parts().stream().mapToLong(part -> valuesOf(part.write())).sum();
-      case null, default -> 0;
+      case Call.Delete _, Call.Update _ -> 0;
     };
   }
 

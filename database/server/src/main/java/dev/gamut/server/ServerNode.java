@@ -1,8 +1,5 @@
 package dev.gamut.server;
 
-import static dev.gamut.server.LoopCalls.ask;
-import static dev.gamut.server.LoopCalls.askSoon;
-
 import dev.gamut.base.LogLine;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.WallTime;
@@ -14,6 +11,7 @@ import dev.gamut.gateway.MetricsExporter;
 import dev.gamut.gateway.RequestMemoryLimiter;
 import dev.gamut.gateway.redis.RedisCounters;
 import dev.gamut.io.Connection;
+import dev.gamut.io.Loop;
 import dev.gamut.iosystem.RealConfiguration;
 import dev.gamut.iosystem.RealWorld;
 import dev.gamut.iosystem.loop.FatalHandler;
@@ -55,6 +53,9 @@ import java.util.Deque;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
@@ -538,5 +539,32 @@ public final class ServerNode implements GatewayHost, AutoCloseable {
       task.run();
       return true;
     };
+  }
+
+  private static final long ANSWER_SECONDS_MAX = 30;
+
+  private static <T> CompletableFuture<T> askSoon(Loop loop, Supplier<T> question) {
+    CompletableFuture<T> answer = new CompletableFuture<>();
+    loop.post(
+        () -> {
+          try {
+            answer.complete(question.get());
+          } catch (RuntimeException e) {
+            answer.completeExceptionally(e);
+          }
+        });
+    return answer;
+  }
+
+  private static <T> T ask(Loop loop, Supplier<T> question) throws IOException {
+    CompletableFuture<T> answer = askSoon(loop, question);
+    try {
+      return answer.get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted while waiting for the node", e);
+    } catch (ExecutionException | TimeoutException e) {
+      throw new IOException("the node does not respond: " + e.getMessage(), e);
+    }
   }
 }

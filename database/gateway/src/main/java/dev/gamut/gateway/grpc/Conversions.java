@@ -41,6 +41,7 @@ import dev.gamut.client.core.WriteTerms;
 import dev.gamut.gateway.ApiError;
 import dev.gamut.gateway.ApiException;
 import dev.gamut.gateway.ApiFormats;
+import dev.gamut.gateway.CallRules;
 import dev.gamut.gateway.LockClient;
 import dev.gamut.model.Change;
 import dev.gamut.model.Context;
@@ -54,12 +55,12 @@ import dev.gamut.model.lock.LockView;
 import dev.gamut.wire.NodeStatus;
 import java.math.BigDecimal;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Between messages of the public interface and the model.
+/// Converts gRPC requests to calls, and replies to gRPC responses. Every switch over a `oneof` is
+/// exhaustive, so that a new case does not compile until it is handled.
 final class Conversions {
   private Conversions() {}
 
@@ -137,8 +138,22 @@ final class Conversions {
   }
 
   static dev.gamut.model.Condition condition(Condition condition) {
+    if (!condition.getUnknownFields().asMap().isEmpty()) {
+      throw unknownCondition();
+    }
     dev.gamut.model.Condition ofItem = conditionOfItem(condition);
     return condition.hasFencedBy() ? fenced(condition.getFencedBy(), ofItem) : ofItem;
+  }
+
+  /// Returns the error for a condition of a later release, without which a write must not proceed.
+  static ApiException unknownCondition() {
+    return ApiException.invalid(
+        "the condition has a field that this node does not support: upgrade the node");
+  }
+
+  /// Returns the position at which a scan or query resumes, or null for the first page.
+  static @Nullable Bytes resumeToken(ByteString token) {
+    return token.isEmpty() ? null : bytes(token);
   }
 
   static dev.gamut.model.Condition fenced(Fence fence, dev.gamut.model.Condition condition) {
@@ -229,19 +244,8 @@ final class Conversions {
   }
 
   static Call transact(TransactRequest request, long timeoutNanos) {
-    List<Call.Part> parts = new ArrayList<>();
-    for (TransactRequest.Part item : request.getItemsList()) {
-      try {
-        parts.add(part(item, timeoutNanos));
-      } catch (ApiException e) {
-        throw new ApiException(
-            ApiError.of(e.error().code(), "items[" + parts.size() + "]: " + e.error().reason()));
-      }
-    }
-    if (parts.isEmpty()) {
-      throw ApiException.invalid("'items' is empty: a transaction requires at least one item");
-    }
-    return new Call.Transact(parts, WriteTerms.within(timeoutNanos));
+    return CallRules.transaction(
+        request.getItemsList(), item -> part(item, timeoutNanos), WriteTerms.within(timeoutNanos));
   }
 
   private static Call.Part part(TransactRequest.Part item, long timeoutNanos) {
@@ -311,11 +315,9 @@ final class Conversions {
   static ScanRange range(ScanRequest request) {
     return switch (request.getRangeCase()) {
       case PREFIX -> new ScanRange.Prefix(bytes(request.getPrefix()));
-      case BETWEEN -> {
-        ByteString to = request.getBetween().getTo();
-        yield new ScanRange.Between(
-            bytes(request.getBetween().getFrom()), to.isEmpty() ? null : bytes(to));
-      }
+      case BETWEEN ->
+          CallRules.between(
+              bytes(request.getBetween().getFrom()), bytes(request.getBetween().getTo()));
       case WITHIN -> {
         if (request.getWithin().getPartitionKey().isEmpty()) {
           throw ApiException.invalid("within requires a partition_key");

@@ -58,6 +58,7 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.gateway.ApiError;
 import dev.gamut.gateway.ApiException;
 import dev.gamut.gateway.ApiFormats;
+import dev.gamut.gateway.CallRules;
 import dev.gamut.gateway.GatewayClient;
 import dev.gamut.gateway.LockClient;
 import dev.gamut.gateway.RequestMemoryLimiter;
@@ -86,11 +87,6 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
 
   /// What failed, in the log.
   static final String CALL = "a gRPC call";
-
-  private static final long LIFETIME_MILLIS = 600_000;
-
-  /// Rows of a query's page that does not say how many.
-  private static final int PAGE_COUNT = 100;
 
   private final GatewayClient client;
   private final LockClient locks;
@@ -303,13 +299,11 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
   public void grantClient(
       GrantClientRequest request, StreamObserver<GrantClientResponse> observer) {
     long asked = request.getLifetimeMillis();
-    long lifetime = asked == 0 ? LIFETIME_MILLIS : asked;
+    long lifetime = asked == 0 ? CallRules.CLIENT_LIFETIME_MILLIS_DEFAULT : asked;
     unary(
         observer,
         () -> {
-          if (lifetime < 10_000 || lifetime > 86_400_000) {
-            throw ApiException.invalid("lifetime_millis must be from 10000 to 86400000");
-          }
+          CallRules.checkClientLifetime(lifetime, "lifetime_millis");
           return new Call.GrantClient(lifetime, changeTimeout());
         },
         Reply.Granted.class,
@@ -340,9 +334,9 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
   private Call call(QueryRequest request) {
     // What is out of range stays so, and is refused where the ranges are known.
     long asked = Integer.toUnsignedLong(request.getLimit());
-    int limit = asked == 0 ? PAGE_COUNT : (int) Math.min(asked, Integer.MAX_VALUE);
-    @Nullable Bytes resume =
-        request.getResumeToken().isEmpty() ? null : Conversions.bytes(request.getResumeToken());
+    int limit =
+        asked == 0 ? CallRules.PAGE_COUNT_DEFAULT : (int) Math.min(asked, Integer.MAX_VALUE);
+    @Nullable Bytes resume = Conversions.resumeToken(request.getResumeToken());
     return new Call.Query(
         request.getTable(),
         Conversions.range(request),

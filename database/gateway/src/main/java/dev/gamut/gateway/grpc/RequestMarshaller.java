@@ -11,6 +11,7 @@ import com.google.protobuf.WireFormat;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.grpc.GrpcJsonMarshaller;
 import com.linecorp.armeria.server.ServiceRequestContext;
+import dev.gamut.api.v1.Condition;
 import dev.gamut.api.v1.Step;
 import dev.gamut.gateway.ApiException;
 import dev.gamut.gateway.RequestMemoryLimiter;
@@ -35,9 +36,10 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
-/// Reads requests, and refuses before it makes an object of any element a message whose lists are
-/// longer than is allowed: an empty element has two bytes on the wire and a hundred in memory. What
-/// the interface does not know is not kept, for the same reason.
+/// Parses gRPC requests within a memory bound. An empty list element takes two bytes on the wire
+/// and a hundred in memory, so the lists of a large message are counted before any object is
+/// created. For the same reason, its unknown fields are discarded. Those of a condition are
+/// rejected first.
 final class RequestMarshaller<T extends Message> implements MethodDescriptor.Marshaller<T> {
   /// A message below this size does no harm, whatever it holds.
   static final int UNCOUNTED_SIZE_MAX = 16 << 10;
@@ -51,6 +53,7 @@ final class RequestMarshaller<T extends Message> implements MethodDescriptor.Mar
   private final GrpcJsonMarshaller json;
   private final Descriptor type;
   private final Parser<T> parser;
+  private final Parser<T> discardingParser;
 
   @SuppressWarnings("unchecked") // A message's parser makes messages of its type.
   private RequestMarshaller(PrototypeMarshaller<T> messages, GrpcJsonMarshaller json) {
@@ -58,7 +61,8 @@ final class RequestMarshaller<T extends Message> implements MethodDescriptor.Mar
     this.json = json;
     T prototype = Objects.requireNonNull(messages.getMessagePrototype());
     type = prototype.getDescriptorForType();
-    parser = DiscardUnknownFieldsParser.wrap((Parser<T>) prototype.getParserForType());
+    parser = (Parser<T>) prototype.getParserForType();
+    discardingParser = DiscardUnknownFieldsParser.wrap(parser);
   }
 
   /// The same service, whose requests are read by this.
@@ -102,10 +106,11 @@ final class RequestMarshaller<T extends Message> implements MethodDescriptor.Mar
   public T parse(InputStream stream) {
     try {
       byte[] message = whole(stream);
-      if (message.length > UNCOUNTED_SIZE_MAX) {
-        count(CodedInputStream.newInstance(message), type);
+      if (message.length <= UNCOUNTED_SIZE_MAX) {
+        return parser.parseFrom(message);
       }
-      return parser.parseFrom(message);
+      count(CodedInputStream.newInstance(message), type);
+      return discardingParser.parseFrom(message);
     } catch (ApiException refused) {
       throw GrpcErrors.exception(refused.error());
     } catch (InvalidProtocolBufferException malformed) {
@@ -147,6 +152,9 @@ final class RequestMarshaller<T extends Message> implements MethodDescriptor.Mar
     int elements = 0;
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
       FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
+      if (field == null && type.equals(Condition.getDescriptor())) {
+        throw Conversions.unknownCondition();
+      }
       if (field != null && field.isRepeated() && ++elements > most(field)) {
         throw ApiException.tooMuch(
             "more than %d %s in a %s", most(field), field.getName(), type.getName());

@@ -49,8 +49,7 @@ final class ScanStream {
                 GatewayClient.CHANGE_TIMEOUT_NANOS_DEFAULT + client.distanceNanos());
     // The greatest numbers without a sign are negative here.
     left = request.getLimit() <= 0 ? Long.MAX_VALUE : request.getLimit();
-    resume =
-        request.getResumeToken().isEmpty() ? null : Conversions.bytes(request.getResumeToken());
+    resume = Conversions.resumeToken(request.getResumeToken());
   }
 
   void start() {

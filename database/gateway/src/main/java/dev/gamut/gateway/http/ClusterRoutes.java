@@ -10,6 +10,7 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.gateway.ApiException;
 import dev.gamut.gateway.ApiFormats;
+import dev.gamut.gateway.CallRules;
 import dev.gamut.model.Limits;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
@@ -33,9 +34,6 @@ final class ClusterRoutes {
   private static final long BODY_MAX = 256 << 10;
   private static final String TABLES = "/v1/tables";
   private static final String TABLE = "/v1/tables/{table}";
-  private static final long LIFETIME_MILLIS = 600_000;
-  private static final long LIFETIME_MILLIS_MIN = 10_000;
-  private static final long LIFETIME_MILLIS_MAX = 86_400_000;
 
   private final Routes routes;
 
@@ -177,13 +175,11 @@ final class ClusterRoutes {
   private CompletableFuture<HttpResponse> grant(Exchange exchange) {
     exchange.refuseOtherParameters();
     String asked = exchange.given("lifetimeMillis");
-    long lifetime = asked == null ? LIFETIME_MILLIS : Exchange.number("lifetimeMillis", asked);
-    if (lifetime < LIFETIME_MILLIS_MIN || lifetime > LIFETIME_MILLIS_MAX) {
-      throw ApiException.invalid(
-          Text.format(
-              "lifetimeMillis is %d, but must be from %d to %d",
-              lifetime, LIFETIME_MILLIS_MIN, LIFETIME_MILLIS_MAX));
-    }
+    long lifetime =
+        asked == null
+            ? CallRules.CLIENT_LIFETIME_MILLIS_DEFAULT
+            : Exchange.number("lifetimeMillis", asked);
+    CallRules.checkClientLifetime(lifetime, "lifetimeMillis is " + lifetime + ", but");
     return routes.answer(
         exchange,
         new Call.GrantClient(lifetime, exchange.changeTimeoutNanos()),

@@ -20,6 +20,7 @@ import dev.gamut.client.core.ScanRange;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.gateway.ApiError;
 import dev.gamut.gateway.ApiException;
+import dev.gamut.gateway.CallRules;
 import dev.gamut.gateway.CallerAttempt;
 import dev.gamut.gateway.CallerSite;
 import dev.gamut.gateway.GatewayClient;
@@ -45,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.JsonNode;
 
-/// Items: one, those of a range, and several at once, each for itself.
+/// Serves the routes that read and write items: single items, scans, batches and transactions.
 final class ItemRoutes {
   private static final String ITEM = "/v1/tables/{table}/items/{key}";
 
@@ -61,7 +62,6 @@ final class ItemRoutes {
   /// Two values, of which base64 makes a third more.
   private static final long SWAP_BODY_MAX = 3L * Limits.VALUE_SIZE_MAX + (64 << 10);
 
-  private static final int PAGE_COUNT = 100;
   private static final String[] WRITE_HEADERS = {
     Exchange.TIMEOUT,
     Exchange.PRIORITY,
@@ -249,8 +249,8 @@ final class ItemRoutes {
     if (!body.has("expected") || !body.has("value")) {
       throw ApiException.invalid("'expected' and 'value' are both required");
     }
-    Condition expected = new Condition.ValueIs(JsonRequests.value(body.get("expected")));
-    Value value = JsonRequests.kept(body, JsonRequests.value(body.get("value")));
+    Condition expected = new Condition.ValueIs(JsonRequests.valueOnly(body.get("expected")));
+    Value value = JsonRequests.kept(body, JsonRequests.valueOnly(body.get("value")));
     String table = exchange.table();
     Key key = exchange.key();
     return write(
@@ -341,7 +341,7 @@ final class ItemRoutes {
   /// How many items are wanted.
   static int limit(Exchange exchange, int most) {
     String asked = exchange.given("limit");
-    long limit = asked == null ? PAGE_COUNT : Exchange.number("limit", asked);
+    long limit = asked == null ? CallRules.PAGE_COUNT_DEFAULT : Exchange.number("limit", asked);
     if (limit < 1 || limit > most) {
       throw ApiException.invalid(Text.format("limit is %d, but must be from 1 to %d", limit, most));
     }
@@ -376,8 +376,7 @@ final class ItemRoutes {
       return new ScanRange.All();
     }
     Bytes to = exchange.bytes("to", exchange.query("to"));
-    return new ScanRange.Between(
-        exchange.bytes("from", exchange.query("from")), to.isEmpty() ? null : to);
+    return CallRules.between(exchange.bytes("from", exchange.query("from")), to);
   }
 
   static void page(JsonGenerator json, List<Reply.Row> rows, @Nullable Bytes resume) {
@@ -400,7 +399,7 @@ final class ItemRoutes {
   private CompletableFuture<HttpResponse> batchGet(Exchange exchange) {
     JsonNode body = JsonRequests.object(exchange.body(), Limits.BATCH_COUNT_MAX);
     JsonRequests.allow(body, List.of("keys"));
-    var keys = JsonRequests.list(body, "keys").stream().map(JsonRequests::key).toList();
+    var keys = JsonRequests.list(body, "keys").stream().map(JsonRequests::keyOnly).toList();
     Call.GetMany call = new Call.GetMany(exchange.table(), keys, terms(exchange));
     return routes.answer(
         exchange,

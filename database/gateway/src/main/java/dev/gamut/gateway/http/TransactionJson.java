@@ -5,10 +5,11 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.gateway.ApiError;
 import dev.gamut.gateway.ApiException;
+import dev.gamut.gateway.CallRules;
 import dev.gamut.model.Condition;
+import dev.gamut.model.DocumentChange;
 import dev.gamut.model.Key;
 import dev.gamut.model.Limits;
-import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 
@@ -44,20 +45,18 @@ public final class TransactionJson {
         JsonRequests.object(json, Limits.TRANSACTION_KEY_COUNT_MAX, "document", "change");
     JsonRequests.allow(body, List.of("items"));
     WriteTerms terms = WriteTerms.within(timeoutNanos);
-    List<Call.Part> parts = new ArrayList<>();
-    for (JsonNode item : JsonRequests.list(body, "items")) {
-      try {
-        parts.add(part(item, terms));
-      } catch (ApiException e) {
-        String reason = e.error().reason().replaceFirst("^the body", "'change'");
-        throw new ApiException(
-            ApiError.of(e.error().code(), "items[" + parts.size() + "]: " + reason));
-      }
+    return CallRules.transaction(
+        JsonRequests.list(body, "items"), item -> part(item, terms), terms);
+  }
+
+  /// The errors of [ChangeJson] call a change "the body", which is wrong inside a transaction.
+  private static DocumentChange readChange(Bytes change) {
+    try {
+      return ChangeJson.read(change.toByteArray());
+    } catch (ApiException e) {
+      String reason = e.error().reason().replaceFirst("^the body", "'change'");
+      throw new ApiException(ApiError.of(e.error().code(), reason));
     }
-    if (parts.isEmpty()) {
-      throw ApiException.invalid("'items' is empty: a transaction requires at least one item");
-    }
-    return new Call.Transact(parts, terms);
   }
 
   private static Call.Part part(JsonNode item, WriteTerms terms) {
@@ -82,7 +81,7 @@ public final class TransactionJson {
       return Call.Part.of(new Call.Put(table, key, value, condition, terms));
     }
     if (change != null) {
-      var steps = ChangeJson.read(change.toByteArray());
+      DocumentChange steps = readChange(change);
       return Call.Part.of(new Call.Update(table, key, steps, condition, terms));
     }
     if (isDeleted) {

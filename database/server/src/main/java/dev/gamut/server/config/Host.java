@@ -1,8 +1,13 @@
 package dev.gamut.server.config;
 
 import com.sun.management.OperatingSystemMXBean;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// The resources of the machine or container, from which a node derives the settings that its
 /// configuration omits.
@@ -50,5 +55,43 @@ public record Host(int cores, long memoryBytes) {
     return usable <= ONE_LOOP_CORES_MAX
         ? 1
         : Math.min(DEFAULT_LOOPS_MAX, Integer.highestOneBit(usable / 2));
+  }
+
+  /// Reads the setting of a version 2 control group that the JVM ignores: `memory.high`, which is
+  /// `MemoryHigh` in systemd. The kernel throttles a process above it almost to a halt.
+  private static final class ControlGroup {
+    private static final Pattern UNIFIED = Pattern.compile("(?m)^0::/(.*)$");
+
+    private ControlGroup() {}
+
+    /// Returns the lowest `memory.high` of this process's group and its ancestors, or
+    /// `Long.MAX_VALUE` if there is none.
+    ///
+    /// @param root the root of the file system
+    static long memoryHighBytes(Path root) {
+      Matcher own = UNIFIED.matcher(read(root.resolve("proc/self/cgroup")));
+      if (!own.find()) {
+        return Long.MAX_VALUE;
+      }
+      Path mount = root.resolve("sys/fs/cgroup");
+      long lowest = Long.MAX_VALUE;
+      for (Path group = mount.resolve(own.group(1)).normalize();
+          group != null && group.startsWith(mount);
+          group = group.getParent()) {
+        String value = read(group.resolve("memory.high")).strip();
+        if (value.matches("[0-9]{1,18}")) {
+          lowest = Math.min(lowest, Long.parseLong(value));
+        }
+      }
+      return lowest;
+    }
+
+    private static String read(Path file) {
+      try {
+        return Files.readString(file, StandardCharsets.US_ASCII);
+      } catch (IOException unavailable) {
+        return "";
+      }
+    }
   }
 }
