@@ -27,7 +27,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Whether a cluster does all that it should, in one line.
+/// Summarizes the health of a cluster in one line.
 ///
 /// @param what is wrong; how many nodes serve when nothing is
 /// @param remedies what to do about it; empty for nothing

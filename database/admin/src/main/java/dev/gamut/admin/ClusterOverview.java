@@ -20,8 +20,8 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// A cluster as programs and the web console get it: what `gamut status` says, and in sums what is
-/// needed to draw it. With thousands of partitions it is still small.
+/// Summarizes a cluster for applications and the web console: the content of `gamut status`, and
+/// the totals that the console draws. It remains small with thousands of partitions.
 ///
 /// @param facts only what the caller may know
 /// @param isWhole whether that is all there is

@@ -8,7 +8,7 @@ import dev.gamut.wire.report.NodeReport;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What a table declared to give up while its nodes are overloaded, and where it does so now.
+/// Shows a table's policy for overload, and the nodes on which it is in effect.
 ///
 /// @param nodes that give less at present
 public record DegradationView(Degradation declared, List<String> nodes) {

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// A key that has a good part of the load of its partition.
+/// A key that receives a large share of the requests to its partition.
 ///
 /// @param load of an item, or of all items of a partition key together
 /// @param isOneItem whether nearly all of it is for one item

@@ -11,7 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// What a partition is asked for, at all of its replicas together.
+/// The request load of a partition, summed over its replicas.
 ///
 /// @param perSecond in the last whole second
 /// @param reads of these, estimated by what was asked in the last ten; the others are writes

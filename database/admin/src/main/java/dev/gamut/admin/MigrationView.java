@@ -21,7 +21,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// How far a table is that is replaced by a copy of itself: `gamut table alter` began that.
+/// Shows the progress of an online migration, which `gamut table alter` starts.
 ///
 /// @param figures as whoever copies has noted them
 /// @param obstacle what it waits for, and what helps; empty for nothing

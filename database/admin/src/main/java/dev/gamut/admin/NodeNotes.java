@@ -16,8 +16,8 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What is to be known of a node beside that it runs: whether it joins or leaves, whether it is
-/// left to upgrade, and who sends it no requests.
+/// Annotates a node's status: whether it is joining or leaving, whether it runs an older release,
+/// and which nodes send it no requests.
 public record NodeNotes(ObservedCluster facts) {
   /// The node's membership state and release, to append to its row. Empty for an ordinary node.
   public String toText(NodeId node) {

@@ -17,7 +17,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// What can be learned of a cluster at one moment, from its nodes and from where they run.
+/// Holds what was observed of a cluster at one time: its catalog, and the reachability and status
+/// of its nodes.
 ///
 /// @param catalog null when no node told it
 /// @param nodes empty when it is not even known which there are; without those that have left the

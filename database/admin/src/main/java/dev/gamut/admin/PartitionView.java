@@ -24,7 +24,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// A partition as the catalog describes it and as its replicas say that it is.
+/// Combines a partition's catalog entry with the status that its replicas report.
 ///
 /// @param index among the partitions of its table
 /// @param leader null when no node that answers leads it

@@ -28,7 +28,7 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Something that the callers of a table have to know before it becomes another one.
+/// A change of behavior that a table's users must know of before the table is migrated.
 ///
 /// @param isRefused whether such requests fail from then on
 /// @param secondsAgo when a node was last asked for that; negative if none was since it started

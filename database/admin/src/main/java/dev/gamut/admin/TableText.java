@@ -14,7 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/// Tables in words, and as programs read of them.
+/// Describes tables as text and as JSON fields.
 public final class TableText {
   private TableText() {}
 

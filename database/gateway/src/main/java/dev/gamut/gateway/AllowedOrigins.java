@@ -5,9 +5,9 @@ import static dev.gamut.base.Invariant.require;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// Where web pages come from that may use a node: `https://app.example.com`. Browsers name it in
-/// the header `Origin`. Others may not, because a page in a user's browser reaches what that user
-/// does.
+/// The origins of the web pages that may use a node, such as `https://app.example.com`. Browsers
+/// send it in the `Origin` header. Other pages are rejected, because a page can reach every host
+/// that the user's browser can.
 ///
 /// @param origins each a scheme, a host, and a port if it is not the usual one
 public record AllowedOrigins(List<String> origins) {

@@ -10,9 +10,9 @@ import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.SessionToken;
 import org.jspecify.annotations.Nullable;
 
-/// The session of a call over HTTP or gRPC. A caller names one in the header `gamut-session`: its
-/// token, or `new`. Any other call for items begins one that asks for nothing, so that every answer
-/// has a token to go on with.
+/// Applies session guarantees to an HTTP or gRPC call. The header `gamut-session` contains a
+/// session token, or `new`. A call on items without it starts a session that adds no guarantee to
+/// that call, so that every response has a token.
 final class CallerSession {
   static final String HEADER = "gamut-session";
   private static final String NEW = "new";

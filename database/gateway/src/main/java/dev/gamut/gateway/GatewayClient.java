@@ -44,8 +44,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The interfaces' own client of the cluster, in the node that has the interfaces: it follows
-/// leaders, and tells what became of a write, as every client does. Nothing here blocks.
+/// Executes a gateway's calls through Java clients that run inside the node. Like any client, they
+/// follow leaders and report the outcome of each write. Calls do not block.
 public final class GatewayClient implements AutoCloseable {
   public static final long TIMEOUT_NANOS_DEFAULT = TimeUnit.SECONDS.toNanos(5);
   public static final long CHANGE_TIMEOUT_NANOS_DEFAULT = TimeUnit.SECONDS.toNanos(15);

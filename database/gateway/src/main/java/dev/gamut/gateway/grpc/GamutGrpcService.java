@@ -76,8 +76,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Serves the public gRPC interface, whose `.proto` says what each call promises. Runs on the event
-/// loops of the connections, where nothing waits.
+/// Serves the public gRPC API, whose `.proto` file specifies each method. It runs on the
+/// connections' event loops, and must not block.
 public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
   /// The largest message that is taken: a batch of eight large values.
   private static final int MESSAGE_MAX = 9 << 20;

@@ -20,8 +20,8 @@ import io.netty.channel.EventLoop;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// A scan as a stream of pages. The next page is read when the caller has room for it, so a slow
-/// caller holds one page here and no more. Lives on the connection's event loop.
+/// Serves a gRPC scan as a stream of pages. The next page is read when flow control allows it, so a
+/// slow client holds at most one page in memory. Confined to the connection's event loop.
 final class ScanStream {
   private static final int PAGE_COUNT = 1_000;
   private static final int PAGE_SIZE = 256 << 10;

@@ -29,7 +29,7 @@ import java.util.function.Predicate;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.JsonNode;
 
-/// Tables, the state of the nodes, and client ids.
+/// Serves the routes for tables, node status and client ids.
 final class ClusterRoutes {
   private static final long BODY_MAX = 256 << 10;
   private static final String TABLES = "/v1/tables";

@@ -24,7 +24,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// A whole request, and what all routes read of it.
+/// A fully received HTTP request, with the accessors that all routes share.
 ///
 /// @param armeriaContext null on the fast path, which serves only [ItemRoutes#fastEndpoints]
 /// @param pathParameters the values of the placeholders in the endpoint's path

@@ -29,8 +29,8 @@ import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.POJONode;
 
-/// Reads what callers send in JSON. A field that nobody knows is an error: a misspelt condition
-/// must not become a write without one.
+/// Parses JSON request bodies. An unknown field is an error, because a misspelled condition must
+/// not result in an unconditional write.
 final class JsonRequests {
   /// The bodies of batches and transactions wrap documents in a few levels of their own.
   private static final int WRAPPING = 6;

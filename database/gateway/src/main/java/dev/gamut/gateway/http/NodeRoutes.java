@@ -17,8 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Routes with which programs read about this node: its metrics, for Prometheus, and the
-/// description of its HTTP interface.
+/// Serves this node's Prometheus metrics and the OpenAPI description of the HTTP API.
 final class NodeRoutes {
   /// More than the page of a node with a thousand tables.
   private static final long BYTES_HELD = 1 << 20;

@@ -37,8 +37,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/// How the whole cluster is, in one answer: whether it is well, its nodes, and the tables that the
-/// caller may read. The web console asks for it every two seconds.
+/// Serves the cluster overview: health, nodes, and the tables that the caller may read. The web
+/// console requests it every two seconds.
 final class OverviewRoutes {
   /// Nodes that are well answer in milliseconds; the others are not waited for.
   private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(800);

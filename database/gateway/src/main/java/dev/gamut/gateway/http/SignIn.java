@@ -28,9 +28,9 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/// Finds out who asks: the user whose token is in the header `Authorization`, over HTTP and gRPC
-/// alike, or the administrator with its certificate. What that one may do the nodes decide. Only
-/// health and the files of the console are for everybody.
+/// Authenticates HTTP and gRPC requests, by a user's token in the `Authorization` header or by the
+/// administrator's certificate. The node that executes a request authorizes it. Health checks and
+/// the console's files need no authentication.
 final class SignIn implements DecoratingHttpServiceFunction {
   private static final AttributeKey<String> TOLD = AttributeKey.valueOf(SignIn.class, "TOLD");
   private static final String BEARER = "bearer ";

@@ -13,8 +13,8 @@ import dev.gamut.model.Limits;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 
-/// Transactions, as HTTP and the command line have them. Each item has a value to put, a change,
-/// `"delete": true`, or only a condition:
+/// Parses the JSON transactions of the HTTP API and of `gamut transaction`. Each item has a value
+/// to put, a change, `"delete": true`, or only a condition:
 ///
 ///     {"items": [
 ///       {"table": "stock", "key": "tv", "change": {"steps": [{"add": "count", "amount": -1}]}},

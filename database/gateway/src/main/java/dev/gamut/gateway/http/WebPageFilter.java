@@ -21,10 +21,9 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Refuses requests that a web page of somebody else has sent through the browser of a user, who
-/// reaches the node while the page's author does not. Programs name no `Origin` and are let
-/// through. Links on pages of others may lead to the console, which then asks for everything
-/// itself.
+/// Rejects requests that a third party's web page sends through a user's browser, which can reach
+/// the node although the page's author cannot. Requests of applications have no `Origin` and are
+/// accepted. Other pages may link to the console, which then makes its own requests.
 ///
 /// A page can also have its own host name lead to `127.0.0.1` (DNS rebinding), and then it is no
 /// foreign page any more. So a node on loopback answers only to names that nobody can have in the

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/// The port of a node for programs that speak the Redis protocol.
+/// The settings of a node's Redis port.
 ///
 /// @param databases the tables that `SELECT 0`, `SELECT 1` and so on choose; the same on all nodes
 public record RedisConfig(int port, List<String> databases) {

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Who is at the other end of a connection, and what it has chosen.
+/// Holds the authenticated user and the settings of a Redis connection.
 final class RedisSession {
   /// A node that was away may hear of a new user a moment later; and who guesses has to wait.
   private static final long SECOND_LOOK_MILLIS = 300;

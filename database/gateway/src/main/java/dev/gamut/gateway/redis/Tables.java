@@ -28,8 +28,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The cluster as the Redis interface asks it. All is called, and answered, on one event loop, on
-/// which the client runs too.
+/// Gives the Redis commands of one event loop access to tables. Calls, callbacks and the client all
+/// run on that loop.
 final class Tables implements TableClient, AutoCloseable {
 
   private static final int PAUSE_NANOS = 300_000;

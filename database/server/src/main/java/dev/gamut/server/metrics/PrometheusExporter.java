@@ -47,9 +47,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/// A node's metrics for Prometheus. What the node counts it counts in plain fields of its loops,
-/// which are asked at every scrape; nothing is registered, and nothing is kept between scrapes.
-/// What the JVM and the process tell comes from Micrometer.
+/// Exports a node's metrics in Prometheus's formats. The node counts in plain fields of its event
+/// loops, which are read at every scrape; nothing is registered or retained between scrapes. JVM
+/// and process metrics come from Micrometer.
 public final class PrometheusExporter implements MetricsExporter {
   private final ServerNode node;
   private final RequestMemoryLimiter gate;

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// How evenly the nodes of a cluster share its replicas and the work, and which replicas move.
+/// Shows how evenly replicas and requests are spread over the nodes, and which replicas are moving.
 public record BalanceView(List<Share> nodes, List<Transit> moves) {
   private static final String ROW = "%-4s  %-8s  %8s  %7s  %7s  %7s  %9s  %10s";
 
