@@ -59,7 +59,7 @@ public enum ItemFormat {
   }
 
   /// Writes bytes as the field `name` if they are valid UTF-8, and otherwise as `nameBase64`.
-  public void writeBytes(Sink out, String name, Bytes bytes) {
+  private void writeBytes(Sink out, String name, Bytes bytes) {
     String text = utf8(bytes);
     if (text != null) {
       out.string(name, text);

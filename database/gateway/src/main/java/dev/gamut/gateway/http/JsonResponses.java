@@ -8,7 +8,6 @@ import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.ResponseHeaders;
 import dev.gamut.backup.item.ItemFormat;
-import dev.gamut.base.Bytes;
 import dev.gamut.base.Version;
 import dev.gamut.gateway.ApiError;
 import dev.gamut.gateway.grpc.GrpcErrors;
@@ -153,10 +152,6 @@ final class JsonResponses {
 
   static void write(JsonGenerator json, Item.Sibling sibling) {
     ItemFormat.API.writeSibling(new GeneratorSink(json), sibling, false);
-  }
-
-  static void writeText(JsonGenerator json, String name, Bytes bytes) {
-    ItemFormat.API.writeBytes(new GeneratorSink(json), name, bytes);
   }
 
   private record GeneratorSink(JsonGenerator generator) implements ItemFormat.Sink {

@@ -47,7 +47,8 @@ final class OperationCoverageTest {
                 || OPERATIONS.stream().anyMatch(each -> each.call().equals(call)),
             "translate "
                 + call.getSimpleName()
-                + " in ItemRoutes, TransactionJson, Conversions and dev.gamut.cli.data, and list it here");
+                + " in ItemRoutes, TransactionJson, Conversions and cli.data,"
+                + " and list it here");
       }
     }
   }
