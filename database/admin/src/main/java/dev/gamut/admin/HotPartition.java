@@ -3,15 +3,15 @@ package dev.gamut.admin;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Table;
 import dev.gamut.wire.KeyLoad;
-import dev.gamut.wire.LoadFigures;
 import dev.gamut.wire.LoadFigures.PartitionLoad;
 import dev.gamut.wire.NodeStatus;
+import dev.gamut.wire.report.NodeReport;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// What a partition is asked for, at all of its replicas together.
+/// The request load of a partition, summed over its replicas.
 ///
 /// @param perSecond in the last whole second
 /// @param reads of these, estimated by what was asked in the last ten; the others are writes
@@ -67,7 +67,7 @@ record HotPartition(
     long busy = 0;
     for (NodeStatus node : nodes.values()) {
       PartitionLoad load = PartitionLoad.of(node, view.descriptor().id());
-      perSecond += LoadFigures.perSecond(node, view.descriptor().id());
+      perSecond += NodeReport.of(node).requestsPerSecond(view.descriptor().id());
       reads += load.readsPerSecond();
       writes += load.writesPerSecond();
       appended = Math.max(appended, load.appendedPercent());
@@ -76,7 +76,7 @@ record HotPartition(
               ? view.descriptor().replicas().contains(node.node())
               : view.leader().equals(node.node());
       if (counts) {
-        busy = Math.max(busy, node.figures().getOrDefault(NodeStatus.LOOP_BUSY, 0L));
+        busy = Math.max(busy, NodeReport.of(node).loopBusyPercent());
       }
     }
     long readsNow = perSecond * reads / Math.max(1, reads + writes);

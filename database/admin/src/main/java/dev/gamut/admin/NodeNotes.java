@@ -7,6 +7,7 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
 import dev.gamut.wire.NodeStatus;
+import dev.gamut.wire.report.NodeReport;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -15,8 +16,8 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What is to be known of a node beside that it runs: whether it joins or leaves, whether it is
-/// left to upgrade, and who sends it no requests.
+/// Annotates a node's status: whether it is joining or leaving, whether it runs an older release,
+/// and which nodes send it no requests.
 public record NodeNotes(ObservedCluster facts) {
   /// The node's membership state and release, to append to its row. Empty for an ordinary node.
   public String toText(NodeId node) {
@@ -45,14 +46,17 @@ public record NodeNotes(ObservedCluster facts) {
   /// Replica transfers and open circuit breakers, one line each. They are too long for the row.
   public List<String> activity(NodeId node) {
     List<String> notes = new ArrayList<>();
-    long running = figure(node, NodeStatus.TRANSFERS_RUNNING);
-    long waiting = figure(node, NodeStatus.TRANSFERS_WAITING);
+    NodeStatus status = facts.status(node);
+    NodeReport.Transfers transfers =
+        status == null ? NodeReport.Transfers.NONE : NodeReport.of(status).transfers();
+    long running = transfers.running();
+    long waiting = transfers.waiting();
     if (running + waiting > 0) {
       notes.add(
           Text.format(
               "receiving %s (%s so far%s)",
               Text.count(running, "replica"),
-              Text.size(figure(node, NodeStatus.TRANSFERS_RUNNING_BYTES)),
+              Text.size(transfers.runningBytes()),
               waiting == 0 ? "" : "; " + waiting + " more waiting"));
     }
     List<String> by = avoidedBy(node);
@@ -73,11 +77,6 @@ public record NodeNotes(ObservedCluster facts) {
     }
     fields.put("hasEarlierRelease", isOlder(node));
     fields.put("avoidedBy", avoidedBy(node));
-  }
-
-  private long figure(NodeId node, String name) {
-    NodeStatus status = facts.status(node);
-    return status == null ? 0 : status.figures().getOrDefault(name, 0L);
   }
 
   private @Nullable Member member(NodeId node) {
@@ -111,7 +110,7 @@ public record NodeNotes(ObservedCluster facts) {
     return facts.members().stream()
         .map(Reply.MemberStatus::status)
         .filter(Objects::nonNull)
-        .filter(status -> status.figures().getOrDefault("breaker_open_" + node, 0L) != 0)
+        .filter(status -> NodeReport.of(status).isBreakerOpen(node))
         .map(status -> status.node().toString())
         .toList();
   }

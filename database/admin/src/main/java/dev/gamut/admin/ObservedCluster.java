@@ -6,8 +6,8 @@ import dev.gamut.base.Text;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
-import dev.gamut.wire.LongLock;
 import dev.gamut.wire.NodeStatus;
+import dev.gamut.wire.report.NodeReport;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
@@ -17,7 +17,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// What can be learned of a cluster at one moment, from its nodes and from where they run.
+/// Holds what was observed of a cluster at one time: its catalog, and the reachability and status
+/// of its nodes.
 ///
 /// @param catalog null when no node told it
 /// @param nodes empty when it is not even known which there are; without those that have left the
@@ -74,18 +75,7 @@ public record ObservedCluster(
 
   private static @Nullable NodeStatus only(
       Set<PartitionId> partitions, @Nullable NodeStatus status) {
-    return status == null
-        ? null
-        : new NodeStatus(
-                status.node(),
-                status.mode(),
-                status.uptimeMillis(),
-                status.catalogVersion(),
-                status.replicas().stream()
-                    .filter(replica -> partitions.contains(replica.partition()))
-                    .toList(),
-                LongLock.only(partitions::contains, status.figures()))
-            .withKeysOf(partitions::contains);
+    return status == null ? null : NodeReport.of(status).restrictedTo(partitions::contains);
   }
 
   /// Those that are still wanted. A local cluster's files may name one that has left.

@@ -5,13 +5,14 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.SessionMarks;
+import dev.gamut.client.core.SliceScan;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.SessionToken;
 import org.jspecify.annotations.Nullable;
 
-/// The session of a call over HTTP or gRPC. A caller names one in the header `gamut-session`: its
-/// token, or `new`. Any other call for items begins one that asks for nothing, so that every answer
-/// has a token to go on with.
+/// Applies session guarantees to an HTTP or gRPC call. The header `gamut-session` contains a
+/// session token, or `new`. A call on items without it starts a session that adds no guarantee to
+/// that call, so that every response has a token.
 final class CallerSession {
   static final String HEADER = "gamut-session";
   private static final String NEW = "new";
@@ -60,15 +61,22 @@ final class CallerSession {
   /// The same call in the session, if it is about items.
   Call in(Call call) {
     return switch (call) {
+      case Call.ItemRead read -> readInSession(read);
+      case Call.ItemWrite write -> WriteCalls.withTerms(write, in(write.terms()));
+      case Call.Named named -> new Call.Named(in(named.write()), named.operation(), named.age());
+      default -> call;
+    };
+  }
+
+  private Call readInSession(Call.ItemRead read) {
+    return switch (read) {
       case Call.Get get -> new Call.Get(get.table(), get.key(), in(withReceipt(get.terms())));
       case Call.GetMany many -> in(many);
-      case Call.ItemWrite write -> WriteCalls.withTerms(write, in(write.terms()));
       case Call.Scan scan ->
           new Call.Scan(scan.table(), scan.range(), scan.page(), in(scan.terms()));
       case Call.Query query ->
           new Call.Query(query.table(), query.range(), query.page(), in(query.terms()));
-      case Call.Named named -> new Call.Named(in(named.write()), named.operation(), named.age());
-      default -> call;
+      case SliceScan _ -> read;
     };
   }
 

@@ -20,8 +20,8 @@ import io.netty.channel.EventLoop;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// A scan as a stream of pages. The next page is read when the caller has room for it, so a slow
-/// caller holds one page here and no more. Lives on the connection's event loop.
+/// Serves a gRPC scan as a stream of pages. The next page is read when flow control allows it, so a
+/// slow client holds at most one page in memory. Confined to the connection's event loop.
 final class ScanStream {
   private static final int PAGE_COUNT = 1_000;
   private static final int PAGE_SIZE = 256 << 10;
@@ -49,8 +49,7 @@ final class ScanStream {
                 GatewayClient.CHANGE_TIMEOUT_NANOS_DEFAULT + client.distanceNanos());
     // The greatest numbers without a sign are negative here.
     left = request.getLimit() <= 0 ? Long.MAX_VALUE : request.getLimit();
-    resume =
-        request.getResumeToken().isEmpty() ? null : Conversions.bytes(request.getResumeToken());
+    resume = Conversions.resumeToken(request.getResumeToken());
   }
 
   void start() {

@@ -5,9 +5,9 @@ import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.server.ServiceRequestContext;
-import dev.gamut.admin.ApiFormats;
 import dev.gamut.base.Bytes;
 import dev.gamut.gateway.ApiException;
+import dev.gamut.gateway.ApiFormats;
 import dev.gamut.gateway.GatewayClient;
 import dev.gamut.gateway.GatewayRequest;
 import dev.gamut.gateway.IdempotencyKey;
@@ -24,7 +24,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// A whole request, and what all routes read of it.
+/// A fully received HTTP request, with the accessors that all routes share.
 ///
 /// @param armeriaContext null on the fast path, which serves only [ItemRoutes#fastEndpoints]
 /// @param pathParameters the values of the placeholders in the endpoint's path

@@ -1,9 +1,9 @@
 package dev.gamut.gateway.http;
 
-import dev.gamut.admin.ApiFormats;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
 import dev.gamut.gateway.ApiException;
+import dev.gamut.gateway.ApiFormats;
 import dev.gamut.model.Condition;
 import dev.gamut.model.JsonSyntax;
 import dev.gamut.model.Key;
@@ -29,8 +29,8 @@ import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.POJONode;
 
-/// Reads what callers send in JSON. A field that nobody knows is an error: a misspelt condition
-/// must not become a write without one.
+/// Parses JSON request bodies. An unknown field is an error, because a misspelled condition must
+/// not result in an unconditional write.
 final class JsonRequests {
   /// The bodies of batches and transactions wrap documents in a few levels of their own.
   private static final int WRAPPING = 6;
@@ -167,6 +167,20 @@ final class JsonRequests {
       throw ApiException.invalid("'" + name + "' is missing or not a list");
     }
     return List.copyOf(node.values());
+  }
+
+  /// Reads a key that is a string, or an object without other fields.
+  static Key keyOnly(JsonNode node) {
+    Key key = key(node);
+    allow(node, List.of("key", "keyBase64", "sort", "sortBase64"));
+    return key;
+  }
+
+  /// Reads a value from an object without other fields.
+  static Value valueOnly(JsonNode object) {
+    Value value = value(object);
+    allow(object, List.of("document", "text", "base64"));
+    return value;
   }
 
   static Key key(JsonNode object) {

@@ -10,21 +10,20 @@ import com.linecorp.armeria.server.ServiceRequestContext;
 import com.linecorp.armeria.server.SimpleDecoratingHttpService;
 import com.linecorp.armeria.server.cors.CorsService;
 import dev.gamut.base.Text;
+import dev.gamut.gateway.AllowedOrigins;
 import dev.gamut.gateway.ApiError;
 import dev.gamut.gateway.ReceiptHeader;
 import dev.gamut.model.Refusal;
-import dev.gamut.server.config.AllowedOrigins;
-import dev.gamut.server.config.NodeConfig;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Refuses requests that a web page of somebody else has sent through the browser of a user, who
-/// reaches the node while the page's author does not. Programs name no `Origin` and are let
-/// through. Links on pages of others may lead to the console, which then asks for everything
-/// itself.
+/// Rejects requests that a third party's web page sends through a user's browser, which can reach
+/// the node although the page's author cannot. Requests of applications have no `Origin` and are
+/// accepted. Other pages may link to the console, which then makes its own requests.
 ///
 /// A page can also have its own host name lead to `127.0.0.1` (DNS rebinding), and then it is no
 /// foreign page any more. So a node on loopback answers only to names that nobody can have in the
@@ -70,12 +69,12 @@ final class WebPageFilter {
   /// Saves matching patterns for each request: most requests specify the same authority.
   private volatile @Nullable String lastOwnAuthority;
 
-  WebPageFilter(NodeConfig config) {
-    allowed = config.allowedOrigins();
-    hosts =
-        config.members().stream().map(member -> member.host().toLowerCase(Locale.ROOT)).toList();
-    // A host that is not known cannot be listened on either.
-    var address = config.listenAddress(config.self().httpPort());
+  /// @param hosts the host names or addresses of the cluster's nodes
+  /// @param address where the HTTP port is bound
+  WebPageFilter(AllowedOrigins allowed, List<String> hosts, InetSocketAddress address) {
+    this.allowed = allowed;
+    this.hosts = hosts.stream().map(host -> host.toLowerCase(Locale.ROOT)).toList();
+    // The port cannot be bound to an unresolved host either.
     isLoopback = !address.isUnresolved() && address.getAddress().isLoopbackAddress();
   }
 

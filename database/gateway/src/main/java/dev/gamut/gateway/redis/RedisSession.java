@@ -1,6 +1,6 @@
 package dev.gamut.gateway.redis;
 
-import static dev.gamut.server.log.EventLog.AUDIT_LOG;
+import static dev.gamut.gateway.AuditLog.AUDIT_LOG;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.LogLine;
@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Who is at the other end of a connection, and what it has chosen.
+/// Holds the authenticated user and the settings of a Redis connection.
 final class RedisSession {
   /// A node that was away may hear of a new user a moment later; and who guesses has to wait.
   private static final long SECOND_LOOK_MILLIS = 300;

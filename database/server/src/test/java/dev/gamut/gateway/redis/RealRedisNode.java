@@ -11,7 +11,6 @@ import dev.gamut.server.NodeSetup;
 import dev.gamut.server.ServerNode;
 import dev.gamut.server.config.MemberAddress;
 import dev.gamut.server.config.NodeConfig;
-import dev.gamut.server.config.RedisConfig;
 import dev.gamut.storage.journal.segment.JournalConfig;
 import dev.gamut.testing.FreePorts;
 import java.io.IOException;
@@ -58,7 +57,7 @@ record RealRedisNode(ServerNode node, RedisGateway redis, int port, Gamut gamut)
                 }));
     // There is no HTTP here, so its port is free.
     RedisConfig wanted = new RedisConfig(member.httpPort(), List.of("redis", "cache", "carts"));
-    RedisGateway redis = RedisGateway.open(node, wanted);
+    RedisGateway redis = RedisGateway.open(node, wanted, node.redisCounters());
     while (!node.mode().equals("serving")) {
       LockSupport.parkNanos(1_000_000);
     }

@@ -11,13 +11,14 @@ import dev.gamut.model.Member;
 import dev.gamut.model.Move;
 import dev.gamut.model.Table;
 import dev.gamut.wire.NodeStatus;
+import dev.gamut.wire.report.NodeReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// How evenly the nodes of a cluster share its replicas and the work, and which replicas move.
+/// Shows how evenly replicas and requests are spread over the nodes, and which replicas are moving.
 public record BalanceView(List<Share> nodes, List<Transit> moves) {
   private static final String ROW = "%-4s  %-8s  %8s  %7s  %7s  %7s  %9s  %10s";
 
@@ -138,7 +139,7 @@ public record BalanceView(List<Share> nodes, List<Transit> moves) {
               leaders.getOrDefault(id, 0),
               count / all,
               member.takesReplicas() ? ideal : 0,
-              status == null ? null : status.figures().get(NodeStatus.DATA_BYTES),
+              status == null ? null : NodeReport.of(status).dataBytes(),
               requests(earlier.get(id), status)));
     }
     return new BalanceView(nodes, moves);
@@ -149,8 +150,8 @@ public record BalanceView(List<Share> nodes, List<Transit> moves) {
     if (before == null || now == null) {
       return null;
     }
-    Long first = before.figures().get(NodeStatus.REQUESTS_ANSWERED);
-    Long last = now.figures().get(NodeStatus.REQUESTS_ANSWERED);
+    Long first = NodeReport.of(before).requestsAnswered();
+    Long last = NodeReport.of(now).requestsAnswered();
     long millis = now.uptimeMillis() - before.uptimeMillis();
     return first == null || last == null || millis <= 0 ? null : 1_000.0 * (last - first) / millis;
   }
