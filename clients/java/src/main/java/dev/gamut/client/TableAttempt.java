@@ -2,10 +2,10 @@ package dev.gamut.client;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.gamut.base.Version;
-import dev.gamut.model.GuaranteedCopies;
 import dev.gamut.model.Item;
 import dev.gamut.model.ItemConversion;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.internal.GuaranteedCopies;
 import dev.gamut.wire.Intent;
 import java.time.Duration;
 import java.util.function.Consumer;

@@ -6,6 +6,7 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.internal.SystemTables;
+import dev.gamut.model.internal.TableHistory;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

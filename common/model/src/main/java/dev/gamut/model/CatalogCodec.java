@@ -5,6 +5,7 @@ import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.MalformedException;
+import dev.gamut.model.internal.TableHistory;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.UUID;

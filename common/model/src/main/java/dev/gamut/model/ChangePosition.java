@@ -7,6 +7,8 @@ import dev.gamut.base.Crc32c;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.PartitionId;
+import dev.gamut.model.internal.PartialRecord;
+import dev.gamut.model.internal.UndoMark;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.List;

@@ -2,6 +2,7 @@ package dev.gamut.model;
 
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.Text;
+import dev.gamut.model.internal.Markers;
 
 /// The rule by which a table resolves concurrent writes of a key, that is, writes of which neither
 /// has seen the other. The codes are part of the catalog format.

@@ -6,6 +6,8 @@ import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.Version;
+import dev.gamut.model.internal.Marker;
+import dev.gamut.model.internal.Markers;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,7 @@ package dev.gamut.model;
 
 import dev.gamut.base.Invariant;
 import dev.gamut.base.Text;
+import dev.gamut.model.internal.PauseLimit;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,6 @@
 package dev.gamut.model;
 
+import dev.gamut.model.internal.TableHistory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

@@ -2,6 +2,7 @@ package dev.gamut.model;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
+import dev.gamut.model.internal.SiteTolerance;
 import dev.gamut.model.internal.SystemTables;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

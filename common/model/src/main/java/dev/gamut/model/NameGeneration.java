@@ -13,7 +13,8 @@ import java.util.List;
 /// Clients of all releases return the epoch with each request, and a node rejects a request whose
 /// generation is below that of a table it addresses. Replicas see only the lower 32 bits.
 ///
-/// An alteration or upgrade starts a generation too, which is recorded in a [TableHistory.Fence].
+/// An alteration or upgrade starts a generation too, which is recorded in a
+/// [dev.gamut.model.internal.TableHistory.Fence].
 public final class NameGeneration {
   static final String OPTION = "generation";
 

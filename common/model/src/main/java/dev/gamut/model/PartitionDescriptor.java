@@ -7,6 +7,7 @@ import dev.gamut.base.Invariant;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
+import dev.gamut.model.internal.Origins;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

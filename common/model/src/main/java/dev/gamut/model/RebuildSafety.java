@@ -2,6 +2,7 @@ package dev.gamut.model;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
+import dev.gamut.model.internal.GuaranteedCopies;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -7,11 +7,13 @@ import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
+import dev.gamut.model.internal.CausalPast;
+import dev.gamut.model.internal.NameDots;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// What a request says of its session: `stamp i64 · known bool · mark`. A [CausalPast] and
-/// [SessionGaps] can follow.
+/// [dev.gamut.model.internal.SessionGaps] can follow.
 ///
 /// @param stamp the latest that the session has seen, in any table: what it writes is stamped later
 /// @param mark what it has seen of the request's partition; null when that is not known any more

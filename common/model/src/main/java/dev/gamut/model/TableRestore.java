@@ -1,6 +1,8 @@
 package dev.gamut.model;
 
 import dev.gamut.base.Text;
+import dev.gamut.model.internal.TableSwap;
+import dev.gamut.model.internal.UndoMark;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -7,6 +7,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.PartitionId;
+import dev.gamut.model.internal.PartialRecord;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

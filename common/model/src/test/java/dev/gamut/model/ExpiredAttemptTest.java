@@ -6,6 +6,7 @@ import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.Version;
+import dev.gamut.model.internal.Marker;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -8,6 +8,8 @@ import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.Version;
+import dev.gamut.model.internal.Marker;
+import dev.gamut.model.internal.Markers;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -2,6 +2,7 @@ package dev.gamut.model;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.gamut.model.internal.InstanceFlag;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;

@@ -11,6 +11,7 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.Version;
+import dev.gamut.model.internal.GuaranteedCopies;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;

@@ -3,6 +3,7 @@ package dev.gamut.model;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.model.internal.Origins;
 import org.junit.jupiter.api.Test;
 
 final class OriginsTest {

@@ -10,6 +10,8 @@ import dev.gamut.base.Frontier;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.RandomSource;
 import dev.gamut.base.Version;
+import dev.gamut.model.internal.Marker;
+import dev.gamut.model.internal.PackedDots;
 import org.junit.jupiter.api.Test;
 
 final class PackedDotsTest {

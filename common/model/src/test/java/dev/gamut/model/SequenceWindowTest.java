@@ -9,6 +9,7 @@ import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.RandomSource;
+import dev.gamut.model.internal.SequenceWindow;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.stream.LongStream;

@@ -6,8 +6,9 @@ import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
-import dev.gamut.model.TableHistory.Event;
-import dev.gamut.model.TableHistory.Kind;
+import dev.gamut.model.internal.TableHistory;
+import dev.gamut.model.internal.TableHistory.Event;
+import dev.gamut.model.internal.TableHistory.Kind;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -13,15 +13,15 @@ import dev.gamut.model.Flag;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Member;
 import dev.gamut.model.NameGeneration;
-import dev.gamut.model.PlannedSplit;
 import dev.gamut.model.Right;
-import dev.gamut.model.SequenceWindow;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.User;
+import dev.gamut.model.internal.PlannedSplit;
+import dev.gamut.model.internal.SequenceWindow;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -444,7 +444,7 @@ public sealed interface CatalogChange extends Operation
   /// A replica that is being rebuilt has taken over all that it must, in that epoch.
   record Rebuilt(PartitionId partition, long epoch, NodeId node) implements ReplicaChange {}
 
-  /// A step that follows a change of W; see [dev.gamut.model.GuaranteedCopies].
+  /// A step that follows a change of W; see [dev.gamut.model.internal.GuaranteedCopies].
   sealed interface QuorumStep extends OfNodes {
     int NUMBER = 68;
 

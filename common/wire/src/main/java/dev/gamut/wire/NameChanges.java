@@ -5,7 +5,7 @@ import dev.gamut.model.Catalog;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableRestore;
-import dev.gamut.model.TableSwap;
+import dev.gamut.model.internal.TableSwap;
 import java.util.List;
 import java.util.stream.Stream;
 

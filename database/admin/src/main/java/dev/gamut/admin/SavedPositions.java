@@ -6,7 +6,7 @@ import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Item;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableLineage;
-import dev.gamut.model.UndoMark;
+import dev.gamut.model.internal.UndoMark;
 import dev.gamut.wire.Operation.ReadChanges;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -8,12 +8,12 @@ import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Condition;
-import dev.gamut.model.GuaranteedCopies;
 import dev.gamut.model.Level;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.internal.GuaranteedCopies;
 import org.jspecify.annotations.Nullable;
 
 /// Adds the number of replicas that a call needs to its `unavailable` errors, which otherwise

@@ -2,7 +2,6 @@ package dev.gamut.fuzz;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.gamut.admin.ApiFormats;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Crc32c;
@@ -13,6 +12,7 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.base.RandomSource;
 import dev.gamut.base.Version;
 import dev.gamut.gateway.ApiException;
+import dev.gamut.gateway.ApiFormats;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.ChangeWitness;
 import dev.gamut.model.Condition;

@@ -2,9 +2,9 @@ package dev.gamut.client.core;
 
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.PartitionId;
-import dev.gamut.model.CausalPast;
-import dev.gamut.model.SessionGaps;
 import dev.gamut.model.SessionMark;
+import dev.gamut.model.internal.CausalPast;
+import dev.gamut.model.internal.SessionGaps;
 import java.util.Map;
 import java.util.function.Predicate;
 

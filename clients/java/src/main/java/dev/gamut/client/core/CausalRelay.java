@@ -3,10 +3,10 @@ package dev.gamut.client.core;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.PartitionId;
-import dev.gamut.model.CausalPast;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.SessionNeed;
+import dev.gamut.model.internal.CausalPast;
 import org.jspecify.annotations.Nullable;
 
 /// Sends and receives the [CausalPast] of one call that belongs to no session. A global index uses

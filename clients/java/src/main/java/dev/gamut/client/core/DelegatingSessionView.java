@@ -4,11 +4,11 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.PartitionId;
-import dev.gamut.model.CausalPast;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.model.WriteName;
+import dev.gamut.model.internal.CausalPast;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

@@ -2,10 +2,10 @@ package dev.gamut.client.core;
 
 import dev.gamut.base.Invariant;
 import dev.gamut.model.ConflictPolicy;
-import dev.gamut.model.GuaranteedCopies;
 import dev.gamut.model.Level;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.internal.GuaranteedCopies;
 import dev.gamut.wire.Intent;
 import org.jspecify.annotations.Nullable;
 

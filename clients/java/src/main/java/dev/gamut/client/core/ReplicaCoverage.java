@@ -2,9 +2,9 @@ package dev.gamut.client.core;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.model.ConflictPolicy;
-import dev.gamut.model.GuaranteedCopies;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.internal.GuaranteedCopies;
 import java.util.Collection;
 import java.util.List;
 

@@ -21,7 +21,7 @@ public final class SessionHolders {
 
   /// Records the holders of a response. Call it before the session records the receipt.
   ///
-  /// @param hasEarlierWrite see [dev.gamut.model.CausalPast#HAS_EARLIER_WRITE]
+  /// @param hasEarlierWrite see [dev.gamut.model.internal.CausalPast#HAS_EARLIER_WRITE]
   /// @return the writes in the response that may have fewer copies than the write quorum
   public static SessionMark record(
       SessionView session,

@@ -5,15 +5,15 @@ import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.PartitionId;
-import dev.gamut.model.CausalPast;
 import dev.gamut.model.Receipt;
-import dev.gamut.model.SessionGaps;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.SessionNeed;
 import dev.gamut.model.SessionToken;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.model.WriteName;
+import dev.gamut.model.internal.CausalPast;
+import dev.gamut.model.internal.SessionGaps;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

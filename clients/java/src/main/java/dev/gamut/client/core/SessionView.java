@@ -5,13 +5,13 @@ import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.PartitionId;
-import dev.gamut.model.CausalPast;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.SessionNeed;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.model.WriteName;
+import dev.gamut.model.internal.CausalPast;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -59,7 +59,7 @@ public interface SessionView {
   /// Replaces a part of [#causalPast].
   default void updateCausalPast(CausalPast removed, CausalPast added) {}
 
-  /// Returns the session's [dev.gamut.model.SessionGaps].
+  /// Returns the session's [dev.gamut.model.internal.SessionGaps].
   default Frontier gaps() {
     return Frontier.EMPTY;
   }
@@ -67,7 +67,8 @@ public interface SessionView {
   /// Records the gaps in the mark of a receipt, even if there are none. Call it before [#saw].
   default void sawGaps(Receipt receipt, Frontier unseen) {}
 
-  /// Returns the operation IDs of a key's puts in [RecentPuts], as [dev.gamut.model.NameDots].
+  /// Returns the operation IDs of a key's puts in [RecentPuts], as
+  /// [dev.gamut.model.internal.NameDots].
   default Frontier putsOf(TableId table, Bytes encodedKey) {
     return Frontier.EMPTY;
   }

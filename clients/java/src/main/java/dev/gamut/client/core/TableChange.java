@@ -8,7 +8,7 @@ import dev.gamut.model.ChangePosition;
 import dev.gamut.model.ChangeWitness;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
-import dev.gamut.model.PartialRecord;
+import dev.gamut.model.internal.PartialRecord;
 import org.jspecify.annotations.Nullable;
 
 /// A change to one key, as delivered by a table's change feed.

@@ -4,13 +4,11 @@ import dev.gamut.model.Cutover;
 import dev.gamut.model.FormerNames;
 import dev.gamut.model.GlobalIndex;
 import dev.gamut.model.NameGeneration;
-import dev.gamut.model.PlannedSplit;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
-import dev.gamut.model.UndoMark;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 

@@ -16,7 +16,7 @@ import dev.gamut.model.FencingTokens;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableRestore;
-import dev.gamut.model.TableSwap;
+import dev.gamut.model.internal.TableSwap;
 import dev.gamut.wire.FencePage;
 import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.MigrationRequest.ReadFences;

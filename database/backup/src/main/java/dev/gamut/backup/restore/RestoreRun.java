@@ -29,7 +29,7 @@ import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
-import dev.gamut.model.TableSwap;
+import dev.gamut.model.internal.TableSwap;
 import dev.gamut.wire.RestoreStep;
 import dev.gamut.wire.report.NodeReport;
 import java.io.IOException;

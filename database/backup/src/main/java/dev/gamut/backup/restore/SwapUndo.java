@@ -3,7 +3,7 @@ package dev.gamut.backup.restore;
 import dev.gamut.backup.BackupException;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableSwap;
+import dev.gamut.model.internal.TableSwap;
 import dev.gamut.wire.RestoreStep;
 import java.util.List;
 

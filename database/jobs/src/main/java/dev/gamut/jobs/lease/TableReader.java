@@ -17,7 +17,7 @@ import dev.gamut.model.Level;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.PartitionPosition;
 import dev.gamut.model.Table;
-import dev.gamut.model.UndoMark;
+import dev.gamut.model.internal.UndoMark;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;

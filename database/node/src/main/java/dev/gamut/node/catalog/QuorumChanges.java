@@ -3,10 +3,10 @@ package dev.gamut.node.catalog;
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.model.AlterationRules;
 import dev.gamut.model.Catalog;
-import dev.gamut.model.GuaranteedCopies;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableAlteration;
+import dev.gamut.model.internal.GuaranteedCopies;
 import dev.gamut.wire.CatalogChange;
 
 /// Applies the catalog changes that maintain a table's [GuaranteedCopies].

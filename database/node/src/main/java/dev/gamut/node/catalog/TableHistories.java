@@ -4,13 +4,13 @@ import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.model.Catalog;
-import dev.gamut.model.NameSafety;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableHistory;
-import dev.gamut.model.TableHistory.Event;
-import dev.gamut.model.TableHistory.Fence;
-import dev.gamut.model.TableHistory.Kind;
 import dev.gamut.model.TableId;
+import dev.gamut.model.internal.NameSafety;
+import dev.gamut.model.internal.TableHistory;
+import dev.gamut.model.internal.TableHistory.Event;
+import dev.gamut.model.internal.TableHistory.Fence;
+import dev.gamut.model.internal.TableHistory.Kind;
 import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.wire.CatalogChange;
 import java.util.List;

@@ -2,8 +2,8 @@ package dev.gamut.node.causal;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.PartitionId;
-import dev.gamut.model.CausalPast;
 import dev.gamut.model.WriteName;
+import dev.gamut.model.internal.CausalPast;
 import dev.gamut.node.causal.Dependency.Scope;
 import dev.gamut.node.causal.Dependency.State;
 import dev.gamut.node.shard.Shard;

@@ -3,7 +3,7 @@ package dev.gamut.node.causal;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Member;
-import dev.gamut.model.SiteTolerance;
+import dev.gamut.model.internal.SiteTolerance;
 import dev.gamut.node.shard.NodeContext;
 import java.util.HashMap;
 import java.util.List;

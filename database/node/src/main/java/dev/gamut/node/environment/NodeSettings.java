@@ -5,7 +5,7 @@ import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
-import dev.gamut.model.SiteTolerance;
+import dev.gamut.model.internal.SiteTolerance;
 import dev.gamut.node.admission.AdmissionConfig;
 import dev.gamut.node.statemachine.ReplicaLimits;
 import dev.gamut.replication.leaderless.merkle.ConsistencyCheckConfig;

@@ -1,8 +1,8 @@
 package dev.gamut.node.request;
 
 import dev.gamut.model.NameGeneration;
-import dev.gamut.model.TableHistory;
 import dev.gamut.model.TableId;
+import dev.gamut.model.internal.TableHistory;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;

@@ -10,7 +10,7 @@ import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
-import dev.gamut.model.SequenceWindow;
+import dev.gamut.model.internal.SequenceWindow;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.gamut.node.statemachine;
 import dev.gamut.base.Bytes;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
-import dev.gamut.model.SequenceWindow;
+import dev.gamut.model.internal.SequenceWindow;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.Result;
 import java.util.List;

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
-import dev.gamut.model.SequenceWindow;
 import dev.gamut.model.TableId;
 import dev.gamut.model.WriteName;
+import dev.gamut.model.internal.SequenceWindow;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;

@@ -4,7 +4,7 @@ import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.Version;
 import dev.gamut.model.Context;
-import dev.gamut.model.Marker;
+import dev.gamut.model.internal.Marker;
 import dev.gamut.replication.leaderless.message.LeaderlessEvent;
 import dev.gamut.replication.leaderless.state.HybridClock;
 import dev.gamut.replication.leaderless.state.LeaderlessState;

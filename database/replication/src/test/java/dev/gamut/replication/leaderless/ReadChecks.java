@@ -10,7 +10,7 @@ import dev.gamut.base.RandomSource;
 import dev.gamut.base.Version;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Item;
-import dev.gamut.model.Markers;
+import dev.gamut.model.internal.Markers;
 import dev.gamut.replication.leaderless.message.LeaderlessEffect;
 import dev.gamut.replication.leaderless.message.LeaderlessEvent;
 import java.util.ArrayList;

@@ -21,7 +21,7 @@ import dev.gamut.base.RandomSource;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableRestore;
-import dev.gamut.model.TableSwap;
+import dev.gamut.model.internal.TableSwap;
 import dev.gamut.wire.RestoreStep;
 import java.io.IOException;
 import java.util.List;

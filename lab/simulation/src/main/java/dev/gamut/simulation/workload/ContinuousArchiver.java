@@ -1,7 +1,6 @@
 package dev.gamut.simulation.workload;
 
 import dev.gamut.backup.BackupException;
-import dev.gamut.backup.Calls;
 import dev.gamut.backup.archive.Archiver;
 import dev.gamut.backup.item.ItemLines;
 import dev.gamut.backup.read.Snapshots;
@@ -23,6 +22,7 @@ import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.call.ClientCore;
+import dev.gamut.client.snapshot.ClusterClient;
 import dev.gamut.model.FencingTokens;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -51,8 +52,8 @@ final class ContinuousArchiver extends LogicalProcess {
   private final Map<String, Supplier<Consumer<Map<Key, Item>>>> checks;
   private final MemoryRepository storage;
   private final List<Backups.Saved> bases = new ArrayList<>();
-  private final Calls calls = new SimulatedCalls(false);
-  private final Calls archiverCalls = new SimulatedCalls(true);
+  private final ClusterClient calls = new SimulatedCalls(false);
+  private final ClusterClient archiverCalls = new SimulatedCalls(true);
   private final FullReads reads = new FullReads(calls);
 
   /// The tables with ordered writes in the last snapshot of the archiver, if they could be read.
@@ -191,7 +192,7 @@ final class ContinuousArchiver extends LogicalProcess {
         Snapshots.manifest(calls, views.catalog(), running::millis, false, tables, List.of())
             .with(new Manifest.ArchiveLink(follows.id(), readUntil));
     byte[] encoded = ManifestCodec.encode(manifest);
-    String id = ManifestCodec.id(manifest.cut(), encoded);
+    String id = ManifestCodec.id(manifest.timeMillis(), encoded);
     storage.write(Layout.manifest(id), encoded);
     bases.add(new Backups.Saved(id, manifest));
     pending.removeIf(each -> replay(each) || each.point().millis() < follows.millis());
@@ -240,7 +241,7 @@ final class ContinuousArchiver extends LogicalProcess {
     views.views().forEach(view -> viewMillis = Math.max(viewMillis, view.opened().millis()));
   }
 
-  private final class SimulatedCalls implements Calls {
+  private final class SimulatedCalls implements ClusterClient {
     /// Whether each snapshot is read completely before it is closed.
     private final boolean isObserved;
 
@@ -276,6 +277,24 @@ final class ContinuousArchiver extends LogicalProcess {
           .awaitAll(
               List.<Call>copyOf(all),
               (Call call, Consumer<Reply> done) -> client.get().submit(call, done));
+    }
+
+    @Override
+    public List<Reply> askAllDuring(List<? extends Call> all, Work work) throws IOException {
+      work.run();
+      return askAll(all);
+    }
+
+    @Override
+    public CompletableFuture<Reply> submit(Call call) {
+      CompletableFuture<Reply> reply = new CompletableFuture<>();
+      client.get().submit(call, reply::complete);
+      return reply;
+    }
+
+    @Override
+    public RuntimeException failure(Reply reply) {
+      return BackupException.of(reply);
     }
 
     @Override

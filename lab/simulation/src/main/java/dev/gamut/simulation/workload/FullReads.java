@@ -1,11 +1,11 @@
 package dev.gamut.simulation.workload;
 
-import dev.gamut.backup.Calls;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.snapshot.ClusterClient;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
 import java.util.ArrayList;
@@ -13,7 +13,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Reads whole tables as a full backup does, in small pages.
-record FullReads(Calls calls) {
+record FullReads(ClusterClient calls) {
   private static final int PAGE_COUNT = 50;
   private static final int PAGE_BYTES = 64 << 10;
 

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.backup.Calls;
+import dev.gamut.backup.BackupException;
 import dev.gamut.backup.read.Captured;
 import dev.gamut.backup.read.ChangeCapture;
 import dev.gamut.base.Bytes;
@@ -16,6 +16,7 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.snapshot.ClusterClient;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
@@ -32,6 +33,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,7 +46,7 @@ final class ChangeCaptureTest {
   private static final String REGRESSED = "an older item was archived";
 
   /// A table of a simulated cluster, and its copy that is maintained from the tracked changes.
-  private static final class Follower implements Calls {
+  private static final class Follower implements ClusterClient {
     final MigratingCluster cluster = new MigratingCluster(3);
     final Map<String, String> copy = new TreeMap<>();
     Map<String, Bytes> positions = Map.of();
@@ -108,6 +110,22 @@ final class ChangeCaptureTest {
       long merges = calls.stream().filter(BackupCall.ScanReplicas.class::isInstance).count();
       mergesPerRoundMax = Math.max(mergesPerRoundMax, merges);
       return calls.stream().map(this::ask).toList();
+    }
+
+    @Override
+    public List<Reply> askAllDuring(List<? extends Call> all, Work work) throws IOException {
+      work.run();
+      return askAll(all);
+    }
+
+    @Override
+    public CompletableFuture<Reply> submit(Call call) {
+      return CompletableFuture.completedFuture(ask(call));
+    }
+
+    @Override
+    public RuntimeException failure(Reply reply) {
+      return BackupException.of(reply);
     }
 
     @Override

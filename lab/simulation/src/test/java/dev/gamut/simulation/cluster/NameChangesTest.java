@@ -34,7 +34,7 @@ import dev.gamut.model.TableLineage;
 import dev.gamut.model.TableOptions;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
-import dev.gamut.model.TableSwap;
+import dev.gamut.model.internal.TableSwap;
 import dev.gamut.resilience.CircuitBreaker;
 import dev.gamut.rpc.ChannelConfig;
 import dev.gamut.rpc.ChannelRequest;

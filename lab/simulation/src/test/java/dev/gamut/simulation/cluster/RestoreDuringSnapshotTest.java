@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.backup.BackupException;
-import dev.gamut.backup.ClusterClient;
 import dev.gamut.backup.ProgressListener;
 import dev.gamut.backup.repository.ChunkWriter;
 import dev.gamut.backup.repository.Chunks;
@@ -24,13 +23,14 @@ import dev.gamut.client.core.AdminCall;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.snapshot.ClusterClient;
 import dev.gamut.jobs.migration.StagedTable;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
-import dev.gamut.model.TableSwap;
+import dev.gamut.model.internal.TableSwap;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.RestoreStep;
@@ -150,12 +150,9 @@ final class RestoreDuringSnapshotTest {
     }
 
     @Override
-    public ClusterClient openForAllSites() {
-      return this;
+    public RuntimeException failure(Reply reply) {
+      return BackupException.of(reply);
     }
-
-    @Override
-    public void close() {}
 
     @Override
     public void progress(String line) {}

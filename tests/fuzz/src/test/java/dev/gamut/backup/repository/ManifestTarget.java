@@ -38,7 +38,7 @@ public final class ManifestTarget implements FuzzTarget {
             List.of(
                 new Manifest.Region("00", digest, 1, 2, List.of(new Manifest.Chunk(digest, 3)))),
             List.of(),
-            random.chance(0.5) ? new Manifest.Conversion(ModelSamples.spec(random), 1_000) : null,
+            random.chance(0.5) ? new Manifest.Migration(ModelSamples.spec(random), 1_000) : null,
             new Manifest.SavedFences(1, Map.of("lock", 2L)));
     return new Manifest(
         new Lineage("c", "i", List.of(new Lineage.Ancestor("b", "h", "backup", 1_000))),

@@ -8,8 +8,8 @@ import dev.gamut.model.Catalog;
 import dev.gamut.model.CopyRules;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableRestore;
-import dev.gamut.model.TableSwap;
 import dev.gamut.model.internal.TableState;
+import dev.gamut.model.internal.TableSwap;
 import java.util.List;
 
 /// Checks whether a restore of named tables may publish them.

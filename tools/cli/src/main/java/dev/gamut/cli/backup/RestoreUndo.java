@@ -10,7 +10,7 @@ import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.OutputOptions;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableSwap;
+import dev.gamut.model.internal.TableSwap;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;

@@ -12,7 +12,6 @@ import dev.gamut.cli.OutputException;
 import dev.gamut.cli.OutputWriter;
 import dev.gamut.cli.TcpClient;
 import dev.gamut.cli.Terminal;
-import dev.gamut.cli.backup.CommandClient;
 import dev.gamut.cli.data.ScanPages.MissingPartitions;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
@@ -167,7 +166,7 @@ public final class ExportCommand extends DataCommand.OfTable {
       TcpClient client, Table table, ScanPages scan, Consumer<Reply.Row> each)
       throws IOException, InterruptedException {
     AtomicReference<Bytes> last = new AtomicReference<>(Bytes.EMPTY);
-    try (ClusterSnapshot reader = new ClusterSnapshot(new CommandClient(client, connection))) {
+    try (ClusterSnapshot reader = new ClusterSnapshot(connection.calls(client))) {
       reader.open(List.of(table));
       PartitionBy order = requireNonNullElse(reader.table(tableName), table).spec().partitionBy();
       try {

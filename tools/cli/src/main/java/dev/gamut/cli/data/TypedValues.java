@@ -2,7 +2,7 @@ package dev.gamut.cli.data;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.cli.CommandException;
-import dev.gamut.cli.records.JsonDocuments;
+import dev.gamut.importing.records.JsonDocuments;
 import dev.gamut.model.Limit;
 import dev.gamut.model.Limits;
 import dev.gamut.model.TimeToLive;

@@ -13,8 +13,8 @@ import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ScanRange;
 import dev.gamut.model.Catalog;
-import dev.gamut.model.PlannedSplit;
 import dev.gamut.model.Table;
+import dev.gamut.model.internal.PlannedSplit;
 import dev.gamut.wire.CatalogChange;
 import java.util.List;
 

@@ -2,8 +2,8 @@ package dev.gamut.cli.local;
 
 import dev.gamut.cli.local.LogsCommand.LogTailReader;
 import dev.gamut.cli.local.Startup.StartProgress;
+import dev.gamut.gateway.redis.RedisConfig;
 import dev.gamut.server.config.MemberAddress;
-import dev.gamut.server.config.RedisConfig;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;

@@ -2,9 +2,9 @@ package dev.gamut.cli.local;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
+import dev.gamut.gateway.redis.RedisConfig;
 import dev.gamut.io.Credentials;
 import dev.gamut.server.config.NodeConfigFile;
-import dev.gamut.server.config.RedisConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -10,13 +10,13 @@ import dev.gamut.cli.ConnectionOptions;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.Run;
 import dev.gamut.cli.TcpClient;
-import dev.gamut.cli.backup.CommandClient;
 import dev.gamut.client.EmbeddedCluster;
 import dev.gamut.client.EmbeddedConfig;
 import dev.gamut.client.Gamut;
 import dev.gamut.client.Table;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ClientConfig;
+import dev.gamut.client.snapshot.ClusterClient;
 import dev.gamut.client.snapshot.ClusterSnapshot;
 import dev.gamut.client.snapshot.Omissions;
 import dev.gamut.client.snapshot.ReplicaScans;
@@ -121,7 +121,7 @@ final class MissingPartitionsTest {
     var hidden = requireNonNull(cluster.client().catalog().table("people")).withoutKeys();
     PartitionDescriptor middle = hidden.partitions().get(1);
     try (TcpClient client = TcpClient.of(cluster.addresses(), Hello.ANY_CLUSTER)) {
-      CommandClient calls = new CommandClient(client, new ConnectionOptions());
+      ClusterClient calls = new ConnectionOptions().calls(client);
       RowPages pages =
           new ReplicaScans(calls, calls.members(), new Omissions())
               .pages(hidden, middle, middle.from());
@@ -145,7 +145,7 @@ final class MissingPartitionsTest {
             new Call.Change(new CatalogChange.SetUser(app, CatalogChange.SetUser.Part.NEW), nanos));
     ClientConfig config = ClientConfig.of(cluster.addresses()).withPrincipal("app");
     try (TcpClient client = TcpClient.of(config, Hello.ANY_CLUSTER, SiteLinks.NONE, null);
-        var snapshot = new ClusterSnapshot(new CommandClient(client, new ConnectionOptions()))) {
+        var snapshot = new ClusterSnapshot(new ConnectionOptions().calls(client))) {
       snapshot.openNamed(List.of("t"));
       ClusterSnapshot.Part part = snapshot.parts(requireNonNull(snapshot.table("t"))).getFirst();
       assertEquals(0, run("table", "rename", "t", "old").exit());

@@ -7,13 +7,13 @@ import dev.gamut.client.core.ScanBounds;
 import dev.gamut.client.core.ScanRange;
 import dev.gamut.client.core.index.IndexRows;
 import dev.gamut.client.core.operation.CatalogView.TableView;
-import dev.gamut.model.IndexOverflow;
 import dev.gamut.model.IndexRange;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.Table;
+import dev.gamut.model.internal.IndexOverflow;
 import org.jspecify.annotations.Nullable;
 
 /// The position of a query in the rows of a global index, which a migration rebuilds in a new

@@ -10,12 +10,12 @@ import dev.gamut.client.core.TableBoundCall;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.FollowedTables;
-import dev.gamut.model.InstanceMark;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableLineage;
-import dev.gamut.model.UndoMark;
+import dev.gamut.model.internal.InstanceMark;
 import dev.gamut.model.internal.TableState;
+import dev.gamut.model.internal.UndoMark;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 

@@ -1,8 +1,8 @@
 package dev.gamut.client.core.operation;
 
 import dev.gamut.model.Table;
-import dev.gamut.model.TableHistory;
 import dev.gamut.model.TableId;
+import dev.gamut.model.internal.TableHistory;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.TransactionRequest;
 import dev.gamut.wire.TransactionRequest.Step;

@@ -13,7 +13,7 @@ import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
 import dev.gamut.model.Move;
 import dev.gamut.model.PartitionDescriptor;
-import dev.gamut.model.SiteTolerance;
+import dev.gamut.model.internal.SiteTolerance;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.node.strategy.replica.StrategySettings;
 import dev.gamut.replication.raft.Raft;

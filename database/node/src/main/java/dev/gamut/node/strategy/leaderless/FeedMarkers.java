@@ -2,7 +2,7 @@ package dev.gamut.node.strategy.leaderless;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.ClusterVersion;
-import dev.gamut.model.Marker;
+import dev.gamut.model.internal.Marker;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.replication.leaderless.Leaderless;
 import dev.gamut.replication.leaderless.message.Continuation;

@@ -6,7 +6,7 @@ import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Version;
 import dev.gamut.model.Item;
-import dev.gamut.model.Marker;
+import dev.gamut.model.internal.Marker;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.replication.paxos.PaxosMessage;
 import dev.gamut.wire.Result;

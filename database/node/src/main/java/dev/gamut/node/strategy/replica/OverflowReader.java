@@ -2,11 +2,11 @@ package dev.gamut.node.strategy.replica;
 
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
-import dev.gamut.model.IndexOverflow;
 import dev.gamut.model.IndexRange;
 import dev.gamut.model.Item;
 import dev.gamut.model.Limits;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.internal.IndexOverflow;
 import dev.gamut.node.statemachine.DerivedEntries;
 import dev.gamut.node.statemachine.ItemWriter;
 import dev.gamut.node.statemachine.LocalIndexes;

@@ -6,7 +6,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.MalformedException;
 import dev.gamut.model.Item;
-import dev.gamut.model.Markers;
+import dev.gamut.model.internal.Markers;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;

@@ -8,9 +8,9 @@ import dev.gamut.base.Frontier;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.Version;
 import dev.gamut.model.Item;
-import dev.gamut.model.Marker;
 import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
+import dev.gamut.model.internal.Marker;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -3,7 +3,7 @@ package dev.gamut.replication.leaderless.message;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.Version;
 import dev.gamut.model.Item;
-import dev.gamut.model.Marker;
+import dev.gamut.model.internal.Marker;
 import java.util.List;
 
 /// The rules for the timestamps of writes that do not depend on a replica's clock.

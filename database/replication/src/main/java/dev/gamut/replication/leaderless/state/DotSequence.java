@@ -3,7 +3,7 @@ package dev.gamut.replication.leaderless.state;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
-import dev.gamut.model.Origins;
+import dev.gamut.model.internal.Origins;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 

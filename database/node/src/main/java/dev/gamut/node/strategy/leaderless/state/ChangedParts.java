@@ -1,6 +1,6 @@
 package dev.gamut.node.strategy.leaderless.state;
 
-import dev.gamut.model.SequenceWindow;
+import dev.gamut.model.internal.SequenceWindow;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.gamut.node.strategy.leaderless.state;
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Version;
 import dev.gamut.model.CallerWrites;
-import dev.gamut.model.SequenceWindow;
+import dev.gamut.model.internal.SequenceWindow;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

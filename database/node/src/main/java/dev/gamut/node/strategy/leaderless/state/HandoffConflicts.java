@@ -5,7 +5,7 @@ import dev.gamut.base.Frontier;
 import dev.gamut.model.Item;
 import dev.gamut.model.LostValue;
 import dev.gamut.model.LostValue.Absence;
-import dev.gamut.model.Markers;
+import dev.gamut.model.internal.Markers;
 import dev.gamut.replication.leaderless.message.LogRecord;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.gamut.node.strategy.leaderless.state;
 
-import dev.gamut.model.TableHistory;
 import dev.gamut.model.WriteName;
+import dev.gamut.model.internal.TableHistory;
 import java.util.LinkedHashMap;
 
 /// Tracks the last change of [ClientSequences] that may have applied a retry. A client that has

@@ -1,4 +1,4 @@
-package dev.gamut.server.http;
+package dev.gamut.gateway.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -15,10 +15,6 @@ import dev.gamut.fuzz.FuzzTarget;
 import dev.gamut.fuzz.Inputs;
 import dev.gamut.fuzz.JsonSamples;
 import dev.gamut.gateway.ApiException;
-import dev.gamut.gateway.http.ChangeJson;
-import dev.gamut.gateway.http.ClusterRoutes;
-import dev.gamut.gateway.http.JsonRequests;
-import dev.gamut.gateway.http.TransactionJson;
 import dev.gamut.model.Condition;
 import dev.gamut.model.DocumentChange;
 import dev.gamut.model.IndexValues;

@@ -1,10 +1,14 @@
-package dev.gamut.model;
+package dev.gamut.model.internal;
 
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
 import dev.gamut.base.MalformedException;
+import dev.gamut.model.Receipt;
+import dev.gamut.model.SessionMark;
+import dev.gamut.model.StrategyKind;
+import dev.gamut.model.TableSpec;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -111,7 +115,8 @@ public record CausalPast(SessionMark own, SessionMark inherited) {
         : receipt.seeing(seen.filter(dot -> dot.origin() < SessionGaps.IN_RECEIPT));
   }
 
-  /// Appends this past to an encoded [SessionNeed]. It requires cluster version 0.6.
+  /// Appends this past to an encoded [dev.gamut.model.SessionNeed]. It requires cluster version
+  /// 0.6.
   public Bytes appendTo(Bytes need) {
     ByteWriter out = new ByteWriter(need.length() + 16).raw(need);
     own.write(out);

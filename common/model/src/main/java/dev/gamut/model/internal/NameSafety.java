@@ -1,6 +1,10 @@
-package dev.gamut.model;
+package dev.gamut.model.internal;
 
 import dev.gamut.base.NodeId;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.Quorums;
+import dev.gamut.model.Table;
+import dev.gamut.model.TableSpec;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;

@@ -1,6 +1,11 @@
-package dev.gamut.model;
+package dev.gamut.model.internal;
 
 import dev.gamut.base.Text;
+import dev.gamut.model.Catalog;
+import dev.gamut.model.CopyRules;
+import dev.gamut.model.Table;
+import dev.gamut.model.TableCopy;
+import dev.gamut.model.TableSpec;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -15,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// @param number the catalog version of the replacement, which all of its tables share
 /// @param millis the time of the replacement, in milliseconds since 1970
 /// @param kept the name that the previous table received; empty if no table had the name
-/// @param source the [TableRestore#source] of the restored table
+/// @param source the [dev.gamut.model.TableRestore#source] of the restored table
 public record TableSwap(long number, long millis, String name, String kept, String source) {
   public static final String IN = "swappedIn";
   public static final String OUT = "swappedOut";

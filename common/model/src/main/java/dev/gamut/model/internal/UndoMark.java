@@ -1,6 +1,11 @@
-package dev.gamut.model;
+package dev.gamut.model.internal;
 
 import dev.gamut.base.PartitionId;
+import dev.gamut.model.ChangePosition;
+import dev.gamut.model.ChangeWitness;
+import dev.gamut.model.TableCopy;
+import dev.gamut.model.TableLineage;
+import dev.gamut.model.TableSpec;
 import java.util.SortedMap;
 import java.util.TreeMap;
 

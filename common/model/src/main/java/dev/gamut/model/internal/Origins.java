@@ -1,4 +1,4 @@
-package dev.gamut.model;
+package dev.gamut.model.internal;
 
 import dev.gamut.base.Frontier;
 import java.util.List;

@@ -1,4 +1,4 @@
-package dev.gamut.cli.records;
+package dev.gamut.importing.records;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -19,18 +19,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// Checks that CSV input to `gamut import` is rejected only with [CommandException], that every row
+/// Checks that CSV input to `gamut import` is rejected only with [InputException], that every row
 /// becomes a valid document, and that any text in a quoted cell is imported unchanged.
 ///
 /// The tag selects the options: format detection (`a`), `--format csv` (`c`) or `--columns` (`h`).
 /// After the tag `q`, the input is the text of one cell.
 public final class CsvImportTarget implements FuzzTarget {
-  private final Map<Character, FileOptions> options =
+  private final Map<Character, FileSettings> options =
       Map.of(
           'a', ImportedRecords.options(),
           'c', ImportedRecords.options("--format=csv"),
           'h', ImportedRecords.options("--columns=id,text,price", "--number=price"));
-  private final FileOptions oneCell = ImportedRecords.options("--delimiter=,", "--text=text");
+  private final FileSettings oneCell = ImportedRecords.options("--delimiter=,", "--text=text");
 
   @Override
   public List<Bytes> seeds(RandomSource random) throws IOException {
@@ -65,7 +65,7 @@ public final class CsvImportTarget implements FuzzTarget {
 
   @Override
   public boolean check(Bytes input) throws IOException {
-    FileOptions selected = options.get(Inputs.tag(input));
+    FileSettings selected = options.get(Inputs.tag(input));
     if (selected == null) {
       return Inputs.tag(input) == 'q' && checkCell(Inputs.body(input).toUtf8());
     }

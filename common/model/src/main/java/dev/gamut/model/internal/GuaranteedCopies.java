@@ -1,8 +1,12 @@
-package dev.gamut.model;
+package dev.gamut.model.internal;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.Text;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.Table;
+import dev.gamut.model.TableCopy;
+import dev.gamut.model.TableSpec;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;

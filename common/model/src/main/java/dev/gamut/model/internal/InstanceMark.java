@@ -1,14 +1,16 @@
-package dev.gamut.model;
+package dev.gamut.model.internal;
 
 import dev.gamut.base.PartitionId;
+import dev.gamut.model.ChangePosition;
+import dev.gamut.model.ChangeWitness;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// Binds change feed positions to their cluster. Table and partition ids start at 1 in every
 /// cluster, so a position would otherwise skip changes in another one.
 ///
-/// [Catalog#instance] is the origin of the [ChangeWitness] of partition 0, which clients of earlier
-/// releases preserve. A position without it is accepted by every cluster.
+/// [dev.gamut.model.Catalog#instance] is the origin of the [ChangeWitness] of partition 0, which
+/// clients of earlier releases preserve. A position without it is accepted by every cluster.
 public final class InstanceMark {
   private InstanceMark() {}
 

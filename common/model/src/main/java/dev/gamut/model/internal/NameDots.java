@@ -1,11 +1,13 @@
-package dev.gamut.model;
+package dev.gamut.model.internal;
 
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
+import dev.gamut.model.Item;
+import dev.gamut.model.WriteName;
 
-/// Represents operation IDs as dots of reserved origins, so that a [Context] can list them without
-/// a change to the format that clients read. Internal.
+/// Represents operation IDs as dots of reserved origins, so that a [dev.gamut.model.Context] can
+/// list them without a change to the format that clients read. Internal.
 ///
 /// A put that is retried across a network partition has a different dot on each side. A context
 /// from one side identifies it on the other only by its operation ID.

@@ -1,4 +1,4 @@
-package dev.gamut.server.redis;
+package dev.gamut.gateway.redis;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -8,8 +8,6 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.base.RandomSource;
 import dev.gamut.fuzz.FuzzTarget;
 import dev.gamut.fuzz.Inputs;
-import dev.gamut.gateway.redis.RespReader;
-import dev.gamut.gateway.redis.RespWriter;
 import dev.gamut.model.ModelSamples;
 import dev.gamut.redis.protocol.Resp;
 import io.netty.buffer.ByteBuf;

@@ -1,10 +1,12 @@
-package dev.gamut.model;
+package dev.gamut.model.internal;
 
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.Version;
+import dev.gamut.model.CounterTotal;
+import dev.gamut.model.Item;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,8 +1,10 @@
-package dev.gamut.model;
+package dev.gamut.model.internal;
 
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.MalformedException;
+import dev.gamut.model.Item;
+import dev.gamut.model.Value;
 import java.util.List;
 
 /// Stores the value of a put once if a large item has several of its attempts, so that the item

@@ -1,7 +1,11 @@
-package dev.gamut.model;
+package dev.gamut.model.internal;
 
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
+import dev.gamut.model.IndexRange;
+import dev.gamut.model.IndexSpec;
+import dev.gamut.model.IndexValues;
+import dev.gamut.model.Item;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;

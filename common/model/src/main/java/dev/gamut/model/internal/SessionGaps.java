@@ -1,4 +1,4 @@
-package dev.gamut.model;
+package dev.gamut.model.internal;
 
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
@@ -6,6 +6,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.MalformedException;
+import dev.gamut.model.SessionMark;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,8 +1,10 @@
-package dev.gamut.model;
+package dev.gamut.model.internal;
 
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.MalformedException;
+import dev.gamut.model.Table;
+import dev.gamut.model.TableId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -20,14 +22,15 @@ public record TableHistory(
     SortedMap<TableId, Fence> fences, List<Event> events, long forgottenMillis) {
   public static final TableHistory EMPTY = new TableHistory(new TreeMap<>(), List.of(), 0);
 
-  /// Exceeds the longest lifetime that [OperationId#expiry] can encode.
+  /// Exceeds the longest lifetime that [dev.gamut.model.OperationId#expiry] can encode.
   public static final long RETENTION_MILLIS = 37 * 3_600_000L;
 
   public static final int EVENT_COUNT_MAX = 256;
 
   /// The conditions under which nodes accept requests for a table.
   ///
-  /// @param generation the [NameGeneration] of the last alteration, which a caller must know
+  /// @param generation the [dev.gamut.model.NameGeneration] of the last alteration, which a caller
+  ///   must know
   /// @param lock the catalog version that locked the table for a change of its name; 0 for none
   /// @param lockMillis how long the catalog leader waits before it releases that lock
   public record Fence(long generation, long lock, long lockMillis) {

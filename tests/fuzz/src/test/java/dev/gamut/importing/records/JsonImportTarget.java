@@ -1,4 +1,4 @@
-package dev.gamut.cli.records;
+package dev.gamut.importing.records;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -20,10 +20,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// Checks that JSON input to `gamut import` is rejected only with [CommandException], that valid
-/// JSON Lines are returned unchanged, and that any record can be searched for its key.
+/// Checks that JSON input to `gamut import` is rejected only with [InputException], that valid JSON
+/// Lines are returned unchanged, and that any record can be searched for its key.
 public final class JsonImportTarget implements FuzzTarget {
-  private final FileOptions options = ImportedRecords.options("--format=json");
+  private final FileSettings options = ImportedRecords.options("--format=json");
 
   @Override
   public List<Bytes> seeds(RandomSource random) throws IOException {

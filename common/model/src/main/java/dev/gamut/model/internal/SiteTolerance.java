@@ -1,7 +1,9 @@
-package dev.gamut.model;
+package dev.gamut.model.internal;
 
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.NodeId;
+import dev.gamut.model.Catalog;
+import dev.gamut.model.Member;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

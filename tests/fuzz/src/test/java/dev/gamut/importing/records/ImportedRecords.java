@@ -1,10 +1,10 @@
-package dev.gamut.cli.records;
+package dev.gamut.importing.records;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.cli.CommandException;
+import dev.gamut.cli.importing.FileOptions;
 import dev.gamut.fuzz.Inputs;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -27,7 +27,7 @@ record ImportedRecords(List<FileEntry> entries, boolean isRejected) {
   }
 
   /// Reads an input from a file and, in small parts, from standard input, which must agree.
-  static ImportedRecords fromFileAndPipe(Bytes input, FileOptions options) throws IOException {
+  static ImportedRecords fromFileAndPipe(Bytes input, FileSettings options) throws IOException {
     Path file = Files.createTempFile("gamut-fuzz", null);
     try {
       ImportedRecords records = read(Files.write(file, input.toByteArray()), options);
@@ -38,7 +38,7 @@ record ImportedRecords(List<FileEntry> entries, boolean isRejected) {
     }
   }
 
-  static ImportedRecords fromPipe(Bytes input, FileOptions options) throws IOException {
+  static ImportedRecords fromPipe(Bytes input, FileSettings options) throws IOException {
     InputStream original = System.in;
     List<ByteArrayInputStream> parts =
         Inputs.split(input, 40).stream()
@@ -52,7 +52,7 @@ record ImportedRecords(List<FileEntry> entries, boolean isRejected) {
     }
   }
 
-  private static ImportedRecords read(Path file, FileOptions options) throws IOException {
+  private static ImportedRecords read(Path file, FileSettings options) throws IOException {
     List<FileEntry> entries = new ArrayList<>();
     try (RecordFile records = new RecordFile(file, options, "id")) {
       for (FileEntry entry = records.next(); entry != null; entry = records.next()) {
@@ -60,12 +60,12 @@ record ImportedRecords(List<FileEntry> entries, boolean isRejected) {
         entries.add(entry);
       }
       return new ImportedRecords(entries, false);
-    } catch (CommandException _) {
+    } catch (InputException _) {
       return new ImportedRecords(entries, true);
     }
   }
 
-  static FileOptions options(String... arguments) {
-    return CommandLine.populateCommand(new FileOptions(), arguments);
+  static FileSettings options(String... arguments) {
+    return CommandLine.populateCommand(new FileOptions(), arguments).settings();
   }
 }

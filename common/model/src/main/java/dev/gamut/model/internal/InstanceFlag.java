@@ -1,5 +1,8 @@
-package dev.gamut.model;
+package dev.gamut.model.internal;
 
+import dev.gamut.model.Catalog;
+import dev.gamut.model.Flag;
+import dev.gamut.model.LastBackup;
 import java.util.Comparator;
 import java.util.HexFormat;
 

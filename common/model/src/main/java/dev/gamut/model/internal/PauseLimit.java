@@ -1,4 +1,4 @@
-package dev.gamut.model;
+package dev.gamut.model.internal;
 
 /// The longest time for which a cutover, a change of a table's name or a snapshot may pause
 /// requests: [#NANOS] plus [#ROUND_TRIPS] measured round trips.

@@ -1,4 +1,4 @@
-package dev.gamut.model;
+package dev.gamut.model.internal;
 
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
@@ -6,11 +6,15 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.PartitionId;
+import dev.gamut.model.ChangePosition;
+import dev.gamut.model.ChangeWitness;
+import dev.gamut.model.PartitionPosition;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The delivered part of a [ChangeRecord] of an ordered table. Internal and immutable.
+/// The delivered part of a [dev.gamut.model.ChangeRecord] of an ordered table. Internal and
+/// immutable.
 ///
 /// The partition's position remains before the record, and the next reader omits these changes. A
 /// [ChangePosition] stores this as the [ChangeWitness] of partition 2^30 + ID, which release 0.5.0

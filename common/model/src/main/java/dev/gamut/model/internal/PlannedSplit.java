@@ -1,6 +1,10 @@
-package dev.gamut.model;
+package dev.gamut.model.internal;
 
 import dev.gamut.base.ClusterVersion;
+import dev.gamut.model.Catalog;
+import dev.gamut.model.StrategyKind;
+import dev.gamut.model.TableCopy;
+import dev.gamut.model.TableSpec;
 import java.util.List;
 
 /// The split that the first import makes in a local, leaderless or multi-leader range table.

@@ -1,4 +1,4 @@
-package dev.gamut.model;
+package dev.gamut.model.internal;
 
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
@@ -7,6 +7,11 @@ import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.Version;
+import dev.gamut.model.CallerWrites;
+import dev.gamut.model.ExactNumbers;
+import dev.gamut.model.Item;
+import dev.gamut.model.Value;
+import dev.gamut.model.WriteName;
 import java.math.BigDecimal;
 
 /// A rule that a write to a leaderless or multi-leader table leaves in its item, for values that
