@@ -249,8 +249,8 @@ final class ItemRoutes {
     if (!body.has("expected") || !body.has("value")) {
       throw ApiException.invalid("'expected' and 'value' are both required");
     }
-    Condition expected = new Condition.ValueIs(JsonRequests.valueOnly(body.get("expected")));
-    Value value = JsonRequests.kept(body, JsonRequests.valueOnly(body.get("value")));
+    Condition expected = new Condition.ValueIs(JsonRequests.value(body.get("expected")));
+    Value value = JsonRequests.kept(body, JsonRequests.value(body.get("value")));
     String table = exchange.table();
     Key key = exchange.key();
     return write(
@@ -399,7 +399,7 @@ final class ItemRoutes {
   private CompletableFuture<HttpResponse> batchGet(Exchange exchange) {
     JsonNode body = JsonRequests.object(exchange.body(), Limits.BATCH_COUNT_MAX);
     JsonRequests.allow(body, List.of("keys"));
-    var keys = JsonRequests.list(body, "keys").stream().map(JsonRequests::keyOnly).toList();
+    var keys = JsonRequests.list(body, "keys").stream().map(JsonRequests::key).toList();
     Call.GetMany call = new Call.GetMany(exchange.table(), keys, terms(exchange));
     return routes.answer(
         exchange,

@@ -169,20 +169,6 @@ final class JsonRequests {
     return List.copyOf(node.values());
   }
 
-  /// Reads a key that is a string, or an object without other fields.
-  static Key keyOnly(JsonNode node) {
-    Key key = key(node);
-    allow(node, List.of("key", "keyBase64", "sort", "sortBase64"));
-    return key;
-  }
-
-  /// Reads a value from an object without other fields.
-  static Value valueOnly(JsonNode object) {
-    Value value = value(object);
-    allow(object, List.of("document", "text", "base64"));
-    return value;
-  }
-
   static Key key(JsonNode object) {
     if (object.isString()) {
       return Key.of(object.stringValue());

@@ -113,12 +113,4 @@ final class JsonRequestsTest {
       return false;
     }
   }
-
-  @Test
-  void aKeyOrValueWithAnUnknownFieldIsRejected() {
-    var key = JsonResponses.JSON.readTree("{\"key\": \"a\", \"sortKey\": \"1\"}");
-    assertThrows(ApiException.class, () -> JsonRequests.keyOnly(key));
-    var value = JsonResponses.JSON.readTree("{\"text\": \"a\", \"ttl\": \"1h\"}");
-    assertThrows(ApiException.class, () -> JsonRequests.valueOnly(value));
-  }
 }
