@@ -140,7 +140,7 @@ public final class Snapshot implements AutoCloseable {
 
   /// Returns the time at which the snapshot was taken. Items that had expired by then are omitted.
   public Instant time() {
-    return Instant.ofEpochMilli(reader.cutMillis());
+    return Instant.ofEpochMilli(reader.snapshotMillis());
   }
 
   /// Returns the definition of a table as of this snapshot.

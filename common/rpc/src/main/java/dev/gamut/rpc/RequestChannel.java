@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// requests. A request passes through these parts in order:
 ///
 /// 1. The circuit breaker, which reports whether work that other nodes can do should go to them
-///    instead ([#isFit]). A request that only this node can serve is sent regardless.
+///    instead ([#isHealthy]). A request that only this node can serve is sent regardless.
 /// 2. The bulkhead, which limits the bytes in flight and shares them among the tables
 ///    ([SharedCapacity]). Each table has a queue for the excess ([WaitingRequests]).
 /// 3. The single connection, which is opened on demand and closed if the node stops responding.
@@ -192,7 +192,7 @@ public final class RequestChannel {
 
   /// Returns whether the node appears reachable: it has responded since its last connection
   /// failure, if any, and is not currently unresponsive.
-  public boolean isInReach(long nowNanos) {
+  public boolean isReachable(long nowNanos) {
     return health.isInReach(nowNanos);
   }
 
@@ -203,7 +203,7 @@ public final class RequestChannel {
 
   /// Returns whether the node should receive requests that other nodes can also serve. If its
   /// breaker is half-open, the caller's request becomes the trial.
-  public boolean isFit(long nowNanos) {
+  public boolean isHealthy(long nowNanos) {
     if (health.isQuiet(nowNanos)) {
       // Flush to detect an unresponsive node, because no request may be left to time out.
       channels.markDirty(this);
@@ -220,7 +220,7 @@ public final class RequestChannel {
 
   /// Returns whether a probe is due: no connection is open or being dialed, and the backoff has
   /// ended. An unresponsive connection is closed first.
-  public boolean isToBeTried(long nowNanos) {
+  public boolean isProbeDue(long nowNanos) {
     suspect(nowNanos);
     return link == null && nowNanos >= health.usableAtNanos();
   }
@@ -343,7 +343,7 @@ public final class RequestChannel {
   }
 
   /// Abandons a request whose response is no longer needed.
-  public void forget(ChannelRequest request) {
+  public void abandon(ChannelRequest request) {
     if (request.isSent() && slots.remove(request.id()) != null) {
       ended(request);
       health.abandoned(request, channels.now());

@@ -308,7 +308,7 @@ final class RequestChannelTest {
     requireNonNull(node.handler).closed(node, "reset");
     assertEquals(8, all.stream().filter(each -> each.end.equals("lost")).count());
     assertEquals(2, all.stream().filter(each -> each.end.equals("unsent")).count());
-    assertFalse(channel.isInReach(loop.monotonicNanos()));
+    assertFalse(channel.isReachable(loop.monotonicNanos()));
     assertEquals(CircuitBreaker.State.OPEN, channel.status().breaker());
   }
 
@@ -317,7 +317,7 @@ final class RequestChannelTest {
     ask(CARTS, 1);
     node.answer();
     requireNonNull(node.handler).closed(node, "idle for too long");
-    assertTrue(channel.isInReach(loop.monotonicNanos()));
+    assertTrue(channel.isReachable(loop.monotonicNanos()));
     assertEquals(List.of(), changes);
     ask(CARTS, 1);
     assertEquals(1, node.unanswered.size());
@@ -327,7 +327,7 @@ final class RequestChannelTest {
   @Test
   void aNewConnectionIsNotSilentBecauseOfAnOldQuestion() {
     Ask asked = ask(CARTS, 1).getFirst();
-    channel.forget(asked);
+    channel.abandon(asked);
     requireNonNull(node.handler).closed(node, "idle for too long");
     loop.pass(10_000 * MILLI);
     Ask next = new Ask(CARTS);
@@ -345,9 +345,9 @@ final class RequestChannelTest {
     assertEquals("unsent", ask(CARTS, 1).getFirst().end);
     node.isAccepting = true;
     ask(CARTS, 1);
-    assertFalse(channel.isFit(loop.monotonicNanos()));
+    assertFalse(channel.isHealthy(loop.monotonicNanos()));
     node.answer();
-    assertTrue(channel.isFit(loop.monotonicNanos()));
+    assertTrue(channel.isHealthy(loop.monotonicNanos()));
     assertEquals(List.of(CircuitBreaker.State.OPEN, CircuitBreaker.State.CLOSED), changes);
   }
 
@@ -355,10 +355,10 @@ final class RequestChannelTest {
   void aSilentNodeIsPassedOverSoonAndGivenUpLater() {
     Ask asked = ask(CARTS, 1).getFirst();
     loop.pass(240 * MILLI);
-    assertTrue(channel.isFit(loop.monotonicNanos()));
+    assertTrue(channel.isHealthy(loop.monotonicNanos()));
     loop.pass(20 * MILLI);
-    assertFalse(channel.isFit(loop.monotonicNanos()));
-    assertTrue(channel.isInReach(loop.monotonicNanos()));
+    assertFalse(channel.isHealthy(loop.monotonicNanos()));
+    assertTrue(channel.isReachable(loop.monotonicNanos()));
     loop.pass(3_000 * MILLI);
     channel.suspect(loop.monotonicNanos());
     assertEquals("lost", asked.end);
@@ -399,7 +399,7 @@ final class RequestChannelTest {
         loop.pass(MILLI);
       }
     }
-    assertTrue(channel.isFit(loop.monotonicNanos()), "a quarter of a second is not slow");
+    assertTrue(channel.isHealthy(loop.monotonicNanos()), "a quarter of a second is not slow");
     List<Ask> slow = ask(CARTS, 8);
     slow.addAll(ask(STOCK, 1));
     for (int round = 0; round < 6; round++) {
@@ -410,7 +410,7 @@ final class RequestChannelTest {
       }
       ask(CARTS, 8);
     }
-    assertFalse(channel.isFit(loop.monotonicNanos()));
+    assertFalse(channel.isHealthy(loop.monotonicNanos()));
     assertTrue(channel.isUsable(loop.monotonicNanos()), "what only it can do is sent all the same");
   }
 
@@ -451,7 +451,7 @@ final class RequestChannelTest {
   @Test
   void whatIsForgottenIsNotTold() {
     Ask asked = ask(CARTS, 1).getFirst();
-    channel.forget(asked);
+    channel.abandon(asked);
     node.answer();
     assertEquals("", asked.end);
     assertTrue(asked.isEnded());

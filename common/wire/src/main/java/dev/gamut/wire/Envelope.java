@@ -219,7 +219,7 @@ public record Envelope(
   }
 
   /// Returns a copy whose principal is the user that the connection has authenticated.
-  public Envelope inNameOf(String user) {
+  public Envelope withPrincipal(String user) {
     return new Envelope(
         requestId,
         user,

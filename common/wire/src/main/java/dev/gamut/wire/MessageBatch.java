@@ -56,7 +56,7 @@ public final class MessageBatch {
   }
 
   /// Passes the current frame to a consumer that must copy it, and starts a new one in its buffer.
-  public void lend(Consumer<Bytes> copier) {
+  public void drainTo(Consumer<Bytes> copier) {
     copier.accept(Bytes.wrap(out.array(), 0, out.size()));
     if (out.array().length > KEPT_SIZE_MAX || BUFFER_DISCARDED.isTaken()) {
       out.take();

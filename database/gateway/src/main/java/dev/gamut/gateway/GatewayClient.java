@@ -114,7 +114,7 @@ public final class GatewayClient implements AutoCloseable {
     ClientConfig client =
         ClientConfig.of(config.frameAddresses())
             .withSite(config.frameAddress())
-            .withPrincipal(tls == null || tls.acceptsPlain() ? Principal.NODE : Access.NOBODY)
+            .withPrincipal(tls == null || tls.acceptsPlain() ? Principal.NODE : Access.UNAUTHENTICATED)
             .withLimits(new ClientConfig.LimitConfig(IN_FLIGHT_BYTES_MAX, PENDING_BYTES_MAX));
     Connection.Dialer dialer = node.internalDialer(world.dialer());
     return Gamut.connect(
@@ -361,7 +361,7 @@ public final class GatewayClient implements AutoCloseable {
   }
 
   /// In whose name a request over HTTP or gRPC asks the nodes. Whoever asks them without a word
-  /// about that may do nothing, see [dev.gamut.node.request.Access#NOBODY].
+  /// about that may do nothing, see [dev.gamut.node.request.Access#UNAUTHENTICATED].
   public static final class Principal {
     /// The node itself, which may do everything: for administrators, and where everybody may.
     public static final String NODE = "";

@@ -88,7 +88,7 @@ final class ClockMonitor {
       int kind = in.u8();
       long requestNanos = in.i64();
       if (kind == REQUEST) {
-        long wallMillis = ClockReading.middle(clock.wall());
+        long wallMillis = ClockReading.midpointMillis(clock.wall());
         shards
             .first()
             .send(from, CHANNEL, 0, out -> out.u8(RESPONSE).i64(requestNanos).i64(wallMillis));
@@ -115,7 +115,7 @@ final class ClockMonitor {
           shard.time().setRoundTrip(roundTripNanos);
         });
     if (agreed != null) {
-      logSkew(clocks.wrong(agreed), isCertain);
+      logSkew(clocks.skewed(agreed), isCertain);
     }
   }
 

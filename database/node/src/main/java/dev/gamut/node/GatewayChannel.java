@@ -53,7 +53,7 @@ public final class GatewayChannel {
   public void send(NodeId to, Bytes message) {
     MessageBatch frame = new MessageBatch();
     frame.add(out -> out.varint(CHANNEL.value()).varint(0).raw(message));
-    frame.lend(bytes -> network.send(to, bytes));
+    frame.drainTo(bytes -> network.send(to, bytes));
   }
 
   /// Reports what this node knows of the leader of a partition.

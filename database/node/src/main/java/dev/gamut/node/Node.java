@@ -146,7 +146,7 @@ public final class Node {
     public void loadChanged(Shard shard, LoopLoad load) {
       for (Shard other : shards.all()) {
         if (other != shard) {
-          other.loop().post(() -> other.load().hear(shard.index(), load));
+          other.loop().post(() -> other.load().recordOtherLoad(shard.index(), load));
         }
       }
     }
@@ -199,7 +199,7 @@ public final class Node {
     private int reportedPressure;
 
     @Override
-    public void tellAlive() {
+    public void sendHeartbeats() {
       int pressure = shards.first().load().backpressure().pressure().percent();
       int flags =
           (isStopping || mode.current() == Mode.LOST ? StorePressure.STOPPING : 0)
@@ -222,10 +222,10 @@ public final class Node {
     }
 
     @Override
-    public void fellSilent(NodeId peer) {
+    public void becameUnresponsive(NodeId peer) {
       shards.forEach(
           shard ->
-              List.copyOf(shard.replicas().values()).forEach(replica -> replica.peerSilent(peer)));
+              List.copyOf(shard.replicas().values()).forEach(replica -> replica.peerUnresponsive(peer)));
     }
 
     @Override
@@ -273,7 +273,7 @@ public final class Node {
 
   /// Notifies `listener` whether the cluster has declared this node lost, whenever that changes.
   /// The mode does not show it during recovery and shutdown. On the first loop.
-  public void tellLost(Consumer<Boolean> listener) {
+  public void addLostListener(Consumer<Boolean> listener) {
     registry.memberCheck().addLostListener(listener);
   }
 
@@ -364,14 +364,14 @@ public final class Node {
     return catalog.get();
   }
 
-  /// See [AppliedCatalog#tellAccess]; on the first loop.
-  public void tellAccess(Consumer<Access> listener) {
-    catalog.tellAccess(listener);
+  /// See [AppliedCatalog#onAccess]; on the first loop.
+  public void addAccessListener(Consumer<Access> listener) {
+    catalog.onAccess(listener);
   }
 
   /// Passes the current catalog and each later one to `listener`; on the first loop.
-  public void tellCatalog(Consumer<Catalog> listener) {
-    catalog.tellCatalog(listener);
+  public void addCatalogListener(Consumer<Catalog> listener) {
+    catalog.onCatalog(listener);
   }
 
   /// Records a state change of a circuit breaker of this node's gateways, which are clients of the
@@ -424,7 +424,7 @@ public final class Node {
 
   /// Returns this node's leadership weight: 2 for each table partition that it leads, and 1 for the
   /// catalog, which thus only breaks ties. All loops must share one thread.
-  public int leading() {
+  public int leadershipWeight() {
     int weight = 0;
     for (Shard shard : shards.all()) {
       for (Replica replica : shard.replicas().values()) {

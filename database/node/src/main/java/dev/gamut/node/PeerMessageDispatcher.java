@@ -136,6 +136,6 @@ final class PeerMessageDispatcher implements Network.Receiver {
     gateways.receiver().ended(peer);
     shards.forEach(
         shard ->
-            List.copyOf(shard.replicas().values()).forEach(replica -> replica.peerEnded(peer)));
+            List.copyOf(shard.replicas().values()).forEach(replica -> replica.peerExited(peer)));
   }
 }

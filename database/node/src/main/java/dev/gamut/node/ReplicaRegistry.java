@@ -77,7 +77,7 @@ final class ReplicaRegistry {
   private final RecoveredReplicas recoveredReplicas;
   private final ReplicaRemoval removal;
   private final CatalogRecovery catalogRecovery;
-  private final PartitionHost.Surroundings surroundings;
+  private final PartitionHost.NodeServices surroundings;
   private final OlderCopyMonitor olderCopyMonitor;
   private final MemberAnnouncement announcement;
   private final ReplicaAcceptance acceptance;
@@ -136,7 +136,7 @@ final class ReplicaRegistry {
             proposals::submit,
             shards.first()::event);
     this.surroundings =
-        new PartitionHost.Surroundings(
+        new PartitionHost.NodeServices(
             node, proposals::submit, catalogRecovery::markClusterNew, proposals::checkNewest);
   }
 
@@ -228,7 +228,7 @@ final class ReplicaRegistry {
       return;
     }
     StateMachineHost host =
-        PartitionHost.ofStateMachine(node.settings(), catalog.version(), shards.of(partition.id()));
+        PartitionHost.stateMachineHost(node.settings(), catalog.version(), shards.of(partition.id()));
     StateMachine machine = StrategyRegistry.of(kind).newStateMachine(table, partition, host);
     RegisteredReplica entry = new RegisteredReplica(partition, machine, kind, entropy());
     entry.spec = table.spec();

@@ -136,7 +136,7 @@ final class ReplicaRemoval {
       probe.removed(descriptor.id(), next != null);
     }
     shard.appender().state(descriptor.id(), mark);
-    shard.pressure().logBegins(descriptor.id(), Long.MAX_VALUE);
+    shard.pressure().logStartsAt(descriptor.id(), Long.MAX_VALUE);
     shard.journal().appended();
   }
 }

@@ -204,13 +204,13 @@ final class Router {
     }
     if (call instanceof ForwardedCall forwarded
         && (mayHaveLeftGroup(replica, shard) || isIncomplete(replica))) {
-      forwarder.pass(forwarded, null);
+      forwarder.submit(forwarded, null);
       return;
     }
     Result.Refused refused = check(call, replica, shard);
     Degradation degradation = shard.load().degradations().of(replica.descriptor().table());
     if (refused == null) {
-      refused = DegradedCall.refusal(call, degradation);
+      refused = DegradedCall.rejection(call, degradation);
     }
     if (refused != null) {
       call.answer(refused, null);
@@ -250,7 +250,7 @@ final class Router {
     Operation limited =
         replica.descriptor().isLeaderless()
             ? original
-            : WriteCheck.within(original, shard::specOf, table);
+            : WriteCheck.withSizeLimits(original, shard::specOf, table);
     return limited.equals(original) ? call : OwnCall.instead(call, limited, call::answer);
   }
 
@@ -275,9 +275,9 @@ final class Router {
     if (call instanceof ForwardedCall forwarded && !registry.mayHost(partition)) {
       PartitionDescriptor known = catalog.partition(partition);
       if (known != null && known.participants().stream().allMatch(registry.liveness()::isDown)) {
-        call.answer(RequestForwarder.NOBODY_REACHED, null);
+        call.answer(RequestForwarder.NO_REPLICA_REACHED, null);
       } else {
-        forwarder.pass(forwarded, null);
+        forwarder.submit(forwarded, null);
       }
     } else {
       call.answer(noReplica(partition), null);
@@ -461,14 +461,14 @@ final class Router {
     }
     if (request instanceof TransactionRequest.Commit(List<TransactionRequest.Step> steps)) {
       for (TransactionRequest.Step step : steps) {
-        Result.Refused fault = step.table().equals(id) ? WriteCheck.ofTable(step, table) : null;
+        Result.Refused fault = step.table().equals(id) ? WriteCheck.checkStep(step, table) : null;
         if (fault != null) {
           return fault;
         }
       }
     }
     return request instanceof TransactionRequest.Batch batch
-        ? WriteCheck.ofBatch(
+        ? WriteCheck.checkBatch(
             batch, replica.descriptor(), table, shard::specOf, shard.clusterVersion())
         : null;
   }

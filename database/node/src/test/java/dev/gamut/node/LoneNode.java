@@ -126,7 +126,7 @@ public final class LoneNode implements Connection, Network {
     List<PartitionDescriptor> partitions =
         requireNonNull(node.catalog().table(spec.name())).partitions();
     int led = spec.strategy() == StrategyKind.CONSENSUS ? 1 + partitions.size() : 1;
-    loop.runUntil(() -> node.leading() >= led, PATIENCE_NANOS);
+    loop.runUntil(() -> node.leadershipWeight() >= led, PATIENCE_NANOS);
     return partitions;
   }
 

@@ -125,7 +125,7 @@ public final class RelayWorld {
   /// A request at a node that has no replica.
   public Asked ask(Request request) {
     Asked asked = new Asked(request, loop.monotonicNanos());
-    forwarder.pass(new ForwardedCall(asked, forwarder), null);
+    forwarder.submit(new ForwardedCall(asked, forwarder), null);
     return asked;
   }
 

@@ -189,9 +189,9 @@ public final class ServerNode implements GatewayHost, AutoCloseable {
     ServerNode server =
         new ServerNode(
             setup, world, List.copyOf(stores), recovered, node, network, members, settings, tls);
-    first.post(() -> node.tellAccess(access -> server.access = access));
+    first.post(() -> node.addAccessListener(access -> server.access = access));
     first.post(server::followCatalog);
-    first.post(() -> node.tellLost(isLost -> server.isLost = isLost));
+    first.post(() -> node.addLostListener(isLost -> server.isLost = isLost));
     if (server.mayLackUsers) {
       first.post(() -> node.whenCatalogIsCurrent(() -> server.mayLackUsers = false));
     }
@@ -202,7 +202,7 @@ public final class ServerNode implements GatewayHost, AutoCloseable {
 
   /// Nodes come, go and move, and indexes are made.
   private void followCatalog() {
-    node.tellCatalog(
+    node.addCatalogListener(
         catalog -> {
           this.catalog = catalog;
           members.follow(catalog);

@@ -194,7 +194,7 @@ public final class ClusterSnapshot implements AutoCloseable {
   }
 
   /// Returns the time of the snapshot, in milliseconds since 1970.
-  public long cutMillis() {
+  public long snapshotMillis() {
     return views.stream().mapToLong(view -> view.opened().millis()).max().orElse(begun);
   }
 

@@ -190,7 +190,7 @@ public final class BackupRun {
         || !transactional.stream().allMatch(saved::containsKey)) {
       transactional.forEach(saved::remove);
       snapshotTables = transactional;
-      snapshotMillis = reader.cutMillis();
+      snapshotMillis = reader.snapshotMillis();
     }
     return tables.stream()
         .filter(table -> !saved.containsKey(table.id()))

@@ -69,7 +69,7 @@ public final class IncrementalReads {
         new Tracking(
             table.id().value(),
             now.isTracked() ? now.positions() : Map.of(),
-            reader.cutMillis(),
+            reader.snapshotMillis(),
             List.of()));
   }
 
@@ -92,7 +92,7 @@ public final class IncrementalReads {
             && !base.tracking().positions().isEmpty()
             && ITEMS_MIN.isReachedBy(base.items())
             && !FULL_READ_MILLIS.isReachedBy(
-                Math.abs(reader.cutMillis() - base.tracking().readMillis()))
+                Math.abs(reader.snapshotMillis() - base.tracking().readMillis()))
             && !EXTRA_CHUNKS_MAX.isReachedBy(
                 base.tracking().changes().size() - base.regions().size())
             && reader.missing(table.name()).isEmpty()

@@ -85,7 +85,7 @@ final class SignIn implements DecoratingHttpServiceFunction {
   public HttpResponse serve(HttpService service, ServiceRequestContext context, HttpRequest request)
       throws Exception {
     if (isForAll(context.path()) || ConsoleFiles.isFor(context)) {
-      Principal.set(context, Access.NOBODY);
+      Principal.set(context, Access.UNAUTHENTICATED);
       return service.serve(context, request);
     }
     String token = token(request.headers());

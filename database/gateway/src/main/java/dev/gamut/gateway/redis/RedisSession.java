@@ -117,7 +117,7 @@ final class RedisSession {
     if (user != null) {
       return user.name();
     }
-    return isSignedIn() ? GatewayClient.Principal.NODE : Access.NOBODY;
+    return isSignedIn() ? GatewayClient.Principal.NODE : Access.UNAUTHENTICATED;
   }
 
   boolean mayAdminister(String table) {

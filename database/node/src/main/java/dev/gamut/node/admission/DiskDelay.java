@@ -40,12 +40,12 @@ public final class DiskDelay {
     return !isWaiting && !isMeasured;
   }
 
-  public void begin(long nowNanos) {
+  public void startTiming(long nowNanos) {
     isWaiting = true;
     startNanos = nowNanos;
   }
 
-  public void end(long nowNanos) {
+  public void stopTiming(long nowNanos) {
     isWaiting = false;
     isMeasured = true;
     latencyNanos = nowNanos - startNanos;

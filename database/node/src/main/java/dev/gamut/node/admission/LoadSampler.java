@@ -126,7 +126,7 @@ public final class LoadSampler {
     }
   }
 
-  public void hear(int other, LoopLoad load) {
+  public void recordOtherLoad(int other, LoopLoad load) {
     otherLoads.put(other, load);
   }
 

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public record JudgedStep(
     Bytes encodedKey, boolean isWritten, @Nullable Value next, long endMillis) {
   /// The `endMillis` of an item without a fixed expiration time.
-  public static final long ENDLESS = Long.MAX_VALUE;
+  public static final long NO_EXPIRY = Long.MAX_VALUE;
 
   private static final int WRITTEN = 1;
   private static final int HAS_VALUE = 2;
@@ -39,16 +39,16 @@ public record JudgedStep(
         switch (write) {
           case null -> endOf(current);
           case Operation.Update update ->
-              update.change().ttlMillis() == 0 ? endOf(current) : ENDLESS;
-          case Operation.Put put -> put.expiresAtMillis() > 0 ? endOf(next) : ENDLESS;
-          case Operation.Delete _ -> ENDLESS;
+              update.change().ttlMillis() == 0 ? endOf(current) : NO_EXPIRY;
+          case Operation.Put put -> put.expiresAtMillis() > 0 ? endOf(next) : NO_EXPIRY;
+          case Operation.Delete _ -> NO_EXPIRY;
         };
     return new JudgedStep(
         step.encodedKey(), write != null, next == null ? null : next.single().value(), endMillis);
   }
 
   private static long endOf(@Nullable Item item) {
-    return item == null ? ENDLESS : item.deadlineMillis();
+    return item == null ? NO_EXPIRY : item.deadlineMillis();
   }
 
   /// Returns the key's item after the write, or null if it has none.
@@ -57,7 +57,7 @@ public record JudgedStep(
       return null;
     }
     long left = endMillis - version.time().millis();
-    return Item.of(version, endMillis == ENDLESS ? next : next.withTtl(Math.max(1, left)));
+    return Item.of(version, endMillis == NO_EXPIRY ? next : next.withTtl(Math.max(1, left)));
   }
 
   public void writeTo(ByteWriter out) {
@@ -65,8 +65,8 @@ public record JudgedStep(
     out.u8(
         (isWritten ? WRITTEN : 0)
             | (next == null ? 0 : HAS_VALUE)
-            | (endMillis == ENDLESS ? 0 : EXPIRES));
-    if (endMillis != ENDLESS) {
+            | (endMillis == NO_EXPIRY ? 0 : EXPIRES));
+    if (endMillis != NO_EXPIRY) {
       out.i64(endMillis);
     }
     if (next != null) {
@@ -77,7 +77,7 @@ public record JudgedStep(
   public static JudgedStep read(ByteReader in) throws MalformedException {
     Bytes encodedKey = in.bytes();
     int flags = in.u8();
-    long endMillis = (flags & EXPIRES) == 0 ? ENDLESS : in.i64();
+    long endMillis = (flags & EXPIRES) == 0 ? NO_EXPIRY : in.i64();
     return new JudgedStep(
         encodedKey,
         (flags & WRITTEN) != 0,

@@ -65,7 +65,7 @@ public final class TransactionJudgement {
   /// Evaluates the next step.
   ///
   /// @param item the stored item of its key, or null
-  public void judge(@Nullable Item item) {
+  public void evaluate(@Nullable Item item) {
     Step step = steps.get(evaluated.size());
     Item current = item == null || item.deadlineMillis() <= readMillis ? null : item;
     if (!JudgedWrite.isSatisfied(step.read(), current, true)

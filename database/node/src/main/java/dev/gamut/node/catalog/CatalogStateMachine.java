@@ -94,7 +94,7 @@ public final class CatalogStateMachine implements StateMachine {
 
   @Override
   public void apply(LogEntry entry, Store.Batch batch, Done done) {
-    outcomes.timeIs(entry.time());
+    outcomes.advanceTime(entry.time());
     if (entry.payload().isEmpty()) {
       done.result(new Result.Missing());
       return;

@@ -17,7 +17,7 @@ public final class CachedClock {
   private volatile long roundTripNanos;
   private Now now = new Now(0, 0);
 
-  /// @param requestTurnEnd requests a call of [#turnEnds] at the end of the loop iteration
+  /// @param requestTurnEnd requests a call of [#invalidate] at the end of the loop iteration
   public CachedClock(Clock clock, Loop loop, Runnable requestTurnEnd) {
     this.clock = clock;
     this.loop = loop;
@@ -36,7 +36,7 @@ public final class CachedClock {
   /// Converts an upper bound from [#wallMillis] to the midpoint of the clock's error interval.
   public long timeOfDay(long latestMillis) {
     WallTime wall = clock.wall();
-    return latestMillis - (wall.latestMillis() - ClockReading.middle(wall));
+    return latestMillis - (wall.latestMillis() - ClockReading.midpointMillis(wall));
   }
 
   public Now now() {
@@ -75,7 +75,7 @@ public final class CachedClock {
     return nanos + count * roundTripNanos;
   }
 
-  public void turnEnds() {
+  public void invalidate() {
     isRead = false;
   }
 
@@ -95,7 +95,7 @@ public final class CachedClock {
 
     /// Returns the upper bound of the corrected wall-clock time.
     long latestMillis(WallTime wall, long nowNanos) {
-      long millis = ClockReading.middle(wall);
+      long millis = ClockReading.midpointMillis(wall);
       if (isInitialized) {
         long elapsed = (nowNanos - lastNanos) / MILLI;
         long stepMillis = millis - lastMillis - elapsed;

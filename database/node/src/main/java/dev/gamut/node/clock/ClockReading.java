@@ -16,21 +16,21 @@ public record ClockReading(long originMillis, long errorMillis, long atNanos) {
 
   /// Returns a reading of this machine's clock.
   public static ClockReading own(WallTime wall, long nowNanos) {
-    return new ClockReading(middle(wall) - nowNanos / MILLI, 0, nowNanos);
+    return new ClockReading(midpointMillis(wall) - nowNanos / MILLI, 0, nowNanos);
   }
 
   /// Returns the reading in another node's response.
   ///
   /// @param peerMillis that node's wall-clock time when it received the request
   /// @param requestNanos this node's monotonic time when it sent the request
-  public static ClockReading answered(long peerMillis, long requestNanos, long nowNanos) {
+  public static ClockReading fromResponse(long peerMillis, long requestNanos, long nowNanos) {
     long halfway = requestNanos + (nowNanos - requestNanos) / 2;
     long errorMillis = (nowNanos - requestNanos) / 2 / MILLI + 1;
     return new ClockReading(peerMillis - halfway / MILLI, errorMillis, nowNanos);
   }
 
   /// Returns the midpoint of a clock's error interval.
-  public static long middle(WallTime wall) {
+  public static long midpointMillis(WallTime wall) {
     return wall.earliestMillis() + (wall.latestMillis() - wall.earliestMillis()) / 2;
   }
 

@@ -35,7 +35,7 @@ public final class Clocks {
   /// @param requestNanos the monotonic time of the request, as echoed by the peer
   public void readResponse(NodeId node, long peerMillis, long requestNanos, long nowNanos) {
     if (requestNanos - startedNanos >= 0 && nowNanos - requestNanos >= 0) {
-      read(node, ClockReading.answered(peerMillis, requestNanos, nowNanos));
+      read(node, ClockReading.fromResponse(peerMillis, requestNanos, nowNanos));
       roundTrips
           .computeIfAbsent(node, _ -> new RoundTripEstimate())
           .add(nowNanos - requestNanos, nowNanos);
@@ -75,7 +75,7 @@ public final class Clocks {
   }
 
   /// Returns how far each wrong clock is ahead; negative for one that is behind.
-  public Map<NodeId, Long> wrong(ClockReading agreed) {
+  public Map<NodeId, Long> skewed(ClockReading agreed) {
     Map<NodeId, Long> wrong = new TreeMap<>();
     readings.forEach(
         (node, reading) -> {
@@ -90,6 +90,6 @@ public final class Clocks {
   /// Returns whether a majority of the clocks show the agreed time. If not, it is unknown which
   /// clocks are wrong.
   public boolean isCertain(ClockReading agreed, int members) {
-    return 2 * (readings.size() - wrong(agreed).size()) > members;
+    return 2 * (readings.size() - skewed(agreed).size()) > members;
   }
 }

@@ -149,7 +149,7 @@ public final class ClientConnection {
   /// Queues a rejected request until the node is less busy, if possible. Returns whether it did.
   private boolean hold(
       Request request, Result.Refused refused, long arrivedNanos, long transitNanos) {
-    if (refused.reason() != Result.Reason.OVERLOADED || !host.chain().hasRoomToHold()) {
+    if (refused.reason() != Result.Reason.OVERLOADED || !host.chain().canHoldRequest()) {
       return false;
     }
     long bytes = RequestChain.queuedBytes(request);
@@ -245,7 +245,7 @@ public final class ClientConnection {
 
     ConnectionCall(Request received, long startNanos, long deadlineNanos) {
       this.received = received;
-      this.request = host.chain().access().named(connection.caller(), received);
+      this.request = host.chain().access().withPrincipal(connection.caller(), received);
       this.startNanos = startNanos;
       this.waitsSinceNanos = startNanos;
       this.deadlineNanos = deadlineNanos;

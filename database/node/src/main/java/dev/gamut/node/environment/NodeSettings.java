@@ -107,7 +107,7 @@ public record NodeSettings(
   }
 
   /// Wraps a loop's store in the write buffer and cache that its replicas use.
-  public BufferingStore gathering(Store store) {
+  public BufferingStore buffered(Store store) {
     return new BufferingStore(store, gatherBytes, recentBytes);
   }
 

@@ -52,7 +52,7 @@ public final class FollowerRead implements NodeCall {
     if (result instanceof Result.Refused refused
         && refused.reason() == Result.Reason.NOT_LEADER
         && refused.leader() != null) {
-      forwarder.pass(new ForwardedCall(leaderRead(), forwarder), refused.leader());
+      forwarder.submit(new ForwardedCall(leaderRead(), forwarder), refused.leader());
     } else {
       caller.answer(result, receipt);
     }

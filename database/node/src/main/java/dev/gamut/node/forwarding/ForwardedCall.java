@@ -86,7 +86,7 @@ public final class ForwardedCall implements NodeCall {
     }
     if (result instanceof Result.Refused refused && leader != null && hops < HOPS_MAX) {
       refusal = refused;
-      forwarder.pass(this, leader);
+      forwarder.submit(this, leader);
     } else {
       complete(result, receipt);
     }
@@ -104,7 +104,7 @@ public final class ForwardedCall implements NodeCall {
   /// Returns the response for a call that cannot be delivered: the last redirect, if there was one.
   /// No node can still execute the request in that case.
   Result.Refused refusal() {
-    return refusal == null ? RequestForwarder.NOBODY_REACHED : refusal;
+    return refusal == null ? RequestForwarder.NO_REPLICA_REACHED : refusal;
   }
 
   /// Returns whether a replica has redirected the call, so that only the leader may execute it.
@@ -179,7 +179,7 @@ public final class ForwardedCall implements NodeCall {
       }
       hops += step == Step.FIRST ? 1 : 0;
       Envelope envelope =
-          step == Step.AUTHORIZED ? request().envelope().inNameOf("") : request().envelope();
+          step == Step.AUTHORIZED ? request().envelope().withPrincipal("") : request().envelope();
       long left =
           Defect.RESTART_DEADLINE_AT_HOP.isPlanted()
               ? envelope.remainingNanos()

@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Runs on the first loop, and accepts requests from all loops.
 public final class RequestForwarder {
-  public static final Result.Refused NOBODY_REACHED =
+  public static final Result.Refused NO_REPLICA_REACHED =
       refused(Result.Reason.NOT_REACHED, "this node cannot reach a replica of the partition");
   static final Result.Refused RESPONSE_LOST =
       refused(Result.Reason.NOT_REACHED, "the replica did not respond to the forwarded request");
@@ -182,7 +182,7 @@ public final class RequestForwarder {
   /// Forwards a request. Can be called on any loop.
   ///
   /// @param to the only node that may execute the request, or null for any replica
-  public void pass(ForwardedCall call, @Nullable NodeId to) {
+  public void submit(ForwardedCall call, @Nullable NodeId to) {
     Loop loop = dependencies.channels().loop();
     if (loop.isCurrent()) {
       forward(call, to);
@@ -243,7 +243,7 @@ public final class RequestForwarder {
     for (NodeId replica : replicas) {
       RequestChannel channel = channel(replica);
       if (channel != null
-          && (channel.isFit(nowNanos)
+          && (channel.isHealthy(nowNanos)
               || (channel.isSlow(nowNanos)
                   && nowNanos < fallbackUntilNanos.getOrDefault(partition, nowNanos)))) {
         return replica;
@@ -394,7 +394,7 @@ public final class RequestForwarder {
     if (channel == null || isLate) {
       boolean wasSent = call.hop().isSent();
       if (channel != null) {
-        channel.forget(call.hop());
+        channel.abandon(call.hop());
         channel.suspect(nowNanos);
       }
       if (wasSent) {
@@ -404,8 +404,8 @@ public final class RequestForwarder {
       }
       return;
     }
-    if (call.hop().isWaiting() && !channel.isInReach(nowNanos)) {
-      channel.forget(call.hop());
+    if (call.hop().isWaiting() && !channel.isReachable(nowNanos)) {
+      channel.abandon(call.hop());
       unsent(call);
       return;
     }

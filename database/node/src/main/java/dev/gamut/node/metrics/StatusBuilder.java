@@ -44,7 +44,7 @@ public final class StatusBuilder {
       requestBytes += shard.requestBytes();
       dataBytes += shard.dataBytes();
       for (OperationKind kind : OperationKind.values()) {
-        answered += RecentLoad.isOfTable(kind) ? shard.requests().durations(kind).total() : 0;
+        answered += RecentLoad.isTableLoad(kind) ? shard.requests().durations(kind).total() : 0;
       }
     }
     putSlowest(metrics.shards(), named);

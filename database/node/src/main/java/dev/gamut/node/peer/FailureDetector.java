@@ -49,10 +49,10 @@ public final class FailureDetector {
   /// Sends the liveness messages and receives the detector's verdicts.
   public interface Others {
     /// Sends a liveness message to all other nodes.
-    void tellAlive();
+    void sendHeartbeats();
 
     /// Reports that a node has become unresponsive, once for each period of silence.
-    void fellSilent(NodeId peer);
+    void becameUnresponsive(NodeId peer);
 
     /// Reports each change of [FailureDetector#isAlive], starting with the first contact.
     default void aliveChanged(NodeId peer, boolean isAlive) {}
@@ -92,7 +92,7 @@ public final class FailureDetector {
     ranNanos += passedNanos;
     checks++;
     if (checks % CHECKS_PER_MESSAGE == 0) {
-      listener.tellAlive();
+      listener.sendHeartbeats();
     }
     peers.forEach((node, peer) -> check(node, peer, passedNanos));
     start();
@@ -109,7 +109,7 @@ public final class FailureDetector {
         && !peer.hasEnded
         && peer.silentNanos >= Math.clamp(paused * 3 / 2, silenceNanosMin, silenceNanosMax)) {
       peer.isReported = true;
-      listener.fellSilent(node);
+      listener.becameUnresponsive(node);
     }
     reportAlive(node, peer);
   }

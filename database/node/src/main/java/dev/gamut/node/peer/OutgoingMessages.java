@@ -25,7 +25,7 @@ public final class OutgoingMessages {
   public void add(NodeId to, PartitionId partition, long epoch, Consumer<ByteWriter> message) {
     MessageBatch frame = frames.computeIfAbsent(to, _ -> new MessageBatch());
     if (FRAME_SIZE_MAX.isExceededBy(frame.sizeBytes())) {
-      frame.lend(bytes -> network.send(to, bytes));
+      frame.drainTo(bytes -> network.send(to, bytes));
     }
     ByteWriter out = frame.begin();
     out.varint(partition.value()).varint(epoch);
@@ -37,7 +37,7 @@ public final class OutgoingMessages {
     frames.forEach(
         (to, frame) -> {
           if (!frame.isEmpty()) {
-            frame.lend(bytes -> network.send(to, bytes));
+            frame.drainTo(bytes -> network.send(to, bytes));
           }
         });
   }

@@ -209,7 +209,7 @@ public final class PeerRelay implements Network {
     MessageBatch batch = new MessageBatch();
     batch.add(
         out -> out.varint(CHANNEL.value()).varint(0).u8(kind).varint(other.value()).raw(frame));
-    batch.lend(bytes -> direct.send(to, bytes));
+    batch.drainTo(bytes -> direct.send(to, bytes));
   }
 
   private boolean isSilent(NodeId peer) {

@@ -141,7 +141,7 @@ public final class OlderCopyMonitor {
   ///
   /// @param done called when replicas may start
   public void check(Runnable done) {
-    first.store().get(StoreKeys.copies(), note -> first.run(() -> loaded(note, done)));
+    first.store().get(StoreKeys.diskRollbacks(), note -> first.run(() -> loaded(note, done)));
   }
 
   private void loaded(@Nullable Bytes encoded, Runnable done) {
@@ -421,7 +421,7 @@ public final class OlderCopyMonitor {
 
   private void write(OlderCopyRecord note, Runnable done) {
     Store store = first.store();
-    if (store.write(new Store.Batch().put(StoreKeys.copies(), note.encode())) == Store.STALLED) {
+    if (store.write(new Store.Batch().put(StoreKeys.diskRollbacks(), note.encode())) == Store.STALLED) {
       store.onWritable(() -> write(note, done));
     } else {
       store.flush(done);

@@ -57,7 +57,7 @@ import org.jspecify.annotations.Nullable;
 /// forwarded request for a table does, because the forwarding node may have missed a revocation.
 public final class Access {
   /// The principal of a caller that an interface has not authenticated. It may only connect.
-  public static final String NOBODY = "?";
+  public static final String UNAUTHENTICATED = "?";
 
   /// The principal of an administrator that an interface has authenticated by certificate.
   public static final String ADMINISTRATOR = "!";
@@ -154,7 +154,7 @@ public final class Access {
   /// @param table used if the partition is unknown, because a slow request outlives a migration
   private boolean mayRead(
       Caller caller, String principal, PartitionId partition, @Nullable SlowTable table) {
-    Envelope envelope = Envelope.own(Priority.INTERACTIVE, 1, partition, 1).inNameOf(principal);
+    Envelope envelope = Envelope.own(Priority.INTERACTIVE, 1, partition, 1).withPrincipal(principal);
     Result.Refused refused = check(caller, new Request(envelope, new Operation.Get(Bytes.EMPTY)));
     if (refused == null || refused.reason() != Result.Reason.STALE_EPOCH || table == null) {
       return refused == null;
@@ -229,7 +229,7 @@ public final class Access {
     if (user != null) {
       return check(user, request);
     }
-    if (!principal.equals(NOBODY)) {
+    if (!principal.equals(UNAUTHENTICATED)) {
       return INVALID_TOKEN;
     }
     return isForAnyUser(request.operation()) ? null : AUTHENTICATION_REQUIRED;
@@ -237,7 +237,7 @@ public final class Access {
 
   /// Returns the request with the caller's user name as its principal, if the response depends on
   /// the user. Another node may serve the request, and knows the caller only by that name.
-  public Request named(Caller caller, Request request) {
+  public Request withPrincipal(Caller caller, Request request) {
     boolean dependsOnUser =
         request.envelope().mayBeForwardedToReplica()
             || request.operation() instanceof Operation.GetCatalog
@@ -245,13 +245,13 @@ public final class Access {
             || (request.operation() instanceof Operation.SnapshotOperation operation
                 && operation.step() == SnapshotStep.OPEN_FOR_BACKUP);
     return dependsOnUser && caller instanceof Caller.User(Bytes digest)
-        ? new Request(request.envelope().inNameOf(nameOf(digest)), request.operation())
+        ? new Request(request.envelope().withPrincipal(nameOf(digest)), request.operation())
         : request;
   }
 
   private String nameOf(Bytes digest) {
     User user = byToken.get(digest);
-    return user == null ? NOBODY : user.name();
+    return user == null ? UNAUTHENTICATED : user.name();
   }
 
   private static boolean isForAnyUser(Operation operation) {

@@ -21,7 +21,7 @@ public final class DegradedCall {
   private DegradedCall() {}
 
   /// Returns why the active degradation rejects a call, or null if it does not.
-  public static Result.@Nullable Refused refusal(NodeCall call, Degradation degradation) {
+  public static Result.@Nullable Refused rejection(NodeCall call, Degradation degradation) {
     return degradation.scansAreOff() && isApplicationScan(call.request())
         ? Result.Refused.lasting(
             Result.Reason.OVERLOADED,

@@ -76,7 +76,7 @@ public final class RecentLoad {
 
   /// Returns whether an operation counts as application load, rather than as internal or
   /// administrative traffic.
-  public static boolean isOfTable(OperationKind kind) {
+  public static boolean isTableLoad(OperationKind kind) {
     return kind == OperationKind.LOCK || TableTimes.TIMED_KINDS.contains(kind);
   }
 
@@ -91,7 +91,7 @@ public final class RecentLoad {
       return;
     }
     OperationKind kind = request.operation().kind();
-    if (table == null || !isOfTable(kind)) {
+    if (table == null || !isTableLoad(kind)) {
       return;
     }
     rotate(nowNanos);
@@ -127,7 +127,7 @@ public final class RecentLoad {
   public void refused(
       @Nullable TableId table, Request request, Result.Refused refused, long nowNanos) {
     if (table == null
-        || !isOfTable(request.operation().kind())
+        || !isTableLoad(request.operation().kind())
         || !isFailure(request.envelope(), refused)) {
       return;
     }
@@ -191,7 +191,7 @@ public final class RecentLoad {
   }
 
   /// Forgets tables that were dropped.
-  public void keep(Set<TableId> existing) {
+  public void retainTables(Set<TableId> existing) {
     for (int i = 0; i < tables.size(); i++) {
       if (tables.get(i) != null && !existing.contains(new TableId(i))) {
         tables.set(i, null);

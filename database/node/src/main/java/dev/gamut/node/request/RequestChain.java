@@ -207,7 +207,7 @@ public final class RequestChain {
   }
 
   /// Returns whether another request may be held until the node is less busy.
-  public boolean hasRoomToHold() {
+  public boolean canHoldRequest() {
     return usedBytes + heldBytes < budgetBytes / 2;
   }
 

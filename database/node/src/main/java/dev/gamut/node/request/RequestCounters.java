@@ -27,7 +27,7 @@ public final class RequestCounters {
   }
 
   /// The result of a request that was forwarded to another node.
-  public enum PassedOn {
+  public enum ForwardResult {
     ANSWERED,
     REFUSED,
     UNKNOWN
@@ -41,7 +41,7 @@ public final class RequestCounters {
   private final DurationHistogram[] durations =
       new DurationHistogram[OperationKind.values().length];
 
-  private final long[] forwarded = new long[PassedOn.values().length];
+  private final long[] forwarded = new long[ForwardResult.values().length];
   private final TableTimes times = new TableTimes();
   private final RecentLoad recent = new RecentLoad();
   private final TableUses uses = new TableUses();
@@ -93,14 +93,14 @@ public final class RequestCounters {
   /// Counts a request that was forwarded to another node, which also counts it.
   public void forwarded(Result result) {
     boolean unknown = result instanceof Result.Written(Outcome.Unknown _);
-    PassedOn outcome =
+    ForwardResult outcome =
         result instanceof Result.Refused
-            ? PassedOn.REFUSED
-            : unknown ? PassedOn.UNKNOWN : PassedOn.ANSWERED;
+            ? ForwardResult.REFUSED
+            : unknown ? ForwardResult.UNKNOWN : ForwardResult.ANSWERED;
     forwarded[outcome.ordinal()]++;
   }
 
-  public long count(PassedOn outcome) {
+  public long count(ForwardResult outcome) {
     return forwarded[outcome.ordinal()];
   }
 

@@ -126,7 +126,7 @@ public final class TableTimes {
       return;
     }
     long nanos = nowNanos - startNanos;
-    forgetSlow(nowNanos);
+    expireSlow(nowNanos);
     if (nanos <= evictedNanos.getOrDefault(table, 0L)) {
       return;
     }
@@ -170,14 +170,14 @@ public final class TableTimes {
     }
   }
 
-  public void forgetSlow(long nowNanos) {
+  public void expireSlow(long nowNanos) {
     if (slowest.removeIf(slow -> SLOW_RETENTION_NANOS.isExceededBy(nowNanos - slow.endedNanos))) {
       evictedNanos.clear();
     }
   }
 
   /// Follows the catalog. Dropped tables lose their histograms but keep their slow requests.
-  public void keep(Map<TableId, TableSpec> tables) {
+  public void setTables(Map<TableId, TableSpec> tables) {
     specs = tables;
     times.keySet().removeIf(table -> !table.equals(OTHERS) && !tables.containsKey(table));
     byTableId.clear();

@@ -77,7 +77,7 @@ public final class TableUses {
   }
 
   /// Forgets tables that were dropped.
-  public void keep(Set<TableId> existing) {
+  public void retainTables(Set<TableId> existing) {
     tables.keySet().retainAll(existing);
   }
 

@@ -79,7 +79,7 @@ public final class WriteCheck {
   private record ItemKey(TableId table, Bytes encodedKey) {}
 
   /// Returns why a transaction step is invalid for its table, or null.
-  public static Result.@Nullable Refused ofTable(Step step, TableSpec table) {
+  public static Result.@Nullable Refused checkStep(Step step, TableSpec table) {
     String fault = TransactionTables.fault(table);
     return fault == null
         ? checkItem(step, table)
@@ -89,7 +89,7 @@ public final class WriteCheck {
   /// Checks a batch at the partition that decides it. A table without transactions decides only
   /// writes of that partition, because a drop does not wait for its unfinished transactions. Any
   /// other can also decide the first write for a local table.
-  public static Result.@Nullable Refused ofBatch(
+  public static Result.@Nullable Refused checkBatch(
       TransactionRequest.Batch batch,
       PartitionDescriptor home,
       TableSpec table,
@@ -104,7 +104,7 @@ public final class WriteCheck {
       Step step = batch.steps().get(i);
       if (step.table().equals(home.table())) {
         if (!home.holds(step.encodedKey())) {
-          fault = ofTable(step, table);
+          fault = checkStep(step, table);
         } else if (!isStaged || keyFault(step.encodedKey(), table) != null) {
           fault = checkItem(step, table);
         }
@@ -126,10 +126,10 @@ public final class WriteCheck {
   }
 
   /// Checks one step of a batch that spans tables.
-  public static Result.@Nullable Refused ofOrderedTable(Step step, TableSpec table) {
+  public static Result.@Nullable Refused checkBatchStep(Step step, TableSpec table) {
     return table.strategy().ordersWrites() && !GlobalIndex.isTable(table)
         ? checkItem(step, table)
-        : ofTable(step, table);
+        : checkStep(step, table);
   }
 
   /// Checks the key and value of one step against the limits of its table.
@@ -159,7 +159,7 @@ public final class WriteCheck {
   /// updates, regardless of the limit that the sender knew.
   ///
   /// @param home the table of the request's partition
-  public static Operation within(
+  public static Operation withSizeLimits(
       Operation operation, Function<TableId, @Nullable TableSpec> tables, TableId home) {
     return switch (operation) {
       case Operation.Write write ->

@@ -41,13 +41,13 @@ public final class AppliedCatalog implements Supplier<Catalog> {
   }
 
   /// Passes the access rules to a listener immediately and after every change, on the first loop.
-  public void tellAccess(Consumer<Access> listener) {
+  public void onAccess(Consumer<Access> listener) {
     this.listener = listener;
     listener.accept(access);
   }
 
   /// Passes the current catalog and every later one to a listener, on the first loop.
-  public void tellCatalog(Consumer<Catalog> listener) {
+  public void onCatalog(Consumer<Catalog> listener) {
     this.catalogListener = listener;
     listener.accept(catalog);
   }

@@ -52,7 +52,7 @@ public final class MetricsCollector {
     RequestChain chain = shard.chain();
     RequestCounters requests = shard.counters().requests();
     long now = shard.monotonicNanos();
-    requests.times().forgetSlow(now);
+    requests.times().expireSlow(now);
     return new ShardMetrics(
         chain.mode(),
         shard.appender().room(),

@@ -44,7 +44,7 @@ final class PartitionCaller implements OtherPartitions {
   }
 
   @Override
-  public void ask(
+  public void send(
       PartitionId partition,
       OperationId operation,
       TransactionRequest request,
@@ -128,7 +128,7 @@ final class PartitionCaller implements OtherPartitions {
           Result.Reason.NOT_FOUND, "a table in the transaction is not known to this node");
     }
     return isBatch
-        ? WriteCheck.ofOrderedTable(step, table.spec())
-        : WriteCheck.ofTable(step, table.spec());
+        ? WriteCheck.checkBatchStep(step, table.spec())
+        : WriteCheck.checkStep(step, table.spec());
   }
 }

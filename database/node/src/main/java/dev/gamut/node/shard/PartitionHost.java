@@ -39,7 +39,7 @@ public final class PartitionHost implements ReplicaHost {
   private static final long RETAINED_BYTES_MAX = 64 << 20;
 
   private final NodeContext node;
-  private final Surroundings surroundings;
+  private final NodeServices surroundings;
   private final Shard shard;
   private final PartitionDescriptor descriptor;
   private final PartitionId id;
@@ -58,7 +58,7 @@ public final class PartitionHost implements ReplicaHost {
   /// @param proposals receives the catalog changes that replicas request, on the first loop
   /// @param clusterIsNew called when the catalog's group is first created
   /// @param newest determines whether this node has the latest catalog, on the first loop
-  public record Surroundings(
+  public record NodeServices(
       NodeContext node,
       Consumer<CatalogChange.ReplicaChange> proposals,
       Runnable clusterIsNew,
@@ -66,7 +66,7 @@ public final class PartitionHost implements ReplicaHost {
 
   /// @param lastState the group state that the journal stores alongside the log
   public PartitionHost(
-      Surroundings surroundings,
+      NodeServices surroundings,
       Shard shard,
       PartitionDescriptor descriptor,
       @Nullable LocalIndexes indexes,
@@ -86,7 +86,7 @@ public final class PartitionHost implements ReplicaHost {
   }
 
   /// Returns the services that a state machine on a shard may use.
-  public static StateMachineHost ofStateMachine(
+  public static StateMachineHost stateMachineHost(
       NodeSettings settings, long catalogVersion, Shard shard) {
     return new StateMachineHost(
         settings.self(),
@@ -204,14 +204,14 @@ public final class PartitionHost implements ReplicaHost {
     }
 
     shard.appender().start(id, firstIndex);
-    shard.pressure().logBegins(id, firstIndex);
+    shard.pressure().logStartsAt(id, firstIndex);
     shard.journal().appended();
   }
 
   @Override
   public void logReset() {
     shard.appender().remove(id);
-    shard.pressure().logBegins(id, Long.MAX_VALUE);
+    shard.pressure().logStartsAt(id, Long.MAX_VALUE);
     shard.journal().appended();
   }
 

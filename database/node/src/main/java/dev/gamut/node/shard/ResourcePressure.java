@@ -41,7 +41,7 @@ public final class ResourcePressure {
   }
 
   /// Records the new first index of a partition's log.
-  public void logBegins(PartitionId partition, long firstIndex) {
+  public void logStartsAt(PartitionId partition, long firstIndex) {
     Long last = lastPinnedIndexes.get(partition);
     if (last != null && last < firstIndex) {
       lastPinnedIndexes.remove(partition);

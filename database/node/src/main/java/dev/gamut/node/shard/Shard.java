@@ -116,7 +116,7 @@ public final class Shard implements ConnectionHost {
     this.owner = owner;
     this.world = world;
     this.loop = world.loops().get(index);
-    this.bufferingStore = settings.gathering(world.stores().get(index));
+    this.bufferingStore = settings.buffered(world.stores().get(index));
     this.store = new ShardStore(bufferingStore, loop, () -> load().monitor().disk());
     this.load =
         new LoadSampler(
@@ -388,7 +388,7 @@ public final class Shard implements ConnectionHost {
     unflushed = new ArrayList<>();
     sessionsNow.forEach(ClientConnection::flush);
     isTurnEndScheduled = false;
-    time.turnEnds();
+    time.invalidate();
     if (!touched.isEmpty() || !unflushed.isEmpty() || !journal.isEmpty()) {
       scheduleTurnEnd();
     }

@@ -52,9 +52,9 @@ final class ShardCounters {
     Set<TableId> tables = specs.keySet();
     requests.uses().follow(specs);
     eventsByTable.keySet().retainAll(tables);
-    requests.times().keep(specs);
-    requests.recent().keep(tables);
-    requests.uses().keep(tables);
+    requests.times().setTables(specs);
+    requests.recent().retainTables(tables);
+    requests.uses().retainTables(tables);
   }
 
   Map<ReplicaEvent, Long> events() {

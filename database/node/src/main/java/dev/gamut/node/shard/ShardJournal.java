@@ -95,8 +95,8 @@ public final class ShardJournal {
       return;
     }
     if (appended && delay.isDue()) {
-      delay.begin(clock.monotonicNanos());
-      onceDurable.add(() -> delay.end(clock.monotonicNanos()));
+      delay.startTiming(clock.monotonicNanos());
+      onceDurable.add(() -> delay.stopTiming(clock.monotonicNanos()));
     }
     appended = false;
     List<Runnable> tasks = onceDurable;

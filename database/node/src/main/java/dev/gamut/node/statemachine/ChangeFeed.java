@@ -68,7 +68,7 @@ public final class ChangeFeed {
   /// copied items precede it.
   private LongSupplier begin = () -> 0;
 
-  private long keptMillis;
+  private long retentionMillis;
 
   /// The log time at which this feed started, if other replicas may have older changes; otherwise
   /// 0. During the backfill, when it first [#collected] a key.
@@ -111,7 +111,7 @@ public final class ChangeFeed {
   }
 
   /// Sets the retention period that the catalog specifies.
-  public void want(long millis) {
+  public void setConfiguredMillis(long millis) {
     wantedMillis = millis;
   }
 
@@ -134,19 +134,19 @@ public final class ChangeFeed {
 
   /// Returns whether the log has yet to apply the catalog's settings.
   public boolean isAltered() {
-    return wantedMillis() != keptMillis || wantsKeysOnly() != isKeysOnly;
+    return wantedMillis() != retentionMillis || wantsKeysOnly() != isKeysOnly;
   }
 
   /// Returns whether the catalog requires a shorter retention, or for keys instead of values.
   public boolean wantsLess() {
     return isKeysOnly
-        ? wantedMillis == 0 && trackingMillis < keptMillis
-        : wantedMillis() < keptMillis || (isKept() && wantsKeysOnly());
+        ? wantedMillis == 0 && trackingMillis < retentionMillis
+        : wantedMillis() < retentionMillis || (recordsValues() && wantsKeysOnly());
   }
 
   /// Returns the retention period in effect; 0 if changes are not recorded.
-  public long keptMillis() {
-    return keptMillis;
+  public long retentionMillis() {
+    return retentionMillis;
   }
 
   /// Returns the index after which every change is retained with its values.
@@ -170,7 +170,7 @@ public final class ChangeFeed {
   }
 
   /// Sets the source of [#begin].
-  public void beginBehind(LongSupplier index) {
+  public void setFirstClientIndex(LongSupplier index) {
     begin = index;
   }
 
@@ -200,21 +200,21 @@ public final class ChangeFeed {
   /// Returns whether the backfill omits the first state of a key because of its age.
   public boolean omits(Item state, LogEntry entry) {
     return (backfillSince == null || UNTRANSFERRED.equals(backfillSince))
-        && !isYoung()
+        && !hasShortHistory()
         && state.time().millis() < entry.time().millis() - backfillMillis;
   }
 
   /// Records that a key has left the store. Its next state would look like a first one although the
   /// backfill may have its delete, so nothing is omitted for its age from now on.
   public void collected(LogEntry entry) {
-    if (isBackfilling() && !isYoung()) {
+    if (isBackfilling() && !hasShortHistory()) {
       sinceMillis = entry.time().millis();
       changed = true;
     }
   }
 
   /// Records that the replica has no items yet, so that the backfill can become complete.
-  public void beginBackfill() {
+  public void startBackfill() {
     if (isBackfilling() && from == 0 && backfillSince == null) {
       backfillSince = UNTRANSFERRED;
       changed = true;
@@ -247,7 +247,7 @@ public final class ChangeFeed {
 
   /// Returns the writes after which every changed key is in the backfill or the feed, or null.
   public @Nullable Frontier backfillSince() {
-    return isKept() && !isUntransferred() ? backfillSince : null;
+    return recordsValues() && !isUntransferred() ? backfillSince : null;
   }
 
   /// Returns whether a backfill precedes [#from].
@@ -261,13 +261,13 @@ public final class ChangeFeed {
   }
 
   /// Returns whether changes are recorded with their values.
-  public boolean isKept() {
+  public boolean recordsValues() {
     return isTracked() && !isKeysOnly;
   }
 
   /// Returns whether at least the keys of changes are recorded.
   public boolean isTracked() {
-    return keptMillis > 0;
+    return retentionMillis > 0;
   }
 
   /// Returns whether changes have expired and no write has removed them. Any entry of the log with
@@ -276,29 +276,29 @@ public final class ChangeFeed {
     Stretch oldest = stretches.peekFirst();
     return isTracked()
         && oldest != null
-        && nowMillis - oldest.lastMillis() - TRIM_DELAY_MILLIS > keptMillis;
+        && nowMillis - oldest.lastMillis() - TRIM_DELAY_MILLIS > retentionMillis;
   }
 
   /// Returns whether other replicas may retain older changes, because this feed started later.
-  public boolean isYoung() {
+  public boolean hasShortHistory() {
     return sinceMillis > 0;
   }
 
   /// Applies a log entry that sets the retention period.
-  void keep(long millis, boolean keysOnly, LogEntry entry, Store.Batch batch) {
-    keep(millis, keysOnly, Frontier.EMPTY, entry, batch);
+  void setRetention(long millis, boolean keysOnly, LogEntry entry, Store.Batch batch) {
+    setRetention(millis, keysOnly, Frontier.EMPTY, entry, batch);
   }
 
   /// Applies a log entry that sets the retention period, on a replica that may have its own log.
   ///
   /// @param seen the writes that the replica had seen before the entry
-  public void keep(
+  public void setRetention(
       long millis, boolean keysOnly, Frontier seen, LogEntry entry, Store.Batch batch) {
     boolean omitsValues = keysOnly && millis > 0;
-    if (millis == keptMillis && omitsValues == isKeysOnly) {
+    if (millis == retentionMillis && omitsValues == isKeysOnly) {
       return;
     }
-    if (!isKept()) {
+    if (!recordsValues()) {
       sinceMillis = seen.isEmpty() ? 0 : entry.time().millis();
       valuesFrom = entry.index();
     }
@@ -315,13 +315,13 @@ public final class ChangeFeed {
       Bytes all = StoreKeys.changes(descriptor);
       batch.deleteRange(all, StoreKeys.behind(all));
     }
-    keptMillis = millis;
+    retentionMillis = millis;
     changed = true;
   }
 
   /// Records a change that the current entry makes to an item.
   public void changed(Bytes encodedKey, @Nullable Item before, @Nullable Item after) {
-    if ((isKept() || isBackfilling()) && (before != null || after != null)) {
+    if ((recordsValues() || isBackfilling()) && (before != null || after != null)) {
       pending.add(new ItemChange(encodedKey, before, after));
     } else if (isKeysOnly && !isLastPending(encodedKey)) {
       // Only some replicas know the old value, so the record must not depend on it.
@@ -338,8 +338,8 @@ public final class ChangeFeed {
   /// @param seen what a convergent replica had seen before; null on an ordered table
   public void applied(LogEntry entry, @Nullable Frontier seen, Store.Batch batch) {
     long millis = entry.time().millis();
-    long retainedMillis = isBackfilling() ? Long.MAX_VALUE : keptMillis;
-    if (backfillSince != null && !isBackfilling() && !isKept()) {
+    long retainedMillis = isBackfilling() ? Long.MAX_VALUE : retentionMillis;
+    if (backfillSince != null && !isBackfilling() && !recordsValues()) {
       backfillSince = null;
       changed = true;
     }
@@ -348,7 +348,7 @@ public final class ChangeFeed {
       addToStretch(entry.index(), write(entry, ends, batch), millis);
       pending.clear();
     }
-    if (isTracked() && isYoung() && millis - sinceMillis > keptMillis) {
+    if (isTracked() && hasShortHistory() && millis - sinceMillis > retentionMillis) {
       sinceMillis = 0;
       changed = true;
     }
@@ -391,7 +391,7 @@ public final class ChangeFeed {
             || open.last() <= from
             || open.bytes() + size > sizeLimit() / STRETCHES
             || millis - open.firstMillis()
-                > (isTracked() ? keptMillis : backfillMillis) / STRETCHES;
+                > (isTracked() ? retentionMillis : backfillMillis) / STRETCHES;
     if (!isFull) {
       stretches.removeLast();
     }
@@ -440,7 +440,7 @@ public final class ChangeFeed {
             valuesFrom,
             trackedMillis,
             backfillSince,
-            keptMillis,
+            retentionMillis,
             from,
             List.copyOf(stretches))
         .encode();
@@ -452,7 +452,7 @@ public final class ChangeFeed {
     stretches.addAll(state.stretches());
     pending.clear();
     bytes = stretches.stream().mapToLong(Stretch::bytes).sum();
-    keptMillis = state.keptMillis();
+    retentionMillis = state.keptMillis();
     sinceMillis = state.sinceMillis();
     from = state.from();
     isKeysOnly = state.isKeysOnly();

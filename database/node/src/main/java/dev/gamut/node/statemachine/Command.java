@@ -105,7 +105,7 @@ public record Command(
   }
 
   /// Returns this unconditional write, marked as a retry that an earlier leader may have received.
-  public Command repeated() {
+  public Command asRetry() {
     return new Command(epoch, id, operation, FORMAT_RETRY);
   }
 
@@ -165,12 +165,12 @@ public record Command(
   }
 
   /// Returns whether an earlier leader may also have received this write.
-  public boolean isRepeated() {
+  public boolean isRetry() {
     return format == FORMAT_RETRY;
   }
 
   /// Returns whether an entry contains a write that is marked as a retry, without decoding it.
-  static boolean isRepeated(LogEntry entry) {
+  static boolean isRetry(LogEntry entry) {
     return !entry.payload().isEmpty() && entry.payload().get(0) == FORMAT_RETRY;
   }
 

@@ -392,7 +392,7 @@ public final class DeduplicationTable {
 
   /// Sets the time of the entry that is about to be applied. The first entry of each minute removes
   /// the expired clients, which is the same log position on every replica.
-  public void timeIs(HybridTime now) {
+  public void advanceTime(HybridTime now) {
     long period = ClientOutcomes.EXPIRY_MILLIS.get();
     boolean isNextPeriod = now.millis() / period != logMillis / period;
     logMillis = now.millis();
@@ -402,7 +402,7 @@ public final class DeduplicationTable {
   }
 
   /// Restores the time of the last applied entry.
-  public void timeWas(HybridTime last) {
+  public void restoreTime(HybridTime last) {
     logMillis = last.millis();
   }
 

@@ -39,7 +39,7 @@ public final class ItemWriter {
 
   /// Returns whether the change feed records values. The log determines this, so replicas agree.
   boolean hasChangeFeed() {
-    return changes != null && changes.isKept();
+    return changes != null && changes.recordsValues();
   }
 
   /// Adds an unchanged item to the change feed.

@@ -174,7 +174,7 @@ public final class LocalIndexes {
   }
 
   /// Requests another scan, after notes were skipped because their items cannot be deleted yet.
-  public void lookAgain() {
+  public void requestExpiryScan() {
     nextExpiryMillis = 0;
   }
 

@@ -108,7 +108,7 @@ final class LossEvidence {
   void addWrite(long index, Command command, boolean isInDoubt, Store.Batch batch) {
     OperationId id = command.id();
     boolean isCandidate = isInDoubt && id.client() != 0;
-    if (command.isRepeated() || (isCandidate && !retries.isFullFrom(terms.last()))) {
+    if (command.isRetry() || (isCandidate && !retries.isFullFrom(terms.last()))) {
       retries.put(
           index,
           encode(id.client(), id.sequence()),

@@ -132,7 +132,7 @@ public final class MigrationMarks {
   }
 
   /// Stores the given progress unless it is empty, and returns the latest progress.
-  public Bytes note(MigrationRequest.NoteProgress request) {
+  public Bytes recordProgress(MigrationRequest.NoteProgress request) {
     if (!request.progress().isEmpty()) {
       figures = request.figures();
       progress = request.progress();

@@ -37,7 +37,7 @@ public final class MigrationSteps {
       Result.Refused.forNow(
           Result.Reason.RECOVERING, "previously prepared transactions are still completing");
 
-  public static final Result.Refused TAKEN_BACK =
+  public static final Result.Refused CUTOVER_CANCELED =
       Result.Refused.of(Result.Reason.BAD_REQUEST, "the cutover attempt was canceled");
 
   private static final List<Bytes> NO_POSITIONS =
@@ -89,14 +89,14 @@ public final class MigrationSteps {
   }
 
   /// Returns whether clients may see the state. A target table is incomplete while it is filled.
-  public boolean isWhole() {
+  public boolean isComplete() {
     return marks.writtenOpenedFor() >= completeFromAttempt;
   }
 
   /// Returns whether this replica may serve a read. Reading changes after a position needs no
   /// complete state, and a global index of a target table reads them while the table is filled.
-  public boolean answers(Operation.Read read) {
-    return isWhole()
+  public boolean canServe(Operation.Read read) {
+    return isComplete()
         || (read instanceof Operation.ReadChanges changes
             && !NO_POSITIONS.contains(changes.after()));
   }
@@ -186,7 +186,7 @@ public final class MigrationSteps {
       case MigrationRequest.ReadLosses() ->
           done.result(new Result.MigrationState(losses.apply(entry.time()).encode(), version));
       case MigrationRequest.NoteProgress progress ->
-          done.result(new Result.MigrationState(marks.note(progress), version));
+          done.result(new Result.MigrationState(marks.recordProgress(progress), version));
       case MigrationRequest.Open(_, long attempt, long watchUntilMillis) -> {
         writer.watch().recordUntil(watchUntilMillis, batch);
         marks.open(attempt, entry.index());
@@ -198,7 +198,7 @@ public final class MigrationSteps {
   private Result lock(MigrationRequest.LockAll step, Version version) {
     long attempt = step.attempt();
     if (attempt <= marks.unlocked()) {
-      return TAKEN_BACK;
+      return CUTOVER_CANCELED;
     }
     if (attempt > marks.lockedFor()) {
       marks.lock(attempt);

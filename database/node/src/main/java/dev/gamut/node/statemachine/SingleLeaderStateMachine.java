@@ -90,7 +90,7 @@ public final class SingleLeaderStateMachine implements StateMachine {
             descriptor,
             table.limits().losses(),
             new ConflictLedger.Witness(() -> logTime.millis(), () -> {}));
-    table.copying().reportLosses(this::lossSummary);
+    table.migrationSteps().reportLosses(this::lossSummary);
   }
 
   private LossSummary lossSummary(HybridTime now) {
@@ -148,7 +148,7 @@ public final class SingleLeaderStateMachine implements StateMachine {
 
   /// Predicts the outcome of a write that follows unapplied entries. Returns null if the write will
   /// be applied, provided that its condition is satisfied.
-  public @Nullable Outcome foresee(
+  public @Nullable Outcome predictOutcome(
       OperationId id, HybridTime time, DeduplicationTable.Ahead unapplied) {
     return table.outcomes().find(id, time, unapplied);
   }
@@ -182,7 +182,7 @@ public final class SingleLeaderStateMachine implements StateMachine {
     }
     LogEntry lost = lostBy(entry);
     if (joined != null || lost != null) {
-      table.outcomes().timeIs(entry.time());
+      table.outcomes().advanceTime(entry.time());
       if (joined != null) {
         formerLeaders.joined(joined, entry, before, batch);
         done.result(new Result.Missing());
@@ -194,7 +194,7 @@ public final class SingleLeaderStateMachine implements StateMachine {
     boolean isInDoubt = formerLeaders.awaitsReport();
     if (entry.payload().isEmpty()
         || !acknowledgement.canLose()
-        || (!isInDoubt && ledger.isEmpty() && !Command.isRepeated(entry))) {
+        || (!isInDoubt && ledger.isEmpty() && !Command.isRetry(entry))) {
       table.apply(entry, batch, done);
       return;
     }
@@ -220,8 +220,8 @@ public final class SingleLeaderStateMachine implements StateMachine {
   }
 
   @Override
-  public @Nullable Outcome refusal(OperationId id, int unappliedMax, IntSupplier unapplied) {
-    return table.refusal(id, unappliedMax, unapplied);
+  public @Nullable Outcome rejection(OperationId id, int unappliedMax, IntSupplier unapplied) {
+    return table.rejection(id, unappliedMax, unapplied);
   }
 
   /// Records what later shows that a reported write is not lost, or that its key has been deleted.
@@ -276,7 +276,7 @@ public final class SingleLeaderStateMachine implements StateMachine {
     if (command == null
         || !(command.operation() instanceof Operation.Write write)
         || write.isConditional()
-        || command.isRepeated()) {
+        || command.isRetry()) {
       // Such an entry is never acknowledged before it is committed.
       done.run();
       return;
@@ -374,8 +374,8 @@ public final class SingleLeaderStateMachine implements StateMachine {
   }
 
   @Override
-  public MigrationSteps copying() {
-    return table.copying();
+  public MigrationSteps migrationSteps() {
+    return table.migrationSteps();
   }
 
   @Override

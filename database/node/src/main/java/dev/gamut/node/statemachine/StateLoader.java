@@ -26,7 +26,7 @@ public final class StateLoader {
                 store,
                 descriptor,
                 last -> {
-                  outcomes.timeWas(last.time());
+                  outcomes.restoreTime(last.time());
                   done.run();
                 }));
   }

@@ -32,7 +32,7 @@ public interface StateMachine {
   ///
   /// @param unappliedMax an upper bound of `unapplied` that is cheap to compute
   /// @param unapplied counts the same client's unapplied writes in the log
-  default @Nullable Outcome refusal(OperationId id, int unappliedMax, IntSupplier unapplied) {
+  default @Nullable Outcome rejection(OperationId id, int unappliedMax, IntSupplier unapplied) {
     return null;
   }
 
@@ -71,7 +71,7 @@ public interface StateMachine {
   }
 
   /// Returns the partition's migration state, or null if migrations are not supported.
-  default @Nullable MigrationSteps copying() {
+  default @Nullable MigrationSteps migrationSteps() {
     return null;
   }
 

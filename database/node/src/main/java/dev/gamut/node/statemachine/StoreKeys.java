@@ -251,7 +251,7 @@ public final class StoreKeys {
 
   /// Returns the key of a node-wide record of how often the disk was rolled back to an older copy,
   /// and what has yet to recover from that.
-  public static Bytes copies() {
+  public static Bytes diskRollbacks() {
     return meta(PartitionId.CATALOG, 5);
   }
 

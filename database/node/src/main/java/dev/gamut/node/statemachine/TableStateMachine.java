@@ -69,7 +69,7 @@ public final class TableStateMachine implements StateMachine {
     this.retries = transactions.retries();
     this.migration = new MigrationSteps(descriptor, items, writer, outcomes, fences, transactions);
     this.redisLocks = new RedisLocks(descriptor, items, fences);
-    changes.beginBehind(migration.marks()::openedAt);
+    changes.setFirstClientIndex(migration.marks()::openedAt);
   }
 
   @Override
@@ -84,7 +84,7 @@ public final class TableStateMachine implements StateMachine {
   }
 
   private void applyEntry(LogEntry entry, Store.Batch batch, Done done) {
-    outcomes.timeIs(entry.time());
+    outcomes.advanceTime(entry.time());
     writer.watch().advance(entry.time(), batch);
     if (entry.payload().isEmpty() || Command.opensView(entry)) {
       done.result(new Result.Missing());
@@ -102,7 +102,7 @@ public final class TableStateMachine implements StateMachine {
         done.result(TransactionLocks.LOCKED);
         return;
       }
-      changes.keep(millis, isKeysOnly, entry, batch);
+      changes.setRetention(millis, isKeysOnly, entry, batch);
       done.result(new Result.Missing());
       return;
     }
@@ -257,7 +257,7 @@ public final class TableStateMachine implements StateMachine {
   }
 
   @Override
-  public @Nullable Outcome refusal(OperationId id, int unappliedMax, IntSupplier unapplied) {
+  public @Nullable Outcome rejection(OperationId id, int unappliedMax, IntSupplier unapplied) {
     return outcomes.rejection(id, unappliedMax, unapplied);
   }
 
@@ -287,7 +287,7 @@ public final class TableStateMachine implements StateMachine {
   }
 
   @Override
-  public MigrationSteps copying() {
+  public MigrationSteps migrationSteps() {
     return migration;
   }
 

@@ -81,7 +81,7 @@ public final class TransactionLocks {
   }
 
   /// Sets the clock by which items expire for readers. It may be ahead of the log time.
-  public void readersGoBy(LongSupplier millis) {
+  public void setReaderClock(LongSupplier millis) {
     readersMillis = millis;
   }
 
@@ -224,7 +224,7 @@ public final class TransactionLocks {
 
   /// Returns the transactions that a read must wait for. It need not wait for those that acquire
   /// locks later, because they cannot have been acknowledged before it started.
-  public Set<TransactionId> inTheWayOf(Operation.Read operation) {
+  public Set<TransactionId> blockersOf(Operation.Read operation) {
     if (holders.isEmpty()) {
       return Set.of();
     }
@@ -278,7 +278,7 @@ public final class TransactionLocks {
   }
 
   /// Returns the transactions that must finish before a change feed can be enabled.
-  public Set<TransactionId> inTheWayOf(Operation.KeepChanges keep) {
+  public Set<TransactionId> blockersOf(Operation.KeepChanges keep) {
     Set<TransactionId> found =
         new TreeSet<>(keep.forMillis() > 0 && !keep.isKeysOnly() ? replacingMuch : Set.of());
     found.removeAll(gone);

@@ -126,7 +126,7 @@ final class TransactionSteps {
     for (Step step : steps) {
       keys.add(reads.test(step) ? step.encodedKey() : null);
     }
-    items.visitAll(batch, keys, (_, item) -> judgement.judge(item), done);
+    items.visitAll(batch, keys, (_, item) -> judgement.evaluate(item), done);
   }
 
   /// Evaluates a transaction that was prepared in command format 1 again, and writes it.

@@ -13,9 +13,9 @@ final class DiskDelayTest {
 
   private double sync(long nanos) {
     assertTrue(disk.isDue());
-    disk.begin(now);
+    disk.startTiming(now);
     now += nanos;
-    disk.end(now);
+    disk.stopTiming(now);
     return disk.sample(now, 0, 20 * MILLI);
   }
 
@@ -40,7 +40,7 @@ final class DiskDelayTest {
     for (int i = 0; i < 100; i++) {
       assertTrue(sync(MILLI) < 0.1);
     }
-    disk.begin(now);
+    disk.startTiming(now);
     assertEquals(5, disk.sample(now + 100 * MILLI, 0, 20 * MILLI), 0.01);
   }
 
@@ -56,8 +56,8 @@ final class DiskDelayTest {
 
   @Test
   void theLoopsOwnDelayIsNotTheDisks() {
-    disk.begin(now);
-    disk.end(now + 50 * MILLI);
+    disk.startTiming(now);
+    disk.stopTiming(now + 50 * MILLI);
     assertEquals(0, disk.sample(now + 50 * MILLI, 50 * MILLI, 20 * MILLI));
   }
 }

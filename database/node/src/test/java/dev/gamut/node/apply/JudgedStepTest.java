@@ -24,7 +24,7 @@ final class JudgedStepTest {
         KEY,
         isWritten,
         isWritten && entropy.chance(0.7) ? value.withTtl(entropy.below(3)) : null,
-        entropy.chance(0.3) ? entropy.below(1_000_000) : JudgedStep.ENDLESS);
+        entropy.chance(0.3) ? entropy.below(1_000_000) : JudgedStep.NO_EXPIRY);
   }
 
   @Test
@@ -41,7 +41,7 @@ final class JudgedStepTest {
         new JudgedStep(KEY, true, value.withTtl(90), 100).item(version));
     assertEquals(
         Item.of(version, value.withTtl(90)),
-        new JudgedStep(KEY, true, value.withTtl(90), JudgedStep.ENDLESS).item(version));
+        new JudgedStep(KEY, true, value.withTtl(90), JudgedStep.NO_EXPIRY).item(version));
     assertEquals(
         Item.of(version, value.withTtl(1)),
         new JudgedStep(KEY, true, value, 60).item(version),

@@ -29,7 +29,7 @@ final class ClocksTest {
   }
 
   private static ClockReading shown(long millis) {
-    return ClockReading.answered(millis, 0, 2 * MILLI);
+    return ClockReading.fromResponse(millis, 0, 2 * MILLI);
   }
 
   /// The time that this node goes by when its own clock shows noon.
@@ -48,7 +48,7 @@ final class ClocksTest {
       clocks.read(THIRD, shown(NOON + wrong));
       assertEquals(NOON, time());
       ClockReading agreed = requireNonNull(clocks.agreed(ALL.size()));
-      assertEquals(List.of(THIRD), List.copyOf(clocks.wrong(agreed).keySet()));
+      assertEquals(List.of(THIRD), List.copyOf(clocks.skewed(agreed).keySet()));
       assertTrue(clocks.isCertain(agreed, ALL.size()));
     }
   }
@@ -59,7 +59,7 @@ final class ClocksTest {
     clocks.read(SECOND, shown(NOON - HOUR + 1));
     clocks.read(THIRD, shown(NOON - HOUR + 1));
     assertEquals(NOON - HOUR, time());
-    assertEquals(Map.of(SELF, HOUR), clocks.wrong(requireNonNull(clocks.agreed(ALL.size()))));
+    assertEquals(Map.of(SELF, HOUR), clocks.skewed(requireNonNull(clocks.agreed(ALL.size()))));
   }
 
   @Test
@@ -80,9 +80,9 @@ final class ClocksTest {
   void aSlowAnswerReplacesAnExactOneOnlyIfTheClockWasSet() {
     clocks.readOwn(ClockReading.own(wall(NOON), 0), ALL);
     clocks.read(SECOND, shown(NOON - HOUR + 1));
-    clocks.read(SECOND, ClockReading.answered(NOON - HOUR, 0, 4_000 * MILLI));
+    clocks.read(SECOND, ClockReading.fromResponse(NOON - HOUR, 0, 4_000 * MILLI));
     assertEquals(NOON - HOUR, time());
-    clocks.read(SECOND, ClockReading.answered(NOON + 2_000, 0, 4_000 * MILLI));
+    clocks.read(SECOND, ClockReading.fromResponse(NOON + 2_000, 0, 4_000 * MILLI));
     assertEquals(NOON, time());
   }
 
@@ -94,7 +94,7 @@ final class ClocksTest {
     clocks.readResponse(SECOND, NOON, 0, 2 * MILLI);
     clocks.readResponse(SECOND, NOON, 90 * HOUR * MILLI, 2 * MILLI);
     assertEquals(NOON, time());
-    assertEquals(Map.of(), clocks.wrong(requireNonNull(clocks.agreed(ALL.size()))));
+    assertEquals(Map.of(), clocks.skewed(requireNonNull(clocks.agreed(ALL.size()))));
   }
 
   @Test

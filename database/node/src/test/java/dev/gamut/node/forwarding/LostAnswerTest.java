@@ -42,8 +42,8 @@ final class LostAnswerTest {
         write.answer(),
         "a forwarded write may have been applied");
     assertEquals(Result.Reason.NOT_REACHED, refusal(read));
-    assertEquals(1, world.counts.count(RequestCounters.PassedOn.UNKNOWN));
-    assertEquals(1, world.counts.count(RequestCounters.PassedOn.REFUSED));
+    assertEquals(1, world.counts.count(RequestCounters.ForwardResult.UNKNOWN));
+    assertEquals(1, world.counts.count(RequestCounters.ForwardResult.REFUSED));
   }
 
   @Test

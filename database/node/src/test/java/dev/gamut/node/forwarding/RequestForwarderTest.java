@@ -48,7 +48,7 @@ final class RequestForwarderTest {
     assertEquals(Requests.name(7, 9, 9), passed.envelope().operation());
     assertEquals(put().operation(), passed.operation());
     assertTrue(passed.envelope().remainingNanos() <= 5 * SECOND);
-    assertEquals(1, world.counts.count(RequestCounters.PassedOn.ANSWERED));
+    assertEquals(1, world.counts.count(RequestCounters.ForwardResult.ANSWERED));
   }
 
   @Test
@@ -133,7 +133,7 @@ final class RequestForwarderTest {
 
   /// Returns a user's write that its leader, node 2, has denied.
   private Asked denied() {
-    Request write = new Request(put().envelope().inNameOf("ann"), put().operation());
+    Request write = new Request(put().envelope().withPrincipal("ann"), put().operation());
     Asked asked = world.ask(write, leads(2));
     world.loop.settle();
     world.node(2).answer(FORBIDDEN);

@@ -25,12 +25,12 @@ final class FailureDetectorTest {
           loop,
           new FailureDetector.Others() {
             @Override
-            public void tellAlive() {
+            public void sendHeartbeats() {
               told++;
             }
 
             @Override
-            public void fellSilent(NodeId peer) {
+            public void becameUnresponsive(NodeId peer) {
               silent.add(peer);
             }
           });

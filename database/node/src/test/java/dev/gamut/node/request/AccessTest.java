@@ -145,8 +145,8 @@ final class AccessTest {
   void theLeaderChecksTheUserOfAForwardedReadAgain() {
     Access access = access(false);
     Request read = Requests.to(PARTITION).asks(new Operation.Get(Bytes.EMPTY), Level.session());
-    Request permitted = access.named(new Caller.User(User.digest("reader")), read);
-    Request revoked = access.named(new Caller.User(User.digest("without-rights")), read);
+    Request permitted = access.withPrincipal(new Caller.User(User.digest("reader")), read);
+    Request revoked = access.withPrincipal(new Caller.User(User.digest("without-rights")), read);
     assertNull(access.check(Caller.NODE, permitted));
     assertEquals(
         Result.Reason.FORBIDDEN,
@@ -249,7 +249,7 @@ final class AccessTest {
     Access access = access(false);
     for (Sample sample : samples()) {
       boolean may =
-          access.check(Caller.NODE, request(sample.operation(), Access.NOBODY, PARTITION)) == null;
+          access.check(Caller.NODE, request(sample.operation(), Access.UNAUTHENTICATED, PARTITION)) == null;
       boolean isToConnect =
           sample.operation() instanceof Operation.GetCatalog
               || sample.operation() instanceof CatalogChange.GrantClient
@@ -287,7 +287,7 @@ final class AccessTest {
       assertEquals(count, figuresFor(access, Caller.NODE, user.getKey(), status), user.getKey());
     }
     assertEquals(6, figuresFor(access, Caller.ADMINISTRATOR, "", status));
-    assertEquals(1, figuresFor(access, Caller.NODE, Access.NOBODY, status));
+    assertEquals(1, figuresFor(access, Caller.NODE, Access.UNAUTHENTICATED, status));
     assertEquals(1, figuresFor(access, Caller.ANYBODY, "", status));
     assertEquals(6, figuresFor(access(true), Caller.ANYBODY, "", status));
   }
@@ -326,7 +326,7 @@ final class AccessTest {
               shown(access, catalog, new Caller.User(User.digest("o")), asked, ""),
               shown(access, catalog, new Caller.User(User.digest("gone")), asked, ""),
               shown(access, catalog, Caller.NODE, asked, "other"),
-              shown(access, catalog, Caller.NODE, asked, Access.NOBODY))) {
+              shown(access, catalog, Caller.NODE, asked, Access.UNAUTHENTICATED))) {
         assertEquals(3, hidden.partitions().size());
         assertEquals(
             List.of(Bytes.utf8("hidden-0001"), Bytes.utf8("hidden-0002")), hidden.spec().splitAt());
@@ -339,7 +339,7 @@ final class AccessTest {
   private static Table shown(
       Access access, Catalog catalog, Caller caller, Operation asked, String principal)
       throws MalformedException {
-    Request request = access.named(caller, request(asked, principal, PartitionId.CATALOG));
+    Request request = access.withPrincipal(caller, request(asked, principal, PartitionId.CATALOG));
     Catalog answered = Catalog.decode(VisibleCatalog.answer(catalog, request, 1).encoded());
     assertTrue(answered.users().isEmpty());
     return Objects.requireNonNull(answered.table("people"));

@@ -133,7 +133,7 @@ final class RecentLoadTest {
   @Test
   void aDroppedTableIsForgotten() {
     answer(5, 1, 0);
-    load.keep(Set.of());
+    load.retainTables(Set.of());
     assertEquals(0, LoadFigures.perSecond(status(1_000), TABLE));
   }
 }

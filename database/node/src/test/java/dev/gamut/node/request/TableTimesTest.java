@@ -41,7 +41,7 @@ final class TableTimesTest {
   private final TableTimes times = new TableTimes();
 
   TableTimesTest() {
-    times.keep(specs(IntStream.rangeClosed(1, 60).mapToObj(TableId::new).toList()));
+    times.setTables(specs(IntStream.rangeClosed(1, 60).mapToObj(TableId::new).toList()));
   }
 
   private static Map<TableId, TableSpec> specs(Collection<TableId> tables) {
@@ -105,7 +105,7 @@ final class TableTimesTest {
   @Test
   void aSlowRequestKeepsTheNameOfATableThatIsGone() {
     get(1, "k", 50, 0);
-    times.keep(Map.of());
+    times.setTables(Map.of());
     Map<String, Long> figures = new TreeMap<>();
     times.slowest().getFirst().table().putInto(new PartitionId(1), figures);
     NodeStatus status = new NodeStatus(new NodeId(1), "serving", 1, 1, List.of(), figures);
@@ -118,7 +118,7 @@ final class TableTimesTest {
   void aRequestThatEndsAfterACutoverIsListedUnderTheNameOfItsTable() {
     TableSpec orders = TableSpec.consensus("orders");
     TableId copy = new TableId(2);
-    times.keep(
+    times.setTables(
         Map.of(new TableId(1), TableCopy.replaced(orders, copy, "replaced_1", 1), copy, orders));
     get(1, "k", 50, 0);
     assertEquals("orders", times.slowest().getFirst().table().name());
@@ -141,7 +141,7 @@ final class TableTimesTest {
     Set<TableId> rest = new TreeSet<>(times.byTable().keySet());
     rest.remove(new TableId(1));
     rest.remove(new TableId(2));
-    times.keep(specs(rest));
+    times.setTables(specs(rest));
     get(51, "k", 1, 0);
     get(3, "k", 1, 0);
     assertEquals(1, requireNonNull(times.byTable().get(new TableId(51))).total());

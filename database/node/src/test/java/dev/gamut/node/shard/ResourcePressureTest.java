@@ -34,9 +34,9 @@ final class ResourcePressureTest {
   void lastsUntilTheLogBeginsBehindWhatWasAskedFor() {
     pin(ONE, 7);
     pin(OTHER, 7);
-    pressure.logBegins(ONE, 7);
+    pressure.logStartsAt(ONE, 7);
     assertTrue(pressure.isOn(ONE), "the last entry is still there");
-    pressure.logBegins(ONE, 8);
+    pressure.logStartsAt(ONE, 8);
     assertFalse(pressure.isOn(ONE));
     assertTrue(pressure.isOn(OTHER));
     assertEquals(1, pressure.count());
@@ -47,16 +47,16 @@ final class ResourcePressureTest {
   void whatIsAskedForLastInTheLogCounts() {
     pin(ONE, 9);
     pin(ONE, 4);
-    pressure.logBegins(ONE, 5);
+    pressure.logStartsAt(ONE, 5);
     assertTrue(pressure.isOn(ONE));
     assertEquals(1, pressure.count());
-    pressure.logBegins(ONE, 10);
+    pressure.logStartsAt(ONE, 10);
     assertTrue(pressure.isEmpty());
   }
 
   @Test
   void aLogThatNobodyAskedForBeginsWhereItLikes() {
-    pressure.logBegins(ONE, 5);
+    pressure.logStartsAt(ONE, 5);
     assertTrue(pressure.isEmpty());
   }
 }

@@ -125,7 +125,7 @@ final class ChangeFeedTest {
     machine.load(() -> {});
     loop.settle();
     assertEquals(11, machine.changes().from());
-    assertEquals(800, machine.changes().keptMillis());
+    assertEquals(800, machine.changes().retentionMillis());
     apply(3_000, new Operation.KeepChanges(0, false));
     assertEquals(List.of(), kept());
   }

@@ -33,7 +33,7 @@ final class IsolatedClientsTest {
     DeduplicationTable table = new DeduplicationTable(Bytes.EMPTY);
     int end = 3 * 86_400;
     for (int second = 0; second < end; second += 6) {
-      table.timeIs(time(second - second % 600));
+      table.advanceTime(time(second - second % 600));
       assertNull(table.find(id(second), time(second)));
       table.remember(id(second), new Outcome.Applied(Version.NONE));
     }

@@ -124,7 +124,7 @@ final class LossLimitsTest {
     elect(1, false);
     elect(2, isUpgraded);
     for (long sequence = 1; sequence <= 10_001; sequence++) {
-      write(2, put(id(sequence), "a").repeated());
+      write(2, put(id(sequence), "a").asRetry());
     }
   }
 

@@ -81,7 +81,7 @@ final class MigrationStepsTest {
     TableStateMachine newMachine() {
       TableStateMachine made =
           new TableStateMachine(store, descriptor, new LocalIndexes(descriptor, List.of(), 0));
-      made.copying().follow(table);
+      made.migrationSteps().follow(table);
       return made;
     }
 
@@ -204,7 +204,7 @@ final class MigrationStepsTest {
     assertEquals(TransactionLocks.LOCKED, original.put(2, "a", "meanwhile"));
     original.apply(new MigrationRequest.UnlockAll(30));
     assertInstanceOf(Result.Written.class, original.put(2, "a", "after"));
-    assertFalse(original.machine.copying().isLocked());
+    assertFalse(original.machine.migrationSteps().isLocked());
   }
 
   @Test
@@ -266,7 +266,7 @@ final class MigrationStepsTest {
   @Test
   void aReplicaIsWholeOnceItHasTheEntryThatSaysSo() {
     copy.apply(new MigrationRequest.Open(COPIER, 29));
-    assertFalse(copy.machine.copying().isWhole());
+    assertFalse(copy.machine.migrationSteps().isComplete());
     TableSpec switching = TableCopy.switching(TABLE, 30);
     copy.table =
         TableCopy.inPlaceOf(
@@ -275,11 +275,11 @@ final class MigrationStepsTest {
             1,
             5);
     copy.restart();
-    assertFalse(copy.machine.copying().isWhole());
+    assertFalse(copy.machine.migrationSteps().isComplete());
     copy.apply(new MigrationRequest.Open(COPIER, 30));
     copy.restart();
-    assertTrue(copy.machine.copying().isWhole());
-    assertTrue(original.machine.copying().isWhole());
+    assertTrue(copy.machine.migrationSteps().isComplete());
+    assertTrue(original.machine.migrationSteps().isComplete());
   }
 
   /// A follower's node knows of the cutover, but the follower has not applied all of the copy.
@@ -292,12 +292,12 @@ final class MigrationStepsTest {
             List.of(original.descriptor));
     Partition lagging = new Partition(4, TableCopy.inPlaceOf(replaced, copy.table, 1, 5));
     Operation.Read read = new Operation.Get(encodedKey("a"));
-    assertFalse(lagging.machine.copying().answers(read), "serves reads from a partial copy");
+    assertFalse(lagging.machine.migrationSteps().canServe(read), "serves reads from a partial copy");
     lagging.applyToBatch(
         OperationId.NONE, new Operation.MigrationOperation(new MigrationRequest.Open(COPIER, 30)));
-    assertFalse(lagging.machine.copying().answers(read), "the store lacks the last batch");
+    assertFalse(lagging.machine.migrationSteps().canServe(read), "the store lacks the last batch");
     lagging.writeBatch();
-    assertTrue(lagging.machine.copying().answers(read));
+    assertTrue(lagging.machine.migrationSteps().canServe(read));
   }
 
   /// The transaction may commit, and the copy would miss its writes.
@@ -340,11 +340,11 @@ final class MigrationStepsTest {
   void aReplicaKnowsThatItsItemsWereDroppedWhateverItsCatalogSays() {
     original.put(1, "a", "before");
     original.apply(new MigrationRequest.LockAll(30, 100, WriteName.NONE));
-    assertFalse(original.machine.copying().hasDroppedItems());
+    assertFalse(original.machine.migrationSteps().hasDroppedItems());
     original.apply(new MigrationRequest.DropItems());
     original.apply(new MigrationRequest.UnlockAll(29));
     original.restart();
-    assertTrue(original.machine.copying().hasDroppedItems());
+    assertTrue(original.machine.migrationSteps().hasDroppedItems());
     assertEquals(TransactionLocks.LOCKED, original.put(2, "a", "late"));
   }
 }

@@ -116,7 +116,7 @@ final class OutcomeWindowTest {
   }
 
   private void write(OperationId id, long logMillis) {
-    outcomes.timeIs(HybridTime.ofMillis(logMillis));
+    outcomes.advanceTime(HybridTime.ofMillis(logMillis));
     assertNull(outcomes.find(id, HybridTime.ofMillis(logMillis)));
     outcomes.remember(id, applied(logMillis));
   }
@@ -138,7 +138,7 @@ final class OutcomeWindowTest {
     write(granted(1, 1_000), 1_000);
     write(granted(2, 14_000), 59_000);
     assertEquals(unknown(Outcome.Cause.EXPIRED), outcomes.find(granted(1, 1_000), NOW));
-    outcomes.timeIs(HybridTime.ofMillis(60_000));
+    outcomes.advanceTime(HybridTime.ofMillis(60_000));
     assertEquals(1, outcomes.clientCount());
     save();
     assertEquals(unknown(Outcome.Cause.EXPIRED), loaded().find(granted(1, 1_000), NOW));
@@ -235,10 +235,10 @@ final class OutcomeWindowTest {
   @Test
   void expiryComesWithTheFirstEntryOfAMinuteOfTheLogsTime() {
     outcomes.remember(new OperationId(1, 1, 1, HybridTime.ofMillis(59_000)), applied(1));
-    outcomes.timeWas(HybridTime.ofMillis(1_000));
-    outcomes.timeIs(HybridTime.ofMillis(59_999));
+    outcomes.restoreTime(HybridTime.ofMillis(1_000));
+    outcomes.advanceTime(HybridTime.ofMillis(59_999));
     assertEquals(1, outcomes.clientCount());
-    outcomes.timeIs(HybridTime.ofMillis(60_000));
+    outcomes.advanceTime(HybridTime.ofMillis(60_000));
     assertEquals(0, outcomes.clientCount());
   }
 

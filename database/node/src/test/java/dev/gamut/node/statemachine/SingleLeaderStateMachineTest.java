@@ -152,7 +152,7 @@ final class SingleLeaderStateMachineTest {
   @Test
   void aWriteThatTookEffectWhenItWasRepeatedIsNotLostEvenOnceItsOutcomeIsForgotten() {
     write(2, put(id(1), "a"));
-    write(2, put(id(2), "b").repeated());
+    write(2, put(id(2), "b").asRetry());
     write(2, put(new OperationId(9, 3, 3, NEVER), "c"));
     apply(2, had(4, put(id(2), "b")).asLost());
     assertEquals(List.of(), losses());
@@ -206,10 +206,10 @@ final class SingleLeaderStateMachineTest {
 
   @Test
   void aWriteThatWasRetriedTwiceIsNotLostWhileItsLaterRecordIsRetained() {
-    write(2, put(id(1), "a").repeated());
-    write(2, put(id(1), "a").repeated());
+    write(2, put(id(1), "a").asRetry());
+    write(2, put(id(1), "a").asRetry());
     for (long sequence = 2; sequence <= 10_000; sequence++) {
-      write(2, put(new OperationId(9, sequence, sequence, NEVER), "b").repeated());
+      write(2, put(new OperationId(9, sequence, sequence, NEVER), "b").asRetry());
     }
     apply(2, had(4, put(id(1), "a")).asLost());
     assertEquals(List.of(), losses());
@@ -221,7 +221,7 @@ final class SingleLeaderStateMachineTest {
     failOver(2);
     write(2, put(new OperationId(9, 3, 3, NEVER), "b"));
     assertEquals(
-        new Outcome.Unknown(Outcome.Cause.FORGOTTEN), write(2, put(id(1), "a").repeated()));
+        new Outcome.Unknown(Outcome.Cause.FORGOTTEN), write(2, put(id(1), "a").asRetry()));
     apply(2, had(4, put(id(1), "a")).asLost());
     assertEquals(List.of(encodedKey("a")), lostKeys());
   }
@@ -251,7 +251,7 @@ final class SingleLeaderStateMachineTest {
   @Test
   void aWriteThatIsRepeatedOnceItIsNotedAsLostDoesNotTakeEffect() {
     apply(2, had(4, put(id(1), "a")).asLost());
-    Outcome late = write(2, put(id(1), "a").repeated());
+    Outcome late = write(2, put(id(1), "a").asRetry());
     assertEquals(new Outcome.Unknown(Outcome.Cause.LEADER_CHANGED), late);
     assertEquals(List.of(encodedKey("a")), lostKeys());
   }
@@ -296,7 +296,7 @@ final class SingleLeaderStateMachineTest {
   void whatWasNotedAndWhatIsNeededToNoteTheRestSurvivesARestart() {
     Command first = put(OperationId.NONE, "first");
     write(1, first);
-    write(2, put(id(1), "repeated").repeated());
+    write(2, put(id(1), "repeated").asRetry());
     write(2, put(new OperationId(9, 2, 2, NEVER), "next"));
     apply(2, had(4, put(OperationId.NONE, "lost")).asLost());
     List<LostValue> before = losses();
@@ -304,7 +304,7 @@ final class SingleLeaderStateMachineTest {
     restart();
     assertEquals(before, losses());
     assertEquals(index, machine.writtenIndex());
-    assertNotNull(machine.foresee(id(2), NEVER, DeduplicationTable.Ahead.NOTHING));
+    assertNotNull(machine.predictOutcome(id(2), NEVER, DeduplicationTable.Ahead.NOTHING));
     apply(2, had(1, first).asLost());
     apply(2, had(5, put(id(1), "repeated")).asLost());
     assertEquals(before, losses(), "neither is lost");
@@ -316,7 +316,7 @@ final class SingleLeaderStateMachineTest {
   void aSnapshotCarriesWhatWasNotedAndWhatIsNeededToNoteTheRest() throws MalformedException {
     Command first = put(OperationId.NONE, "first");
     write(1, first);
-    write(2, put(id(1), "repeated").repeated());
+    write(2, put(id(1), "repeated").asRetry());
     write(2, put(new OperationId(9, 2, 2, NEVER), "next"));
     apply(2, had(4, put(OperationId.NONE, "lost")).asLost());
     List<LostValue> before = losses();

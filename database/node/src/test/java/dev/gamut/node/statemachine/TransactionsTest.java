@@ -206,7 +206,7 @@ final class TransactionsTest {
         TransactionLocks.LOCKED, put(4, "b", "what was read"), "a key that was read is locked");
     assertEquals("old", held("a"));
     Operation.Get readOfB = new Operation.Get(encodedKey("b"));
-    assertEquals(Set.of(), machine.transactions().locks().inTheWayOf(readOfB));
+    assertEquals(Set.of(), machine.transactions().locks().blockersOf(readOfB));
     apply(OperationId.NONE, finish(2, true));
     assertFalse(machine.transactions().locks().isEmpty(), "the store does not have it yet");
     assertEquals("new", held("a"));
@@ -385,16 +385,16 @@ final class TransactionsTest {
   void anItemThatWasReadExpiresForNobodyWhileItIsLocked() {
     long[] now = {0};
     TransactionLocks locks = machine.transactions().locks();
-    locks.readersGoBy(() -> now[0]);
+    locks.setReaderClock(() -> now[0]);
     apply(name(1), new Operation.Put(encodedKey("a"), ALWAYS, Value.text("x").withTtl(60_000)));
     assertEquals(apply(name(2), prepare(reading("a", new Condition.Present()))), applied());
-    assertEquals(Set.of(), locks.inTheWayOf(new Operation.Get(encodedKey("a"))));
+    assertEquals(Set.of(), locks.blockersOf(new Operation.Get(encodedKey("a"))));
     now[0] = 59_000;
     assertEquals(
         1,
-        locks.inTheWayOf(new Operation.Get(encodedKey("a"))).size(),
+        locks.blockersOf(new Operation.Get(encodedKey("a"))).size(),
         "locks that delay a read of the expiring item");
-    assertEquals(Set.of(), locks.inTheWayOf(new Operation.Get(encodedKey("b"))));
+    assertEquals(Set.of(), locks.blockersOf(new Operation.Get(encodedKey("b"))));
     TransactionRequest unlessThere =
         new TransactionRequest.Decide(List.of(reading("a", new Condition.Absent())));
     index = 70_000;
@@ -405,11 +405,11 @@ final class TransactionsTest {
   void aScanWaitsForWhatIsWrittenInItsRange() {
     apply(name(2), prepare(writing("d", ALWAYS, "1"), reading("b", ALWAYS)));
     TransactionLocks locks = machine.transactions().locks();
-    assertEquals(Set.of(), locks.inTheWayOf(scan("a", "d")));
-    assertEquals(1, locks.inTheWayOf(scan("a", "e")).size());
-    assertEquals(Set.of(), locks.inTheWayOf(scan("e", "f")));
+    assertEquals(Set.of(), locks.blockersOf(scan("a", "d")));
+    assertEquals(1, locks.blockersOf(scan("a", "e")).size());
+    assertEquals(Set.of(), locks.blockersOf(scan("e", "f")));
     assertEquals(
-        1, locks.inTheWayOf(new Operation.Query(1, Bytes.EMPTY, null, Bytes.EMPTY, 1, 1)).size());
+        1, locks.blockersOf(new Operation.Query(1, Bytes.EMPTY, null, Bytes.EMPTY, 1, 1)).size());
   }
 
   private static Operation.Scan scan(String from, String to) {
@@ -444,12 +444,12 @@ final class TransactionsTest {
     write();
     Operation.KeepChanges keep = new Operation.KeepChanges(86_400_000, false);
     assertEquals(apply(name(20), prepare(steps.toArray(Step[]::new))), applied());
-    assertEquals(1, machine.transactions().locks().inTheWayOf(keep).size());
+    assertEquals(1, machine.transactions().locks().blockersOf(keep).size());
     assertEquals(TransactionLocks.LOCKED, apply(OperationId.NONE, keep));
     apply(OperationId.NONE, finish(20, true));
     assertEquals("", held("k16"));
     assertEquals(new Result.Missing(), apply(OperationId.NONE, keep));
-    assertTrue(machine.changes().isKept());
+    assertTrue(machine.changes().recordsValues());
   }
 
   /// Release 0.4.0 logs the request in format 1 until the leader has heard from every node.

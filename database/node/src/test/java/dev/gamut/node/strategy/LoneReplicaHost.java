@@ -81,7 +81,7 @@ public final class LoneReplicaHost implements ReplicaHost {
 
   private static final class NoOthers implements OtherPartitions {
     @Override
-    public void ask(
+    public void send(
         PartitionId partition,
         OperationId operation,
         TransactionRequest request,

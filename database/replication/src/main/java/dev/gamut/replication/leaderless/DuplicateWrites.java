@@ -163,7 +163,7 @@ final class DuplicateWrites {
       }
       LeaderlessMessage question =
           new LeaderlessMessage.RetryLookupRequest(doubt.id, doubt.encodedKey, doubt.name, 0);
-      for (NodeId other : replicaSet.askedOfNames()) {
+      for (NodeId other : replicaSet.lookupPeers()) {
         if (!doubt.answered.contains(other)) {
           state.send(other, question);
         }
@@ -223,7 +223,7 @@ final class DuplicateWrites {
     if (!answer.version().equals(Version.NONE) && !dot.equals(doubt.dot)) {
       doubt.twin = answer.version();
       look(doubt);
-    } else if (doubt.answered.containsAll(replicaSet.askedOfNames())) {
+    } else if (doubt.answered.containsAll(replicaSet.lookupPeers())) {
       doubts.remove(doubt);
     }
   }

@@ -114,7 +114,7 @@ public final class Leaderless {
   /// Adopts the members of a new catalog epoch. Only messages of the same epoch are accepted.
   public void reconfigure(ReplicaSet.Members members, Now now, List<LeaderlessEffect> effects) {
     state.begin(now, effects);
-    List<NodeId> before = replicaSet.askedOfNames();
+    List<NodeId> before = replicaSet.lookupPeers();
     // The remaining replicas take over from a removed one, without its record of recent writes.
     boolean wasTakingOver = replicaSet.isTakingOver() || replicaSet.shrinksTo(members);
     replicaSet.reconfigure(members);
@@ -284,7 +284,7 @@ public final class Leaderless {
   /// Returns null if the clock is not trusted. The write must be logged in this loop iteration, so
   /// that a later dot cannot survive a crash without it. It must also be durable before other nodes
   /// receive it, and its dot must eventually be seen.
-  public @Nullable Version give(HybridTime after, Now now) {
+  public @Nullable Version assignVersion(HybridTime after, Now now) {
     return clock.next(after, now);
   }
 

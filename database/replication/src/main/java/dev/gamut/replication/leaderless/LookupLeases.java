@@ -131,6 +131,6 @@ final class LookupLeases {
     }
     return isHeld(name, except)
         || (state.nowNanos() < state.start().askedSinceNanos() + durationNanos.getAsLong()
-            && !except.containsAll(state.start().replicaSet().askedOfNames()));
+            && !except.containsAll(state.start().replicaSet().lookupPeers()));
   }
 }

@@ -98,7 +98,7 @@ record LookupMisses(
 
   private List<NodeId> others(List<NodeId> neverCame) {
     ReplicaSet nodes = state.start().replicaSet();
-    List<NodeId> others = new ArrayList<>(nodes.askedOfNames());
+    List<NodeId> others = new ArrayList<>(nodes.lookupPeers());
     others.add(nodes.self());
     others.removeAll(neverCame);
     return others;

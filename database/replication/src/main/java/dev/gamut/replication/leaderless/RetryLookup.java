@@ -185,7 +185,7 @@ final class RetryLookup {
     if (countsByDot(one, replicaSet.self()) && seen.covers(known.dot())) {
       countByDot(one, replicaSet.self(), known);
     }
-    for (NodeId other : replicaSet.askedOfNames()) {
+    for (NodeId other : replicaSet.lookupPeers()) {
       if (!isSettled(one.answers.get(other))) {
         state.send(other, question);
         if (countsByDot(one, other)) {
@@ -361,7 +361,7 @@ final class RetryLookup {
   }
 
   private List<NodeId> asked() {
-    List<NodeId> asked = new ArrayList<>(replicaSet.askedOfNames());
+    List<NodeId> asked = new ArrayList<>(replicaSet.lookupPeers());
     asked.add(replicaSet.self());
     return asked;
   }

@@ -109,7 +109,7 @@ final class WriteDeduplication {
             && !Defect.DENY_WRITES_OF_PREDECESSOR.isPlanted();
     if (tookOver
         || hasPredecessor
-        || (promises != null && !replicaSet.askedOfNames().containsAll(before))) {
+        || (promises != null && !replicaSet.lookupPeers().containsAll(before))) {
       recentWrites.begin(state.nowNanos());
     }
     // Until it has handed over everything it may carry out more.

@@ -68,7 +68,7 @@ public final class BeginningTest {
         NOW,
         effects);
     assertTrue(core.antiEntropy().isCaughtUp());
-    assertTrue(requireNonNull(core.give(HybridTime.ZERO, NOW)).time().compareTo(late) > 0);
+    assertTrue(requireNonNull(core.assignVersion(HybridTime.ZERO, NOW)).time().compareTo(late) > 0);
   }
 
   private static Leaderless replica(

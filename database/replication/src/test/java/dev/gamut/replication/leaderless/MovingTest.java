@@ -341,6 +341,6 @@ public final class MovingTest {
     // What it was given to may be known from others alone: the entry that gave it can be gone.
     Leaderless core = core(A, BEFORE, 0);
     core.start(Frontier.ofRange(1, 1, 5), List.of(), NOW, new ArrayList<>());
-    assertEquals(new Dot(1, 6), requireNonNull(core.give(HybridTime.ZERO, NOW)).dot());
+    assertEquals(new Dot(1, 6), requireNonNull(core.assignVersion(HybridTime.ZERO, NOW)).dot());
   }
 }

@@ -99,7 +99,7 @@ final class NodeMetricsExporter {
                 to.durations("gamut_table_request_duration_seconds", times, "table", name);
               }
             });
-    for (RequestCounters.PassedOn came : RequestCounters.PassedOn.values()) {
+    for (RequestCounters.ForwardResult came : RequestCounters.ForwardResult.values()) {
       to.counter("gamut_requests_passed_on", all.count(came), "outcome", came);
     }
     to.gauge("gamut_requests_bytes", bytes);

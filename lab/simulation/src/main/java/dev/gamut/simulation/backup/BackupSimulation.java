@@ -352,7 +352,7 @@ public final class BackupSimulation implements Simulation, ServerCluster.Setup {
 
   private int leading(SimulatedMachine machine) {
     Node node = cluster.node(requireNonNull(machine.id()));
-    return node == null ? 0 : node.leading();
+    return node == null ? 0 : node.leadershipWeight();
   }
 
   /// Fails the schedule over, and expires the leases of running commands.

@@ -301,7 +301,7 @@ public final class SimulatedCluster implements RunRecords.Machines {
     int most = 0;
     for (SimulatedMachine machine : machines) {
       Node node = machine.isRunning() && machine.id() != null ? running.get(machine.id()) : null;
-      int leads = node == null ? 0 : node.leading();
+      int leads = node == null ? 0 : node.leadershipWeight();
       if (leads > most) {
         most = leads;
         best = machine;

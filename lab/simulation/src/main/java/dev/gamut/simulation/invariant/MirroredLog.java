@@ -97,7 +97,7 @@ final class MirroredLog {
   }
 
   /// The log is what a replica starts with.
-  void restart(ReplicaObserver.Found found) {
+  void restart(ReplicaObserver.RecoveredState found) {
     List<ReplicaObserver.Run> runs = found.runs();
     last = 0;
     restart(runs.getFirst().firstIndex(), runs.getFirst().term());

@@ -160,7 +160,7 @@ public final class RaftInvariants {
     }
 
     @Override
-    public void started(PartitionId partition, Found start) {
+    public void started(PartitionId partition, RecoveredState start) {
       checks++;
       RunningReplica seat = seat(partition);
       seat.lastApplied = start.appliedIndex();
@@ -190,7 +190,7 @@ public final class RaftInvariants {
     /// A damaged disk may lose its tail as in a crash: a bad record there looks like a torn one.
     /// What had been durable for a while must be missed, unless writes were lost that claimed
     /// success. What was being replaced may be there, or what replaces it, or a part of that.
-    private void checkKept(PartitionId partition, ReplicaLogs logs, Found start) {
+    private void checkKept(PartitionId partition, ReplicaLogs logs, RecoveredState start) {
       MirroredLog log = logs.durable();
       if (mayLose && hasLostWrites()) {
         return;
@@ -391,7 +391,7 @@ public final class RaftInvariants {
     }
 
     @Override
-    public void stands(PartitionId partition, long term, Voters electors) {
+    public void campaigns(PartitionId partition, long term, Voters electors) {
       checks++;
       disruptions.campaigns(partition, node, term, electors);
     }
@@ -407,7 +407,7 @@ public final class RaftInvariants {
     }
 
     @Override
-    public void readAsked(PartitionId partition, long id) {
+    public void readRequested(PartitionId partition, long id) {
       RunningReplica seat = seat(partition);
       seat.reads.asked(id, seat.group.appliedAnywhere());
     }

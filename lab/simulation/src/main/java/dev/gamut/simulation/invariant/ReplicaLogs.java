@@ -40,7 +40,7 @@ final class ReplicaLogs {
   /// Nor does it know its votes when the journal lags behind the store: the log that it gave up is
   /// of a later term then. The log is given up once the store has the marker of the installation,
   /// which precedes [#restarted].
-  boolean mayBeBehind(ReplicaObserver.Found start) {
+  boolean mayBeBehind(ReplicaObserver.RecoveredState start) {
     LogEnd gone = end;
     if (gone == null && start.installing() && appended.last() > 0) {
       gone = new LogEnd(appended.last(), appended.term(appended.last()));
@@ -101,7 +101,7 @@ final class ReplicaLogs {
   }
 
   /// A process of the node begins with what its journal holds, and will be counted for it.
-  void starts(ReplicaObserver.Found start) {
+  void starts(ReplicaObserver.RecoveredState start) {
     mayBeBehind = start.behind();
     end = start.installing() ? end : null;
     if (!start.installing() || start.behind()) {

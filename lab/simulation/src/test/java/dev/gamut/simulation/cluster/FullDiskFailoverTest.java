@@ -40,17 +40,17 @@ final class FullDiskFailoverTest {
   @EnumSource(names = {"CONSENSUS", "SINGLE_LEADER"})
   void aNodeWithAFullDiskLeadsNothingUntilItHasSpace(StrategyKind strategy) {
     createTable(strategy);
-    assertTrue(node(FULL).leading() > 0);
+    assertTrue(node(FULL).leadershipWeight() > 0);
 
     fill(List.of(FULL));
-    assertTrue(cluster.holdsWithin(() -> node(FULL).leading() == 0, 5), "it still leads");
+    assertTrue(cluster.holdsWithin(() -> node(FULL).leadershipWeight() == 0, 5), "it still leads");
     for (int key = 0; key < KEYS; key++) {
       assertInstanceOf(Reply.Written.class, put(key));
-      assertTrue(!cluster.holdsWithin(() -> node(FULL).leading() > 0, 2), "it leads again");
+      assertTrue(!cluster.holdsWithin(() -> node(FULL).leadershipWeight() > 0, 2), "it leads again");
     }
 
     cluster.machine(FULL).disk().full(false);
-    assertTrue(cluster.holdsWithin(() -> node(FULL).leading() > 0, 30), "it never leads again");
+    assertTrue(cluster.holdsWithin(() -> node(FULL).leadershipWeight() > 0, 30), "it never leads again");
   }
 
   @Test
@@ -78,7 +78,7 @@ final class FullDiskFailoverTest {
   void twoDisksThatFillInTurnRejectPutsAndAcceptDeletes(StrategyKind strategy) {
     createTable(strategy);
     fill(List.of(FULL));
-    assertTrue(cluster.holdsWithin(() -> node(FULL).leading() == 0, 5), "it still leads");
+    assertTrue(cluster.holdsWithin(() -> node(FULL).leadershipWeight() == 0, 5), "it still leads");
     // The node would recover from a full journal by shortening it.
     var stores = requireNonNull(cluster.machine(ALL.get(1)).process()).stores();
     stores.forEach(store -> store.become(new Store.Condition.Full("no space")));
@@ -102,7 +102,7 @@ final class FullDiskFailoverTest {
     var stores = requireNonNull(cluster.machine(FULL).process()).stores();
     stores.forEach(store -> store.become(new Store.Condition.Full("no space")));
     fill(List.of(FULL));
-    assertTrue(cluster.holdsWithin(() -> node(FULL).leading() == 0, 5), "it still leads");
+    assertTrue(cluster.holdsWithin(() -> node(FULL).leadershipWeight() == 0, 5), "it still leads");
     for (int i = 0; i < 200; i++) {
       assertInstanceOf(Reply.Written.class, put(i % KEYS));
     }
@@ -141,19 +141,19 @@ final class FullDiskFailoverTest {
   @Test
   void aNodeWhoseDiskHangsLeadsNothingUntilItResponds() {
     createTable(StrategyKind.CONSENSUS);
-    assertTrue(node(FULL).leading() > 0);
+    assertTrue(node(FULL).leadershipWeight() > 0);
 
     cluster.machine(FULL).disk().stall(cluster.world.fault(FaultKind.DISK_STALLED));
     Reply _ = put(0);
-    assertTrue(cluster.holdsWithin(() -> node(FULL).leading() == 0, 10), "it still leads");
+    assertTrue(cluster.holdsWithin(() -> node(FULL).leadershipWeight() == 0, 10), "it still leads");
     for (int key = 0; key < KEYS; key++) {
       Reply.Written written = assertInstanceOf(Reply.Written.class, put(key));
       assertInstanceOf(Outcome.Applied.class, written.outcome());
-      assertTrue(!cluster.holdsWithin(() -> node(FULL).leading() > 0, 2), "it leads again");
+      assertTrue(!cluster.holdsWithin(() -> node(FULL).leadershipWeight() > 0, 2), "it leads again");
     }
 
     cluster.machine(FULL).releaseDisk();
-    assertTrue(cluster.holdsWithin(() -> node(FULL).leading() > 0, 30), "it never leads again");
+    assertTrue(cluster.holdsWithin(() -> node(FULL).leadershipWeight() > 0, 30), "it never leads again");
   }
 
   private void createTable(StrategyKind strategy) {
@@ -181,7 +181,7 @@ final class FullDiskFailoverTest {
   }
 
   private List<Integer> leading() {
-    return ALL.stream().map(id -> node(id).leading()).toList();
+    return ALL.stream().map(id -> node(id).leadershipWeight()).toList();
   }
 
   private void fill(List<NodeId> nodes) {

@@ -87,7 +87,7 @@ final class ReturningLostNodeTest {
     world.runFor(20 * SECOND);
 
     assertEquals("declared lost", Objects.requireNonNull(cluster.node(lost)).mode());
-    assertEquals(0, Objects.requireNonNull(cluster.node(lost)).leading());
+    assertEquals(0, Objects.requireNonNull(cluster.node(lost)).leadershipWeight());
     assertTrue(
         cluster.latest().partitions().values().stream()
             .noneMatch(partition -> partition.replicas().contains(lost)));

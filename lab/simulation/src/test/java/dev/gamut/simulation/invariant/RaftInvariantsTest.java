@@ -12,7 +12,7 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.model.Catalog;
 import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.node.strategy.replica.ReplicaObserver.Ballot;
-import dev.gamut.node.strategy.replica.ReplicaObserver.Found;
+import dev.gamut.node.strategy.replica.ReplicaObserver.RecoveredState;
 import dev.gamut.node.strategy.replica.ReplicaObserver.Run;
 import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.world.SimulatedWorld;
@@ -51,10 +51,10 @@ final class RaftInvariantsTest {
     voter.applied(PARTITION, entry, new Result.Missing());
   }
 
-  private static Found found(long lastIndex, boolean installing) {
+  private static RecoveredState found(long lastIndex, boolean installing) {
     List<Run> runs =
         lastIndex == 0 ? List.of(new Run(0, 0)) : List.of(new Run(0, 0), new Run(1, 1));
-    return new Found(NO_VOTE, runs, lastIndex, Math.min(1, lastIndex), installing, installing);
+    return new RecoveredState(NO_VOTE, runs, lastIndex, Math.min(1, lastIndex), installing, installing);
   }
 
   private void votes() {
@@ -86,7 +86,7 @@ final class RaftInvariantsTest {
   @Test
   void soItDoesAfterARestart() {
     givesItsLogUp();
-    voter.started(PARTITION, new Found(NO_VOTE, List.of(new Run(0, 0)), 0, 0, true, false));
+    voter.started(PARTITION, new RecoveredState(NO_VOTE, List.of(new Run(0, 0)), 0, 0, true, false));
     assertDoesNotThrow(this::votes);
   }
 

@@ -144,7 +144,7 @@ final class CatalogBarrier {
       this.node = node;
       this.channel = channel;
       hasConnected = channel.isOpen();
-      extend(channel.isInReach(dispatcher.now()) ? ATTEMPT_TIMEOUTS : 1);
+      extend(channel.isReachable(dispatcher.now()) ? ATTEMPT_TIMEOUTS : 1);
     }
 
     private void extend(int timeouts) {
@@ -185,7 +185,7 @@ final class CatalogBarrier {
       }
       long now = dispatcher.now();
       // The first failure may be that of a connection from before the node's restart.
-      failures += channel.isInReach(now) ? 0 : 1;
+      failures += channel.isReachable(now) ? 0 : 1;
       if (failures > 1 || now + pauseNanos >= endNanos || dispatcher.isClosed()) {
         finish();
       } else {

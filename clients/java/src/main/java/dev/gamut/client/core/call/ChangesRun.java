@@ -382,7 +382,7 @@ final class ChangesRun {
     RequestChannel channel = view.nodeOrNull(replica);
     return channel != null
         && !partition.isRebuilding(replica)
-        && channel.isInReach(dispatcher.now());
+        && channel.isReachable(dispatcher.now());
   }
 
   /// Returns a replica in the client's site if the one that was read before is in another site.

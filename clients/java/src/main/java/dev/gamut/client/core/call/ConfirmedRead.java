@@ -157,7 +157,7 @@ final class ConfirmedRead {
   private boolean isNear(NodeId replica) {
     CatalogView view = dispatcher.catalog().view();
     RequestChannel channel = view != null && view.isNear(replica) ? view.nodeOrNull(replica) : null;
-    return channel != null && channel.isInReach(dispatcher.now());
+    return channel != null && channel.isReachable(dispatcher.now());
   }
 
   private boolean isOwn(NodeId replica) {

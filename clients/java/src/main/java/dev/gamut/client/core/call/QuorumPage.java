@@ -130,7 +130,7 @@ final class QuorumPage {
     needed = Math.min(readers, complete.size());
     awaited.clear();
     if (!isLate) {
-      awaited.addAll(matching(complete, node -> isInReach(node) && node.isFit(dispatcher.now())));
+      awaited.addAll(matching(complete, node -> isInReach(node) && node.isHealthy(dispatcher.now())));
     }
     checksSession = needsSessionPast(partition) && !readsEveryCopy(partition);
     ReadTerms each = terms(checksSession ? Level.session() : Level.eventual(), 0);
@@ -214,7 +214,7 @@ final class QuorumPage {
   }
 
   private boolean isInReach(RequestChannel node) {
-    return node.isInReach(dispatcher.now());
+    return node.isReachable(dispatcher.now());
   }
 
   private List<NodeId> matching(List<NodeId> replicas, Predicate<RequestChannel> condition) {

@@ -153,7 +153,7 @@ final class ReplicaMerge {
     List<NodeId> missing = new ArrayList<>(partition.peers().rebuilding());
     for (NodeId node : partition.participants()) {
       RequestChannel channel = ViewCalls.node(dispatcher, node);
-      if (node.equals(call.node()) || channel == null || !channel.isInReach(dispatcher.now())) {
+      if (node.equals(call.node()) || channel == null || !channel.isReachable(dispatcher.now())) {
         missing.add(node);
       }
     }

@@ -29,7 +29,7 @@ final class StatusRun {
       Member member = members.get(i);
       Consumer<Reply.MemberStatus> part = statuses.part(i);
       RequestChannel channel = dispatcher.channels().at(member.address());
-      boolean isInReach = channel.isInReach(dispatcher.now());
+      boolean isInReach = channel.isReachable(dispatcher.now());
       boolean isNew = !channel.isOpen() && isInReach;
       long deadline = context.deadlineNanos();
       if (context.call() instanceof BackupCall.ProbeMembers) {

@@ -69,7 +69,7 @@ final class ViewRead extends TimedTask {
 
   void start() {
     RequestChannel opener = ViewCalls.node(dispatcher, view.node());
-    boolean isReachable = opener != null && opener.isInReach(dispatcher.now());
+    boolean isReachable = opener != null && opener.isReachable(dispatcher.now());
     hedgeAfter(isReachable && !EARLY_HEDGE.isTaken() ? hedgeNanos() : 0);
     ask(List.of(view.node()));
   }

@@ -149,7 +149,7 @@ public final class CatalogCache extends TimedTask {
     }
     List<RequestChannel> sources = sources(nowNanos);
     for (RequestChannel source : sources) {
-      if (failures == 0 && source.isOpen() && source.isInReach(nowNanos)) {
+      if (failures == 0 && source.isOpen() && source.isReachable(nowNanos)) {
         fetch(source, nowNanos);
         return;
       }
@@ -231,7 +231,7 @@ public final class CatalogCache extends TimedTask {
         new Operation.GetCatalog(view == null ? -1 : view.catalog().version());
     long deadline = nowNanos + dispatcher.config().attemptTimeoutNanos();
     for (RequestChannel source : sources(nowNanos)) {
-      if (isUnsent(request) && source.isUsable(nowNanos) && source.isInReach(nowNanos)) {
+      if (isUnsent(request) && source.isUsable(nowNanos) && source.isReachable(nowNanos)) {
         dispatcher.sendToNode(
             source,
             probe,

@@ -55,7 +55,7 @@ public final class ConfinedBatches {
   }
 
   private static boolean isConnected(RequestChannel peer, long now) {
-    return peer.isOpen() && peer.isInReach(now);
+    return peer.isOpen() && peer.isReachable(now);
   }
 
   /// Turns the rejection of an item into that of its batch, if no item was applied.

@@ -58,7 +58,7 @@ final class CoordinatorFailover {
     for (int i = 1; i <= replicas.size(); i++) {
       RequestChannel next = replicas.get((start + i) % replicas.size());
       if ((!route.isInSite(chosen) || route.isInSite(next))
-          && (next.isFit(nowNanos) || next.isSlow(nowNanos))) {
+          && (next.isHealthy(nowNanos) || next.isSlow(nowNanos))) {
         return next;
       }
     }

@@ -40,7 +40,7 @@ public final class ErrorMessages {
 
   /// Describes how many nodes are reachable, which explains most failures. Empty if all are.
   static String answering(List<RequestChannel> nodes, long nowNanos) {
-    long count = nodes.stream().filter(node -> node.isInReach(nowNanos)).count();
+    long count = nodes.stream().filter(node -> node.isReachable(nowNanos)).count();
     return count == nodes.size()
         ? ""
         : Text.format(

@@ -270,7 +270,7 @@ public final class OperationDispatcher {
   /// Probes an unreachable node, if a probe is due. Once the node responds, requests go to it
   /// directly instead of being forwarded by other nodes.
   public void probeIfDue(RequestChannel missed, long nowNanos) {
-    if (missed.isToBeTried(nowNanos)) {
+    if (missed.isProbeDue(nowNanos)) {
       probe(missed, nowNanos);
     }
   }
@@ -397,7 +397,7 @@ public final class OperationDispatcher {
     pending.state = State.DONE;
     queue.remove(pending);
     for (OperationAttempt attempt = pending.latest; attempt != null; attempt = attempt.earlier) {
-      attempt.peer.forget(attempt);
+      attempt.peer.abandon(attempt);
     }
     pendingSizes.release(pending.table(), pending.cost);
     ClientId client = pending.client;

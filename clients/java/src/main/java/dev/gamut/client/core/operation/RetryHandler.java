@@ -191,7 +191,7 @@ final class RetryHandler {
   /// Any node can forward a request, but is used for that only once it has responded again.
   private void findEntryNode(long nowNanos) {
     CatalogView view = catalog.view();
-    if (view != null && view.members().stream().noneMatch(node -> node.isInReach(nowNanos))) {
+    if (view != null && view.members().stream().noneMatch(node -> node.isReachable(nowNanos))) {
       view.members().forEach(node -> dispatcher.probeIfDue(node, nowNanos));
     }
   }
@@ -321,7 +321,7 @@ final class RetryHandler {
     if (route != null && hinted != null && hinted != attempt.peer) {
       route.recordLeaderHint(pending, hinted);
       if (!attempt.isForwarded
-          && !hinted.isInReach(nowNanos)
+          && !hinted.isReachable(nowNanos)
           && !HINTS_MAX.isReachedBy(pending.hintsFollowed)) {
         // The node that sent the hint can forward the request to the unreachable leader.
         pending.hintsFollowed++;

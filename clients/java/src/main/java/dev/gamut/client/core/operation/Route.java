@@ -196,7 +196,7 @@ public final class Route {
   boolean mustForward(PendingOperation pending, RequestChannel peer, long nowNanos) {
     RequestChannel knownLeader = isLeaderless() ? pending.leader : leader;
     return !replicas.contains(peer)
-        || (knownLeader != null && knownLeader != peer && !knownLeader.isInReach(nowNanos))
+        || (knownLeader != null && knownLeader != peer && !knownLeader.isReachable(nowNanos))
         || isOnlyEntry(pending, peer, nowNanos);
   }
 
@@ -210,7 +210,7 @@ public final class Route {
     }
     NodeId node = descriptor.participants().get(replicas.indexOf(peer));
     return (descriptor.isRebuilding(node) || descriptor.isGuest(node))
-        && completeReplicas.stream().noneMatch(other -> other.isInReach(nowNanos));
+        && completeReplicas.stream().noneMatch(other -> other.isReachable(nowNanos));
   }
 
   /// Returns the unreachable nodes on whose behalf the given node forwards requests.
@@ -219,7 +219,7 @@ public final class Route {
   }
 
   List<RequestChannel> unreachable(long nowNanos) {
-    return replicas.stream().filter(peer -> !peer.isInReach(nowNanos)).toList();
+    return replicas.stream().filter(peer -> !peer.isReachable(nowNanos)).toList();
   }
 
   /// Prefers the next replica, unless another operation has already moved on from this one.
@@ -229,7 +229,7 @@ public final class Route {
       relay = (relay + 1) % members.size();
     }
     // An unreachable preferred replica is skipped, so the request went to another one.
-    if (preferred == peer || (!preferred.isInReach(nowNanos) && rotation.contains(peer))) {
+    if (preferred == peer || (!preferred.isReachable(nowNanos) && rotation.contains(peer))) {
       preferred = rotation.get((rotation.indexOf(peer) + 1) % rotation.size());
     }
   }
@@ -247,19 +247,19 @@ public final class Route {
   /// Returns the node for an operation's next attempt, or null if no node is usable.
   @Nullable RequestChannel choose(PendingOperation pending, long nowNanos) {
     RequestChannel only = pending.leader;
-    if (only != null && only.isInReach(nowNanos) && only.isUsable(nowNanos)) {
+    if (only != null && only.isReachable(nowNanos) && only.isUsable(nowNanos)) {
       return only;
     }
     if (descriptor == null && pending.latest == null) {
       // Any node names the catalog leader, and dialing across a network partition takes seconds.
-      RequestChannel open = next(nowNanos, peer -> peer.isOpen() && peer.isInReach(nowNanos));
+      RequestChannel open = next(nowNanos, peer -> peer.isOpen() && peer.isReachable(nowNanos));
       open =
           open != null
               ? open
               : next(
                   nowNanos,
                   peer ->
-                      near.contains(peer) && peer.isInReach(nowNanos) && peer.isUsable(nowNanos));
+                      near.contains(peer) && peer.isReachable(nowNanos) && peer.isUsable(nowNanos));
       if (open != null) {
         return open;
       }
@@ -273,11 +273,11 @@ public final class Route {
       if (isLeaderless()
           && preferred != first
           && RETURN_NANOS.isReachedBy(nowNanos - failedAtNanos)
-          && first.isFit(nowNanos)) {
+          && first.isHealthy(nowNanos)) {
         preferred = first;
         return first;
       }
-      RequestChannel fit = preferred.isFit(nowNanos) ? preferred : another(preferred, nowNanos);
+      RequestChannel fit = preferred.isHealthy(nowNanos) ? preferred : another(preferred, nowNanos);
       if (fit != null) {
         return fit;
       }
@@ -297,7 +297,7 @@ public final class Route {
     turn++;
     long lowestNanos = Long.MAX_VALUE;
     for (RequestChannel replica : among) {
-      if (replica.isInReach(nowNanos) && replica.isUsable(nowNanos)) {
+      if (replica.isReachable(nowNanos) && replica.isUsable(nowNanos)) {
         lowestNanos = Math.min(lowestNanos, replica.latencyNanos());
       }
     }
@@ -307,7 +307,7 @@ public final class Route {
             : lowestNanos + lowestNanos / 2 + EQUAL_NANOS;
     for (int i = 0; i < among.size(); i++) {
       RequestChannel replica = among.get(Math.floorMod(turn + i, among.size()));
-      if (replica.latencyNanos() <= limitNanos && replica.isFit(nowNanos)) {
+      if (replica.latencyNanos() <= limitNanos && replica.isHealthy(nowNanos)) {
         return replica;
       }
     }
@@ -323,13 +323,13 @@ public final class Route {
   /// Returns whether requests must not fail over to another site.
   private boolean staysInSite(long nowNanos) {
     return isOfSites
-        && near.stream().anyMatch(peer -> peer.isInReach(nowNanos))
+        && near.stream().anyMatch(peer -> peer.isReachable(nowNanos))
         && !Defect.LEAVE_REACHABLE_SITE.isPlanted();
   }
 
   /// Returns a healthy replica other than `peer`, or null if there is none.
   @Nullable RequestChannel another(RequestChannel peer, long nowNanos) {
-    return after(peer, nowNanos, next -> next.isFit(nowNanos));
+    return after(peer, nowNanos, next -> next.isHealthy(nowNanos));
   }
 
   /// Returns the first replica after `peer` that satisfies the condition, or null. Replicas in the
@@ -355,18 +355,18 @@ public final class Route {
   /// Returns the preferred replica or the next reachable one. If no replica is reachable, returns a
   /// node that can forward the request, or a replica that can be dialed, or null.
   @Nullable RequestChannel choose(long nowNanos) {
-    if (preferred.isInReach(nowNanos) && preferred.isUsable(nowNanos)) {
+    if (preferred.isReachable(nowNanos) && preferred.isUsable(nowNanos)) {
       return preferred;
     }
-    if (!preferred.isInReach(nowNanos)
-        && replicas.stream().noneMatch(peer -> peer.isInReach(nowNanos))) {
+    if (!preferred.isReachable(nowNanos)
+        && replicas.stream().noneMatch(peer -> peer.isReachable(nowNanos))) {
       RequestChannel forwarder = forwarding(nowNanos);
       if (forwarder != null) {
         return forwarder;
       }
     }
     RequestChannel reachable =
-        next(nowNanos, peer -> peer.isInReach(nowNanos) && peer.isUsable(nowNanos));
+        next(nowNanos, peer -> peer.isReachable(nowNanos) && peer.isUsable(nowNanos));
     return reachable != null ? reachable : next(nowNanos, peer -> peer.isUsable(nowNanos));
   }
 
@@ -384,7 +384,7 @@ public final class Route {
     for (int i = 0; i < members.size(); i++) {
       int next = (relay + i) % members.size();
       RequestChannel peer = members.get(next);
-      if (peer.isInReach(nowNanos) && !replicas.contains(peer)) {
+      if (peer.isReachable(nowNanos) && !replicas.contains(peer)) {
         relay = next;
         return peer;
       }

@@ -82,10 +82,10 @@ final class SiteConfinement {
     if (site.isEmpty() || pending.ageNanos(now) == 0) {
       return false;
     }
-    int share = site.stream().anyMatch(peer -> peer.isInReach(now)) ? 2 : 4;
+    int share = site.stream().anyMatch(peer -> peer.isReachable(now)) ? 2 : 4;
     long budgetNanos = Math.min(BUDGET_NANOS_MAX, pending.deadlineNanos - pending.submittedNanos);
     boolean isEarly = now - pending.submittedNanos < budgetNanos / share;
-    return !(chosen.isOpen() && chosen.isInReach(now)) || (pending.leader == null && isEarly);
+    return !(chosen.isOpen() && chosen.isReachable(now)) || (pending.leader == null && isEarly);
   }
 
   /// Returns [dev.gamut.wire.Attempts#isOfSite] for an attempt that is being sent.

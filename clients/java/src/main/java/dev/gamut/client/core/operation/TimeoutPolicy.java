@@ -181,7 +181,7 @@ final class TimeoutPolicy {
       return;
     }
     if (attempt.isWaiting()) {
-      attempt.peer.forget(attempt);
+      attempt.peer.abandon(attempt);
     }
     dispatcher.send(pending, another, route, nowNanos);
   }
@@ -223,7 +223,7 @@ final class TimeoutPolicy {
       pending.lastError = ErrorMessages.noResponse(attempt.peer, wasSent);
       attempt.reportRetry(Outcome.Cause.TIMED_OUT, 0);
       if (!wasSent) {
-        attempt.peer.forget(attempt);
+        attempt.peer.abandon(attempt);
       }
       dispatcher.retries().avoidNode(attempt);
       dispatcher.route(pending, nowNanos);

@@ -300,13 +300,13 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
   }
 
   @Override
-  public void peerEnded(NodeId peer) {
+  public void peerExited(NodeId peer) {
     appends.flush();
     step(new RaftEvent.PeerEnded(peer));
   }
 
   @Override
-  public void peerSilent(NodeId peer) {
+  public void peerUnresponsive(NodeId peer) {
     step(new RaftEvent.PeerSilent(peer));
   }
 
@@ -327,7 +327,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
   }
 
   @Override
-  public void take(RaftEvent event) {
+  public void process(RaftEvent event) {
     List<RaftEffect> effects = new ArrayList<>();
     raft.setRoundTrip(host.withRoundTrips(0, 1));
     raft.step(event, host.now(), effects);

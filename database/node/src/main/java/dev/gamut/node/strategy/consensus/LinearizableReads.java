@@ -78,7 +78,7 @@ final class LinearizableReads {
   ///
   /// @param level the consistency level that the replica can guarantee without contacting others
   void serveNow(NodeCall call, Operation.Read read, Level.Kind level, long applied) {
-    reader.serve(call, read, reader.given(level, () -> List.of(host.self()), applied));
+    reader.serve(call, read, reader.guarantee(level, () -> List.of(host.self()), applied));
   }
 
   /// Runs a task once a majority has confirmed this leader, or never if it is deposed first.
@@ -126,7 +126,7 @@ final class LinearizableReads {
     unconfirmed.put(++lastId, round);
     ReplicaObserver probe = host.probe();
     if (probe != null) {
-      probe.readAsked(descriptor.id(), lastId);
+      probe.readRequested(descriptor.id(), lastId);
     }
     step.accept(new RaftEvent.ReadRequested(lastId));
   }
@@ -165,8 +165,8 @@ final class LinearizableReads {
   }
 
   private void serve(Round round, long position) {
-    AppliedStateReader.Given guarantee =
-        reader.given(
+    AppliedStateReader.Guarantee guarantee =
+        reader.guarantee(
             Level.Kind.LINEARIZABLE, () -> answeredBy.since(round.requestedNanos()), position);
     long now = host.monotonicNanos();
     for (NodeCall call : round.calls()) {

@@ -162,7 +162,7 @@ final class PendingWrites {
               call.request().envelope().operation(),
               call.request().operation());
       boolean isRepeated = call instanceof LoggedCall logged && logged.isRepeated();
-      Command logged = isRepeated ? command.repeated() : inCurrentFormat(command);
+      Command logged = isRepeated ? command.asRetry() : inCurrentFormat(command);
       call.waitsFor(Wait.LOG, nowNanos);
       proposals.add(new Proposal(++lastId, logged.encode()));
       proposed.add(new Proposed(lastId, call));
@@ -229,8 +229,8 @@ final class PendingWrites {
           resubmit.accept(first.call());
           continue;
         }
-        AppliedStateReader.Given guarantee =
-            reader.given(Level.Kind.LINEARIZABLE, () -> answeredBy.holding(index), index);
+        AppliedStateReader.Guarantee guarantee =
+            reader.guarantee(Level.Kind.LINEARIZABLE, () -> answeredBy.holding(index), index);
         first
             .call()
             .answer(applied.result(), reader.receipt(first.call(), guarantee, applied.result()));

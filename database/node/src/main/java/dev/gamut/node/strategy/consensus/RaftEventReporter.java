@@ -45,7 +45,7 @@ final class RaftEventReporter {
       start.terms().forEach(run -> runs.add(new ReplicaObserver.Run(run.firstIndex(), run.term())));
       probe.started(
           partition,
-          new ReplicaObserver.Found(
+          new ReplicaObserver.RecoveredState(
               ballot(start.hardState()),
               runs,
               start.lastIndex(),
@@ -92,7 +92,7 @@ final class RaftEventReporter {
   /// @param members the latest membership in the replica's log
   void roleChanged(RaftEffect.RoleChanged changed, Membership members) {
     if (probe != null && changed.role() == Role.CANDIDATE) {
-      probe.stands(partition, changed.term(), voters(members));
+      probe.campaigns(partition, changed.term(), voters(members));
     } else if (probe != null && changed.role() == Role.LEADER) {
       probe.leads(partition, changed.term(), voters(members));
     }

@@ -192,7 +192,7 @@ final class FeedTransfer {
 
     void start() {
       since = replica.machine().applied().ends();
-      if (!feed.isKept()) {
+      if (!feed.recordsValues()) {
         send(null);
         return;
       }
@@ -216,7 +216,7 @@ final class FeedTransfer {
     }
 
     private void handleScan(Bytes from, Store.Page found) {
-      if (!feed.isKept() || from.compareTo(retained().from()) < 0) {
+      if (!feed.recordsValues() || from.compareTo(retained().from()) < 0) {
         start();
         return;
       }

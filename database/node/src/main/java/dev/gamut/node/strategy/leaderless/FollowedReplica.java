@@ -65,7 +65,7 @@ final class FollowedReplica implements FeedProgress, ChangeRetention.Log {
     if (table.changesMillis() == 0) {
       feed.backfill(0);
     }
-    retention.want(table.changesMillis());
+    retention.setRetentionMillis(table.changesMillis());
   }
 
   /// Enters a new epoch, which may complete the move or rebuild that the feed waits for.
@@ -102,7 +102,7 @@ final class FollowedReplica implements FeedProgress, ChangeRetention.Log {
 
   private void read(NodeCall call, ReadChangedKeys request) {
     new ChangedKeys(feed, position(), host.store()::scan)
-        .ofReplica(host.store(), request, result -> answer(call, result));
+        .readFromReplica(host.store(), request, result -> answer(call, result));
   }
 
   private void correct(NodeCall call, Result result) {

@@ -400,7 +400,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
   }
 
   @Override
-  public void take(LeaderlessEvent event) {
+  public void process(LeaderlessEvent event) {
     List<LeaderlessEffect> effects = new ArrayList<>();
     core.step(event, host.now(), effects);
     effects.forEach(this::execute);
@@ -449,7 +449,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
   }
 
   @Override
-  public void peerEnded(NodeId peer) {
+  public void peerExited(NodeId peer) {
     batcher.flush();
     step(new LeaderlessEvent.PeerEnded(peer));
   }

@@ -122,7 +122,7 @@ final class LeaderlessScans {
       reader.serve(
           call,
           scan,
-          new AppliedStateReader.Given(
+          new AppliedStateReader.Guarantee(
               levelOf(call),
               () -> List.of(host.self()),
               0,

@@ -27,7 +27,7 @@ public final class LeaderlessStrategy implements Strategy {
             new ConflictLedger.Witness(
                 host.wallMillis(), host.monotonicNanos(), host.onValueLost()));
     ChangeFeed changes = new ChangeFeed(host.store(), partition, host.limits().changesBytes());
-    changes.want(table.spec().changesMillis());
+    changes.setConfiguredMillis(table.spec().changesMillis());
     return new LeaderlessStateMachine(
         host.store(),
         partition,

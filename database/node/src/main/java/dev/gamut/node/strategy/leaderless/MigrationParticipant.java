@@ -196,7 +196,7 @@ final class MigrationParticipant {
     } else if (pagedFor == lock.attempt() && lock.from().client() < pages.size()) {
       respondWithPage(call, (int) lock.from().client());
     } else {
-      call.answer(MigrationSteps.TAKEN_BACK, null);
+      call.answer(MigrationSteps.CUTOVER_CANCELED, null);
     }
   }
 
@@ -205,7 +205,7 @@ final class MigrationParticipant {
     if (isClosed || now >= call.deadlineNanos()) {
       call.refuseForNow(Result.Reason.RECOVERING, "earlier writes are still completing");
     } else if (!TableState.of(gate.table()).isLockedFor(lock.attempt())) {
-      call.answer(MigrationSteps.TAKEN_BACK, null);
+      call.answer(MigrationSteps.CUTOVER_CANCELED, null);
     } else if (!isDrained()) {
       DefensiveBranch.CUTOVER_AWAITS_WRITES.taken();
       var _ = host.loop().schedule(now + POLL_NANOS, () -> awaitDrained(call, lock));

@@ -230,7 +230,7 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
   }
 
   @Override
-  public void take(PaxosEvent event) {
+  public void process(PaxosEvent event) {
     List<PaxosEffect> effects = new ArrayList<>();
     proposer.step(event, now(), effects);
     effects.forEach(this::execute);

@@ -39,7 +39,7 @@ interface PaxosHost {
 
   /// Assigns a new dot and timestamp, or returns null if the timestamp would be too far ahead. The
   /// proposal must be passed to the local acceptor in the same event loop iteration; see
-  /// [dev.gamut.replication.leaderless.Leaderless#give].
+  /// [dev.gamut.replication.leaderless.Leaderless#assignVersion].
   @Nullable Version assignVersion(HybridTime after);
 
   Version renew(Dot dot, HybridTime after);

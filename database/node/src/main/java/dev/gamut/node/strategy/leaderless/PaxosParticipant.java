@@ -367,7 +367,7 @@ final class PaxosParticipant implements PaxosHost {
 
   @Override
   public @Nullable Version assignVersion(HybridTime after) {
-    Version version = replica.core().give(after, now());
+    Version version = replica.core().assignVersion(after, now());
     return version == null ? null : ofProposal(version);
   }
 

@@ -126,7 +126,7 @@ final class TombstoneCollector {
       }
       // An expiration without a dot could be missed by a reader that fails over, or that continues
       // in the target of a migration. A replica that cannot write a marker retains the value.
-      if (machine.changes().isKept() && markers.areSupported()) {
+      if (machine.changes().recordsValues() && markers.areSupported()) {
         hasMarked |=
             markers.write(each.encodedKey(), new Marker.SessionPast(expired, WriteName.NONE));
       } else {

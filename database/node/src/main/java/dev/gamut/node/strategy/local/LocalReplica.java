@@ -161,7 +161,7 @@ public final class LocalReplica implements Replica {
     reader.serve(
         call,
         read,
-        reader.given(
+        reader.guarantee(
             Level.Kind.LINEARIZABLE, () -> List.of(host.self()), applier.position().index()));
   }
 
@@ -215,7 +215,7 @@ public final class LocalReplica implements Replica {
             applied.result(),
             reader.receipt(
                 call,
-                reader.given(
+                reader.guarantee(
                     Level.Kind.LINEARIZABLE, () -> List.of(host.self()), applied.entry().index()),
                 applied.result()));
       }
@@ -277,7 +277,7 @@ public final class LocalReplica implements Replica {
   @Override
   public void addFigures(Map<String, Long> metrics) {
     transactions.addFigures(metrics);
-    MigrationSteps migration = machine.copying();
+    MigrationSteps migration = machine.migrationSteps();
     if (migration != null) {
       migration.addFigures(metrics);
     }

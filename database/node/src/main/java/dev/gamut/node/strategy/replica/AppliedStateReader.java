@@ -58,7 +58,7 @@ public final class AppliedStateReader {
   /// Provides access to the current applied state.
   ///
   /// @param position returns the last applied log index; 0 if there is no log
-  /// @param present returns a [Given#isGone] test for the current state
+  /// @param present returns a [Guarantee#isGone] test for the current state
   /// @param shown converts a stored item to the form that clients see
   /// @param copied converts a stored item to the form that a migration reads
   public record Applied(
@@ -117,17 +117,17 @@ public final class AppliedStateReader {
   ///   replica was closed. The store may then be missing items
   /// @param known if writes can be concurrent, what the replica had seen when the read started,
   ///   which becomes the causal context of the items; otherwise empty
-  public record Given(
+  public record Guarantee(
       Level.Kind level,
       Supplier<List<NodeId>> answered,
       long position,
       Supplier<SessionMark> seen,
-      BooleanSupplier isGone,
+      BooleanSupplier isDiscarded,
       Frontier known) {}
 
   /// Returns the guarantee for a read of a partition that has a single log.
-  public Given given(Level.Kind level, Supplier<List<NodeId>> answered, long position) {
-    return new Given(
+  public Guarantee guarantee(Level.Kind level, Supplier<List<NodeId>> answered, long position) {
+    return new Guarantee(
         level,
         answered,
         position,
@@ -136,10 +136,10 @@ public final class AppliedStateReader {
         Frontier.EMPTY);
   }
 
-  public void serve(NodeCall call, Operation.Read read, Given initial) {
+  public void serve(NodeCall call, Operation.Read read, Guarantee initial) {
     // A read from disk may also return writes that are applied while it is in flight.
-    Given guarantee =
-        new Given(
+    Guarantee guarantee =
+        new Guarantee(
             initial.level(),
             initial.answered(),
             initial.position(),
@@ -148,7 +148,7 @@ public final class AppliedStateReader {
                     .seen()
                     .get()
                     .and(SessionMark.of(descriptor.origin(), applied.position().getAsLong())),
-            initial.isGone(),
+            initial.isDiscarded(),
             initial.known());
     switch (read) {
       case Operation.Get(Bytes encodedKey) -> get(call, encodedKey, guarantee);
@@ -164,8 +164,8 @@ public final class AppliedStateReader {
 
   /// @param expired the omitted item that expired last; null if no expired item was omitted
   private void answer(
-      NodeCall call, Given guarantee, Result result, Result.@Nullable EncodedItem expired) {
-    if (guarantee.isGone().getAsBoolean()) {
+      NodeCall call, Guarantee guarantee, Result result, Result.@Nullable EncodedItem expired) {
+    if (guarantee.isDiscarded().getAsBoolean()) {
       call.answer(DATA_DISCARDED, null);
       return;
     }
@@ -194,7 +194,7 @@ public final class AppliedStateReader {
         });
   }
 
-  private void query(NodeCall call, Operation.Query query, Given guarantee) {
+  private void query(NodeCall call, Operation.Query query, Guarantee guarantee) {
     IndexReader reader = indexes;
     if (reader == null) {
       call.refuse(Result.Reason.BAD_REQUEST, "this partition has no indexes");
@@ -212,7 +212,7 @@ public final class AppliedStateReader {
     }
   }
 
-  private void readChanges(NodeCall call, Operation.ReadChanges request, Given guarantee) {
+  private void readChanges(NodeCall call, Operation.ReadChanges request, Guarantee guarantee) {
     if (readChanges == null) {
       call.refuse(Result.Reason.BAD_REQUEST, "this partition has no change feed");
     } else {
@@ -254,7 +254,7 @@ public final class AppliedStateReader {
             found.examined());
   }
 
-  private void get(NodeCall call, Bytes encodedKey, Given guarantee) {
+  private void get(NodeCall call, Bytes encodedKey, Guarantee guarantee) {
     host.store()
         .get(
             StoreKeys.item(descriptor.table(), encodedKey),
@@ -275,7 +275,7 @@ public final class AppliedStateReader {
             });
   }
 
-  private void scan(NodeCall call, Operation.Scan scan, Given guarantee) {
+  private void scan(NodeCall call, Operation.Scan scan, Guarantee guarantee) {
     Bytes from = max(scan.from(), descriptor.from());
     Bytes to = min(scan.to(), descriptor.to());
     if (to != null && from.compareTo(to) >= 0) {
@@ -294,13 +294,13 @@ public final class AppliedStateReader {
     scan(call, scan, guarantee, range);
   }
 
-  private void scan(NodeCall call, Operation.Scan scan, Given guarantee, Store.Range range) {
+  private void scan(NodeCall call, Operation.Scan scan, Guarantee guarantee, Store.Range range) {
     host.store()
         .scan(
             range, new ReadDeadline(host, call), page -> page(call, scan, guarantee, range, page));
   }
 
-  private void scanStored(NodeCall call, Operation.ScanStored scan, Given guarantee) {
+  private void scanStored(NodeCall call, Operation.ScanStored scan, Guarantee guarantee) {
     host.store()
         .scan(
             range(scan.from(), scan.countMax(), scan.sizeMax()),
@@ -313,7 +313,7 @@ public final class AppliedStateReader {
     return shown.siblings().isEmpty() ? Item.NOTHING : shown;
   }
 
-  private void scanReplica(NodeCall call, Operation.ScanReplica scan, Given guarantee) {
+  private void scanReplica(NodeCall call, Operation.ScanReplica scan, Guarantee guarantee) {
     long now = expiry.now();
     Consumer<Store.Page> respond =
         page -> {
@@ -337,7 +337,7 @@ public final class AppliedStateReader {
   }
 
   /// A handoff node has no change feed. Everything that it stores is a recent change.
-  private void allKeys(NodeCall call, ReadChangedKeys request, Given guarantee) {
+  private void allKeys(NodeCall call, ReadChangedKeys request, Guarantee guarantee) {
     host.store()
         .scan(
             range(request.after(), request.countMax(), request.sizeMax()),
@@ -378,7 +378,7 @@ public final class AppliedStateReader {
   }
 
   private void page(
-      NodeCall call, Operation.Scan scan, Given guarantee, Store.Range range, Store.Page page) {
+      NodeCall call, Operation.Scan scan, Guarantee guarantee, Store.Range range, Store.Page page) {
     long now = expiry.now();
     Result.EncodedItem expired = null;
     List<Result.EncodedItem> items = new ArrayList<>();
@@ -407,7 +407,7 @@ public final class AppliedStateReader {
     }
     Bytes next = page.next();
     Store.Range wider = items.isEmpty() && next != null ? widen(range, page) : null;
-    if (wider != null && !guarantee.isGone().getAsBoolean()) {
+    if (wider != null && !guarantee.isDiscarded().getAsBoolean()) {
       // From the start again, so that the page reflects a single state.
       scan(call, scan, guarantee, wider);
       return;
@@ -437,12 +437,12 @@ public final class AppliedStateReader {
   }
 
   @Nullable
-  public Receipt receipt(NodeCall call, Given guarantee, Result result) {
+  public Receipt receipt(NodeCall call, Guarantee guarantee, Result result) {
     return receipt(call, guarantee, result, null);
   }
 
   private @Nullable Receipt receipt(
-      NodeCall call, Given guarantee, Result result, Result.@Nullable EncodedItem expired) {
+      NodeCall call, Guarantee guarantee, Result result, Result.@Nullable EncodedItem expired) {
     if (!call.request().envelope().receiptWanted()) {
       return null;
     }
@@ -457,7 +457,7 @@ public final class AppliedStateReader {
             guarantee.position(),
             result instanceof Result.Missing
                     && removals != null
-                    && !guarantee.isGone().getAsBoolean()
+                    && !guarantee.isDiscarded().getAsBoolean()
                 ? ReceiptVersions.ofMissing(
                     call.request(), expired, removals, applied.position().getAsLong())
                 : ReceiptVersions.of(result))
@@ -468,7 +468,7 @@ public final class AppliedStateReader {
 
   /// A stale log position must not replace a mark that the token has dropped, which may be later.
   /// Only partitions without a single log have peer origins.
-  private SessionMark seen(NodeCall call, Given guarantee) {
+  private SessionMark seen(NodeCall call, Guarantee guarantee) {
     SessionNeed need = call.sessionNeed();
     boolean mayBeStale =
         descriptor.peers().origins().isEmpty()

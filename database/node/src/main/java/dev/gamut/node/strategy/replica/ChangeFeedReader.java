@@ -95,11 +95,11 @@ public final class ChangeFeedReader {
   public void read(ReadChanges request, long deadlineNanos, Consumer<Result> callback) {
     // The state of the feed includes the batch that is being applied. No position may be past the
     // store, or a reader would find a write neither in the table nor in the changes after it.
-    if (!feed.isKept() || feed.from() > progress.index()) {
+    if (!feed.recordsValues() || feed.from() > progress.index()) {
       callback.accept(FEED_STARTING);
     } else if (request.after().equals(ReadChanges.FROM_START)) {
       // If this replica's feed started late, the consumer must get older changes from another.
-      answerWithStart(callback, feed.isYoung());
+      answerWithStart(callback, feed.hasShortHistory());
     } else if (request.after().equals(ReadChanges.FROM_NOW)) {
       // Omit trailing entries without changes: a consumer would wait in vain to reach them.
       long index = Math.clamp(feed.last(), feed.from(), progress.index());
@@ -153,7 +153,7 @@ public final class ChangeFeedReader {
       return new FeedFloor(floor.dots(), host.wallMillis());
     }
     // A floor with lost writes is never reached, but the positions that it protects expire.
-    boolean isExpired = (host.wallMillis() - floor.failoverMillis()) / 2 > feed.keptMillis();
+    boolean isExpired = (host.wallMillis() - floor.failoverMillis()) / 2 > feed.retentionMillis();
     return isExpired ? FeedFloor.NONE : floor;
   }
 

@@ -37,8 +37,8 @@ public final class ChangeRetention {
   }
 
   /// Sets the retention period that the catalog specifies.
-  public void want(long millis) {
-    changes.want(millis);
+  public void setRetentionMillis(long millis) {
+    changes.setConfiguredMillis(millis);
     check();
   }
 

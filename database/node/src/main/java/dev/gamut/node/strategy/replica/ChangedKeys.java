@@ -56,7 +56,7 @@ public final class ChangedKeys {
   }
 
   /// Reads a page from the store of a leaderless replica, also after a position of another replica.
-  public void ofReplica(Store store, ReadChangedKeys requested, Consumer<Result> callback) {
+  public void readFromReplica(Store store, ReadChangedKeys requested, Consumer<Result> callback) {
     from = feed::keysFrom;
     Consumer<PartitionPosition> read =
         position -> read(position, requested.countMax(), requested.size(), callback);
@@ -161,7 +161,7 @@ public final class ChangedKeys {
   private void read(PartitionPosition after, int countMax, int sizeMax, Consumer<Result> callback) {
     int count = Math.min(countMax, Limits.PAGE_COUNT_MAX);
     records.accept(
-        feed.after(after, count, feed.isKept() ? sizeMax : KEY_RECORDS_BYTES_MAX.cap(sizeMax)),
+        feed.after(after, count, feed.recordsValues() ? sizeMax : KEY_RECORDS_BYTES_MAX.cap(sizeMax)),
         page -> {
           boolean isTrimmed = after.index() < from.getAsLong();
           callback.accept(

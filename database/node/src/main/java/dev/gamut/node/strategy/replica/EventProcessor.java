@@ -13,7 +13,7 @@ public abstract class EventProcessor<E> {
   private boolean running;
 
   /// Passes an event to the state machine and executes its effects.
-  public abstract void take(E event);
+  public abstract void process(E event);
 
   public final void feed(E event) {
     if (running) {
@@ -22,7 +22,7 @@ public abstract class EventProcessor<E> {
       return;
     }
     running = true;
-    take(event);
+    process(event);
     drainQueue();
   }
 
@@ -36,7 +36,7 @@ public abstract class EventProcessor<E> {
   private void drainQueue() {
     while (waitingCount > 0) {
       waitingCount--;
-      take(waiting.remove());
+      process(waiting.remove());
     }
     running = false;
   }

@@ -130,7 +130,7 @@ public final class ItemMaintenance {
                 hasMore = expiryRecords.size() == pageCount;
                 expiryScanFrom = hasMore ? expiryRecords.getLast().key().successor() : null;
                 if (from != null) {
-                  indexes.lookAgain();
+                  indexes.requestExpiryScan();
                 }
                 left = expiryRecords.size() + 1;
                 expiryRecords.forEach(expiryRecord -> read(expiryRecord.key(), millis));

@@ -34,7 +34,7 @@ public final class OrderedItems {
       Consumer<NodeCall> writes,
       BooleanSupplier isLeader) {
     ChangeFeed changes = machine.changes();
-    MigrationSteps migration = machine.copying();
+    MigrationSteps migration = machine.migrationSteps();
     this.migration = migration;
     this.reportState = () -> reportState(host, descriptor, machine, appliers.get());
     this.retention =
@@ -48,7 +48,7 @@ public final class OrderedItems {
     Expiry expiry = Expiry.byLog(host, descriptor, () -> appliers.get().position().time(), writes);
     Transactions transactions = machine.transactions();
     if (transactions != null) {
-      transactions.locks().readersGoBy(expiry::now);
+      transactions.locks().setReaderClock(expiry::now);
     }
     LocalIndexes indexes = machine.indexes();
     this.reader =
@@ -113,9 +113,9 @@ public final class OrderedItems {
     return reader;
   }
 
-  /// See [MigrationSteps#answers].
+  /// See [MigrationSteps#canServe].
   public boolean isCompleteFor(Operation.Read read) {
-    return migration == null || migration.answers(read);
+    return migration == null || migration.canServe(read);
   }
 
   /// Adds the progress of an online migration to the metrics.
@@ -132,7 +132,7 @@ public final class OrderedItems {
   /// Applies changed table settings.
   public void alter(TableSpec table) {
     if (retention != null) {
-      retention.want(table.changesMillis());
+      retention.setRetentionMillis(table.changesMillis());
     }
     if (migration != null) {
       migration.follow(table);

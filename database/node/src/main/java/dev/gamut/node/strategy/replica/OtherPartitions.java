@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
 /// Sends a replica's requests to the leaders of other partitions, on any node. Callbacks run on the
 /// replica's event loop.
 public interface OtherPartitions {
-  /// The result of [#ask] if the partition's table was dropped.
+  /// The result of [#send] if the partition's table was dropped.
   Result.Refused DROPPED =
       Result.Refused.of(Result.Reason.NOT_FOUND, "the table of the partition was dropped");
 
   /// Sends a request to a partition's leader, without retries. A rejection means that this attempt
   /// was not executed.
-  void ask(
+  void send(
       PartitionId partition,
       OperationId operation,
       TransactionRequest request,

@@ -50,7 +50,7 @@ public final class Refusals {
       return null;
     }
     OperationId id = write.request().envelope().operation();
-    MigrationSteps migration = machine.copying();
+    MigrationSteps migration = machine.migrationSteps();
     if (migration != null
         && write.request().operation() instanceof Operation.Write
         && WriteName.of(id).isOfCaller()
@@ -58,19 +58,19 @@ public final class Refusals {
       if (migration.mayBeEvicted(id)) {
         return new Result.Written(new Outcome.Unknown(Outcome.Cause.EXPIRED));
       }
-      if (inheritedCount > 0 && !migration.isWhole() && isUndated(write)) {
+      if (inheritedCount > 0 && !migration.isComplete() && isUndated(write)) {
         return APPLYING_INHERITED;
       }
     }
     IntSupplier own =
         () -> (int) unapplied.get().filter(each -> clientOf(each) == id.client()).count();
-    Outcome refusal = machine.refusal(id, unappliedCount, own);
+    Outcome refusal = machine.rejection(id, unappliedCount, own);
     if (refusal != null) {
       return new Result.Written(refusal);
     }
     boolean mayExceedLimit =
         inheritedCount > 0
-            && machine.refusal(
+            && machine.rejection(
                     id, unappliedCount + inheritedCount, () -> own.getAsInt() + inheritedCount)
                 != null;
     return mayExceedLimit ? APPLYING_INHERITED : null;

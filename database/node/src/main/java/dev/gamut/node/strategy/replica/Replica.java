@@ -54,11 +54,11 @@ public interface Replica {
   void receive(NodeId from, ByteReader message) throws MalformedException;
 
   /// Reports that a peer's process has probably exited (see [dev.gamut.io.Network.Receiver#ended]).
-  default void peerEnded(NodeId peer) {}
+  default void peerExited(NodeId peer) {}
 
   /// Reports that a peer has been unresponsive for unusually long. This is a hint: it may only be
   /// slow.
-  default void peerSilent(NodeId peer) {}
+  default void peerUnresponsive(NodeId peer) {}
 
   /// Submits the work of this event loop turn as one batch. Requested by [ReplicaHost#touch].
   void endTurn();

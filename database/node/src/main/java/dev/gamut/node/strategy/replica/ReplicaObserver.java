@@ -25,20 +25,20 @@ public interface ReplicaObserver {
   /// @param runs the terms of the log; the first run is the position after which the log starts
   /// @param installing whether the replica is empty and waits to be rebuilt
   /// @param behind whether the replica knows that it lost acknowledged data
-  record Found(
+  record RecoveredState(
       Ballot ballot,
       List<Run> runs,
       long lastIndex,
       long appliedIndex,
       boolean installing,
       boolean behind) {
-    public Found {
+    public RecoveredState {
       runs = List.copyOf(runs);
     }
   }
 
   /// A replica starts, with its recovered state or in order to be rebuilt.
-  void started(PartitionId partition, Found found);
+  void started(PartitionId partition, RecoveredState found);
 
   /// An entry is submitted to the journal. An existing index overwrites the log from there on.
   void appended(PartitionId partition, LogEntry entry);
@@ -66,7 +66,7 @@ public interface ReplicaObserver {
   void removed(PartitionId partition, boolean exists);
 
   /// This node requests votes in a new term.
-  void stands(PartitionId partition, long term, Voters voters);
+  void campaigns(PartitionId partition, long term, Voters voters);
 
   /// This node has become the leader, elected by these voters.
   void leads(PartitionId partition, long term, Voters voters);
@@ -98,7 +98,7 @@ public interface ReplicaObserver {
   }
 
   /// A linearizable read starts. The replica does not reuse the ID.
-  void readAsked(PartitionId partition, long id);
+  void readRequested(PartitionId partition, long id);
 
   /// A read may be served from the state at this index, or a later one.
   void readConfirmed(PartitionId partition, long id, long index);

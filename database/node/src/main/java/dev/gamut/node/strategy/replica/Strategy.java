@@ -30,8 +30,8 @@ public interface Strategy {
             partition,
             new LocalIndexes(partition, table.indexes(), host.catalogVersion()),
             host.limits());
-    machine.changes().want(table.spec().changesMillis());
-    machine.copying().follow(table.spec());
+    machine.changes().setConfiguredMillis(table.spec().changesMillis());
+    machine.migrationSteps().follow(table.spec());
     return machine;
   }
 

@@ -26,13 +26,13 @@ public abstract class WrappedReplica implements Replica {
   }
 
   @Override
-  public final void peerEnded(NodeId peer) {
-    log.peerEnded(peer);
+  public final void peerExited(NodeId peer) {
+    log.peerExited(peer);
   }
 
   @Override
-  public final void peerSilent(NodeId peer) {
-    log.peerSilent(peer);
+  public final void peerUnresponsive(NodeId peer) {
+    log.peerUnresponsive(peer);
   }
 
   @Override

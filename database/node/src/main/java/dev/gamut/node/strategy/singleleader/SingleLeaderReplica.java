@@ -229,7 +229,7 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
 
   private boolean isLocking() {
     return locking > 0
-        || machine.copying().isLocked()
+        || machine.migrationSteps().isLocked()
         || !machine.transactions().prepared().isEmpty();
   }
 

@@ -73,7 +73,7 @@ final class UnappliedWrites {
 
   private @Nullable Outcome predict(OperationId id, HybridTime time) {
     ClientWrites client = clients.get(id.client());
-    return machine.foresee(
+    return machine.predictOutcome(
         id,
         time,
         client == null

@@ -132,7 +132,7 @@ final class CommitAttempt {
   }
 
   private void send(PartitionId participant, int retries) {
-    coordinator.others.ask(
+    coordinator.others.send(
         participant,
         OperationId.NONE,
         new TransactionRequest.Release(id, number),

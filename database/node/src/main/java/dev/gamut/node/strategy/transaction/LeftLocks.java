@@ -63,7 +63,7 @@ final class LeftLocks {
       finish(prepared.id(), false);
       return;
     }
-    others.ask(
+    others.send(
         prepared.home(),
         prepared.operation(),
         new TransactionRequest.Abort(

@@ -143,7 +143,7 @@ public final class LockQueue {
                   TransactionRequest.Decide(List<Step> steps, var others, _, _))
               when others.isEmpty() ->
               holders(keys(steps));
-          case Operation.KeepChanges keep when locks != null -> locks.inTheWayOf(keep);
+          case Operation.KeepChanges keep when locks != null -> locks.blockersOf(keep);
           default -> Set.of();
         };
     if (blockers.isEmpty() || LOCK_MISSED.isTaken()) {

@@ -33,7 +33,7 @@ public final class LockWaits {
     if (locks == null || locks.isEmpty() || Defect.READ_LOCKED_KEYS.isPlanted()) {
       return false;
     }
-    Set<TransactionId> blockers = locks.inTheWayOf(read);
+    Set<TransactionId> blockers = locks.blockersOf(read);
     if (blockers.isEmpty()) {
       return false;
     }
@@ -49,7 +49,7 @@ public final class LockWaits {
 
   /// Returns whether a read could return a value that a transaction may have replaced.
   public boolean isLocked(Operation.Read read) {
-    return locks != null && !locks.inTheWayOf(read).isEmpty();
+    return locks != null && !locks.blockersOf(read).isEmpty();
   }
 
   /// Resumes the unblocked reads, after locks were released and their writes reached the store.

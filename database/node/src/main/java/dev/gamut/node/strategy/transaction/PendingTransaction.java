@@ -187,7 +187,7 @@ final class PendingTransaction {
           id, LockQueue.keys(steps), untilNanos, result -> onTurnResponse(left, result));
       coordinator.schedule();
     } else {
-      coordinator.others.ask(
+      coordinator.others.send(
           next,
           operation(),
           attempt.awaitTurn(next, steps),
@@ -297,7 +297,7 @@ final class PendingTransaction {
       return;
     }
     long timeout = Math.min(left, coordinator.host.withRoundTrips(PREPARE_NANOS, 6));
-    coordinator.others.ask(
+    coordinator.others.send(
         partition, operation(), request, timeout, result -> prepared(partition, request, result));
   }
 

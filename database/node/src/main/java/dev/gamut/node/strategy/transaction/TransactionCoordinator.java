@@ -367,7 +367,7 @@ public final class TransactionCoordinator {
   private void sendFinish(
       PartitionId participant, TransactionId id, boolean isCommitted, Consumer<Result> done) {
     TransactionRequest request = new TransactionRequest.Finish(id, isCommitted);
-    others.ask(participant, OperationId.NONE, request, log.timeoutNanos(), done);
+    others.send(participant, OperationId.NONE, request, log.timeoutNanos(), done);
   }
 
   private void finished(TransactionId id, PartitionId participant, Result result) {

@@ -75,7 +75,7 @@ final class BatchedReplicationTest {
   void aFollowerAppendsWhatItHoldsWhenItsLeaderFails() throws MalformedException {
     follow(Acknowledgement.ASYNC);
     append(PUT);
-    node.replica().peerEnded(PEER);
+    node.replica().peerExited(PEER);
     assertEquals(1, node.lastIndex());
   }
 

@@ -38,7 +38,7 @@ final class PositionSearchTest {
 
   private void keep(Frontier seen) {
     Store.Batch batch = new Store.Batch();
-    feed.keep(1_000, false, seen, entry(), batch);
+    feed.setRetention(1_000, false, seen, entry(), batch);
     long _ = store.write(batch);
   }
 
@@ -91,7 +91,7 @@ final class PositionSearchTest {
   void thereIsNoPlaceForWhoLacksWhatTheReplicaBeganWith() {
     change(seen(3, 3));
     keep(seen(7, 8));
-    assertTrue(feed.isYoung());
+    assertTrue(feed.hasShortHistory());
     change(seen(7, 8));
     change(seen(8, 8));
     assertEquals(null, find(seen(7, 7)));
@@ -99,6 +99,6 @@ final class PositionSearchTest {
     assertEquals(3, find(seen(9, 9)));
     index += 2_000;
     change(seen(9, 8));
-    assertFalse(feed.isYoung());
+    assertFalse(feed.hasShortHistory());
   }
 }

@@ -92,7 +92,7 @@ final class TransactionCoordinatorTest {
   /// One participant, which has all steps of another table.
   private final class Participants implements OtherPartitions {
     @Override
-    public void ask(
+    public void send(
         PartitionId partition,
         OperationId operation,
         TransactionRequest request,

@@ -264,7 +264,7 @@ public final class ReplicaSet {
 
   /// Returns all other nodes that may have received a write: replicas, handoff nodes and a leaving
   /// node.
-  public List<NodeId> askedOfNames() {
+  public List<NodeId> lookupPeers() {
     return peers;
   }
 

@@ -117,7 +117,7 @@ public final class LeaderlessStateMachine implements StateMachine {
     this.records = new LogRecordCache(descriptor.id());
     this.migrationRecords =
         new MigrationRecords(store, descriptor, itemStore, tree, changes, migration);
-    feed.beginBehind(migrationRecords.marks()::openedAt);
+    feed.setFirstClientIndex(migrationRecords.marks()::openedAt);
   }
 
   /// Takes the role that the log's marker records. Call it before any entry is replayed.

@@ -185,7 +185,7 @@ public final class MigrationRecords {
           pages.forEach(page -> InheritedWrites.adopt(page, Rule.MERGE, inherited, adoptFences));
       case MigrationRequest.MergeFences(FencingTokens tokens) -> adoptFences.accept(tokens);
       case MigrationRequest.NoteProgress progress -> {
-        return marks.note(progress);
+        return marks.recordProgress(progress);
       }
       case MigrationRequest.Open(_, long attempt, long watchUntilMillis) -> {
         watch.recordUntil(watchUntilMillis, batch);

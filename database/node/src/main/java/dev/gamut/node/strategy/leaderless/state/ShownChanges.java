@@ -125,10 +125,10 @@ public final class ShownChanges {
   /// @param before the replica's frontier before the entry
   void applied(LogEntry entry, LogRecord record, Frontier before, Store.Batch batch) {
     if (before.isEmpty()) {
-      feed.beginBackfill();
+      feed.startBackfill();
     }
     if (record instanceof LogRecord.KeepChanges(long millis, boolean isKeysOnly)) {
-      feed.keep(millis, isKeysOnly, before, entry, batch);
+      feed.setRetention(millis, isKeysOnly, before, entry, batch);
     }
     feed.applied(record instanceof LogRecord.Expire of ? at(entry, of) : entry, before, batch);
   }
