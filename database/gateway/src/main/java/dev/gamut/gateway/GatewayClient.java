@@ -114,7 +114,8 @@ public final class GatewayClient implements AutoCloseable {
     ClientConfig client =
         ClientConfig.of(config.frameAddresses())
             .withSite(config.frameAddress())
-            .withPrincipal(tls == null || tls.acceptsPlain() ? Principal.NODE : Access.UNAUTHENTICATED)
+            .withPrincipal(
+                tls == null || tls.acceptsPlain() ? Principal.NODE : Access.UNAUTHENTICATED)
             .withLimits(new ClientConfig.LimitConfig(IN_FLIGHT_BYTES_MAX, PENDING_BYTES_MAX));
     Connection.Dialer dialer = node.internalDialer(world.dialer());
     return Gamut.connect(

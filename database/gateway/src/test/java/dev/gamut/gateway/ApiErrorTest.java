@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Refusal;
-import dev.gamut.node.apply.TransactionJudgement;
+import dev.gamut.node.apply.TransactionEvaluation;
 import org.junit.jupiter.api.Test;
 
 final class ApiErrorTest {
@@ -24,7 +24,7 @@ final class ApiErrorTest {
 
   @Test
   void aTransactionThatWritesTooMuchExceedsALimit() {
-    String why = "'k' of table t: " + new TransactionJudgement.Bounds(9, 9).tooMuchReplaced();
+    String why = "'k' of table t: " + new TransactionEvaluation.Bounds(9, 9).tooMuchReplaced();
     assertEquals(
         new ApiError(Refusal.LIMIT_EXCEEDED, "nothing was changed: " + why, null, 1, null),
         ApiError.of(new Reply.Written(new Outcome.Aborted(1, why), null)));

@@ -11,7 +11,7 @@ import dev.gamut.model.Catalog;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Priority;
 import dev.gamut.node.shard.Shard;
-import dev.gamut.node.strategy.replica.OwnCall;
+import dev.gamut.node.strategy.replica.InternalCall;
 import dev.gamut.node.strategy.replica.Replica;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Envelope;
@@ -95,7 +95,7 @@ final class CatalogProposals {
               0);
       long deadline = first.monotonicNanos() + first.time().withRoundTrips(TIMEOUT_NANOS, 6);
       // The result is ignored, because callers observe the catalog instead.
-      replica.handle(new OwnCall(new Request(envelope, change), deadline, (_, _) -> {}));
+      replica.handle(new InternalCall(new Request(envelope, change), deadline, (_, _) -> {}));
     }
   }
 
@@ -155,7 +155,7 @@ final class CatalogProposals {
             true);
     Operation read = new Operation.NewestCatalog(version);
     first.route(
-        new OwnCall(
+        new InternalCall(
             new Request(envelope, read),
             first.monotonicNanos() + first.time().withRoundTrips(TIMEOUT_NANOS, 6),
             (result, _) -> first.run(() -> callback.accept(result))));

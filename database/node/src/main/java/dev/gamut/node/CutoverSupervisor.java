@@ -20,7 +20,7 @@ import dev.gamut.model.internal.TableHistory;
 import dev.gamut.model.internal.TableState;
 import dev.gamut.node.catalog.ReplacedTables;
 import dev.gamut.node.shard.Shard;
-import dev.gamut.node.strategy.replica.OwnCall;
+import dev.gamut.node.strategy.replica.InternalCall;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.CatalogChange.MigrationStep;
 import dev.gamut.wire.Envelope;
@@ -332,7 +332,7 @@ final class CutoverSupervisor {
             OperationId.NONE,
             true);
     first.route(
-        new OwnCall(
+        new InternalCall(
             new Request(envelope, new Operation.MigrationOperation(request)),
             first.monotonicNanos() + first.time().withRoundTrips(TIMEOUT_NANOS, 6),
             (result, _) -> first.run(() -> done.accept(result))));

@@ -13,7 +13,7 @@ import dev.gamut.model.Priority;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.node.shard.Shard;
-import dev.gamut.node.strategy.replica.OwnCall;
+import dev.gamut.node.strategy.replica.InternalCall;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.Operation;
@@ -146,7 +146,7 @@ final class DroppedTables {
             OperationId.NONE,
             true);
     first.route(
-        new OwnCall(
+        new InternalCall(
             new Request(envelope, new Operation.OfTransaction(new TransactionRequest.Close())),
             first.monotonicNanos() + first.time().withRoundTrips(TIMEOUT_NANOS, 6),
             (result, _) -> first.run(() -> handleResponse(table, partition.id(), result))));

@@ -15,10 +15,10 @@ import dev.gamut.node.admission.StorePressure;
 import dev.gamut.node.catalog.ClientGrants;
 import dev.gamut.node.causal.CausalRequests;
 import dev.gamut.node.causal.DependencyNetwork;
+import dev.gamut.node.environment.NodeEnvironment;
 import dev.gamut.node.environment.NodeSettings;
-import dev.gamut.node.environment.NodeWorld;
 import dev.gamut.node.forwarding.RequestForwarder;
-import dev.gamut.node.metrics.HostFigures;
+import dev.gamut.node.metrics.HostMetrics;
 import dev.gamut.node.metrics.NodeMetrics;
 import dev.gamut.node.metrics.ShardMetrics;
 import dev.gamut.node.peer.FailureDetector;
@@ -58,14 +58,14 @@ import java.util.function.Consumer;
 ///     Shard              at the end of the loop iteration, lets replicas propose, and then sends
 ///                        one batch each to the journal, the peers and the clients
 ///
-/// This class only connects the parts. They perform I/O through the interfaces of [NodeWorld], so
+/// This class only connects the parts. They perform I/O through the interfaces of [NodeEnvironment], so
 /// the same code runs in a server and in the simulator. Each replica belongs to one loop and needs
 /// no locks. Construct the node, then call [#start] on the first loop.
 ///
 /// See `docs/internals/architecture.md`.
 public final class Node {
   private final NodeId self;
-  private final NodeWorld world;
+  private final NodeEnvironment world;
   private final Journal journal;
   private final NodeMode mode;
   private final Shards shards;
@@ -83,10 +83,10 @@ public final class Node {
   private final MemberLiveness liveness;
   private final Housekeeping housekeeping;
   private final GatewayChannel gateways;
-  private HostFigures hostFigures = _ -> Map.of();
+  private HostMetrics hostFigures = _ -> Map.of();
   private final long startedNanos;
 
-  public Node(NodeSettings settings, NodeWorld outside) {
+  public Node(NodeSettings settings, NodeEnvironment outside) {
     this.self = settings.self();
     this.catalog = new AppliedCatalog(settings.firstCatalog(), settings.isOpen());
     this.relay = new PeerRelay(self, outside, catalog, this::detourStarted);
@@ -225,7 +225,8 @@ public final class Node {
     public void becameUnresponsive(NodeId peer) {
       shards.forEach(
           shard ->
-              List.copyOf(shard.replicas().values()).forEach(replica -> replica.peerUnresponsive(peer)));
+              List.copyOf(shard.replicas().values())
+                  .forEach(replica -> replica.peerUnresponsive(peer)));
     }
 
     @Override
@@ -381,7 +382,7 @@ public final class Node {
   }
 
   /// Sets the source of additional status figures. Thread-safe.
-  public void setHostFigures(HostFigures figures) {
+  public void setHostFigures(HostMetrics figures) {
     shards.first().run(() -> hostFigures = figures);
   }
 

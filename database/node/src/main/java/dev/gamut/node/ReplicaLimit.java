@@ -9,8 +9,8 @@ import dev.gamut.model.Table;
 import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
+import dev.gamut.node.strategy.replica.InternalCall;
 import dev.gamut.node.strategy.replica.NodeCall;
-import dev.gamut.node.strategy.replica.OwnCall;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.RestoreStep;
 import dev.gamut.wire.Result;
@@ -114,7 +114,7 @@ final class ReplicaLimit {
     }
     long replicas = PlacementRules.replicas(catalog.get(), spec);
     underWay += replicas;
-    return OwnCall.of(
+    return InternalCall.of(
         call,
         (result, receipt) -> {
           underWay -= replicas;

@@ -228,7 +228,8 @@ final class ReplicaRegistry {
       return;
     }
     StateMachineHost host =
-        PartitionHost.stateMachineHost(node.settings(), catalog.version(), shards.of(partition.id()));
+        PartitionHost.stateMachineHost(
+            node.settings(), catalog.version(), shards.of(partition.id()));
     StateMachine machine = StrategyRegistry.of(kind).newStateMachine(table, partition, host);
     RegisteredReplica entry = new RegisteredReplica(partition, machine, kind, entropy());
     entry.spec = table.spec();

@@ -28,8 +28,8 @@ import dev.gamut.node.shard.AppliedCatalog;
 import dev.gamut.node.shard.NodeContext;
 import dev.gamut.node.shard.Shard;
 import dev.gamut.node.shard.Shards;
+import dev.gamut.node.strategy.replica.InternalCall;
 import dev.gamut.node.strategy.replica.NodeCall;
-import dev.gamut.node.strategy.replica.OwnCall;
 import dev.gamut.node.strategy.replica.Refusals;
 import dev.gamut.node.strategy.replica.Replica;
 import dev.gamut.wire.CatalogChange;
@@ -251,7 +251,7 @@ final class Router {
         replica.descriptor().isLeaderless()
             ? original
             : WriteCheck.withSizeLimits(original, shard::specOf, table);
-    return limited.equals(original) ? call : OwnCall.instead(call, limited, call::answer);
+    return limited.equals(original) ? call : InternalCall.instead(call, limited, call::answer);
   }
 
   private static boolean isForFollowers(NodeCall call, Replica replica) {

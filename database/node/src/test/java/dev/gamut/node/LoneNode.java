@@ -19,8 +19,8 @@ import dev.gamut.model.OperationId;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableSpec;
+import dev.gamut.node.environment.NodeEnvironment;
 import dev.gamut.node.environment.NodeSettings;
-import dev.gamut.node.environment.NodeWorld;
 import dev.gamut.node.strategy.ReplicaStarter;
 import dev.gamut.storage.MemoryStore;
 import dev.gamut.storage.Store;
@@ -81,8 +81,8 @@ public final class LoneNode implements Connection, Network {
     Member member = new Member(SELF, "n1:1", "");
     Journal.Dependencies dependencies =
         new Journal.Dependencies(files, loop, loop, loop, RandomSource.seeded(2));
-    NodeWorld world =
-        new NodeWorld(
+    NodeEnvironment world =
+        new NodeEnvironment(
             List.of(loop),
             loop,
             this,

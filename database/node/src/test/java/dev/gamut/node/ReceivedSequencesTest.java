@@ -14,8 +14,8 @@ import dev.gamut.model.Priority;
 import dev.gamut.model.TableId;
 import dev.gamut.model.internal.SequenceWindow;
 import dev.gamut.node.statemachine.InheritedWrites;
+import dev.gamut.node.strategy.replica.InternalCall;
 import dev.gamut.node.strategy.replica.NodeCall;
-import dev.gamut.node.strategy.replica.OwnCall;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
@@ -59,7 +59,7 @@ final class ReceivedSequencesTest {
     OperationId id = new OperationId(client, 1, 1, EXPIRES);
     Envelope envelope = Envelope.own(Priority.INTERACTIVE, 1, new PartitionId(1), 1, id, false);
     Operation delete = new Operation.Delete(Bytes.EMPTY, new Condition.Always());
-    return received.record(new OwnCall(new Request(envelope, delete), 1, (_, _) -> {}), TABLE);
+    return received.record(new InternalCall(new Request(envelope, delete), 1, (_, _) -> {}), TABLE);
   }
 
   private SequenceWindow usedBy(long client) {

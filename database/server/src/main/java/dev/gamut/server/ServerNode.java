@@ -25,9 +25,9 @@ import dev.gamut.model.Member;
 import dev.gamut.model.internal.TableState;
 import dev.gamut.node.GatewayChannel;
 import dev.gamut.node.Node;
+import dev.gamut.node.environment.NodeEnvironment;
 import dev.gamut.node.environment.NodeSettings;
-import dev.gamut.node.environment.NodeWorld;
-import dev.gamut.node.metrics.HostFigures;
+import dev.gamut.node.metrics.HostMetrics;
 import dev.gamut.node.metrics.NodeMetrics;
 import dev.gamut.node.request.Access;
 import dev.gamut.node.strategy.ReplicaStarter;
@@ -165,8 +165,8 @@ public final class ServerNode implements GatewayHost, AutoCloseable {
     NodeSettings settings = setup.settings();
     MembershipCheck members = new MembershipCheck(setup, world);
     PeerNetwork network = network(config, world, members);
-    NodeWorld dependencies =
-        new NodeWorld(
+    NodeEnvironment dependencies =
+        new NodeEnvironment(
             List.copyOf(world.loops()),
             world.clock(),
             network,
@@ -431,7 +431,7 @@ public final class ServerNode implements GatewayHost, AutoCloseable {
     return new PrometheusExporter(this, gatewayMemory, consumerLag);
   }
 
-  public void setHostFigures(HostFigures figures) {
+  public void setHostFigures(HostMetrics figures) {
     node.setHostFigures(figures);
   }
 

@@ -124,7 +124,7 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
     }
     long instance = InstanceFlag.adopt(catalog, to.instance());
     Catalog raised = catalog.withClusterVersion(version, to.version()).withInstance(instance);
-    return SystemReplicas.raise(TableMaker.placeUnsplit(raised, version), version);
+    return SystemReplicas.raise(TableFactory.placeUnsplit(raised, version), version);
   }
 
   private static Alteration move(Catalog catalog, long version, CatalogChange.MoveReplica move) {
@@ -223,7 +223,7 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
             ? TableRestore.isBeingRestored(spec.name())
             : PlacementRules.fault(catalog, spec);
     return fault == null
-        ? applied(TableMaker.add(catalog, version, spec))
+        ? applied(TableFactory.add(catalog, version, spec))
         : refused(Result.Reason.BAD_REQUEST, fault);
   }
 
@@ -285,7 +285,8 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
     }
     return splitAt == null
         ? applied(catalog)
-        : applied(TableMaker.place(catalog, entry.index(), id, table.spec().cutAt(splitAt), table));
+        : applied(
+            TableFactory.place(catalog, entry.index(), id, table.spec().cutAt(splitAt), table));
   }
 
   private static Alteration set(Catalog catalog, long version, Flag flag) {
@@ -397,7 +398,7 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
     }
     try {
       int nodes = catalog.replicaNodes().size();
-      return applied(TableMaker.add(catalog, version, GlobalIndex.tableFor(table, index, nodes)));
+      return applied(TableFactory.add(catalog, version, GlobalIndex.tableFor(table, index, nodes)));
     } catch (IllegalArgumentException e) {
       return refused(Result.Reason.BAD_REQUEST, String.valueOf(e.getMessage()));
     }

@@ -3,8 +3,8 @@ package dev.gamut.node.catalog;
 import dev.gamut.base.RandomSource;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.WriteName;
+import dev.gamut.node.strategy.replica.InternalCall;
 import dev.gamut.node.strategy.replica.NodeCall;
-import dev.gamut.node.strategy.replica.OwnCall;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Result;
 
@@ -57,7 +57,7 @@ public final class ClientGrants {
     if (!(call.request().operation() instanceof CatalogChange.GrantClient(long lifetimeMillis))) {
       return call;
     }
-    return OwnCall.of(
+    return InternalCall.of(
         call,
         (result, receipt) -> {
           if (result instanceof Result.Refused refused

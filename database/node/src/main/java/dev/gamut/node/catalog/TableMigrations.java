@@ -69,7 +69,7 @@ final class TableMigrations {
     }
     TableIdentity identity = TableIdentity.of(table).inheritedBy(table.spec(), spec);
     Catalog next =
-        TableMaker.add(catalog, version, cutover == null ? spec : identity.recordIn(spec));
+        TableFactory.add(catalog, version, cutover == null ? spec : identity.recordIn(spec));
     Table target = requireTable(next, name).with(table.indexes());
     int nodes = catalog.replicaNodes().size();
     if (new ItemConversion(table.spec(), wanted).mayLeaveOver()) {
@@ -77,7 +77,7 @@ final class TableMigrations {
       int replicas = Math.clamp(table.spec().replicaCount(), TableSpec.replicasFor(nodes), nodes);
       TableSpec plain = TableSpec.consensus(table.name()).withPartitions(1).withReplicas(replicas);
       next =
-          TableMaker.add(
+          TableFactory.add(
               next,
               version,
               TableCopy.copyOf(table.id(), plain, name("left_over_", next, leftOver)));
@@ -87,7 +87,7 @@ final class TableMigrations {
     for (Table indexTable : catalog.indexTables(table)) {
       GlobalIndex index = TableState.of(indexTable).globalIndex();
       if (index != null) {
-        next = TableMaker.add(next, version, GlobalIndex.tableFor(target, index.index(), nodes));
+        next = TableFactory.add(next, version, GlobalIndex.tableFor(target, index.index(), nodes));
       }
     }
     TableSpec migrating = TableCopy.copiedTo(table.spec(), id);

@@ -92,7 +92,7 @@ final class TableRestores {
             last.origin(),
             entry.time().millis());
     TableSpec staged = TableRestore.staged(wanted, stage.before(), stage.source(), assigned);
-    return Alteration.applied(TableMaker.add(next, entry.index(), staged));
+    return Alteration.applied(TableFactory.add(next, entry.index(), staged));
   }
 
   private static Alteration addIndex(
@@ -114,7 +114,7 @@ final class TableRestores {
     }
     if (index.scope() == IndexSpec.Scope.GLOBAL) {
       TableSpec rows = GlobalIndex.tableFor(table, index, catalog.replicaNodes().size());
-      return Alteration.applied(TableMaker.add(catalog, version, rows));
+      return Alteration.applied(TableFactory.add(catalog, version, rows));
     }
     List<IndexSpec> indexes = new ArrayList<>(table.indexes());
     indexes.add(new IndexSpec(version, index.name(), index.fields()));

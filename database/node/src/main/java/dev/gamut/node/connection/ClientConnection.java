@@ -15,7 +15,7 @@ import dev.gamut.node.connection.ClientConnections.ConnectionHost;
 import dev.gamut.node.request.Access;
 import dev.gamut.node.request.RequestChain;
 import dev.gamut.node.request.RequestCounters;
-import dev.gamut.node.request.TableTimes;
+import dev.gamut.node.request.TableLatencies;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.wire.LongTtls;
 import dev.gamut.wire.MessageBatch;
@@ -336,7 +336,7 @@ public final class ClientConnection {
       TableId table = host.chain().tableOf(request);
       host.requests().answered(table, request, result, now - startNanos);
       host.requests().uses().answered(table, request, result, now);
-      if (now - startNanos >= TableTimes.SLOW_NANOS_MIN) {
+      if (now - startNanos >= TableLatencies.SLOW_NANOS_MIN) {
         host.requests().times().slow(table, request, details(receipt, now), startNanos, now);
       }
       if (!isAnsweredElsewhere) {

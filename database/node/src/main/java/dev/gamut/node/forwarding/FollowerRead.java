@@ -2,8 +2,8 @@ package dev.gamut.node.forwarding;
 
 import dev.gamut.model.Level;
 import dev.gamut.model.Receipt;
+import dev.gamut.node.strategy.replica.InternalCall;
 import dev.gamut.node.strategy.replica.NodeCall;
-import dev.gamut.node.strategy.replica.OwnCall;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.SlowDetails.Wait;
@@ -60,7 +60,7 @@ public final class FollowerRead implements NodeCall {
 
   /// Returns the linearizable read that is sent to the leader.
   private NodeCall leaderRead() {
-    return OwnCall.at(
+    return InternalCall.at(
         Level.LINEARIZABLE,
         true,
         caller,

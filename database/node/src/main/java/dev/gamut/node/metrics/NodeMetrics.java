@@ -15,7 +15,7 @@ import java.util.TreeMap;
 ///   behind, and 0 within the tolerance
 /// @param freeDiskBytes the free space on the data disk; negative if unknown
 /// @param breakers the circuit breaker for each other node
-/// @param hostFigures see [HostFigures]
+/// @param hostFigures see [HostMetrics]
 public record NodeMetrics(
     NodeId node,
     long uptimeMillis,

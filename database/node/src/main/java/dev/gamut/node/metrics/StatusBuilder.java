@@ -3,7 +3,7 @@ package dev.gamut.node.metrics;
 import dev.gamut.base.Release;
 import dev.gamut.node.request.LoadSummary;
 import dev.gamut.node.request.RecentLoad;
-import dev.gamut.node.request.TableTimes;
+import dev.gamut.node.request.TableLatencies;
 import dev.gamut.wire.NodeStatus;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.OperationKind;
@@ -94,9 +94,9 @@ public final class StatusBuilder {
 
   /// Adds the slowest request of each kind, where requests with the same metric name are one kind.
   private static void putSlowest(List<ShardMetrics> shards, Map<String, Long> named) {
-    Map<String, TableTimes.Slow> slowest = new TreeMap<>();
+    Map<String, TableLatencies.Slow> slowest = new TreeMap<>();
     for (ShardMetrics shard : shards) {
-      for (TableTimes.Slow each : shard.requests().times().slowest()) {
+      for (TableLatencies.Slow each : shard.requests().times().slowest()) {
         slowest.merge(
             each.request().figure(), each, (one, two) -> one.nanos() >= two.nanos() ? one : two);
       }

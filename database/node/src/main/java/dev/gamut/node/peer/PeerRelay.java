@@ -10,7 +10,7 @@ import dev.gamut.io.Loop;
 import dev.gamut.io.Network;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
-import dev.gamut.node.environment.NodeWorld;
+import dev.gamut.node.environment.NodeEnvironment;
 import dev.gamut.wire.MessageBatch;
 import java.util.List;
 import java.util.Map;
@@ -72,7 +72,7 @@ public final class PeerRelay implements Network {
 
   /// @param onDetour called with a peer whose frames start to take a detour
   public PeerRelay(
-      NodeId self, NodeWorld world, Supplier<Catalog> catalog, Consumer<NodeId> onDetour) {
+      NodeId self, NodeEnvironment world, Supplier<Catalog> catalog, Consumer<NodeId> onDetour) {
     this.self = self;
     this.direct = world.network();
     this.loop = world.loops().getFirst();

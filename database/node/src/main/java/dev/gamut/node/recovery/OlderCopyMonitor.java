@@ -11,7 +11,7 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.io.Loop;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
-import dev.gamut.node.environment.NodeWorld;
+import dev.gamut.node.environment.NodeEnvironment;
 import dev.gamut.node.shard.NodeContext;
 import dev.gamut.node.shard.Shard;
 import dev.gamut.node.statemachine.StoreKeys;
@@ -65,7 +65,7 @@ public final class OlderCopyMonitor {
 
   private final NodeId self;
   private final Supplier<Catalog> catalog;
-  private final NodeWorld world;
+  private final NodeEnvironment world;
   private final Shard first;
   private final RecoveredReplicas replicas;
   private final PeerAdmission admission;
@@ -421,7 +421,8 @@ public final class OlderCopyMonitor {
 
   private void write(OlderCopyRecord note, Runnable done) {
     Store store = first.store();
-    if (store.write(new Store.Batch().put(StoreKeys.diskRollbacks(), note.encode())) == Store.STALLED) {
+    if (store.write(new Store.Batch().put(StoreKeys.diskRollbacks(), note.encode()))
+        == Store.STALLED) {
       store.onWritable(() -> write(note, done));
     } else {
       store.flush(done);

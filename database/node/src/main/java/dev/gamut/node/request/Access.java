@@ -154,7 +154,8 @@ public final class Access {
   /// @param table used if the partition is unknown, because a slow request outlives a migration
   private boolean mayRead(
       Caller caller, String principal, PartitionId partition, @Nullable SlowTable table) {
-    Envelope envelope = Envelope.own(Priority.INTERACTIVE, 1, partition, 1).withPrincipal(principal);
+    Envelope envelope =
+        Envelope.own(Priority.INTERACTIVE, 1, partition, 1).withPrincipal(principal);
     Result.Refused refused = check(caller, new Request(envelope, new Operation.Get(Bytes.EMPTY)));
     if (refused == null || refused.reason() != Result.Reason.STALE_EPOCH || table == null) {
       return refused == null;

@@ -2,8 +2,8 @@ package dev.gamut.node.request;
 
 import dev.gamut.model.Degradation;
 import dev.gamut.model.Level;
+import dev.gamut.node.strategy.replica.InternalCall;
 import dev.gamut.node.strategy.replica.NodeCall;
-import dev.gamut.node.strategy.replica.OwnCall;
 import dev.gamut.node.strategy.replica.Replica;
 import dev.gamut.wire.ClientApi;
 import dev.gamut.wire.Envelope;
@@ -56,7 +56,7 @@ public final class DegradedCall {
             && envelope.quorum() == 0
             && replica.offer(Level.Kind.EVENTUAL).isOffered();
     return isDowngraded
-        ? OwnCall.at(
+        ? InternalCall.at(
             Level.eventual(),
             envelope.receiptWanted(),
             call,

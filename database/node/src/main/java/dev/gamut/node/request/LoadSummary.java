@@ -28,13 +28,13 @@ public final class LoadSummary {
   /// @param refused the requests rejected in that second
   /// @param refusedTotal the requests rejected since the node started
   /// @param times the recent latencies; null if there are none
-  record TableSum(long answered, long refused, long refusedTotal, @Nullable RecentTimes times) {
+  record TableSum(long answered, long refused, long refusedTotal, @Nullable RecentLatencies times) {
     private TableSum with(TableSum other) {
       return new TableSum(
           answered + other.answered,
           refused + other.refused,
           refusedTotal + other.refusedTotal,
-          RecentTimes.sum(times, other.times));
+          RecentLatencies.sum(times, other.times));
     }
 
     private TableLoad load() {

@@ -43,9 +43,9 @@ public final class RecentLoad {
     private long refusedTotal;
 
     /// Null until a latency is recorded, because most tables are idle.
-    private @Nullable RecentTimes times;
+    private @Nullable RecentLatencies times;
 
-    private @Nullable RecentTimes timesBefore;
+    private @Nullable RecentLatencies timesBefore;
 
     void rotate(boolean isNext) {
       answeredBefore = isNext ? answered : 0;
@@ -60,9 +60,9 @@ public final class RecentLoad {
     }
 
     void add(long nanos) {
-      RecentTimes now = times;
+      RecentLatencies now = times;
       if (now == null) {
-        now = new RecentTimes();
+        now = new RecentLatencies();
         times = now;
       }
       now.add(nanos);
@@ -70,14 +70,14 @@ public final class RecentLoad {
 
     LoadSummary.TableSum sum() {
       return new LoadSummary.TableSum(
-          answeredBefore, refusedBefore, refusedTotal, RecentTimes.sum(times, timesBefore));
+          answeredBefore, refusedBefore, refusedTotal, RecentLatencies.sum(times, timesBefore));
     }
   }
 
   /// Returns whether an operation counts as application load, rather than as internal or
   /// administrative traffic.
   public static boolean isTableLoad(OperationKind kind) {
-    return kind == OperationKind.LOCK || TableTimes.TIMED_KINDS.contains(kind);
+    return kind == OperationKind.LOCK || TableLatencies.TIMED_KINDS.contains(kind);
   }
 
   /// Records a completed request.
@@ -98,7 +98,7 @@ public final class RecentLoad {
     count(request.envelope().partition());
     TableWindow window = windowOf(table);
     window.answered++;
-    if (TableTimes.TIMED_KINDS.contains(kind)) {
+    if (TableLatencies.TIMED_KINDS.contains(kind)) {
       window.add(nanos);
       if (keys.shouldSample()) {
         Operation operation = request.operation();

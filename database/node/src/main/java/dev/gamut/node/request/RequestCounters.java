@@ -42,7 +42,7 @@ public final class RequestCounters {
       new DurationHistogram[OperationKind.values().length];
 
   private final long[] forwarded = new long[ForwardResult.values().length];
-  private final TableTimes times = new TableTimes();
+  private final TableLatencies times = new TableLatencies();
   private final RecentLoad recent = new RecentLoad();
   private final TableUses uses = new TableUses();
 
@@ -63,7 +63,7 @@ public final class RequestCounters {
   }
 
   /// Returns the latencies of admitted requests, by table.
-  public TableTimes times() {
+  public TableLatencies times() {
     return times;
   }
 

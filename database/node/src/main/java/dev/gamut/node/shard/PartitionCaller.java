@@ -12,8 +12,8 @@ import dev.gamut.model.TableIdentity;
 import dev.gamut.model.internal.TableState;
 import dev.gamut.node.request.WriteCheck;
 import dev.gamut.node.statemachine.RequestFingerprints;
+import dev.gamut.node.strategy.replica.InternalCall;
 import dev.gamut.node.strategy.replica.OtherPartitions;
-import dev.gamut.node.strategy.replica.OwnCall;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
@@ -69,7 +69,7 @@ final class PartitionCaller implements OtherPartitions {
           Envelope envelope =
               Envelope.own(Priority.CONTROL, timeoutNanos, partition, to.epoch(), operation, true);
           first.route(
-              new OwnCall(
+              new InternalCall(
                   new Request(envelope, new Operation.OfTransaction(request)),
                   deadline,
                   (result, _) -> answer.accept(result)));

@@ -22,8 +22,8 @@ import dev.gamut.node.clock.CachedClock;
 import dev.gamut.node.connection.ClientConnection;
 import dev.gamut.node.connection.ClientConnections;
 import dev.gamut.node.connection.ClientConnections.ConnectionHost;
+import dev.gamut.node.environment.NodeEnvironment;
 import dev.gamut.node.environment.NodeSettings;
-import dev.gamut.node.environment.NodeWorld;
 import dev.gamut.node.peer.OutgoingMessages;
 import dev.gamut.node.peer.PeerReachability;
 import dev.gamut.node.peer.PeerReleases;
@@ -58,7 +58,7 @@ import org.jspecify.annotations.Nullable;
 public final class Shard implements ConnectionHost {
   private final int index;
   private final ShardOwner owner;
-  private final NodeWorld world;
+  private final NodeEnvironment world;
   private final Loop loop;
   private final ShardJournal journal;
   private final LoadSampler load;
@@ -72,7 +72,7 @@ public final class Shard implements ConnectionHost {
   private final DiskSpaceMonitor diskSpace;
   private final CachedClock time;
   private final OutgoingMessages outgoing;
-  private final ByPartition<Replica> replicas = new ByPartition<>();
+  private final PartitionMap<Replica> replicas = new PartitionMap<>();
   private final Map<PartitionId, PartitionHost> hosts = new TreeMap<>();
   private final ClientConnections clients = new ClientConnections(this);
   private List<PartitionHost> touched = new ArrayList<>();
@@ -108,7 +108,7 @@ public final class Shard implements ConnectionHost {
     void recoveringChanged(Shard shard, boolean recovering);
   }
 
-  Shard(int index, NodeSettings settings, NodeWorld world, ShardOwner owner) {
+  Shard(int index, NodeSettings settings, NodeEnvironment world, ShardOwner owner) {
     int loops = world.loops().size();
     this.startedNanos = world.clock().monotonicNanos();
     this.index = index;
@@ -244,7 +244,7 @@ public final class Shard implements ConnectionHost {
     return load;
   }
 
-  public ByPartition<Replica> replicas() {
+  public PartitionMap<Replica> replicas() {
     return replicas;
   }
 
@@ -471,11 +471,11 @@ public final class Shard implements ConnectionHost {
   /// Notifies the node when the first replica of a shard starts recovering lost data, and when the
   /// last one has finished.
   static final class RecoveryMonitor {
-    private final ByPartition<Replica> replicas;
+    private final PartitionMap<Replica> replicas;
     private final Consumer<Boolean> changed;
     private boolean recovering;
 
-    RecoveryMonitor(ByPartition<Replica> replicas, Consumer<Boolean> changed) {
+    RecoveryMonitor(PartitionMap<Replica> replicas, Consumer<Boolean> changed) {
       this.replicas = replicas;
       this.changed = changed;
     }

@@ -1,8 +1,8 @@
 package dev.gamut.node.shard;
 
 import dev.gamut.base.PartitionId;
+import dev.gamut.node.environment.NodeEnvironment;
 import dev.gamut.node.environment.NodeSettings;
-import dev.gamut.node.environment.NodeWorld;
 import dev.gamut.node.shard.Shard.ShardOwner;
 import dev.gamut.node.strategy.replica.PendingDependencies;
 import java.util.ArrayList;
@@ -16,7 +16,7 @@ public final class Shards {
   private final SnapshotSlots snapshotSlots = new SnapshotSlots();
   private Function<Shard, PendingDependencies> pendingDependencies = _ -> PendingDependencies.NONE;
 
-  public Shards(NodeSettings settings, NodeWorld world, ShardOwner owner) {
+  public Shards(NodeSettings settings, NodeEnvironment world, ShardOwner owner) {
     for (int i = 0; i < world.loops().size(); i++) {
       all.add(new Shard(i, settings, world, owner));
     }

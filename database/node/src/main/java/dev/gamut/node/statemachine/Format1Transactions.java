@@ -8,8 +8,8 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.base.Version;
 import dev.gamut.model.Limits;
 import dev.gamut.model.OperationId;
-import dev.gamut.node.apply.JudgedStep;
-import dev.gamut.node.apply.TransactionJudgement;
+import dev.gamut.node.apply.EvaluatedStep;
+import dev.gamut.node.apply.TransactionEvaluation;
 import dev.gamut.wire.TransactionRequest;
 import dev.gamut.wire.TransactionRequest.Step;
 import dev.gamut.wire.TransactionRequest.TransactionId;
@@ -25,14 +25,14 @@ import java.util.TreeMap;
 /// more than 16 MiB are replaced.
 final class Format1Transactions {
   static final int FORMAT = 1;
-  private static final TransactionJudgement.Bounds BOUNDS =
-      new TransactionJudgement.Bounds(
+  private static final TransactionEvaluation.Bounds BOUNDS =
+      new TransactionEvaluation.Bounds(
           Limits.TRANSACTION_SIZE_MAX, 8L * Limits.TRANSACTION_SIZE_MAX);
 
   /// Used when finishing. The transaction was within the limits when it was prepared, and must not
   /// stop a replica that has since started to read more items.
-  private static final TransactionJudgement.Bounds UNBOUNDED =
-      new TransactionJudgement.Bounds(Long.MAX_VALUE, Long.MAX_VALUE);
+  private static final TransactionEvaluation.Bounds UNBOUNDED =
+      new TransactionEvaluation.Bounds(Long.MAX_VALUE, Long.MAX_VALUE);
 
   private final ItemWriter writer;
   private final TreeMap<TransactionId, Unjudged> prepared = new TreeMap<>();
@@ -46,11 +46,11 @@ final class Format1Transactions {
 
   /// Returns whether the item of a step is read, and so counts toward the limit.
   boolean reads(Step step) {
-    return TransactionJudgement.dependsOnItem(step) || (step.write() != null && writer.needsOld());
+    return TransactionEvaluation.dependsOnItem(step) || (step.write() != null && writer.needsOld());
   }
 
-  static TransactionJudgement judgement(List<Step> steps, Version version) {
-    return new TransactionJudgement(steps, version.time().millis(), version, BOUNDS);
+  static TransactionEvaluation judgement(List<Step> steps, Version version) {
+    return new TransactionEvaluation(steps, version.time().millis(), version, BOUNDS);
   }
 
   /// Registers a prepared transaction, and returns its record.
@@ -73,12 +73,12 @@ final class Format1Transactions {
   }
 
   /// Removes a prepared transaction, and starts its second evaluation.
-  TransactionJudgement finish(TransactionId id, Version version) {
+  TransactionEvaluation finish(TransactionId id, Version version) {
     Unjudged known = prepared.remove(id);
     if (known == null) {
       throw new IllegalStateException("nothing is prepared of " + id);
     }
-    return new TransactionJudgement(known.steps(), known.time().millis(), version, UNBOUNDED);
+    return new TransactionEvaluation(known.steps(), known.time().millis(), version, UNBOUNDED);
   }
 
   void forget(TransactionId id) {
@@ -111,7 +111,7 @@ final class Format1Transactions {
         request.request(),
         0,
         request.steps().stream()
-            .map(step -> new JudgedStep(step.encodedKey(), step.write() != null, null, 0))
+            .map(step -> new EvaluatedStep(step.encodedKey(), step.write() != null, null, 0))
             .toList(),
         0);
   }

@@ -7,14 +7,14 @@ import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.OperationId;
-import dev.gamut.node.apply.JudgedStep;
+import dev.gamut.node.apply.EvaluatedStep;
 import dev.gamut.wire.TransactionRequest.TransactionId;
 import java.util.List;
 
 /// A transaction that this partition has prepared, and that awaits its coordinator's decision.
 ///
 /// `2 u8 · operation id · time i64 · home LEB128 · checksum u32 · replaced bytes LEB128 · count
-/// LEB128 · keys`, as [JudgedStep] writes them. Format 3 appends `attempt i64`.
+/// LEB128 · keys`, as [EvaluatedStep] writes them. Format 3 appends `attempt i64`.
 ///
 /// @param time the time of the prepare entry
 /// @param home the coordinator's partition
@@ -28,7 +28,7 @@ public record Prepared(
     PartitionId home,
     int request,
     long replacedBytes,
-    List<JudgedStep> steps,
+    List<EvaluatedStep> steps,
     long attempt) {
   static final int FORMAT = 2;
   static final int FORMAT_RELEASABLE = 3;
@@ -56,7 +56,7 @@ public record Prepared(
         new PartitionId(in.varint()),
         in.i32(),
         in.varint(),
-        in.list(2, JudgedStep::read),
+        in.list(2, EvaluatedStep::read),
         format == FORMAT ? 0 : in.i64());
   }
 }

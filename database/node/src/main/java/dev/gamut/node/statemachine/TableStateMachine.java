@@ -15,7 +15,7 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
 import dev.gamut.model.internal.SequenceWindow;
-import dev.gamut.node.apply.JudgedWrite;
+import dev.gamut.node.apply.EvaluatedWrite;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.Operation;
@@ -134,7 +134,8 @@ public final class TableStateMachine implements StateMachine {
       Store.Batch batch,
       Done done) {
     boolean isBlind =
-        command.operation() instanceof Operation.Write write && !JudgedWrite.dependsOnItem(write);
+        command.operation() instanceof Operation.Write write
+            && !EvaluatedWrite.dependsOnItem(write);
     if (lock != null && !isBlind) {
       done.result(RedisLocks.LOCKED);
       return;
@@ -205,7 +206,7 @@ public final class TableStateMachine implements StateMachine {
   }
 
   private boolean readsItem(Operation.Write write) {
-    return JudgedWrite.dependsOnItem(write) || writer.needsOld();
+    return EvaluatedWrite.dependsOnItem(write) || writer.needsOld();
   }
 
   private void perform(
@@ -217,7 +218,7 @@ public final class TableStateMachine implements StateMachine {
       Done done) {
     Version version = new Version(entry.time(), new Dot(descriptor.origin(), entry.index()));
     long millis = entry.time().millis();
-    JudgedWrite judged = JudgedWrite.of(write, old, millis, version, command.comparesJson());
+    EvaluatedWrite judged = EvaluatedWrite.of(write, old, millis, version, command.comparesJson());
     if (judged.isStored()) {
       writer.write(write.encodedKey(), old, judged.next(), millis, batch);
       if (judged.next() == null) {

@@ -3,7 +3,7 @@ package dev.gamut.node.statemachine;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.model.Key;
-import dev.gamut.node.apply.JudgedStep;
+import dev.gamut.node.apply.EvaluatedStep;
 import dev.gamut.wire.FeedEnd;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.ReadChangedKeys;
@@ -56,7 +56,7 @@ public final class TransactionLocks {
   /// The holder of the lock on all keys, which is also in `holders`; null if there is none.
   private @Nullable TransactionId tableLockHolder;
 
-  private final List<JudgedStep> unlocked = new ArrayList<>();
+  private final List<EvaluatedStep> unlocked = new ArrayList<>();
   private final Set<TransactionId> gone = new TreeSet<>();
   private Runnable onPrepared = () -> {};
   private Runnable onReleased = () -> {};
@@ -86,7 +86,7 @@ public final class TransactionLocks {
   }
 
   /// @param replacesMuch whether the transaction replaces more data than a change feed allows
-  void lock(TransactionId holder, List<JudgedStep> steps, boolean replacesMuch) {
+  void lock(TransactionId holder, List<EvaluatedStep> steps, boolean replacesMuch) {
     if (gone.remove(holder)) {
       // It was released earlier in this batch of entries.
       replacingMuch.remove(holder);
@@ -96,7 +96,7 @@ public final class TransactionLocks {
     if (replacesMuch) {
       replacingMuch.add(holder);
     }
-    for (JudgedStep step : steps) {
+    for (EvaluatedStep step : steps) {
       keys.computeIfAbsent(step.encodedKey(), _ -> new ArrayList<>(1))
           .add(new Lock(holder, step.isWritten(), step.endMillis()));
     }
@@ -118,7 +118,7 @@ public final class TransactionLocks {
   }
 
   /// Releases a transaction's locks for later entries. Readers still wait until [#written].
-  void unlock(TransactionId holder, List<JudgedStep> steps) {
+  void unlock(TransactionId holder, List<EvaluatedStep> steps) {
     gone.add(holder);
     unlocked.addAll(steps);
     if (Defect.UNLOCK_BEFORE_WRITTEN.isPlanted()) {
@@ -131,7 +131,7 @@ public final class TransactionLocks {
     if (gone.isEmpty()) {
       return;
     }
-    for (JudgedStep step : unlocked) {
+    for (EvaluatedStep step : unlocked) {
       keys.computeIfPresent(
           step.encodedKey(),
           (_, locks) -> {

@@ -7,8 +7,8 @@ import dev.gamut.base.Defect;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.Version;
 import dev.gamut.model.Value;
-import dev.gamut.node.apply.JudgedStep;
-import dev.gamut.node.apply.TransactionJudgement;
+import dev.gamut.node.apply.EvaluatedStep;
+import dev.gamut.node.apply.TransactionEvaluation;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.TransactionRequest;
@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Accesses the items of transaction steps: reads what a [TransactionJudgement] needs, and writes
+/// Accesses the items of transaction steps: reads what a [TransactionEvaluation] needs, and writes
 /// its result.
 final class TransactionSteps {
   private final AppliedItems items;
@@ -50,18 +50,18 @@ final class TransactionSteps {
       Command command,
       Version version,
       Store.Batch batch,
-      Consumer<TransactionJudgement> then) {
+      Consumer<TransactionEvaluation> then) {
     if (!command.isRevisedTransaction()) {
-      TransactionJudgement judgement = Format1Transactions.judgement(steps, version);
+      TransactionEvaluation judgement = Format1Transactions.judgement(steps, version);
       visit(steps, format1::reads, judgement, batch, () -> then.accept(judgement));
       return;
     }
-    TransactionJudgement judgement =
-        new TransactionJudgement(steps, version.time().millis(), version, bounds());
+    TransactionEvaluation judgement =
+        new TransactionEvaluation(steps, version.time().millis(), version, bounds());
     boolean isCounted = isReplacedCounted(command);
     visit(
         steps,
-        step -> TransactionJudgement.dependsOnItem(step) || (isCounted && step.write() != null),
+        step -> TransactionEvaluation.dependsOnItem(step) || (isCounted && step.write() != null),
         judgement,
         batch,
         () -> then.accept(judgement));
@@ -86,14 +86,14 @@ final class TransactionSteps {
         writer.needsOld() || (command.isRevisedTransaction() && isReplacedCounted(command));
     return steps.stream()
         .filter(
-            step -> TransactionJudgement.dependsOnItem(step) || (readsOld && step.write() != null))
+            step -> TransactionEvaluation.dependsOnItem(step) || (readsOld && step.write() != null))
         .map(Step::encodedKey)
         .toList();
   }
 
-  private List<Bytes> itemsToReplace(List<JudgedStep> steps) {
+  private List<Bytes> itemsToReplace(List<EvaluatedStep> steps) {
     return writer.needsOld()
-        ? steps.stream().filter(JudgedStep::isWritten).map(JudgedStep::encodedKey).toList()
+        ? steps.stream().filter(EvaluatedStep::isWritten).map(EvaluatedStep::encodedKey).toList()
         : List.of();
   }
 
@@ -106,8 +106,8 @@ final class TransactionSteps {
             || command.operation() instanceof Operation.OfTransaction(TransactionRequest.Prepare _);
   }
 
-  private TransactionJudgement.Bounds bounds() {
-    return new TransactionJudgement.Bounds(
+  private TransactionEvaluation.Bounds bounds() {
+    return new TransactionEvaluation.Bounds(
         limits.transactionBytes(),
         writer.hasChangeFeed() || Defect.COUNT_BY_OWN_INDEXES.isPlanted()
             ? limits.replacedBytes()
@@ -119,7 +119,7 @@ final class TransactionSteps {
   private void visit(
       List<Step> steps,
       Predicate<Step> reads,
-      TransactionJudgement judgement,
+      TransactionEvaluation judgement,
       Store.Batch batch,
       Runnable done) {
     List<@Nullable Bytes> keys = new ArrayList<>(steps.size());
@@ -132,7 +132,7 @@ final class TransactionSteps {
   /// Evaluates a transaction that was prepared in command format 1 again, and writes it.
   void judgeAgain(TransactionId id, Version version, Store.Batch batch, Runnable then) {
     List<Step> steps = format1.steps(id);
-    TransactionJudgement judgement = format1.finish(id, version);
+    TransactionEvaluation judgement = format1.finish(id, version);
     visit(
         steps,
         format1::reads,
@@ -150,16 +150,16 @@ final class TransactionSteps {
   /// @param judged when the steps were evaluated
   /// @param ttlStart the timestamp of the values that expire
   void write(
-      List<JudgedStep> steps,
+      List<EvaluatedStep> steps,
       Version version,
       HybridTime judged,
       HybridTime ttlStart,
       Store.Batch batch,
       Runnable done) {
     boolean needsOld = writer.needsOld();
-    List<JudgedStep> written = new ArrayList<>(steps.size());
+    List<EvaluatedStep> written = new ArrayList<>(steps.size());
     List<@Nullable Bytes> keys = new ArrayList<>(steps.size());
-    for (JudgedStep step : steps) {
+    for (EvaluatedStep step : steps) {
       if (step.isWritten()) {
         written.add(step);
         keys.add(needsOld ? step.encodedKey() : null);
@@ -169,7 +169,7 @@ final class TransactionSteps {
         batch,
         keys,
         (position, old) -> {
-          JudgedStep step = written.get(position);
+          EvaluatedStep step = written.get(position);
           Value next = step.next();
           Version stamp =
               next != null && next.expires() ? new Version(ttlStart, version.dot()) : version;

@@ -13,7 +13,7 @@ import dev.gamut.base.Version;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
-import dev.gamut.node.apply.TransactionJudgement;
+import dev.gamut.node.apply.TransactionEvaluation;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
@@ -256,7 +256,7 @@ public final class Transactions {
 
   private void storePrepared(
       TransactionRequest.Prepare request,
-      TransactionJudgement judgement,
+      TransactionEvaluation judgement,
       Command command,
       LogEntry entry,
       Store.Batch batch) {

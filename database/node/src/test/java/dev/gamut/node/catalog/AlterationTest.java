@@ -107,7 +107,7 @@ final class AlterationTest {
   @Test
   void onlyWhatMovesNoItemIsAltered() {
     TableSpec spec = new TableSpec("t", StrategyKind.LEADERLESS, PartitionBy.HASH, 2, 1, List.of());
-    catalog = TableMaker.add(catalog, 50, spec);
+    catalog = TableFactory.add(catalog, 50, spec);
     TableAlteration day = TableAlteration.parse(Map.of("ttl", "1d", "readQuorum", 1));
     assertNull(apply(new CatalogChange.AlterTable("t", day)));
     assertEquals(86_400_000L, requireNonNull(catalog.table("t")).spec().ttlMillis());
@@ -121,7 +121,7 @@ final class AlterationTest {
 
   @Test
   void countersHaveNoIndexes() {
-    catalog = TableMaker.add(catalog, 50, TableSpec.leaderless("likes").counters().forNodes(1));
+    catalog = TableFactory.add(catalog, 50, TableSpec.leaderless("likes").counters().forNodes(1));
     CatalogChange index =
         new CatalogChange.CreateIndex("likes", new IndexSpec("by_n", List.of("n")));
     assertEquals(Result.Reason.BAD_REQUEST, apply(index));
@@ -156,7 +156,7 @@ final class AlterationTest {
   @Test
   void aSingleLeaderTableStaysAsyncOrNot() {
     TableSpec spec = TableSpec.singleLeader("s").withPartitions(1).withReplicas(1);
-    catalog = TableMaker.add(catalog, 50, spec);
+    catalog = TableFactory.add(catalog, 50, spec);
     TableAlteration sync =
         TableAlteration.parse(Map.of("acknowledge", "sync", "whenTooFew", "go-on"));
     assertNull(apply(new CatalogChange.AlterTable("s", sync)));
@@ -171,11 +171,11 @@ final class AlterationTest {
     TableAlteration given = TableAlteration.parse(Map.of("whenOverloaded", "scans=off"));
     assertEquals(Result.Reason.NOT_FOUND, apply(new CatalogChange.AlterTable("r", given)));
     TableSpec spec = new TableSpec("r", StrategyKind.CONSENSUS, PartitionBy.RANGE, 3, 1, List.of());
-    catalog = TableMaker.add(catalog, 50, spec);
+    catalog = TableFactory.add(catalog, 50, spec);
     assertNull(apply(new CatalogChange.AlterTable("r", given)));
     Table uncut = requireNonNull(catalog.table("r"));
     TableSpec cut = uncut.spec().cutAt(List.of(Bytes.utf8("f")));
-    catalog = TableMaker.place(catalog, 60, uncut.id(), cut, uncut);
+    catalog = TableFactory.place(catalog, 60, uncut.id(), cut, uncut);
     Table placed = requireNonNull(catalog.table("r"));
     assertEquals(2, placed.partitions().size());
     assertEquals(Degradation.NONE.withoutScans(), placed.whenOverloaded());

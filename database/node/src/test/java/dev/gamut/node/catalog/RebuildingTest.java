@@ -46,7 +46,7 @@ final class RebuildingTest {
     TableSpec spec =
         new TableSpec(
             "t", StrategyKind.LEADERLESS, PartitionBy.HASH, 1, replicas, List.of(), quorums);
-    catalog = TableMaker.add(catalog, ++version, spec);
+    catalog = TableFactory.add(catalog, ++version, spec);
   }
 
   private PartitionDescriptor partition() {

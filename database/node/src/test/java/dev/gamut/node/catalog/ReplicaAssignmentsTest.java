@@ -28,7 +28,7 @@ final class ReplicaAssignmentsTest {
               new Member(new NodeId(3), "c:1", "")));
 
   private void create(TableSpec table, boolean isSupported) {
-    Catalog next = TableMaker.add(catalog, catalog.version() + 1, table.withPartitions(6));
+    Catalog next = TableFactory.add(catalog, catalog.version() + 1, table.withPartitions(6));
     catalog = ReplicaAssignments.track(catalog, next, isSupported);
   }
 

@@ -47,7 +47,7 @@ final class ReplicaMovesTest {
             ? new Quorums(2, 2, sloppy, ConflictPolicy.SIBLINGS)
             : Quorums.NONE;
     TableSpec spec = new TableSpec("t", kind, PartitionBy.HASH, 1, 3, List.of(), quorums);
-    catalog = TableMaker.add(catalog, ++version, spec);
+    catalog = TableFactory.add(catalog, ++version, spec);
   }
 
   private PartitionDescriptor partition() {
@@ -248,7 +248,7 @@ final class ReplicaMovesTest {
   @Test
   void theOnlyReplicaCannotBeLost() {
     TableSpec one = new TableSpec("t", StrategyKind.LEADERLESS, PartitionBy.HASH, 1, 1, List.of());
-    catalog = TableMaker.add(catalog, ++version, one);
+    catalog = TableFactory.add(catalog, ++version, one);
     CatalogChange.MoveReplica move =
         new CatalogChange.MoveReplica(PARTITION, home(0), free(), true);
     assertTrue(
@@ -305,7 +305,7 @@ final class ReplicaMovesTest {
   @Test
   void theOnlyCopyOfALocalTableStays() {
     TableSpec local = new TableSpec("t", StrategyKind.LOCAL, PartitionBy.HASH, 1, 1, List.of());
-    catalog = TableMaker.add(catalog, ++version, local);
+    catalog = TableFactory.add(catalog, ++version, local);
     assertTrue(refusal(home(0), free()).contains("local"));
   }
 

@@ -249,7 +249,8 @@ final class AccessTest {
     Access access = access(false);
     for (Sample sample : samples()) {
       boolean may =
-          access.check(Caller.NODE, request(sample.operation(), Access.UNAUTHENTICATED, PARTITION)) == null;
+          access.check(Caller.NODE, request(sample.operation(), Access.UNAUTHENTICATED, PARTITION))
+              == null;
       boolean isToConnect =
           sample.operation() instanceof Operation.GetCatalog
               || sample.operation() instanceof CatalogChange.GrantClient

@@ -292,7 +292,8 @@ final class MigrationStepsTest {
             List.of(original.descriptor));
     Partition lagging = new Partition(4, TableCopy.inPlaceOf(replaced, copy.table, 1, 5));
     Operation.Read read = new Operation.Get(encodedKey("a"));
-    assertFalse(lagging.machine.migrationSteps().canServe(read), "serves reads from a partial copy");
+    assertFalse(
+        lagging.machine.migrationSteps().canServe(read), "serves reads from a partial copy");
     lagging.applyToBatch(
         OperationId.NONE, new Operation.MigrationOperation(new MigrationRequest.Open(COPIER, 30)));
     assertFalse(lagging.machine.migrationSteps().canServe(read), "the store lacks the last batch");

@@ -220,8 +220,7 @@ final class SingleLeaderStateMachineTest {
     failOver(1);
     failOver(2);
     write(2, put(new OperationId(9, 3, 3, NEVER), "b"));
-    assertEquals(
-        new Outcome.Unknown(Outcome.Cause.FORGOTTEN), write(2, put(id(1), "a").asRetry()));
+    assertEquals(new Outcome.Unknown(Outcome.Cause.FORGOTTEN), write(2, put(id(1), "a").asRetry()));
     apply(2, had(4, put(id(1), "a")).asLost());
     assertEquals(List.of(encodedKey("a")), lostKeys());
   }

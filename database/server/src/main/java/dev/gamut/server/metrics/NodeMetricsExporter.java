@@ -16,7 +16,7 @@ import dev.gamut.node.metrics.ShardMetrics;
 import dev.gamut.node.request.LoadSummary;
 import dev.gamut.node.request.Mode;
 import dev.gamut.node.request.RequestCounters;
-import dev.gamut.node.request.TableTimes;
+import dev.gamut.node.request.TableLatencies;
 import dev.gamut.node.strategy.replica.ReplicaEvent;
 import dev.gamut.wire.NodeStatus;
 import dev.gamut.wire.NodeStatus.PeerStatus;
@@ -88,8 +88,8 @@ final class NodeMetricsExporter {
       requests(all, kind, to);
     }
     Map<TableId, String> names = names(node);
-    names.put(TableTimes.OTHERS, "(others)");
-    all.times().byTable().putIfAbsent(TableTimes.OTHERS, new DurationHistogram());
+    names.put(TableLatencies.OTHERS, "(others)");
+    all.times().byTable().putIfAbsent(TableLatencies.OTHERS, new DurationHistogram());
     all.times()
         .byTable()
         .forEach(

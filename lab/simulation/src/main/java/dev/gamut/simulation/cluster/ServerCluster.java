@@ -9,8 +9,8 @@ import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
 import dev.gamut.model.Table;
 import dev.gamut.node.Node;
+import dev.gamut.node.environment.NodeEnvironment;
 import dev.gamut.node.environment.NodeSettings;
-import dev.gamut.node.environment.NodeWorld;
 import dev.gamut.simulation.world.ProtocolSteps;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedProcess;
@@ -160,7 +160,7 @@ public final class ServerCluster {
     Node node =
         new Node(
             setup.settings(NodeSettings.defaults(self, id, configured)),
-            new NodeWorld(
+            new NodeEnvironment(
                 process.loops(),
                 process.clock(),
                 process.network(),

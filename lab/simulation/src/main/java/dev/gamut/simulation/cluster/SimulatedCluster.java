@@ -18,7 +18,7 @@ import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.node.Node;
 import dev.gamut.node.catalog.Rebalancing;
-import dev.gamut.node.environment.NodeWorld;
+import dev.gamut.node.environment.NodeEnvironment;
 import dev.gamut.node.strategy.ReplicaStarter;
 import dev.gamut.simulation.event.LinkProfile;
 import dev.gamut.simulation.invariant.AppliedStates;
@@ -216,7 +216,7 @@ public final class SimulatedCluster implements RunRecords.Machines {
             settings
                 .of(self, id, configured(self), startup.bootstrap(self))
                 .supporting(startup.version(self)),
-            new NodeWorld(
+            new NodeEnvironment(
                 loops,
                 process.clock(),
                 process.network(),

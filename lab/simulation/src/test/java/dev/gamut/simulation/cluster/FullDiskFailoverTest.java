@@ -46,11 +46,13 @@ final class FullDiskFailoverTest {
     assertTrue(cluster.holdsWithin(() -> node(FULL).leadershipWeight() == 0, 5), "it still leads");
     for (int key = 0; key < KEYS; key++) {
       assertInstanceOf(Reply.Written.class, put(key));
-      assertTrue(!cluster.holdsWithin(() -> node(FULL).leadershipWeight() > 0, 2), "it leads again");
+      assertTrue(
+          !cluster.holdsWithin(() -> node(FULL).leadershipWeight() > 0, 2), "it leads again");
     }
 
     cluster.machine(FULL).disk().full(false);
-    assertTrue(cluster.holdsWithin(() -> node(FULL).leadershipWeight() > 0, 30), "it never leads again");
+    assertTrue(
+        cluster.holdsWithin(() -> node(FULL).leadershipWeight() > 0, 30), "it never leads again");
   }
 
   @Test
@@ -149,11 +151,13 @@ final class FullDiskFailoverTest {
     for (int key = 0; key < KEYS; key++) {
       Reply.Written written = assertInstanceOf(Reply.Written.class, put(key));
       assertInstanceOf(Outcome.Applied.class, written.outcome());
-      assertTrue(!cluster.holdsWithin(() -> node(FULL).leadershipWeight() > 0, 2), "it leads again");
+      assertTrue(
+          !cluster.holdsWithin(() -> node(FULL).leadershipWeight() > 0, 2), "it leads again");
     }
 
     cluster.machine(FULL).releaseDisk();
-    assertTrue(cluster.holdsWithin(() -> node(FULL).leadershipWeight() > 0, 30), "it never leads again");
+    assertTrue(
+        cluster.holdsWithin(() -> node(FULL).leadershipWeight() > 0, 30), "it never leads again");
   }
 
   private void createTable(StrategyKind strategy) {

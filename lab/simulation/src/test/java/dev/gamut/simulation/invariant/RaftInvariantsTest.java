@@ -54,7 +54,8 @@ final class RaftInvariantsTest {
   private static RecoveredState found(long lastIndex, boolean installing) {
     List<Run> runs =
         lastIndex == 0 ? List.of(new Run(0, 0)) : List.of(new Run(0, 0), new Run(1, 1));
-    return new RecoveredState(NO_VOTE, runs, lastIndex, Math.min(1, lastIndex), installing, installing);
+    return new RecoveredState(
+        NO_VOTE, runs, lastIndex, Math.min(1, lastIndex), installing, installing);
   }
 
   private void votes() {
@@ -86,7 +87,8 @@ final class RaftInvariantsTest {
   @Test
   void soItDoesAfterARestart() {
     givesItsLogUp();
-    voter.started(PARTITION, new RecoveredState(NO_VOTE, List.of(new Run(0, 0)), 0, 0, true, false));
+    voter.started(
+        PARTITION, new RecoveredState(NO_VOTE, List.of(new Run(0, 0)), 0, 0, true, false));
     assertDoesNotThrow(this::votes);
   }
 

@@ -130,7 +130,8 @@ final class QuorumPage {
     needed = Math.min(readers, complete.size());
     awaited.clear();
     if (!isLate) {
-      awaited.addAll(matching(complete, node -> isInReach(node) && node.isHealthy(dispatcher.now())));
+      awaited.addAll(
+          matching(complete, node -> isInReach(node) && node.isHealthy(dispatcher.now())));
     }
     checksSession = needsSessionPast(partition) && !readsEveryCopy(partition);
     ReadTerms each = terms(checksSession ? Level.session() : Level.eventual(), 0);

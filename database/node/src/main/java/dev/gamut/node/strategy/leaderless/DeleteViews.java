@@ -9,8 +9,8 @@ import dev.gamut.model.Context;
 import dev.gamut.model.Item;
 import dev.gamut.model.WriteName;
 import dev.gamut.node.strategy.replica.DelegatingCall;
+import dev.gamut.node.strategy.replica.InternalCall;
 import dev.gamut.node.strategy.replica.NodeCall;
-import dev.gamut.node.strategy.replica.OwnCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.replication.leaderless.Leaderless;
 import dev.gamut.replication.leaderless.message.LeaderlessMessage;
@@ -86,7 +86,7 @@ record DeleteViews(
     }
     Request delayed =
         call.request().late(Math.max(1, nowNanos - call.arrivedNanos()), Request.SENT_AGAIN_NANOS);
-    return new OwnCall(delayed, call.deadlineNanos(), call::answer);
+    return new InternalCall(delayed, call.deadlineNanos(), call::answer);
   }
 
   /// Returns whether a write has read its view for so long that its client may have retried it.

@@ -17,8 +17,8 @@ import dev.gamut.model.internal.Markers;
 import dev.gamut.model.internal.Origins;
 import dev.gamut.node.statemachine.ItemWriter;
 import dev.gamut.node.statemachine.StoreKeys;
+import dev.gamut.node.strategy.leaderless.state.ChangeFeedWriter;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
-import dev.gamut.node.strategy.leaderless.state.ShownChanges;
 import dev.gamut.node.strategy.replica.FeedFloor;
 import dev.gamut.node.strategy.replica.KeyListReader;
 import dev.gamut.storage.Store;
@@ -52,7 +52,7 @@ final class FailoverPage {
           "the replica lacks changes that this reader has received, and cannot write at present");
 
   private final FeedMarkers markers;
-  private final ShownChanges shown;
+  private final ChangeFeedWriter shown;
   private final TableId table;
   private final long origin;
   private final Result.ChangesResult page;

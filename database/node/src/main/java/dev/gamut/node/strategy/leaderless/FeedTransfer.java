@@ -14,8 +14,8 @@ import dev.gamut.model.ChangeRecord;
 import dev.gamut.model.Limits;
 import dev.gamut.node.statemachine.ChangeFeed;
 import dev.gamut.node.statemachine.StoreKeys;
+import dev.gamut.node.strategy.leaderless.state.ChangeFeedWriter;
 import dev.gamut.node.strategy.leaderless.state.MigrationRecords;
-import dev.gamut.node.strategy.leaderless.state.ShownChanges;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.MigrationRequest;
@@ -168,7 +168,7 @@ final class FeedTransfer {
     private final long id;
     private final long lastIndex;
     private final long sinceMillis;
-    private final ShownChanges shown = replica.machine().shownChanges();
+    private final ChangeFeedWriter shown = replica.machine().shownChanges();
     private final Set<Bytes> keys = new TreeSet<>();
     private HybridTime time = HybridTime.ZERO;
     private @Nullable Frontier since;

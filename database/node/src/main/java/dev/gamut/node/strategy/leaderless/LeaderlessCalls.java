@@ -21,8 +21,8 @@ import dev.gamut.model.internal.TableState;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessRoles;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.replica.Expiry;
+import dev.gamut.node.strategy.replica.InternalCall;
 import dev.gamut.node.strategy.replica.NodeCall;
-import dev.gamut.node.strategy.replica.OwnCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.node.strategy.replica.ReplicaObserver;
 import dev.gamut.replication.leaderless.Leaderless;
@@ -282,7 +282,8 @@ final class LeaderlessCalls {
     }
     UnaryOperator<Item> convert =
         ItemConversion.counts(table) ? CounterTotal::withResetsApplied : Markers::foldIntoContext;
-    return OwnCall.of(call, (result, receipt) -> call.answer(converted(result, convert), receipt));
+    return InternalCall.of(
+        call, (result, receipt) -> call.answer(converted(result, convert), receipt));
   }
 
   private static Result converted(Result result, UnaryOperator<Item> convert) {

@@ -76,7 +76,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
   private final MerkleTreeBuilder treeBuilder;
   private final PaxosParticipant paxos;
   private final ReplicaMoveTask moveTask;
-  private final FollowedReplica changes;
+  private final ReplicaChangeFeed changes;
   private final CatchUpMonitor catchUpMonitor;
   private final TransferPages pages;
   private final WriteBatcher batcher;
@@ -126,7 +126,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
         new CallPreparation(host, moves, transferReader, this::dispatch, this::resume);
     this.moveTask = new ReplicaMoveTask(host, descriptor, moves);
     this.handover = new RebuildHandover(host, moves, incarnation);
-    this.changes = new FollowedReplica(host, descriptor, machine, markers);
+    this.changes = new ReplicaChangeFeed(host, descriptor, machine, markers);
     this.catchUpMonitor = new CatchUpMonitor(host, core.antiEntropy().catching());
     this.pages = new TransferPages(host, descriptor.id(), core.antiEntropy().catching());
     this.batcher = new WriteBatcher(host, core);

@@ -19,7 +19,7 @@ import dev.gamut.node.strategy.leaderless.state.LeaderlessRoles;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.leaderless.state.MigrationRecords;
 import dev.gamut.node.strategy.leaderless.state.PaxosRecord;
-import dev.gamut.node.strategy.leaderless.state.RefusedDots;
+import dev.gamut.node.strategy.leaderless.state.RejectedDots;
 import dev.gamut.node.strategy.leaderless.state.ReplicaIdentity;
 import dev.gamut.node.strategy.replica.LogReader;
 import dev.gamut.node.strategy.replica.Replica;
@@ -201,7 +201,7 @@ public final class LeaderlessStarter {
     recentWrites.removeIf(
         each ->
             each.sibling().dot().sequence()
-                <= assigned.last(each.sibling().dot().origin()) - RefusedDots.RETAINED.get());
+                <= assigned.last(each.sibling().dot().origin()) - RejectedDots.RETAINED.get());
     LeaderlessConfig config =
         LeaderlessConfig.defaults().with(chunkBytes, host.limits().namesKeptNanos(), checkConfig);
     Leaderless core =

@@ -19,8 +19,8 @@ import dev.gamut.node.strategy.leaderless.state.LeaderlessRoles;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.leaderless.state.PaxosRecord;
 import dev.gamut.node.strategy.leaderless.state.ProposedDots;
+import dev.gamut.node.strategy.replica.InternalCall;
 import dev.gamut.node.strategy.replica.NodeCall;
-import dev.gamut.node.strategy.replica.OwnCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.node.strategy.replica.ReplicaObserver;
 import dev.gamut.node.strategy.replica.StepObserver.AcceptorKey;
@@ -158,7 +158,7 @@ final class PaxosParticipant implements PaxosHost {
   }
 
   private static NodeCall settled(NodeCall call) {
-    return OwnCall.of(
+    return InternalCall.of(
         call,
         (result, receipt) ->
             call.answer(

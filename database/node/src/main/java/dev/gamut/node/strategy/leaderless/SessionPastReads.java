@@ -20,8 +20,8 @@ import dev.gamut.model.internal.Marker;
 import dev.gamut.model.internal.Origins;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.replica.DelegatingCall;
+import dev.gamut.node.strategy.replica.InternalCall;
 import dev.gamut.node.strategy.replica.NodeCall;
-import dev.gamut.node.strategy.replica.OwnCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.replication.leaderless.message.LeaderlessMessage;
 import dev.gamut.replication.leaderless.state.HybridClock;
@@ -185,7 +185,7 @@ record SessionPastReads(
 
   /// Makes the receipt of a conditional write report that its view may omit the session's past.
   private static NodeCall withoutPast(NodeCall call) {
-    return OwnCall.of(
+    return InternalCall.of(
         call, (result, receipt) -> call.answer(result, receipt == null ? null : eventual(receipt)));
   }
 
@@ -214,7 +214,7 @@ record SessionPastReads(
         call.request().operation() instanceof Operation.Put
             ? call.request().late(1, waitedNanos)
             : call.request().late(waitedNanos);
-    return new OwnCall(late, call.deadlineNanos(), call::answer);
+    return new InternalCall(late, call.deadlineNanos(), call::answer);
   }
 
   private final class Read implements PartitionPolls.Poll {

@@ -19,8 +19,8 @@ import dev.gamut.model.SessionNeed;
 import dev.gamut.model.internal.Marker;
 import dev.gamut.model.internal.SessionGaps;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
+import dev.gamut.node.strategy.replica.InternalCall;
 import dev.gamut.node.strategy.replica.NodeCall;
-import dev.gamut.node.strategy.replica.OwnCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.replication.leaderless.Leaderless;
 import dev.gamut.wire.Operation;
@@ -167,7 +167,7 @@ record SessionRequests(
   }
 
   private static NodeCall withReceipt(NodeCall call, UnaryOperator<Receipt> change) {
-    return OwnCall.of(
+    return InternalCall.of(
         call,
         (result, receipt) -> call.answer(result, receipt == null ? null : change.apply(receipt)));
   }

@@ -14,8 +14,8 @@ import dev.gamut.model.lock.Claim;
 import dev.gamut.model.lock.ClaimId;
 import dev.gamut.model.lock.LockAnswer;
 import dev.gamut.model.lock.LockRequest;
+import dev.gamut.node.strategy.replica.InternalCall;
 import dev.gamut.node.strategy.replica.NodeCall;
-import dev.gamut.node.strategy.replica.OwnCall;
 import dev.gamut.node.strategy.replica.Refusals;
 import dev.gamut.node.strategy.replica.Replica;
 import dev.gamut.node.strategy.replica.ReplicaHost;
@@ -122,7 +122,8 @@ public final class LockReplica extends WrappedReplica {
       afterConfirmation(call, () -> acquire(call, claim));
     } else {
       log.handle(
-          OwnCall.of(call, (result, _) -> call.answer(views.explain(result, claim, now()), null)));
+          InternalCall.of(
+              call, (result, _) -> call.answer(views.explain(result, claim, now()), null)));
     }
   }
 
@@ -146,7 +147,7 @@ public final class LockReplica extends WrappedReplica {
     long requestTerm = term;
     Operation read = new Operation.Get(Bytes.EMPTY);
     log.handle(
-        OwnCall.instead(
+        InternalCall.instead(
             call,
             read,
             (result, _) -> {
@@ -223,7 +224,7 @@ public final class LockReplica extends WrappedReplica {
   }
 
   private void logLease(LockRequest.NoteLease update, Consumer<Result> done) {
-    log.handle(OwnCall.of(host, log.descriptor(), new Operation.OfLocks(update), done));
+    log.handle(InternalCall.of(host, log.descriptor(), new Operation.OfLocks(update), done));
   }
 
   /// Handles claims whose changes have been written to the store.
@@ -264,7 +265,7 @@ public final class LockReplica extends WrappedReplica {
     long requestTerm = term;
     Operation read = new Operation.Get(Bytes.EMPTY);
     log.handle(
-        OwnCall.of(
+        InternalCall.of(
             host,
             log.descriptor(),
             read,

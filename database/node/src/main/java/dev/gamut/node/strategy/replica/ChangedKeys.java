@@ -161,7 +161,8 @@ public final class ChangedKeys {
   private void read(PartitionPosition after, int countMax, int sizeMax, Consumer<Result> callback) {
     int count = Math.min(countMax, Limits.PAGE_COUNT_MAX);
     records.accept(
-        feed.after(after, count, feed.recordsValues() ? sizeMax : KEY_RECORDS_BYTES_MAX.cap(sizeMax)),
+        feed.after(
+            after, count, feed.recordsValues() ? sizeMax : KEY_RECORDS_BYTES_MAX.cap(sizeMax)),
         page -> {
           boolean isTrimmed = after.index() < from.getAsLong();
           callback.accept(

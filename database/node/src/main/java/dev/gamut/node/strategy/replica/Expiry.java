@@ -105,7 +105,7 @@ public final class Expiry {
       probe.steps().expiring(descriptor.id(), encodedKey, expired.single().version());
     }
     writes.accept(
-        OwnCall.delete(
+        InternalCall.delete(
             host, descriptor, encodedKey, expired, result -> done.accept(refusal(result))));
   }
 

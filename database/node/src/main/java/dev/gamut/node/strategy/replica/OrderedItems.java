@@ -104,7 +104,7 @@ public final class OrderedItems {
       @Override
       public void keep(long millis, boolean isKeysOnly, Runnable done) {
         Operation keep = new Operation.KeepChanges(millis, isKeysOnly);
-        writes.accept(OwnCall.of(host, descriptor, keep, _ -> done.run()));
+        writes.accept(InternalCall.of(host, descriptor, keep, _ -> done.run()));
       }
     };
   }

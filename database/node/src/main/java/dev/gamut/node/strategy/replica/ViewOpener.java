@@ -136,7 +136,7 @@ public final class ViewOpener {
           }
         };
     log.accept(
-        OwnCall.of(
+        InternalCall.of(
             host,
             partition,
             new Operation.SnapshotOperation(id, SnapshotStep.OPEN, List.of()),

@@ -15,8 +15,8 @@ import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.TableSpec;
 import dev.gamut.node.statemachine.SingleLeaderStateMachine;
+import dev.gamut.node.strategy.replica.InternalCall;
 import dev.gamut.node.strategy.replica.NodeCall;
-import dev.gamut.node.strategy.replica.OwnCall;
 import dev.gamut.node.strategy.replica.Replica;
 import dev.gamut.node.strategy.replica.ReplicaEvent;
 import dev.gamut.node.strategy.replica.ReplicaHost;
@@ -77,7 +77,7 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
 
   private final UnappliedWrites unapplied;
 
-  private ReachedReplicas reached;
+  private ReachableReplicas reached;
 
   /// Unanswered requests that lock keys. A write behind one of them may be rejected.
   private int locking;
@@ -111,7 +111,8 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
     this.acknowledgement = machine.acknowledgement();
     this.copies = copies();
     this.unapplied = new UnappliedWrites(machine);
-    this.reached = new ReachedReplicas(host, log.descriptor().id(), view, acknowledgement, copies);
+    this.reached =
+        new ReachableReplicas(host, log.descriptor().id(), view, acknowledgement, copies);
     machine.onWritten(this::written);
     machine.onLost(this::lost);
   }
@@ -151,7 +152,7 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
 
   private void updateRequiredCopies() {
     copies = copies();
-    reached = new ReachedReplicas(host, descriptor().id(), view, acknowledgement, copies);
+    reached = new ReachableReplicas(host, descriptor().id(), view, acknowledgement, copies);
     releaseAcknowledged();
   }
 
@@ -219,7 +220,7 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
 
   private NodeCall countLocking(NodeCall call) {
     locking++;
-    return OwnCall.of(
+    return InternalCall.of(
         call,
         (result, receipt) -> {
           locking--;

@@ -6,7 +6,7 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.io.Loop;
 import dev.gamut.model.TransactionTables;
 import dev.gamut.model.internal.PauseLimit;
-import dev.gamut.node.apply.JudgedStep;
+import dev.gamut.node.apply.EvaluatedStep;
 import dev.gamut.node.statemachine.CommitRecord;
 import dev.gamut.node.statemachine.Prepared;
 import dev.gamut.node.statemachine.Transactions;
@@ -163,7 +163,7 @@ final class DecisionHold implements ViewOpener.SnapshotBarrier {
 
   /// A batch of an `async` or `local` table writes only its home, so no view can have a part of it.
   private boolean mayWriteOutsideHome(Prepared prepared) {
-    return prepared.steps().stream().anyMatch(JudgedStep::isWritten)
+    return prepared.steps().stream().anyMatch(EvaluatedStep::isWritten)
         || host.catalog().tables().values().stream()
             .filter(table -> TransactionTables.fault(table.spec()) != null)
             .flatMap(table -> table.partitions().stream())

@@ -4,8 +4,8 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Priority;
+import dev.gamut.node.strategy.replica.InternalCall;
 import dev.gamut.node.strategy.replica.NodeCall;
-import dev.gamut.node.strategy.replica.OwnCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.Operation;
@@ -74,7 +74,7 @@ final class LeaderLog {
       return;
     }
     log.accept(
-        OwnCall.of(
+        InternalCall.of(
             call,
             (result, receipt) -> {
               inFlight.remove(entry);
@@ -88,7 +88,7 @@ final class LeaderLog {
         Envelope.own(
             Priority.CONTROL, TIMEOUT_NANOS, descriptor.id(), descriptor.epoch(), operation, false);
     submitEnding(
-        new OwnCall(
+        new InternalCall(
             new Request(envelope, new Operation.OfTransaction(request)),
             host.monotonicNanos() + TIMEOUT_NANOS,
             (result, _) -> done.accept(result)));

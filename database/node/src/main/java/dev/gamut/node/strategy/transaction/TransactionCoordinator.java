@@ -16,9 +16,9 @@ import dev.gamut.node.statemachine.CommitRecord;
 import dev.gamut.node.statemachine.Prepared;
 import dev.gamut.node.statemachine.TransactionLocks;
 import dev.gamut.node.statemachine.Transactions;
+import dev.gamut.node.strategy.replica.InternalCall;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.OtherPartitions;
-import dev.gamut.node.strategy.replica.OwnCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.wire.LongLock;
 import dev.gamut.wire.Operation;
@@ -54,7 +54,7 @@ import org.jspecify.annotations.Nullable;
 /// so a leader may fail at any step, and the next one finishes the decided transactions.
 ///
 /// The leader of a participant resolves locks that remain too long by asking the home, which aborts
-/// a transaction that it does not know ([LeftLocks]).
+/// a transaction that it does not know ([OrphanedLocks]).
 public final class TransactionCoordinator {
   private static final RarePath EARLY_RESEND = new RarePath("transaction.finish-resent");
   private static final Limit CHECK_INTERVAL_NANOS =
@@ -88,7 +88,7 @@ public final class TransactionCoordinator {
   final Transactions state;
   final LockQueue queue;
   final LeaderLog log;
-  private final LeftLocks orphanedLocks;
+  private final OrphanedLocks orphanedLocks;
   final DecisionHold hold;
   final ContendedKeys contended = new ContendedKeys();
 
@@ -134,7 +134,7 @@ public final class TransactionCoordinator {
     this.state = state;
     this.queue = queue;
     this.log = new LeaderLog(host, descriptor, leadingTerm, log);
-    this.orphanedLocks = new LeftLocks(others, state, this.log);
+    this.orphanedLocks = new OrphanedLocks(others, state, this.log);
     this.hold = new DecisionHold(host, state, this::unfinished);
   }
 
@@ -175,7 +175,7 @@ public final class TransactionCoordinator {
       case TransactionRequest.Close _ when state.isClosed() -> call.answer(closed(), null);
       case TransactionRequest.Close _ ->
           log.submitEnding(
-              OwnCall.of(
+              InternalCall.of(
                   call,
                   (result, _) ->
                       call.answer(result instanceof Result.Missing ? closed() : result, null)));
@@ -251,7 +251,7 @@ public final class TransactionCoordinator {
   /// only if it was decided for this exact [TransactionId], and not merely under its operation ID.
   private void resolve(NodeCall call, TransactionId id) {
     log.submitEnding(
-        OwnCall.of(
+        InternalCall.of(
             call,
             (result, receipt) -> {
               boolean isCommit = result instanceof Result.Written(Outcome o) && o.written() != null;
@@ -268,7 +268,7 @@ public final class TransactionCoordinator {
     }
     queue.ending(id);
     log.submitEnding(
-        OwnCall.of(
+        InternalCall.of(
             call,
             (result, receipt) -> {
               queue.ended(id);

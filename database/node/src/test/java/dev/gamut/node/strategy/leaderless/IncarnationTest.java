@@ -14,7 +14,7 @@ import dev.gamut.model.Value;
 import dev.gamut.model.internal.Origins;
 import dev.gamut.node.Requests;
 import dev.gamut.node.strategy.leaderless.state.ReplicaIdentity.ReplicaMarker;
-import dev.gamut.node.strategy.replica.OwnCall;
+import dev.gamut.node.strategy.replica.InternalCall;
 import dev.gamut.wire.Operation;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
@@ -38,7 +38,7 @@ final class IncarnationTest {
     Bytes key = Key.of("k" + keys++).encodedKey(PartitionBy.RANGE);
     Operation put = new Operation.Put(key, new Condition.Always(), Value.text("v"));
     home.replica()
-        .handle(new OwnCall(Requests.to(LoneHome.ID).asks(put), Long.MAX_VALUE, (_, _) -> {}));
+        .handle(new InternalCall(Requests.to(LoneHome.ID).asks(put), Long.MAX_VALUE, (_, _) -> {}));
     home.pass();
     Frontier added = home.machine.seen().minus(before);
     assertEquals(1, added.dotCount());

@@ -6,7 +6,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.HybridTime;
 import dev.gamut.model.WriteName;
 import dev.gamut.node.statemachine.AppliedPosition;
-import dev.gamut.node.strategy.replica.OwnCall;
+import dev.gamut.node.strategy.replica.InternalCall;
 import dev.gamut.node.strategy.replica.Replica;
 import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.Operation;
@@ -40,9 +40,9 @@ final class LeaderlessLogTest {
     Operation lock =
         new Operation.MigrationOperation(new MigrationRequest.LockAll(1, 1_000, WriteName.NONE));
     Replica replica = home.replica();
-    replica.handle(OwnCall.of(home.host, replica.descriptor(), lock, results::add));
+    replica.handle(InternalCall.of(home.host, replica.descriptor(), lock, results::add));
     home.pass();
-    replica.handle(OwnCall.of(home.host, replica.descriptor(), lock, results::add));
+    replica.handle(InternalCall.of(home.host, replica.descriptor(), lock, results::add));
     assertEquals(1, results.size());
 
     replica.close();

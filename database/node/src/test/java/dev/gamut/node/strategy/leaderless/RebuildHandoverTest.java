@@ -13,7 +13,7 @@ import dev.gamut.model.PartitionPosition;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.node.Requests;
-import dev.gamut.node.strategy.replica.OwnCall;
+import dev.gamut.node.strategy.replica.InternalCall;
 import dev.gamut.wire.Operation;
 import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,7 +28,8 @@ final class RebuildHandoverTest {
   private void execute(Operation operation) {
     home.replica()
         .handle(
-            new OwnCall(Requests.to(LoneHome.ID).asks(operation), Long.MAX_VALUE, (_, _) -> {}));
+            new InternalCall(
+                Requests.to(LoneHome.ID).asks(operation), Long.MAX_VALUE, (_, _) -> {}));
     home.pass();
     home.pass();
   }

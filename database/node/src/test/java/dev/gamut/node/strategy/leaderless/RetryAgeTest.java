@@ -26,8 +26,8 @@ import dev.gamut.model.TableCopy;
 import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
 import dev.gamut.node.Requests;
+import dev.gamut.node.strategy.replica.InternalCall;
 import dev.gamut.node.strategy.replica.NodeCall;
-import dev.gamut.node.strategy.replica.OwnCall;
 import dev.gamut.replication.leaderless.message.LeaderlessCodec;
 import dev.gamut.replication.leaderless.message.LeaderlessMessage.ItemRequest;
 import dev.gamut.replication.leaderless.message.LeaderlessMessage.ItemResponse;
@@ -84,7 +84,7 @@ final class RetryAgeTest {
 
   private NodeCall call(Request request) {
     long deadline = home.host.monotonicNanos() + request.envelope().remainingNanos();
-    return new OwnCall(request, deadline, (result, _) -> answers.add(result));
+    return new InternalCall(request, deadline, (result, _) -> answers.add(result));
   }
 
   private void pass(int tenths) {
@@ -154,7 +154,7 @@ final class RetryAgeTest {
   void aWriteThatACutoverHasDelayedIsReturnedToItsClient() {
     Operation lock =
         new Operation.MigrationOperation(new MigrationRequest.LockAll(1, 2_048, WriteName.NONE));
-    home.replica().handle(OwnCall.of(home.host, home.replica().descriptor(), lock, _ -> {}));
+    home.replica().handle(InternalCall.of(home.host, home.replica().descriptor(), lock, _ -> {}));
     home.replica().handle(call(put(0)));
     pass(2);
     assertEquals(List.of(), answers);

@@ -17,7 +17,7 @@ import dev.gamut.model.lock.LockAnswer;
 import dev.gamut.model.lock.LockRequest;
 import dev.gamut.model.lock.LockView;
 import dev.gamut.node.strategy.LoneReplicaHost;
-import dev.gamut.node.strategy.replica.OwnCall;
+import dev.gamut.node.strategy.replica.InternalCall;
 import dev.gamut.storage.MemoryStore;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
@@ -59,7 +59,7 @@ final class LockReplicaTest {
 
   private List<Result> ask(LockRequest request) {
     List<Result> answers = new ArrayList<>();
-    replica.handle(OwnCall.of(host, DESCRIPTOR, new Operation.OfLocks(request), answers::add));
+    replica.handle(InternalCall.of(host, DESCRIPTOR, new Operation.OfLocks(request), answers::add));
     return answers;
   }
 
@@ -220,7 +220,7 @@ final class LockReplicaTest {
     term = 0;
     replica.runMaintenance();
     Operation release = new Operation.OfLocks(new LockRequest.Release(HOLDER));
-    log.handle(OwnCall.of(host, DESCRIPTOR, release, _ -> {}));
+    log.handle(InternalCall.of(host, DESCRIPTOR, release, _ -> {}));
     log.applyAll();
     term = 3;
     assertOnlyLaterAttemptsCreateTheClaim();
@@ -237,9 +237,10 @@ final class LockReplicaTest {
 
   private List<Result> acquireAfterTransit(long nanos) {
     List<Result> answers = new ArrayList<>();
-    OwnCall sent = OwnCall.of(host, DESCRIPTOR, new Operation.OfLocks(acquire(1)), answers::add);
+    InternalCall sent =
+        InternalCall.of(host, DESCRIPTOR, new Operation.OfLocks(acquire(1)), answers::add);
     replica.handle(
-        new OwnCall(sent.request().late(nanos), sent.deadlineNanos() - nanos, sent.done()));
+        new InternalCall(sent.request().late(nanos), sent.deadlineNanos() - nanos, sent.done()));
     log.applyAll();
     return answers;
   }

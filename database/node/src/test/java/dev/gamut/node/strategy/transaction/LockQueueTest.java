@@ -18,7 +18,7 @@ import dev.gamut.node.statemachine.LocalIndexes;
 import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.node.statemachine.TableStateMachine;
 import dev.gamut.node.statemachine.TransactionLocks;
-import dev.gamut.node.strategy.replica.OwnCall;
+import dev.gamut.node.strategy.replica.InternalCall;
 import dev.gamut.storage.MemoryStore;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.Operation;
@@ -67,8 +67,8 @@ final class LockQueueTest {
   }
 
   private void put(String name, Bytes key) {
-    OwnCall put =
-        new OwnCall(
+    InternalCall put =
+        new InternalCall(
             Requests.to(DESCRIPTOR.id()).asks(Requests.put(key, "other")),
             1_000,
             (result, _) ->

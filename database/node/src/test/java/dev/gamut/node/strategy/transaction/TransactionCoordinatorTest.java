@@ -430,7 +430,8 @@ final class TransactionCoordinatorTest {
     send(new TransactionRequest.Prepare(OTHER, 77, List.of(step(1, HOME.table())), sent, 0));
     apply(1, false);
     loop.pass(1_000_000);
-    LeftLocks locks = new LeftLocks(new Participants(), machine.transactions(), coordinator.log);
+    OrphanedLocks locks =
+        new OrphanedLocks(new Participants(), machine.transactions(), coordinator.log);
     locks.resolveOverdue(0);
     locks.resolveOverdue(1_000_000_000);
     return asked.getLast();

@@ -20,12 +20,12 @@ final class ItemStore {
   private final Store store;
   private final TableId table;
   private final ItemWriter items;
-  private final FutureStamps stamps;
+  private final FutureTimestamps stamps;
 
   /// Items changed by records whose batch is not in the store yet.
   private Map<Bytes, Item> unwritten = new HashMap<>();
 
-  ItemStore(Store store, TableId table, ItemWriter items, FutureStamps stamps) {
+  ItemStore(Store store, TableId table, ItemWriter items, FutureTimestamps stamps) {
     this.stamps = stamps;
     this.items = items;
     this.store = store;

@@ -51,13 +51,13 @@ public final class LeaderlessStateMachine implements StateMachine {
   private final Bytes seenKey;
   private final Bytes syncKey;
   private final ItemStore itemStore;
-  private final FutureStamps stamps;
+  private final FutureTimestamps stamps;
   private final LocalIndexes indexes;
   private final DotLog dotLog = new DotLog();
   private final Acceptor acceptor;
   private final ChangeFeed feed;
-  private final ShownChanges changes;
-  private final RefusedDots refused;
+  private final ChangeFeedWriter changes;
+  private final RejectedDots refused;
   private final ClientSequences sequences;
   private final ProposedDots proposedDots;
   private final ConflictLedger ledger;
@@ -105,15 +105,15 @@ public final class LeaderlessStateMachine implements StateMachine {
     this.syncKey = StoreKeys.state(descriptor, SYNC);
     this.migration = new MigrationWatch(store, descriptor);
     ItemWriter writer = new ItemWriter(descriptor.table(), indexes, null, migration);
-    this.stamps = new FutureStamps(rules.conflict());
+    this.stamps = new FutureTimestamps(rules.conflict());
     this.itemStore = new ItemStore(store, descriptor.table(), writer, stamps);
     this.acceptor = new Acceptor(store, descriptor);
-    this.refused = new RefusedDots(store, descriptor);
+    this.refused = new RejectedDots(store, descriptor);
     this.sequences = new ClientSequences(store, descriptor);
     this.proposedDots = new ProposedDots(store, descriptor, descriptor.originOf(self));
     this.ledger = ledger;
     this.feed = feed;
-    this.changes = new ShownChanges(feed, rules, table);
+    this.changes = new ChangeFeedWriter(feed, rules, table);
     this.records = new LogRecordCache(descriptor.id());
     this.migrationRecords =
         new MigrationRecords(store, descriptor, itemStore, tree, changes, migration);
@@ -355,11 +355,11 @@ public final class LeaderlessStateMachine implements StateMachine {
     return !refused.contains(write.dot()) && !stamps.mayBeRaised(write.version());
   }
 
-  public FutureStamps stamps() {
+  public FutureTimestamps stamps() {
     return stamps;
   }
 
-  public RefusedDots refused() {
+  public RejectedDots refused() {
     return refused;
   }
 
@@ -378,7 +378,7 @@ public final class LeaderlessStateMachine implements StateMachine {
     return hasStoredMarkers;
   }
 
-  public ShownChanges shownChanges() {
+  public ChangeFeedWriter shownChanges() {
     return changes;
   }
 

@@ -50,7 +50,7 @@ public final class MigrationRecords {
   private final PartitionDescriptor descriptor;
   private final ItemStore itemStore;
   private final MerkleTree tree;
-  private final ShownChanges changes;
+  private final ChangeFeedWriter changes;
   private final MigrationMarks marks;
   private final MigrationWatch watch;
   private final Fences fences;
@@ -63,7 +63,7 @@ public final class MigrationRecords {
       PartitionDescriptor descriptor,
       ItemStore itemStore,
       MerkleTree tree,
-      ShownChanges changes,
+      ChangeFeedWriter changes,
       MigrationWatch watch) {
     this.watch = watch;
     this.changes = changes;

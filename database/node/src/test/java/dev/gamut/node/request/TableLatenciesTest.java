@@ -31,16 +31,16 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-final class TableTimesTest {
+final class TableLatenciesTest {
   private static final long MILLI = 1_000_000;
   private static final long MINUTE = 60_000 * MILLI;
 
   private static final SlowDetails DETAILS =
       new SlowDetails(Level.parse("linearizable<50ms | eventual"), null, Wait.REPLICAS, 9_000);
 
-  private final TableTimes times = new TableTimes();
+  private final TableLatencies times = new TableLatencies();
 
-  TableTimesTest() {
+  TableLatenciesTest() {
     times.setTables(specs(IntStream.rangeClosed(1, 60).mapToObj(TableId::new).toList()));
   }
 
@@ -56,7 +56,7 @@ final class TableTimesTest {
             Envelope.own(Priority.INTERACTIVE, 1, new PartitionId(table), 1),
             new Operation.Get(Bytes.utf8(key)));
     times.answered(new TableId(table), request, millis * MILLI);
-    if (millis * MILLI >= TableTimes.SLOW_NANOS_MIN) {
+    if (millis * MILLI >= TableLatencies.SLOW_NANOS_MIN) {
       long begunNanos = nowNanos - millis * MILLI;
       times.slow(new TableId(table), request, DETAILS, begunNanos, nowNanos);
     }
@@ -67,7 +67,7 @@ final class TableTimesTest {
     for (int i = 1; i <= 30; i++) {
       get(1, "k" + i, i, 0);
     }
-    List<TableTimes.Slow> slowest = times.slowest();
+    List<TableLatencies.Slow> slowest = times.slowest();
     assertEquals(10, slowest.size());
     SlowRequest first = slowest.getFirst().request();
     assertEquals(new SlowRequest(OperationKind.GET, new PartitionId(1), Bytes.utf8("k30")), first);
@@ -97,7 +97,7 @@ final class TableTimesTest {
     assertEquals(
         List.of(39 * MILLI, 15 * MILLI),
         times.slowest().stream()
-            .map(TableTimes.Slow::nanos)
+            .map(TableLatencies.Slow::nanos)
             .filter(nanos -> nanos < 3_000 * MILLI)
             .toList());
   }
@@ -130,7 +130,7 @@ final class TableTimesTest {
       get(i, "k", 1, 0);
     }
     assertEquals(51, times.byTable().size());
-    assertEquals(10, requireNonNull(times.byTable().get(TableTimes.OTHERS)).total());
+    assertEquals(10, requireNonNull(times.byTable().get(TableLatencies.OTHERS)).total());
   }
 
   @Test
@@ -146,6 +146,6 @@ final class TableTimesTest {
     get(3, "k", 1, 0);
     assertEquals(1, requireNonNull(times.byTable().get(new TableId(51))).total());
     assertEquals(2, requireNonNull(times.byTable().get(new TableId(3))).total());
-    assertEquals(1, requireNonNull(times.byTable().get(TableTimes.OTHERS)).total());
+    assertEquals(1, requireNonNull(times.byTable().get(TableLatencies.OTHERS)).total());
   }
 }

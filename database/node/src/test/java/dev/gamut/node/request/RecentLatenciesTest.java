@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
-final class RecentTimesTest {
+final class RecentLatenciesTest {
   private static final long MICRO = 1_000;
 
   private static void assertNear(long micros, long told) {
@@ -17,7 +17,7 @@ final class RecentTimesTest {
   @Test
   void percentilesAreRightWithinAnEighth() {
     for (long micros = 10; micros < 30_000_000; micros += 1 + micros / 50) {
-      RecentTimes times = new RecentTimes();
+      RecentLatencies times = new RecentLatencies();
       times.add(micros * MICRO);
       assertNear(micros, times.percentileMicros(50));
     }
@@ -25,7 +25,7 @@ final class RecentTimesTest {
 
   @Test
   void aPercentileIsTheTimeOfThatManyOfAHundred() {
-    RecentTimes times = new RecentTimes();
+    RecentLatencies times = new RecentLatencies();
     for (int i = 0; i < 98; i++) {
       times.add(100 * MICRO);
     }
@@ -38,7 +38,7 @@ final class RecentTimesTest {
 
   @Test
   void whatLiesOutsideCountsAsTheShortestOrTheLongest() {
-    RecentTimes times = new RecentTimes();
+    RecentLatencies times = new RecentLatencies();
     times.add(0);
     times.add(Long.MAX_VALUE);
     assertEquals(9, times.percentileMicros(50));
@@ -47,11 +47,11 @@ final class RecentTimesTest {
 
   @Test
   void twoAreAddedUpAndNothingIsZero() {
-    RecentTimes times = new RecentTimes();
+    RecentLatencies times = new RecentLatencies();
     assertEquals(0, times.percentileMicros(99));
-    assertNull(RecentTimes.sum(null, null));
+    assertNull(RecentLatencies.sum(null, null));
     times.add(1_000 * MICRO);
-    RecentTimes twice = requireNonNull(RecentTimes.sum(times, times));
+    RecentLatencies twice = requireNonNull(RecentLatencies.sum(times, times));
     assertEquals(times.percentileMicros(50), twice.percentileMicros(99));
   }
 }

@@ -14,22 +14,22 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("randomized")
-final class JudgedStepTest {
+final class EvaluatedStepTest {
   private static final Bytes KEY = Bytes.utf8("k");
 
-  private static JudgedStep sample(RandomSource entropy) {
+  private static EvaluatedStep sample(RandomSource entropy) {
     Value value = Value.text("x".repeat(entropy.below(5)));
     boolean isWritten = entropy.chance(0.7);
-    return new JudgedStep(
+    return new EvaluatedStep(
         KEY,
         isWritten,
         isWritten && entropy.chance(0.7) ? value.withTtl(entropy.below(3)) : null,
-        entropy.chance(0.3) ? entropy.below(1_000_000) : JudgedStep.NO_EXPIRY);
+        entropy.chance(0.3) ? entropy.below(1_000_000) : EvaluatedStep.NO_EXPIRY);
   }
 
   @Test
   void whatWasWrittenIsReadAgain() {
-    new CodecCheck<>(JudgedStepTest::sample, JudgedStep::writeTo, JudgedStep::read).run(1);
+    new CodecCheck<>(EvaluatedStepTest::sample, EvaluatedStep::writeTo, EvaluatedStep::read).run(1);
   }
 
   @Test
@@ -38,13 +38,13 @@ final class JudgedStepTest {
     Version version = new Version(HybridTime.ofMillis(70), new Dot(1, 1));
     assertEquals(
         Item.of(version, value.withTtl(30)),
-        new JudgedStep(KEY, true, value.withTtl(90), 100).item(version));
+        new EvaluatedStep(KEY, true, value.withTtl(90), 100).item(version));
     assertEquals(
         Item.of(version, value.withTtl(90)),
-        new JudgedStep(KEY, true, value.withTtl(90), JudgedStep.NO_EXPIRY).item(version));
+        new EvaluatedStep(KEY, true, value.withTtl(90), EvaluatedStep.NO_EXPIRY).item(version));
     assertEquals(
         Item.of(version, value.withTtl(1)),
-        new JudgedStep(KEY, true, value, 60).item(version),
+        new EvaluatedStep(KEY, true, value, 60).item(version),
         "its time was up while it was locked");
   }
 }

@@ -21,7 +21,7 @@ import java.util.TreeMap;
 /// Resolves orphaned locks on a participant's leader by querying the transaction's coordinator
 /// (home). A coordinator that does not know the transaction aborts it, so locks remain only while
 /// the coordinator has no leader.
-final class LeftLocks {
+final class OrphanedLocks {
   /// How long a transaction may stay prepared before its coordinator is queried.
   private static final Limit RESOLVE_AFTER_NANOS =
       new Limit("transaction.resolve-delay", ofMillis(300), ofMillis(1), ofMillis(200));
@@ -33,7 +33,7 @@ final class LeftLocks {
   /// When this leader first saw each prepared transaction, or last queried its coordinator.
   private final TreeMap<TransactionId, Long> seenNanos = new TreeMap<>();
 
-  LeftLocks(OtherPartitions others, Transactions state, LeaderLog log) {
+  OrphanedLocks(OtherPartitions others, Transactions state, LeaderLog log) {
     this.others = others;
     this.state = state;
     this.log = log;

@@ -15,13 +15,13 @@ import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 
 /// The format of a replica's state record `seen`.
-final class FutureStampsTest {
+final class FutureTimestampsTest {
   private static final Frontier SEEN = Frontier.ofRange(2, 1, 5);
   private static final Bytes GOLDEN =
       Bytes.wrap(HexFormat.of().parseHex("0102010004" + "0403000000000000" + "0201000000000000"));
   private static final Bytes RELEASED = GOLDEN.slice(0, GOLDEN.length() - 2 * Long.BYTES);
 
-  private final FutureStamps stamps = new FutureStamps(ConflictPolicy.LAST_WRITER_WINS);
+  private final FutureTimestamps stamps = new FutureTimestamps(ConflictPolicy.LAST_WRITER_WINS);
 
   @Test
   void theTimestampsFollowTheFrontierUntilTheLogReachesThem() {

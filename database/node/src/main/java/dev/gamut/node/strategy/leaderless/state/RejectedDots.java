@@ -14,7 +14,7 @@ import dev.gamut.storage.Store;
 /// Tracks the recent dots of this replica whose writes were rejected because their key had too many
 /// siblings. These dots are in the frontier, although their writes were neither stored nor
 /// superseded. They are saved in the same batch as the items.
-public final class RefusedDots {
+public final class RejectedDots {
   /// The number of latest sequence numbers for which rejections are retained.
   public static final Limit RETAINED = new Limit("leaderless.refused-dots", 1_024, 4, 32);
 
@@ -23,7 +23,7 @@ public final class RefusedDots {
   private Frontier dots = Frontier.EMPTY;
   private boolean changed;
 
-  RefusedDots(Store store, PartitionDescriptor descriptor) {
+  RejectedDots(Store store, PartitionDescriptor descriptor) {
     this.store = store;
     this.key = StoreKeys.state(descriptor, "refused");
   }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// @param fatal stops the node when it cannot continue
 /// @param freeDiskBytes the free space on the data disk; negative if unknown
 /// @param probe observes the replicas; null in a server
-public record NodeWorld(
+public record NodeEnvironment(
     List<Loop> loops,
     Clock clock,
     Network network,
@@ -37,15 +37,15 @@ public record NodeWorld(
     Consumer<Throwable> fatal,
     LongSupplier freeDiskBytes,
     @Nullable ReplicaObserver probe) {
-  public NodeWorld {
+  public NodeEnvironment {
     loops = List.copyOf(loops);
     stores = List.copyOf(stores);
     Invariant.require(loops.size() == stores.size(), "%d loops", loops.size());
   }
 
   /// Returns a copy that sends frames through another network.
-  public NodeWorld with(Network other) {
-    return new NodeWorld(
+  public NodeEnvironment with(Network other) {
+    return new NodeEnvironment(
         loops,
         clock,
         other,

@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-final class ByPartitionTest {
+final class PartitionMapTest {
   @Test
   void whatIsThereIsFoundAndWalkedInOrder() {
     RandomSource entropy = RandomSource.seeded(7);
-    ByPartition<String> table = new ByPartition<>();
+    PartitionMap<String> table = new PartitionMap<>();
     Map<PartitionId, String> expected = new TreeMap<>();
     for (int i = 0; i < 3_000; i++) {
       PartitionId partition = new PartitionId(entropy.below(entropy.chance(0.5) ? 40 : 4_000));

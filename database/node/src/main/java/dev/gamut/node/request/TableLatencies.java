@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Records the request latencies of each table, and the slowest requests of the last ten minutes.
 /// Confined to one event loop.
-public final class TableTimes {
+public final class TableLatencies {
   /// Further tables share [#OTHERS], because each histogram appears in every scrape.
   private static final Limit TABLES_MAX = new Limit("request.timed-tables", 50, 0, 2);
 
@@ -183,7 +183,7 @@ public final class TableTimes {
     byTableId.clear();
   }
 
-  void add(TableTimes other) {
+  void add(TableLatencies other) {
     other.times.forEach(
         (table, more) -> times.computeIfAbsent(table, _ -> new DurationHistogram()).add(more));
     slowest.addAll(other.slowest);

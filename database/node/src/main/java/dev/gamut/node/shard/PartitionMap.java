@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A map from partition ids to values that iterates in id order. A lookup is a single array access,
 /// because every message looks up its replica, usually in cold memory.
-public final class ByPartition<T> {
+public final class PartitionMap<T> {
   private final TreeMap<PartitionId, T> all = new TreeMap<>();
 
   /// The values, indexed by partition id. The catalog assigns ids consecutively.

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Each power of two is divided into four buckets, so the highest three bits of a duration select
 /// its bucket.
-final class RecentTimes {
+final class RecentLatencies {
   /// Durations are clamped to the range from 8 µs to 34 s.
   private static final int POWER_MIN = 13;
 
@@ -24,17 +24,18 @@ final class RecentTimes {
   }
 
   /// Returns the sum of two histograms, or null if both are null.
-  static @Nullable RecentTimes sum(@Nullable RecentTimes one, @Nullable RecentTimes other) {
+  static @Nullable RecentLatencies sum(
+      @Nullable RecentLatencies one, @Nullable RecentLatencies other) {
     if (one == null && other == null) {
       return null;
     }
-    RecentTimes sum = new RecentTimes();
+    RecentLatencies sum = new RecentLatencies();
     sum.add(one);
     sum.add(other);
     return sum;
   }
 
-  private void add(@Nullable RecentTimes other) {
+  private void add(@Nullable RecentLatencies other) {
     for (int i = 0; i < counts.length && other != null; i++) {
       counts[i] += other.counts[i];
     }

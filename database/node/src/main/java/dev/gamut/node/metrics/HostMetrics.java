@@ -3,7 +3,7 @@ package dev.gamut.node.metrics;
 import java.util.Map;
 
 /// Supplies status figures about work that runs outside the node's event loops.
-public interface HostFigures {
+public interface HostMetrics {
   /// Returns the figures by name. Runs on an event loop, so it must not block.
   ///
   /// @param clockAheadMillis see [NodeMetrics#clockAheadMillis]

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 
 /// Tracks whether a leader can reach as many replicas as the table requires for an acknowledgment.
-final class ReachedReplicas {
+final class ReachableReplicas {
   /// A follower that has not responded for this long counts as unreachable.
   private static final long SILENCE_NANOS = 1_000_000_000L;
 
@@ -25,7 +25,7 @@ final class ReachedReplicas {
 
   private boolean hasTooFew;
 
-  ReachedReplicas(
+  ReachableReplicas(
       ReplicaHost host,
       PartitionId partition,
       SingleLeaderReplica.LogView view,

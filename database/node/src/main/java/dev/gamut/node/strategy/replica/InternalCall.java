@@ -17,45 +17,45 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A call that the node itself creates, for background work or as a step in serving a request.
-public record OwnCall(
+public record InternalCall(
     Request request, long deadlineNanos, BiConsumer<Result, @Nullable Receipt> done)
     implements NodeCall {
   private static final long TIMEOUT_NANOS = 5_000_000_000L;
 
-  public static OwnCall of(
+  public static InternalCall of(
       ReplicaHost host, PartitionDescriptor partition, Operation operation, Consumer<Result> done) {
     Envelope envelope =
         Envelope.own(Priority.BACKGROUND, TIMEOUT_NANOS, partition.id(), partition.epoch());
-    return new OwnCall(
+    return new InternalCall(
         new Request(envelope, operation),
         host.monotonicNanos() + TIMEOUT_NANOS,
         (result, _) -> done.accept(result));
   }
 
   /// Returns a call with the same request, whose response goes to `done`.
-  public static OwnCall of(NodeCall call, BiConsumer<Result, @Nullable Receipt> done) {
-    return new OwnCall(call.request(), call.deadlineNanos(), done);
+  public static InternalCall of(NodeCall call, BiConsumer<Result, @Nullable Receipt> done) {
+    return new InternalCall(call.request(), call.deadlineNanos(), done);
   }
 
   /// Returns a call for another operation, with the envelope and deadline of `call`.
-  public static OwnCall instead(
+  public static InternalCall instead(
       NodeCall call, Operation operation, BiConsumer<Result, @Nullable Receipt> done) {
-    return new OwnCall(
+    return new InternalCall(
         new Request(call.request().envelope(), operation), call.deadlineNanos(), done);
   }
 
   /// Returns a call for the same operation at another consistency level.
-  public static OwnCall at(
+  public static InternalCall at(
       Level level, boolean withReceipt, NodeCall call, BiConsumer<Result, @Nullable Receipt> done) {
     Request original = call.request();
-    return new OwnCall(
+    return new InternalCall(
         new Request(original.envelope().at(level, withReceipt), original.operation()),
         call.deadlineNanos(),
         done);
   }
 
   /// Returns a call that deletes an item, unless it has been overwritten.
-  static OwnCall delete(
+  static InternalCall delete(
       ReplicaHost host,
       PartitionDescriptor partition,
       Bytes encodedKey,

@@ -18,7 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// What a replica knows of the dots that came to nothing, also after a restart.
-final class RefusedDotsTest {
+final class RejectedDotsTest {
   private static final PartitionDescriptor DESCRIPTOR =
       new PartitionDescriptor(
           new PartitionId(7), new TableId(1), 1, 1, Bytes.EMPTY, null, List.of(new NodeId(1)));
@@ -26,8 +26,8 @@ final class RefusedDotsTest {
   private final MemoryStore store =
       new MemoryStore(new StepLoop(), MemoryStore.Options.of(MemoryStore.Flushing.WHEN_TOLD));
 
-  private RefusedDots loaded() {
-    RefusedDots dots = new RefusedDots(store, DESCRIPTOR);
+  private RejectedDots loaded() {
+    RejectedDots dots = new RejectedDots(store, DESCRIPTOR);
     List<Boolean> loaded = new ArrayList<>();
     dots.load(() -> loaded.add(true));
     assertEquals(List.of(true), loaded);
@@ -36,7 +36,7 @@ final class RefusedDotsTest {
 
   @Test
   void theyAreKnownAgainAsSoonAsTheirBatchIsInTheStore() {
-    RefusedDots dots = loaded();
+    RejectedDots dots = loaded();
     dots.add(new Dot(1, 5));
     assertFalse(loaded().contains(new Dot(1, 5)));
     Store.Batch batch = new Store.Batch();
@@ -48,12 +48,12 @@ final class RefusedDotsTest {
 
   @Test
   void theLatestAreKeptUpToTheBound() {
-    RefusedDots dots = loaded();
+    RejectedDots dots = loaded();
     dots.add(new Dot(1, 1));
-    dots.add(new Dot(1, RefusedDots.RETAINED.get()));
+    dots.add(new Dot(1, RejectedDots.RETAINED.get()));
     assertTrue(dots.contains(new Dot(1, 1)));
-    dots.add(new Dot(1, RefusedDots.RETAINED.get() + 1));
+    dots.add(new Dot(1, RejectedDots.RETAINED.get() + 1));
     assertFalse(dots.contains(new Dot(1, 1)));
-    assertTrue(dots.contains(new Dot(1, RefusedDots.RETAINED.get())));
+    assertTrue(dots.contains(new Dot(1, RejectedDots.RETAINED.get())));
   }
 }

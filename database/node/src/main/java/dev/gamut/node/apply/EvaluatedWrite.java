@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param isStored whether the key's stored item changes
 /// @param next the new item, or null if it is deleted
-public record JudgedWrite(Outcome outcome, boolean isStored, @Nullable Item next) {
+public record EvaluatedWrite(Outcome outcome, boolean isStored, @Nullable Item next) {
   /// Returns whether a write's result depends on the current item. If not, the item need not be
   /// read.
   public static boolean dependsOnItem(Operation.Write write) {
@@ -33,7 +33,7 @@ public record JudgedWrite(Outcome outcome, boolean isStored, @Nullable Item next
   /// @param readMillis an item that has expired by this time counts as absent
   /// @param version the version of the write
   /// @param comparesJson whether an expected document is compared as JSON, and not by its bytes
-  public static JudgedWrite of(
+  public static EvaluatedWrite of(
       Operation.Write write,
       @Nullable Item stored,
       long readMillis,
@@ -42,7 +42,7 @@ public record JudgedWrite(Outcome outcome, boolean isStored, @Nullable Item next
     Item current = stored == null || stored.deadlineMillis() <= readMillis ? null : stored;
     boolean isExpired = stored != null && current == null;
     if (!isSatisfied(write.condition().ofItem(), current, comparesJson)) {
-      return new JudgedWrite(new Outcome.Rejected(versionOf(current)), isExpired, null);
+      return new EvaluatedWrite(new Outcome.Rejected(versionOf(current)), isExpired, null);
     }
     return switch (write) {
       case Operation.Put put ->
@@ -52,17 +52,18 @@ public record JudgedWrite(Outcome outcome, boolean isStored, @Nullable Item next
         Item.Sibling before = current == null ? null : current.single();
         yield switch (update.change().apply(before, version.time().millis(), update.sizeMax())) {
           case DocumentChange.Changed(Value document, List<String> numbers) ->
-              new JudgedWrite(
+              new EvaluatedWrite(
                   new Outcome.Changed(version, numbers), true, Item.of(version, document));
           case DocumentChange.Impossible(String reason) ->
-              new JudgedWrite(new Outcome.Impossible(versionOf(current), reason), isExpired, null);
+              new EvaluatedWrite(
+                  new Outcome.Impossible(versionOf(current), reason), isExpired, null);
         };
       }
     };
   }
 
-  private static JudgedWrite applied(Version version, @Nullable Item next) {
-    return new JudgedWrite(new Outcome.Applied(version), true, next);
+  private static EvaluatedWrite applied(Version version, @Nullable Item next) {
+    return new EvaluatedWrite(new Outcome.Applied(version), true, next);
   }
 
   private static Version versionOf(@Nullable Item current) {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// @param endMillis the expiration time of an item that was read, that an update leaves to expire
 ///   as before, or that a put gives an absolute expiration time; [Long#MAX_VALUE] if the item does
 ///   not expire, or if its TTL counts from the time of the write
-public record JudgedStep(
+public record EvaluatedStep(
     Bytes encodedKey, boolean isWritten, @Nullable Value next, long endMillis) {
   /// The `endMillis` of an item without a fixed expiration time.
   public static final long NO_EXPIRY = Long.MAX_VALUE;
@@ -33,7 +33,7 @@ public record JudgedStep(
 
   /// @param current the key's item at the time of the log entry, or null
   /// @param next the key's new item, or null
-  static JudgedStep of(Step step, @Nullable Item current, @Nullable Item next) {
+  static EvaluatedStep of(Step step, @Nullable Item current, @Nullable Item next) {
     Operation.Write write = step.write();
     long endMillis =
         switch (write) {
@@ -43,7 +43,7 @@ public record JudgedStep(
           case Operation.Put put -> put.expiresAtMillis() > 0 ? endOf(next) : NO_EXPIRY;
           case Operation.Delete _ -> NO_EXPIRY;
         };
-    return new JudgedStep(
+    return new EvaluatedStep(
         step.encodedKey(), write != null, next == null ? null : next.single().value(), endMillis);
   }
 
@@ -74,11 +74,11 @@ public record JudgedStep(
     }
   }
 
-  public static JudgedStep read(ByteReader in) throws MalformedException {
+  public static EvaluatedStep read(ByteReader in) throws MalformedException {
     Bytes encodedKey = in.bytes();
     int flags = in.u8();
     long endMillis = (flags & EXPIRES) == 0 ? NO_EXPIRY : in.i64();
-    return new JudgedStep(
+    return new EvaluatedStep(
         encodedKey,
         (flags & WRITTEN) != 0,
         (flags & HAS_VALUE) == 0 ? null : Value.read(in),

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Creates a table from its specification, with the ranges, origins and replicas of its partitions.
 /// The result depends only on the catalog, so every node computes the same.
-final class TableMaker {
-  private TableMaker() {}
+final class TableFactory {
+  private TableFactory() {}
 
   static Catalog add(Catalog catalog, long version, TableSpec spec) {
     Catalog.Counters counters = catalog.counters();

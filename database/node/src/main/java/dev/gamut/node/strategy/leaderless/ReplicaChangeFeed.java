@@ -20,7 +20,7 @@ import dev.gamut.wire.ReadChangedKeys;
 import dev.gamut.wire.Result;
 
 /// Serves the change feed of a leaderless replica, and manages its retention.
-final class FollowedReplica implements FeedProgress, ChangeRetention.Log {
+final class ReplicaChangeFeed implements FeedProgress, ChangeRetention.Log {
   private final ReplicaHost host;
   private final LeaderlessStateMachine machine;
   private final ChangeFeed feed;
@@ -33,7 +33,7 @@ final class FollowedReplica implements FeedProgress, ChangeRetention.Log {
   private boolean isReplaced;
   private boolean isClosed;
 
-  FollowedReplica(
+  ReplicaChangeFeed(
       ReplicaHost host,
       PartitionDescriptor descriptor,
       LeaderlessStateMachine machine,

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Tracks the stored timestamps that the time of a replica's log may not cover, because a clock was
 /// wrong. If necessary, they follow the frontier in its state record: `latest i64 · raised i64`.
-public final class FutureStamps {
+public final class FutureTimestamps {
   private final ConflictPolicy policy;
   private final boolean isLastWriterWins;
   private HybridTime logTime = HybridTime.ZERO;
@@ -27,7 +27,7 @@ public final class FutureStamps {
   /// The latest logged timestamp of a write that was applied with a higher one.
   private HybridTime raised = HybridTime.ZERO;
 
-  FutureStamps(ConflictPolicy policy) {
+  FutureTimestamps(ConflictPolicy policy) {
     this.policy = policy;
     this.isLastWriterWins = policy == ConflictPolicy.LAST_WRITER_WINS;
   }

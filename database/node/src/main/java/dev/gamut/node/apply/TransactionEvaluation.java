@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
 /// Evaluates the steps of a transaction in one partition. The result depends only on the steps,
 /// their current items, the time and the limits. All steps are evaluated before any is written,
 /// because a store batch cannot be rolled back.
-public final class TransactionJudgement {
+public final class TransactionEvaluation {
   private final List<Step> steps;
   private final long readMillis;
   private final Version version;
   private final Bounds bounds;
-  private final List<JudgedStep> evaluated = new ArrayList<>();
+  private final List<EvaluatedStep> evaluated = new ArrayList<>();
   private Outcome.@Nullable Aborted conflict;
   private Outcome.@Nullable Aborted refusal;
   private long writtenBytes;
@@ -47,7 +47,7 @@ public final class TransactionJudgement {
 
   /// @param readMillis an item that has expired by this time counts as absent
   /// @param version the version of the transaction's writes
-  public TransactionJudgement(List<Step> steps, long readMillis, Version version, Bounds bounds) {
+  public TransactionEvaluation(List<Step> steps, long readMillis, Version version, Bounds bounds) {
     this.steps = steps;
     this.readMillis = readMillis;
     this.version = version;
@@ -59,7 +59,7 @@ public final class TransactionJudgement {
   public static boolean dependsOnItem(Step step) {
     Operation.Write write = step.write();
     return !(step.read() instanceof Condition.Always)
-        || (write != null && JudgedWrite.dependsOnItem(write));
+        || (write != null && EvaluatedWrite.dependsOnItem(write));
   }
 
   /// Evaluates the next step.
@@ -68,7 +68,7 @@ public final class TransactionJudgement {
   public void evaluate(@Nullable Item item) {
     Step step = steps.get(evaluated.size());
     Item current = item == null || item.deadlineMillis() <= readMillis ? null : item;
-    if (!JudgedWrite.isSatisfied(step.read(), current, true)
+    if (!EvaluatedWrite.isSatisfied(step.read(), current, true)
         && !(current != null && RedisItems.matchesStream(step, current.single()))
         && conflict == null
         && !Defect.TRUST_WHAT_WAS_READ.isPlanted()) {
@@ -77,14 +77,14 @@ public final class TransactionJudgement {
     Operation.Write write = step.write();
     Item next = null;
     if (write != null && fault() == null) {
-      JudgedWrite result = JudgedWrite.of(write, item, readMillis, version, true);
+      EvaluatedWrite result = EvaluatedWrite.of(write, item, readMillis, version, true);
       next = result.next();
       refusal = refusal(step, result, item);
     }
-    evaluated.add(JudgedStep.of(step, current, next));
+    evaluated.add(EvaluatedStep.of(step, current, next));
   }
 
-  private Outcome.@Nullable Aborted refusal(Step step, JudgedWrite result, @Nullable Item item) {
+  private Outcome.@Nullable Aborted refusal(Step step, EvaluatedWrite result, @Nullable Item item) {
     Outcome.Aborted fault = fault(step, result);
     writtenBytes += sizeBytes(result.next());
     replacedBytes += sizeBytes(item);
@@ -100,7 +100,7 @@ public final class TransactionJudgement {
     return item == null ? 0 : item.single().value().bytes().length();
   }
 
-  private static Outcome.@Nullable Aborted fault(Step step, JudgedWrite result) {
+  private static Outcome.@Nullable Aborted fault(Step step, EvaluatedWrite result) {
     return switch (result.outcome()) {
       case Outcome.Applied _, Outcome.Changed _ -> null;
       case Outcome.Rejected _ -> new Outcome.Aborted(step.number(), unmet(step));
@@ -128,7 +128,7 @@ public final class TransactionJudgement {
   }
 
   /// Returns the effects on the keys, in the order of the steps.
-  public List<JudgedStep> steps() {
+  public List<EvaluatedStep> steps() {
     return List.copyOf(evaluated);
   }
 

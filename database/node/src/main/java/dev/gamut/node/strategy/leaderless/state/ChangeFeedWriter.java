@@ -28,13 +28,13 @@ import org.jspecify.annotations.Nullable;
 /// A write is recorded even if the visible state does not change, because a reader may have
 /// received the replaced value from another replica. The feed can therefore have a delete without a
 /// preceding put.
-public final class ShownChanges {
+public final class ChangeFeedWriter {
   private final ChangeFeed feed;
   private final MergeRules rules;
   private final TableSpec table;
   private BooleanSupplier listsNames = () -> false;
 
-  ShownChanges(ChangeFeed feed, MergeRules rules, TableSpec table) {
+  ChangeFeedWriter(ChangeFeed feed, MergeRules rules, TableSpec table) {
     this.table = table;
     this.feed = feed;
     this.rules = rules;
