@@ -58,9 +58,9 @@ import java.util.function.Consumer;
 ///     Shard              at the end of the loop iteration, lets replicas propose, and then sends
 ///                        one batch each to the journal, the peers and the clients
 ///
-/// This class only connects the parts. They perform I/O through the interfaces of [NodeEnvironment], so
-/// the same code runs in a server and in the simulator. Each replica belongs to one loop and needs
-/// no locks. Construct the node, then call [#start] on the first loop.
+/// This class only connects the parts. They perform I/O through [NodeEnvironment], so the same code
+/// runs in a server and in the simulator. Each replica belongs to one loop and needs no locks.
+/// Construct the node, then call [#start] on the first loop.
 ///
 /// See `docs/internals/architecture.md`.
 public final class Node {

@@ -36,7 +36,8 @@ final class ImportRules {
 
   /// The classes outside `model` and `wire` that write such state, or print all figures.
   private static final String STATE_CODECS =
-      ".*\\.(TableMigrations|PeerReleases|TableFit|BackupHealth|ClusterRoutes|StatusCommand)(\\$.*)?";
+      ".*\\.(TableMigrations|PeerReleases|TableFit|BackupHealth"
+          + "|ClusterRoutes|StatusCommand)(\\$.*)?";
 
   /// A floor and all it may see of Gamut besides itself. Libraries are the poms' affair.
   record Floor(String module, List<String> below) {
@@ -87,7 +88,7 @@ final class ImportRules {
         floor("opentelemetry", "base model client"),
         floor("testkit", "base model io wire iosystem client storage node server"),
         floor("sql", "base model schema client backup"),
-        floor("importing", "base model wire client backup"),
+        floor("importing", "base model wire client backup redis"),
         floor("checker", "base"),
         floor("contract", "base checker"),
         floor("simulation", rpc + " client storage node jobs backup redis checker contract"),

@@ -140,6 +140,11 @@ public final class MigrationSteps {
       done.result(refused);
       return;
     }
+    execute(request, entry, batch, done);
+  }
+
+  private void execute(
+      MigrationRequest request, LogEntry entry, Store.Batch batch, StateMachine.Done done) {
     Version version = new Version(entry.time(), new Dot(descriptor.origin(), entry.index()));
     switch (request) {
       case MigrationRequest.LockAll step -> done.result(lock(step, version));

@@ -33,6 +33,7 @@ import dev.gamut.wire.FindFormerWrite;
 import dev.gamut.wire.FindLatestWrite;
 import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.Operation;
+import dev.gamut.wire.Operation.SnapshotOperation;
 import dev.gamut.wire.ReadChangedKeys;
 import dev.gamut.wire.ReadViewChanges;
 import dev.gamut.wire.RestoreStep;
@@ -192,17 +193,12 @@ final class AccessSamples {
             Need.CLUSTER));
     all.add(new Sample(new CatalogChange.RemoveUser("eve"), Need.CLUSTER));
     all.add(new Sample(new CatalogChange.CountFrom(1, 1, 1), Need.CLUSTER));
-    all.add(
-        new Sample(new Operation.SnapshotOperation(1, SnapshotStep.HOLD, List.of()), Need.READ));
-    all.add(
-        new Sample(
-            new Operation.SnapshotOperation(1, SnapshotStep.HOLD, List.of(PARTITION)), Need.READ));
-    all.add(
-        new Sample(new Operation.SnapshotOperation(1, SnapshotStep.OPEN, List.of()), Need.READ));
+    all.add(new Sample(new SnapshotOperation(1, SnapshotStep.HOLD, List.of()), Need.READ));
+    all.add(new Sample(new SnapshotOperation(1, SnapshotStep.HOLD, List.of(PARTITION)), Need.READ));
+    all.add(new Sample(new SnapshotOperation(1, SnapshotStep.OPEN, List.of()), Need.READ));
     all.add(
         new Sample(
-            new Operation.SnapshotOperation(1, SnapshotStep.OPEN_FOR_BACKUP, List.of(PARTITION)),
-            Need.READ));
+            new SnapshotOperation(1, SnapshotStep.OPEN_FOR_BACKUP, List.of(PARTITION)), Need.READ));
     all.add(new Sample(new Operation.ReadView(PARTITION, 1, Bytes.EMPTY, 1, 1), Need.READ));
     all.add(new Sample(new Operation.CloseView(PARTITION, 1), Need.READ));
     all.add(

@@ -361,6 +361,12 @@ public final class ClientCore {
         return;
       }
     }
+    dispatch(context, view, table, knowledge);
+  }
+
+  private void dispatch(
+      CallContext context, CatalogView view, @Nullable TableView table, Knowledge knowledge) {
+    Call call = context.call();
     switch (call) {
       case LockCall unused -> locks.begin(context, view, table);
       case Call.OfCatalog of -> changes.execute(context, of.change());

@@ -81,14 +81,13 @@ final class TransactionCalls {
             ? selectCoordinator(transact, view)
             : transact.parts().indexOf(transact.home());
     TableView table = requireNonNull(view.table(transact.parts().get(home).table()));
+    TransactionRequest request =
+        isBatch ? new TransactionRequest.Batch(steps) : new TransactionRequest.Commit(steps);
     PendingOperation.Spec spec =
         table
             .spec(
                 steps.get(home).encodedKey(),
-                new Operation.OfTransaction(
-                    isBatch
-                        ? new TransactionRequest.Batch(steps)
-                        : new TransactionRequest.Commit(steps)),
+                new Operation.OfTransaction(request),
                 transact.terms().inRequest(),
                 context.deadlineNanos())
             .named(name, null)
