@@ -100,24 +100,10 @@ final class ObservedCalls {
             new Call.Scan(table, range, page, with(terms));
         case Call.Query(var table, var range, var page, var terms) ->
             new Call.Query(table, range, page, with(terms));
-        case Call.ItemWrite write -> followWrite(write);
+        case Call.ItemWrite write -> write.withTerms(with(write.terms()));
         case TableBoundCall(var id, var bound) ->
             new TableBoundCall(id, (Call.OfTable) follow(bound));
         default -> call;
-      };
-    }
-
-    private Call followWrite(Call.ItemWrite write) {
-      return switch (write) {
-        case Call.Put(var table, var key, var value, var condition, var terms) ->
-            new Call.Put(table, key, value, condition, with(terms));
-        case Call.Delete(var table, var key, var condition, var terms) ->
-            new Call.Delete(table, key, condition, with(terms));
-        case Call.Update(var table, var key, var change, var condition, var terms) ->
-            new Call.Update(table, key, change, condition, with(terms));
-        case Call.PutMany(var table, var entries, var terms) ->
-            new Call.PutMany(table, entries, with(terms));
-        case Call.Transact(var parts, var terms) -> new Call.Transact(parts, with(terms));
       };
     }
 

@@ -6,6 +6,7 @@ import dev.gamut.model.ChangeRecord;
 import dev.gamut.model.Item;
 import dev.gamut.model.Limits;
 import dev.gamut.model.LostValue;
+import dev.gamut.model.Value;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -31,12 +32,8 @@ public final class LongTtls {
   }
 
   private static boolean isStoredBy(Operation.@Nullable Write write) {
-    return switch (write) {
-      case null -> false;
-      case Operation.Put put -> put.value().hasLongTtl();
-      case Operation.Delete unused -> false;
-      case Operation.Update unused -> false;
-    };
+    Value value = write == null ? null : write.carriedValue();
+    return value != null && value.hasLongTtl();
   }
 
   private static boolean areIn(@Nullable Item item) {

@@ -12,6 +12,7 @@ import dev.gamut.model.Limits;
 import dev.gamut.model.Value;
 import dev.gamut.model.lock.LockRequest;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The action that a request asks a node to perform. Keys are sent in encoded form, so that all
@@ -135,12 +136,7 @@ public sealed interface Operation
     if (!(this instanceof Write write)) {
       return false;
     }
-    boolean isBlind =
-        switch (write) {
-          case Put unused -> true;
-          case Delete unused -> true;
-          case Update unused -> false;
-        };
+    boolean isBlind = !write.derivesValue();
     return !write.isConditional() || (isBlind && write.condition() instanceof Condition.Seen);
   }
 
@@ -154,6 +150,29 @@ public sealed interface Operation
     Bytes encodedKey();
 
     Condition condition();
+
+    /// Returns the value that this write carries and stores, or null if it carries none.
+    @Nullable Value carriedValue();
+
+    /// Returns whether this write deletes the item.
+    boolean deletes();
+
+    /// Returns whether this write computes the new value from the current item.
+    boolean derivesValue();
+
+    /// Returns this write with the given TTL on its [#carriedValue], or unchanged if it has none.
+    Write withValueTtl(long ttlMillis);
+
+    /// Returns this write with the table's default TTL, which applies if it specifies none. The TTL
+    /// is looked up only by a write that can use it.
+    Write withDefaultTtl(LongSupplier ttlMillis);
+
+    /// Returns this write with the given size limit for the value that it derives, if any.
+    Write within(int bytes);
+
+    /// Returns this write without the table settings that it carries in fields of their own. The
+    /// TTL of a [#carriedValue] is retained.
+    Write asAsked();
 
     /// Returns whether the outcome depends on the item's current state.
     default boolean isConditional() {
@@ -225,6 +244,41 @@ public sealed interface Operation
       this(encodedKey, condition, value, 0);
     }
 
+    @Override
+    public Value carriedValue() {
+      return value;
+    }
+
+    @Override
+    public boolean deletes() {
+      return false;
+    }
+
+    @Override
+    public boolean derivesValue() {
+      return false;
+    }
+
+    @Override
+    public Write withValueTtl(long ttlMillis) {
+      return new Put(encodedKey, condition, value.withTtl(ttlMillis), expiresAtMillis);
+    }
+
+    @Override
+    public Write withDefaultTtl(LongSupplier ttlMillis) {
+      return value.ttlMillis() == 0 ? withValueTtl(ttlMillis.getAsLong()) : this;
+    }
+
+    @Override
+    public Write within(int bytes) {
+      return this;
+    }
+
+    @Override
+    public Write asAsked() {
+      return this;
+    }
+
     /// Returns the value to store under a version stamp with the given time.
     public Value valueAt(long stampMillis) {
       long ttlMax = value.hasLongTtl() ? Value.STORED_TTL_MILLIS_MAX : Limits.TTL_MILLIS_MAX;
@@ -239,7 +293,42 @@ public sealed interface Operation
     }
   }
 
-  record Delete(Bytes encodedKey, Condition condition) implements Write {}
+  record Delete(Bytes encodedKey, Condition condition) implements Write {
+    @Override
+    public @Nullable Value carriedValue() {
+      return null;
+    }
+
+    @Override
+    public boolean deletes() {
+      return true;
+    }
+
+    @Override
+    public boolean derivesValue() {
+      return false;
+    }
+
+    @Override
+    public Write withValueTtl(long ttlMillis) {
+      return this;
+    }
+
+    @Override
+    public Write withDefaultTtl(LongSupplier ttlMillis) {
+      return this;
+    }
+
+    @Override
+    public Write within(int bytes) {
+      return this;
+    }
+
+    @Override
+    public Write asAsked() {
+      return this;
+    }
+  }
 
   /// Modifies a document on the node that stores it.
   ///
@@ -252,12 +341,38 @@ public sealed interface Operation
       return true;
     }
 
-    /// Returns a copy of this update with the given document size limit.
+    @Override
+    public @Nullable Value carriedValue() {
+      return null;
+    }
+
+    @Override
+    public boolean deletes() {
+      return false;
+    }
+
+    @Override
+    public boolean derivesValue() {
+      return true;
+    }
+
+    @Override
+    public Write withValueTtl(long ttlMillis) {
+      return this;
+    }
+
+    @Override
+    public Write withDefaultTtl(LongSupplier ttlMillis) {
+      return new Update(encodedKey, condition, change.createdFor(ttlMillis.getAsLong()), sizeMax);
+    }
+
+    @Override
     public Update within(int bytes) {
       return bytes == sizeMax ? this : new Update(encodedKey, condition, change, bytes);
     }
 
     /// Returns this update as its caller submitted it, without the values derived from the table.
+    @Override
     public Update asAsked() {
       return new Update(encodedKey, condition, change.createdFor(0), 0);
     }

@@ -62,7 +62,7 @@ final class CallerSession {
   Call in(Call call) {
     return switch (call) {
       case Call.ItemRead read -> readInSession(read);
-      case Call.ItemWrite write -> WriteCalls.withTerms(write, in(write.terms()));
+      case Call.ItemWrite write -> write.withTerms(in(write.terms()));
       case Call.Named named -> new Call.Named(in(named.write()), named.operation(), named.age());
       default -> call;
     };

@@ -70,7 +70,7 @@ public final class IdempotencyKey {
     }
     if (!headers.contains(CallerAttempt.HEADER)) {
       requireAccepted(catalog.table(write.table()));
-      write = WriteCalls.withTerms(write, write.terms().withIntent(Intent.IDEMPOTENCY_KEY));
+      write = write.withTerms(write.terms().withIntent(Intent.IDEMPOTENCY_KEY));
     }
     if (!(call instanceof Call.Named named)) {
       return new Call.Named(write, key);

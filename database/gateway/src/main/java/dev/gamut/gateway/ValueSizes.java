@@ -27,19 +27,8 @@ public final class ValueSizes {
   private static long valuesOf(@Nullable Call call) {
     return switch (call) {
       case Call.Named named -> valuesOf(named.write());
-      case Call.ItemWrite write -> writtenBytes(write);
+      case Call.ItemWrite write -> write.valueBytes();
       case null, default -> 0;
-    };
-  }
-
-  private static long writtenBytes(Call.ItemWrite write) {
-    return switch (write) {
-      case Call.Put put -> put.value().bytes().length();
-      case Call.PutMany many ->
-          many.entries().stream().mapToLong(entry -> entry.value().bytes().length()).sum();
-      case Call.Transact transact ->
-          transact.parts().stream().mapToLong(part -> valuesOf(part.write())).sum();
-      case Call.Delete _, Call.Update _ -> 0;
     };
   }
 

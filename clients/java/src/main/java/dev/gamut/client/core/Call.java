@@ -86,6 +86,13 @@ public sealed interface Call
   sealed interface ItemWrite extends OfItems {
     WriteTerms terms();
 
+    /// Returns the same write with other terms.
+    ItemWrite withTerms(WriteTerms other);
+
+    /// Returns the total size in bytes of the values that this write carries. Document changes are
+    /// not values.
+    long valueBytes();
+
     @Override
     default long timeoutNanos() {
       return terms().timeoutNanos();
@@ -131,6 +138,16 @@ public sealed interface Call
     public Put(String table, Key key, Value value, Condition condition, long timeoutNanos) {
       this(table, key, value, condition, WriteTerms.within(timeoutNanos));
     }
+
+    @Override
+    public Put withTerms(WriteTerms other) {
+      return new Put(table, key, value, condition, other);
+    }
+
+    @Override
+    public long valueBytes() {
+      return value.bytes().length();
+    }
   }
 
   record Delete(String table, Key key, Condition condition, WriteTerms terms) implements ItemWrite {
@@ -144,6 +161,16 @@ public sealed interface Call
     public Delete(String table, Key key, Condition condition, long timeoutNanos) {
       this(table, key, condition, WriteTerms.within(timeoutNanos));
     }
+
+    @Override
+    public Delete withTerms(WriteTerms other) {
+      return new Delete(table, key, condition, other);
+    }
+
+    @Override
+    public long valueBytes() {
+      return 0;
+    }
   }
 
   /// Modifies a document on the server, without a prior read. Leaderless tables do not support it.
@@ -155,6 +182,16 @@ public sealed interface Call
       requireGiven(change, "change");
       requireGiven(condition, "condition");
       requireGiven(terms, "terms");
+    }
+
+    @Override
+    public Update withTerms(WriteTerms other) {
+      return new Update(table, key, change, condition, other);
+    }
+
+    @Override
+    public long valueBytes() {
+      return 0;
     }
   }
 
@@ -199,6 +236,19 @@ public sealed interface Call
     /// Returns whether no part depends on an earlier read, so that a retry can send the same parts.
     public boolean readsNothing() {
       return parts.stream().allMatch(part -> part.read() instanceof Condition.Always);
+    }
+
+    @Override
+    public Transact withTerms(WriteTerms other) {
+      return new Transact(parts, other);
+    }
+
+    @Override
+    public long valueBytes() {
+      return parts.stream()
+          .map(Part::write)
+          .mapToLong(write -> write == null ? 0 : write.valueBytes())
+          .sum();
     }
   }
 
@@ -266,6 +316,16 @@ public sealed interface Call
 
     public PutMany(String table, List<Entry> entries, long timeoutNanos) {
       this(table, entries, WriteTerms.within(timeoutNanos));
+    }
+
+    @Override
+    public PutMany withTerms(WriteTerms other) {
+      return new PutMany(table, entries, other);
+    }
+
+    @Override
+    public long valueBytes() {
+      return entries.stream().mapToLong(entry -> entry.value().bytes().length()).sum();
     }
   }
 

@@ -20,11 +20,7 @@ public record EvaluatedWrite(Outcome outcome, boolean isStored, @Nullable Item n
   /// Returns whether a write's result depends on the current item. If not, the item need not be
   /// read.
   public static boolean dependsOnItem(Operation.Write write) {
-    return switch (write) {
-      case Operation.Update _ -> true;
-      case Operation.Put _, Operation.Delete _ ->
-          !(write.condition().ofItem() instanceof Condition.Always);
-    };
+    return write.derivesValue() || !(write.condition().ofItem() instanceof Condition.Always);
   }
 
   /// Evaluates a write.

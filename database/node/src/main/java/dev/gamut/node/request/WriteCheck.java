@@ -14,6 +14,7 @@ import dev.gamut.model.TableId;
 import dev.gamut.model.TableOptions;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.TransactionTables;
+import dev.gamut.model.Value;
 import dev.gamut.wire.Intent;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.RedisItems;
@@ -162,11 +163,7 @@ public final class WriteCheck {
   public static Operation withSizeLimits(
       Operation operation, Function<TableId, @Nullable TableSpec> tables, TableId home) {
     return switch (operation) {
-      case Operation.Write write ->
-          switch (write) {
-            case Operation.Put _, Operation.Delete _ -> write;
-            case Operation.Update update -> update.within(sizeMax(tables.apply(home)));
-          };
+      case Operation.Write write -> write.within(sizeMax(tables.apply(home)));
       case Operation.OfTransaction(TransactionRequest.Batch batch) when batch.spansTables() -> {
         List<Step> within =
             batch.steps().stream()
@@ -193,14 +190,14 @@ public final class WriteCheck {
   /// Returns an error message if a put exceeds the table's value size limit; otherwise null.
   private static @Nullable String sizeFault(Operation.Write write, TableSpec table) {
     Integer sizeMax = TableOptions.MAX_VALUE_SIZE.of(table);
-    return switch (write) {
-      case Operation.Put put when sizeMax != null && put.value().bytes().length() > sizeMax ->
-          "a value of "
-              + put.value().bytes().length()
-              + " bytes exceeds the size limit of table "
-              + table.name();
-      case Operation.Put _, Operation.Update _, Operation.Delete _ -> null;
-    };
+    Value value = write.carriedValue();
+    if (value == null || sizeMax == null || value.bytes().length() <= sizeMax) {
+      return null;
+    }
+    return "a value of "
+        + value.bytes().length()
+        + " bytes exceeds the size limit of table "
+        + table.name();
   }
 
   /// Returns why an encoded key is invalid for a table, or null.

@@ -2,6 +2,7 @@ package dev.gamut.node.statemachine;
 
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableIdentity;
+import dev.gamut.model.Value;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.TransactionRequest.Decide;
 import dev.gamut.wire.TransactionRequest.Step;
@@ -66,14 +67,7 @@ final class InheritedTtls {
   }
 
   private static Operation.Write with(Operation.Write write, long current, long earlier) {
-    return switch (write) {
-      case Operation.Put put when put.value().ttlMillis() == current ->
-          new Operation.Put(
-              put.encodedKey(),
-              put.condition(),
-              put.value().withTtl(earlier),
-              put.expiresAtMillis());
-      case Operation.Put _, Operation.Delete _, Operation.Update _ -> write;
-    };
+    Value value = write.carriedValue();
+    return value != null && value.ttlMillis() == current ? write.withValueTtl(earlier) : write;
   }
 }

@@ -87,11 +87,7 @@ public final class RequestFingerprints {
   /// before a retry.
   static Operation withoutTableSettings(Operation operation) {
     return switch (operation) {
-      case Operation.Write write ->
-          switch (write) {
-            case Operation.Put _, Operation.Delete _ -> write;
-            case Operation.Update update -> update.asAsked();
-          };
+      case Operation.Write write -> write.asAsked();
       case Operation.OfTransaction(TransactionRequest.Decide(var steps, var others, _, _))
           when others.isEmpty() ->
           new Operation.OfTransaction(new TransactionRequest.Commit(steps).asAsked());

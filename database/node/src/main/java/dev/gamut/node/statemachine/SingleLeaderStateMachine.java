@@ -228,23 +228,16 @@ public final class SingleLeaderStateMachine implements StateMachine {
   private void recordApplied(LogEntry entry, boolean isInDoubt, Store.Batch batch) {
     Command command = Command.of(entry);
     evidence.addWrite(entry.index(), command, isInDoubt, batch);
-    if (command.operation() instanceof Operation.Write write && isDelete(write)) {
+    if (command.operation() instanceof Operation.Write write && write.deletes()) {
       ByteWriter out = new ByteWriter().i64(entry.time().value()).raw(write.encodedKey());
       deletes.put(entry.index(), out.take(), batch);
       ledger.deleted(write.encodedKey(), entry.time(), isInDoubt, batch);
     } else if (command.operation()
         instanceof Operation.OfTransaction(TransactionRequest.Decide(var steps, _, _, _))) {
       steps.stream()
-          .filter(step -> step.write() instanceof Operation.Write write && isDelete(write))
+          .filter(step -> step.write() instanceof Operation.Write write && write.deletes())
           .forEach(step -> ledger.deleted(step.encodedKey(), entry.time(), isInDoubt, batch));
     }
-  }
-
-  private static boolean isDelete(Operation.Write write) {
-    return switch (write) {
-      case Operation.Delete _ -> true;
-      case Operation.Put _, Operation.Update _ -> false;
-    };
   }
 
   /// Returns the lost entry that an entry reports, or null. Unwraps nested reports, which arise if
@@ -311,12 +304,10 @@ public final class SingleLeaderStateMachine implements StateMachine {
       // A later retry must not be applied, or the write would be both applied and lost.
       table.outcomes().remember(command.id(), new Outcome.Unknown(Outcome.Cause.LEADER_CHANGED));
     }
-    Value value =
-        switch (write) {
-          case Operation.Put put -> put.value();
-          case Operation.Delete _ -> Value.TOMBSTONE;
-          case Operation.Update _ -> throw Invariant.unreachable("acknowledged once committed");
-        };
+    Value value = write.deletes() ? Value.TOMBSTONE : write.carriedValue();
+    if (value == null) {
+      throw Invariant.unreachable("acknowledged once committed");
+    }
     Version version = new Version(lost.time(), new Dot(descriptor.origin(), lost.index()));
     Version winner = new Version(report.time(), new Dot(descriptor.origin(), report.index()));
     Item.Sibling sibling = new Item.Sibling(version, value, WriteName.NONE);

@@ -234,12 +234,8 @@ public final class KeyTransaction {
     long size = watches.stream().mapToLong(ForeignWatch::size).sum();
     for (Call.Part part : own) {
       size += part.key().size();
-      size +=
-          switch (part.write()) {
-            case Call.Put put -> put.value().bytes().length();
-            case Call.Delete _, Call.Update _, Call.Transact _, Call.PutMany _ -> 0;
-            case null -> 0;
-          };
+      Call.ItemWrite write = part.write();
+      size += write == null ? 0 : write.valueBytes();
     }
     if (size > Limits.TRANSACTION_SIZE_MAX) {
       refuse(TOO_LARGE);

@@ -2,6 +2,7 @@ package dev.gamut.client.core.operation;
 
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
+import dev.gamut.model.Value;
 import dev.gamut.model.internal.TableHistory;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.TransactionRequest;
@@ -57,11 +58,8 @@ record TableTtls(CatalogView view, int undone) {
   }
 
   private static boolean fingerprintsTableTtl(Operation.Write write) {
-    return switch (write) {
-      case Operation.Put put -> put.value().ttlMillis() == 0;
-      case Operation.Delete unused -> false;
-      case Operation.Update unused -> false;
-    };
+    Value value = write.carriedValue();
+    return value != null && value.ttlMillis() == 0;
   }
 
   private List<Step> resolveSteps(List<Step> steps) {
@@ -76,15 +74,7 @@ record TableTtls(CatalogView view, int undone) {
 
   /// The wire format encodes [dev.gamut.model.Value#FOREVER] as the absence of a TTL.
   private Operation.Write resolveWrite(Operation.Write write, TableId table) {
-    return switch (write) {
-      case Operation.Put(var key, var condition, var value, long expiresAt)
-          when value.ttlMillis() == 0 ->
-          new Operation.Put(key, condition, value.withTtl(ttlMillis(table)), expiresAt);
-      case Operation.Update(var key, var condition, var change, int sizeMax) ->
-          new Operation.Update(key, condition, change.createdFor(ttlMillis(table)), sizeMax);
-      case Operation.Put unused -> write;
-      case Operation.Delete unused -> write;
-    };
+    return write.withDefaultTtl(() -> ttlMillis(table));
   }
 
   private long ttlMillis(TableId id) {

@@ -73,11 +73,9 @@ record OvertakenAttempts(
 
   private boolean replacesLaterWrites(NodeCall call, Operation.Write write) {
     MergeRules rules = replica.machine().rules();
-    return switch (write) {
-      case Operation.Put _ -> rules.conflict() != ConflictPolicy.SIBLINGS;
-      case Operation.Delete _ -> WriteAttempts.deletesLatest(call, rules);
-      case Operation.Update _ -> false;
-    };
+    return write.deletes()
+        ? WriteAttempts.deletesLatest(call, rules)
+        : write.carriedValue() != null && rules.conflict() != ConflictPolicy.SIBLINGS;
   }
 
   /// Returns whether an attempt may have omitted a lookup because it is the first, or confined.

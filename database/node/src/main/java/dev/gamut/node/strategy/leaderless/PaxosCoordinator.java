@@ -417,11 +417,8 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
     }
     attempt.version = version;
     replica.recordConflicts(attempt.encodedKey, attempt.view);
-    Value value =
-        switch ((Operation.Write) call.request().operation()) {
-          case Operation.Put put -> put.value();
-          case Operation.Delete _, Operation.Update _ -> Value.TOMBSTONE;
-        };
+    Value carried = ((Operation.Write) call.request().operation()).carriedValue();
+    Value value = carried == null ? Value.TOMBSTONE : carried;
     WriteName name = WriteName.of(call.request().envelope().operation());
     Item.Sibling sibling = new Item.Sibling(version, value, name);
     Write write =

@@ -23,12 +23,7 @@ record ReusedIds(ReplicaMoveTask.Shared shared, ItemTransferReader items) {
       call.answer(Result.Refused.idReused(id), null);
       return true;
     }
-    boolean storesItsValue =
-        switch (write) {
-          case Operation.Put _, Operation.Delete _ -> true;
-          case Operation.Update _ -> false;
-        };
-    if (!storesItsValue || !shared.machine().sequences().mayBeUsed(name)) {
+    if (write.derivesValue() || !shared.machine().sequences().mayBeUsed(name)) {
       return false;
     }
     items.stored(

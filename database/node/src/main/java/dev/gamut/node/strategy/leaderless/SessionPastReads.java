@@ -177,10 +177,7 @@ record SessionPastReads(
         || !(hasOverflowed || policy == ConflictPolicy.COUNTER)) {
       return Need.NONE;
     }
-    return switch ((Operation.Write) operation) {
-      case Operation.Delete _ -> Need.REQUIRED;
-      case Operation.Put _, Operation.Update _ -> Need.IF_REACHABLE;
-    };
+    return ((Operation.Write) operation).deletes() ? Need.REQUIRED : Need.IF_REACHABLE;
   }
 
   /// Makes the receipt of a conditional write report that its view may omit the session's past.

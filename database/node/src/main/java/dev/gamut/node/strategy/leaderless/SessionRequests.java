@@ -89,10 +89,9 @@ record SessionRequests(
   static boolean replacesPast(Operation operation, ConflictPolicy policy) {
     return operation instanceof Operation.Write write
         && write.condition() instanceof Condition.Always
-        && switch (write) {
-          case Operation.Delete _ -> policy != ConflictPolicy.LAST_WRITER_WINS;
-          case Operation.Put _, Operation.Update _ -> policy == ConflictPolicy.ADD_WINS;
-        };
+        && (write.deletes()
+            ? policy != ConflictPolicy.LAST_WRITER_WINS
+            : policy == ConflictPolicy.ADD_WINS);
   }
 
   /// Returns whether a write relies on its session's timestamp to replace the session's past.
@@ -119,10 +118,9 @@ record SessionRequests(
       return SessionGaps.upTo(mark);
     }
     // A delete has read all nodes. This put could not, because it runs on a handoff node.
-    return switch ((Operation.Write) operation) {
-      case Operation.Put _ -> Marker.SessionPast.until(need.stamp());
-      case Operation.Delete _, Operation.Update _ -> Frontier.EMPTY;
-    };
+    return ((Operation.Write) operation).carriedValue() != null
+        ? Marker.SessionPast.until(need.stamp())
+        : Frontier.EMPTY;
   }
 
   /// Adds the operation IDs that the session lists to its [#past].

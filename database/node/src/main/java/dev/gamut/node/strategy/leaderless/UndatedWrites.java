@@ -50,12 +50,9 @@ record UndatedWrites(
     }
     WriteName name = WriteName.of(call.request().envelope().operation());
     boolean isPlainPut =
-        switch (write) {
-          case Operation.Put put ->
-              put.condition() instanceof Condition.Always
-                  || put.condition() instanceof Condition.Seen;
-          case Operation.Delete _, Operation.Update _ -> false;
-        };
+        write.carriedValue() != null
+            && (write.condition() instanceof Condition.Always
+                || write.condition() instanceof Condition.Seen);
     boolean needsAll =
         !isPlainPut || !sequences.followsCheckedWrite(name) || sequences.mayBeRemote(name);
     return (needsAll || core.quorumsOverlap(terms.writeQuorum(call)))

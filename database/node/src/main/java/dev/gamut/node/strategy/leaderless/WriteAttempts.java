@@ -116,20 +116,14 @@ final class WriteAttempts {
   /// needs all replicas for a counter, and after W was lowered, which an isolated node cannot know.
   static boolean blocksRetries(NodeCall call, LeaderlessCapabilities terms) {
     return call.request().operation() instanceof Operation.Write write
-        && switch (write) {
-          case Operation.Update _ -> true;
-          case Operation.Put _, Operation.Delete _ -> terms.writeQuorum(call) > 1;
-        };
+        && (write.derivesValue() || terms.writeQuorum(call) > 1);
   }
 
   /// Returns whether a request is a delete that replaces whatever precedes its execution.
   static boolean deletesLatest(NodeCall call, MergeRules rules) {
     return call.request().operation() instanceof Operation.Write write
-        && switch (write) {
-          case Operation.Delete(_, Condition condition) ->
-              condition instanceof Condition.Always || !rules.keepsSiblings();
-          case Operation.Put _, Operation.Update _ -> false;
-        };
+        && write.deletes()
+        && (write.condition() instanceof Condition.Always || !rules.keepsSiblings());
   }
 
   /// Returns false for an attempt that could replace writes made after an acknowledgment. A client

@@ -3,6 +3,7 @@ package dev.gamut.node.strategy.leaderless;
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.NodeId;
 import dev.gamut.io.Loop;
+import dev.gamut.model.Value;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.replication.leaderless.Leaderless;
@@ -72,11 +73,8 @@ final class WriteBatcher {
   }
 
   private static int sizeBytes(Operation.Write write) {
-    int valueBytes =
-        switch (write) {
-          case Operation.Put put -> put.value().bytes().length();
-          case Operation.Delete _, Operation.Update _ -> 0;
-        };
+    Value value = write.carriedValue();
+    int valueBytes = value == null ? 0 : value.bytes().length();
     return write.encodedKey().length() + valueBytes;
   }
 
