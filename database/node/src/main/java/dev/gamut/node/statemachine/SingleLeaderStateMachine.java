@@ -235,7 +235,7 @@ public final class SingleLeaderStateMachine implements StateMachine {
     } else if (command.operation()
         instanceof Operation.OfTransaction(TransactionRequest.Decide(var steps, _, _, _))) {
       steps.stream()
-          .filter(step -> step.write() instanceof Operation.Write write && write.deletes())
+          .filter(step -> step.write() != null && step.write().deletes())
           .forEach(step -> ledger.deleted(step.encodedKey(), entry.time(), isInDoubt, batch));
     }
   }

@@ -70,7 +70,7 @@ final class ScanRun {
   private static final class Step {
     final Bytes start;
 
-    /// The next key to read. All keys from `begin` to here have been read.
+    /// The next key to read. All keys from `start` to here have been read.
     Bytes from;
 
     final @Nullable Bytes to;
@@ -167,17 +167,17 @@ final class ScanRun {
     return Math.max(plan.width(), isSlow ? Math.min(completedSteps, WIDTH_MAX) : 1);
   }
 
-  private void plan(Bytes from) {
-    PartitionDescriptor partition = plan.table().table().locate(from);
+  private void plan(Bytes start) {
+    PartitionDescriptor partition = plan.table().table().locate(start);
     Bytes to = ScanPlan.earlier(partition.to(), plan.to());
     boolean isLast = to == null || to.equals(plan.to());
     unplanned = isLast ? null : to;
-    Bytes start = searched.nextUnread(from);
-    if (start == null || (to != null && start.compareTo(to) >= 0)) {
+    Bytes from = searched.nextUnread(start);
+    if (from == null || (to != null && from.compareTo(to) >= 0)) {
       return;
     }
     if (!without.contains(partition.id())) {
-      steps.add(new Step(from, start, to));
+      steps.add(new Step(start, from, to));
     }
   }
 

@@ -58,7 +58,7 @@ public final class AppliedStateReader {
   /// Provides access to the current applied state.
   ///
   /// @param position returns the last applied log index; 0 if there is no log
-  /// @param present returns a [Guarantee#isGone] test for the current state
+  /// @param present returns a [Guarantee#isDiscarded] test for the current state
   /// @param shown converts a stored item to the form that clients see
   /// @param copied converts a stored item to the form that a migration reads
   public record Applied(
@@ -113,7 +113,7 @@ public final class AppliedStateReader {
   ///
   /// @param answered the replicas that have responded; evaluated only for a receipt
   /// @param seen what the read adds to a session; evaluated only for a session
-  /// @param isGone whether the state has since been discarded, for a snapshot or because the
+  /// @param isDiscarded whether the state has since been discarded, for a snapshot or because the
   ///   replica was closed. The store may then be missing items
   /// @param known if writes can be concurrent, what the replica had seen when the read started,
   ///   which becomes the causal context of the items; otherwise empty
