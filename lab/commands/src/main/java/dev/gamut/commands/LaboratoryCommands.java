@@ -5,14 +5,14 @@ import dev.gamut.commands.bench.BenchCommand;
 import dev.gamut.commands.bench.YcsbCommand;
 import dev.gamut.commands.capacity.CapacityCommand;
 import dev.gamut.commands.check.CheckCommand;
-import dev.gamut.tutorial.demo.DemoCommand;
 import dev.gamut.commands.faults.FaultTestCommand;
 import dev.gamut.commands.latency.LatencyCommand;
 import dev.gamut.commands.latency.LatencyCommand.LevelsCommand;
-import dev.gamut.tutorial.live.LabCommand;
 import dev.gamut.commands.scale.ScaleCommand;
 import dev.gamut.commands.simulate.SimulateCommand;
 import dev.gamut.commands.verify.VerifyCommand;
+import dev.gamut.tutorial.demo.DemoCommand;
+import dev.gamut.tutorial.live.LabCommand;
 import java.util.Map;
 
 /// The commands that prove, measure and teach.

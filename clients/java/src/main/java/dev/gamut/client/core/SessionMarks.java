@@ -25,7 +25,7 @@ public final class SessionMarks implements SessionView {
   /// In the mark of the catalog, the sequence of this origin identifies the cluster.
   private static final long CLUSTER_ORIGIN = 2;
 
-  /// Follows the origins of [OriginFilter] in that mark.
+  /// Follows the origins of [ApproximateOriginSet] in that mark.
   static final long FIRST_GAPS_ORIGIN = 1L << 21;
 
   /// The most recently updated mark is last.
@@ -39,7 +39,7 @@ public final class SessionMarks implements SessionView {
   private long cluster;
 
   private SessionTables tables = SessionTables.NONE;
-  private OriginFilter holders = OriginFilter.EMPTY;
+  private ApproximateOriginSet holders = ApproximateOriginSet.EMPTY;
   private CausalPast past = CausalPast.EMPTY;
   private Frontier gaps = Frontier.EMPTY;
   private final RecentPuts puts = new RecentPuts();
@@ -54,7 +54,7 @@ public final class SessionMarks implements SessionView {
     if (ofCatalog != null) {
       cluster = ofCatalog.sequenceOf(CLUSTER_ORIGIN);
       tables = SessionTables.decode(ofCatalog);
-      holders = OriginFilter.decode(ofCatalog);
+      holders = ApproximateOriginSet.decode(ofCatalog);
       // An earlier release does not update the gaps, and moves the marks that it changes to the
       // end.
       if (token.marks().lastEntry().getKey().equals(PartitionId.CATALOG)) {
@@ -93,7 +93,7 @@ public final class SessionMarks implements SessionView {
       puts.load(SessionMark.NONE);
       gaps = Frontier.EMPTY;
       past = CausalPast.EMPTY;
-      holders = OriginFilter.EMPTY;
+      holders = ApproximateOriginSet.EMPTY;
       tables = SessionTables.NONE;
       latest = PartitionId.CATALOG;
       isCut = true;

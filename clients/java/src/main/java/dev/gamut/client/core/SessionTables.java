@@ -73,7 +73,9 @@ public record SessionTables(SessionMark generations, long unlisted, boolean isCo
     List<Dot> listed =
         ofCatalog.dots().stream()
             .filter(
-                dot -> dot.origin() >= FIRST_NAME_ORIGIN && dot.origin() < OriginFilter.FIRST_WORD)
+                dot ->
+                    dot.origin() >= FIRST_NAME_ORIGIN
+                        && dot.origin() < ApproximateOriginSet.FIRST_WORD)
             .limit(COUNT_MAX.production())
             .toList();
     return new SessionTables(new SessionMark(listed), state / 2, state % 2 == 1);

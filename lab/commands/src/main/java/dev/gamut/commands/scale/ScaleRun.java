@@ -101,7 +101,7 @@ record ScaleRun(List<StrategyKind> strategies, Set<Step> steps, int items, int m
       new PointReads(testbed, table, items).run();
     }
     if (steps.contains(Step.ARCHIVE)) {
-      new Archiving(testbed, table, items).run();
+      new ArchivingMeasurement(testbed, table, items).run();
     }
     if (steps.contains(Step.RECLAIM)) {
       new Reclamation(testbed, strategy, items / 10).run();

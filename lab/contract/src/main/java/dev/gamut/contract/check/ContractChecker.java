@@ -63,7 +63,7 @@ public final class ContractChecker {
       counted.putAll(new KeyRules(key, accesses, timeline, findings).check());
     }
     TransactionRules.check(accesses, findings);
-    LogRules logs = new LogRules(timeline, accesses, findings);
+    FeedAndConflictRules logs = new FeedAndConflictRules(timeline, accesses, findings);
     for (Exchange call : timeline.table.calls().stream().filter(accesses.era::contains).toList()) {
       logs.check(call);
       if (call.reads(Request.Path.COUNT) && call.result().isOk()) {

@@ -20,7 +20,7 @@ import tools.jackson.databind.JsonNode;
 ///
 /// Some items have wrong values in the full backup. They are corrected before the incremental one
 /// and during archiving, so the restored table is correct only if it has the changes of both.
-final class Archiving {
+final class ArchivingMeasurement {
   private static final double LOSS_SECONDS_MAX = 30;
   private static final Duration POINT_TIMEOUT = Duration.ofMinutes(10);
 
@@ -37,7 +37,7 @@ final class Archiving {
     void run() throws IOException, InterruptedException;
   }
 
-  Archiving(Testbed testbed, String table, int items) {
+  ArchivingMeasurement(Testbed testbed, String table, int items) {
     this.testbed = testbed;
     this.report = testbed.report();
     this.table = table;

@@ -6,8 +6,8 @@ import dev.gamut.model.SessionMark;
 /// A set of origins in 252 bits, which can have false positives. Immutable.
 ///
 /// @param words its four words, as they are stored in a token's mark of the catalog
-record OriginFilter(SessionMark words) {
-  static final OriginFilter EMPTY = new OriginFilter(SessionMark.NONE);
+record ApproximateOriginSet(SessionMark words) {
+  static final ApproximateOriginSet EMPTY = new ApproximateOriginSet(SessionMark.NONE);
 
   /// The origin of the first word in that mark, after the origins of [SessionTables].
   static final long FIRST_WORD = 2_097_147;
@@ -15,14 +15,14 @@ record OriginFilter(SessionMark words) {
   private static final int WORDS = 4;
   private static final int WORD_BITS = 63;
 
-  static OriginFilter decode(SessionMark ofCatalog) {
-    return new OriginFilter(
+  static ApproximateOriginSet decode(SessionMark ofCatalog) {
+    return new ApproximateOriginSet(
         ofCatalog.filter(dot -> dot.origin() >= FIRST_WORD && dot.origin() < FIRST_WORD + WORDS));
   }
 
-  OriginFilter with(long origin) {
+  ApproximateOriginSet with(long origin) {
     long word = word(origin);
-    return new OriginFilter(words.and(new Dot(word, words.sequenceOf(word) | bit(origin))));
+    return new ApproximateOriginSet(words.and(new Dot(word, words.sequenceOf(word) | bit(origin))));
   }
 
   boolean mayContain(long origin) {

@@ -14,14 +14,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Checks the contents of change feeds (guarantee 21) and of the conflict log (14 and 17).
-final class LogRules {
+final class FeedAndConflictRules {
   private static final long CONFLICT_LOG_NANOS = Duration.ofHours(24).toNanos();
 
   private final Timeline timeline;
   private final Accesses accesses;
   private final Findings findings;
 
-  LogRules(Timeline timeline, Accesses accesses, Findings findings) {
+  FeedAndConflictRules(Timeline timeline, Accesses accesses, Findings findings) {
     this.timeline = timeline;
     this.accesses = accesses;
     this.findings = findings;
