@@ -30,14 +30,16 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Relates origins and requests to the tables of one catalog.
+/// Looks up, in one version of the catalog, the partition that a dot belongs to and the keys that a
+/// request reads or writes, for the tracking of causal dependencies.
 final class CatalogIndex {
   final Catalog catalog;
   private final Map<TableId, Table> tables = new HashMap<>();
   private final Map<PartitionId, TableId> tableIds = new HashMap<>();
   private final Map<Long, PartitionDescriptor> byOrigin = new HashMap<>();
 
-  /// The partitions whose writes can be unconfirmed. A cutover copies all writes to every replica.
+  /// The partitions whose writes may not have reached a write quorum yet. Replaced tables are
+  /// omitted, because a migration's cutover copies all their writes to every replica.
   final Map<PartitionId, PartitionDescriptor> partitions = new TreeMap<>();
 
   CatalogIndex(Catalog catalog) {
@@ -63,7 +65,7 @@ final class CatalogIndex {
     return Origins.owner(dot.origin()) < catalog.counters().origin();
   }
 
-  /// Returns the one of [#partitions] that a dot belongs to, if any.
+  /// Returns the partition whose replica assigned a dot, or null if it is not in [#partitions].
   @Nullable PartitionDescriptor partitionOf(Dot dot) {
     return byOrigin.get(Origins.owner(dot.origin()));
   }
@@ -99,7 +101,8 @@ final class CatalogIndex {
     return write == null || write.isConditional() || !(step.read() instanceof Condition.Always);
   }
 
-  /// Returns the range that a page covers, or null unless the request scans a table's own keys.
+  /// Returns the range of keys that a scan's page of results covers. Returns null for any other
+  /// request, and for a scan of a global index.
   @Nullable ScannedRange scannedBy(Request request, Result result) {
     Table table = tables.get(tableOf(request));
     if (!(request.operation() instanceof Operation.Scan scan && result instanceof Result.Page page)
@@ -138,7 +141,9 @@ final class CatalogIndex {
         .toList();
   }
 
-  /// Returns a scope that survives renames and migrations. A global index reflects its whole table.
+  /// Returns the scope (key or whole table) under which a key's dependencies are recorded. It
+  /// identifies the table in a way that survives renames and migrations. Any key of a global index
+  /// maps to the whole indexed table.
   private Scope scope(TableId id, Bytes encodedKey) {
     Table table = tables.get(id);
     Table owner = table == null ? null : catalog.table(GlobalIndex.ownerOf(table.name()));

@@ -38,15 +38,19 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Passes a session's [CausalPast] from its writes to their readers, ahead of the router:
+/// Provides causal consistency by passing the writes that a session has seen ([CausalPast]) on to
+/// the readers of that session's writes. It handles requests before the router:
 ///
-/// - A write waits briefly for its past to be confirmed. The rest goes to the [DependencyRegistry].
-/// - A response returns that rest, and the dependencies of the keys that the request observed.
+/// - A write waits briefly for its session's past to be *confirmed*, that is, stored on a write
+///   quorum. The unconfirmed rest is recorded in the [DependencyRegistry] as its dependencies.
+/// - A response returns that rest, and the dependencies of the keys that the request observed,
+///   which the session thereby *inherits*.
 /// - A `causal` get is served as if the session had seen the inherited writes itself.
 ///
 /// See `docs/internals/protocols/causality.md`. Except for [#route], it runs on the first loop.
 public final class CausalRequests {
-  /// Suffices within a site. Recording a dependency is faster than waiting for a distant replica.
+  /// How long a write waits for the writes that it depends on to reach a write quorum. This
+  /// suffices within a site; recording a dependency is faster than waiting for a distant replica.
   private static final Limit WAIT_NANOS_MAX =
       new Limit(
           "causal.confirmation-wait", Duration.ofMillis(20), Duration.ZERO, Duration.ofMillis(5));
@@ -111,7 +115,8 @@ public final class CausalRequests {
     return true;
   }
 
-  /// Passes a call to the router; on the loop of `from`.
+  /// Passes a call to the router, after handling its causal dependencies if it has any. Must be
+  /// called on the event loop of `from`.
   public void route(NodeCall call, Shard from) {
     Request request = call.request();
     Bytes session = request.envelope().session();
@@ -151,9 +156,10 @@ public final class CausalRequests {
     return !registry.isEmpty();
   }
 
-  /// Relays the dependencies of a prepare. A transaction's requests to its other partitions can
-  /// overtake peer frames, and so can their responses. The own mark of such a request lists the
-  /// transaction's attempts as origins.
+  /// Attaches a transaction's dependencies to its prepare request, and routes the request. They
+  /// must travel with it, because a transaction's requests to its other partitions, and their
+  /// responses, can overtake the peer frames that normally carry them. The `own` mark of the
+  /// attached past lists the transaction's attempt IDs as origins.
   private void prepare(NodeCall call) {
     SessionMark attempts = SessionMark.NONE;
     // A dot of the transaction that is not pending is active for every key that it writes.
@@ -177,7 +183,9 @@ public final class CausalRequests {
         .and(b.filter(dot -> dot.sequence() <= a.sequenceOf(dot.origin())));
   }
 
-  /// Records the result of [#prepare] under the coordinator's attempts, which an abort withdraws.
+  /// Records the dependencies that [#prepare] attached to a transaction's request, and routes the
+  /// request. They are recorded under the coordinator's attempt IDs, so that an abort withdraws
+  /// them.
   private void participate(NodeCall call, CausalPast relayed) {
     List<Long> attempts = relayed.own().dots().stream().map(Dot::origin).toList();
     if (attempts.isEmpty() || attempts.size() > RELAYED_ATTEMPTS_MAX) {
@@ -197,7 +205,8 @@ public final class CausalRequests {
     return WriteName.of(call.request().envelope().operation());
   }
 
-  /// Records another node's dependencies of some keys, if they have overtaken its peer frames.
+  /// Records as active the dependencies of some keys that a request or response has carried from
+  /// another node, unless this node already has them from that node's peer frames.
   private void adopt(List<Scope> scopes, CausalPast relayed) {
     SessionMark known = dependenciesOf(scopes);
     SessionMark missing =
@@ -228,7 +237,8 @@ public final class CausalRequests {
     }
   }
 
-  /// Returns the dots that may be confirmed soon, unlike those that are already recorded.
+  /// Returns the unconfirmed dots that a write should wait for. Omits wildcards, and dots that are
+  /// already recorded as dependencies, because those are unlikely to be confirmed soon.
   private List<Dot> awaited(Waiting write) {
     return remainder(write).dots().stream()
         .filter(dot -> dot.origin() != CausalPast.WILDCARD && !registry.current().contains(dot))
@@ -293,7 +303,9 @@ public final class CausalRequests {
     router.accept(tracked, first);
   }
 
-  /// Adds the inherited writes to a read's mark. If no mark can list them, it needs all replicas.
+  /// Returns a `causal` read with the unconfirmed writes that its session has inherited added to
+  /// its session mark, so that the serving replica must have them. If a mark cannot list them, the
+  /// read must query all replicas instead.
   private Request seeingInherited(NodeCall call, CausalPast sent) {
     Request request = call.request();
     PartitionDescriptor partition =
@@ -384,7 +396,8 @@ public final class CausalRequests {
     }
   }
 
-  /// A call whose receipt returns the session's past.
+  /// A call whose receipt tells the client the unconfirmed writes in its session's past, including
+  /// those inherited from the keys that the call observed.
   private final class Tracked implements DelegatingCall {
     private final NodeCall call;
     private final Request request;

@@ -27,9 +27,9 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Asks replicas which writes they have stored. A dot is *confirmed* once W replicas have it and
-/// all earlier dots of its origin, except those that no replica has any more. Runs on the first
-/// loop.
+/// Determines which writes have reached a write quorum, by asking replicas what they have stored. A
+/// dot is *confirmed* once W replicas have it and all earlier dots of its origin, except those that
+/// no replica has any more. Runs on the node's first event loop.
 final class Confirmations {
   private static final Limit POLL_LIFETIME_NANOS =
       new Limit(
@@ -39,7 +39,8 @@ final class Confirmations {
           Duration.ofSeconds(4));
   private static final int LOST_DOTS_MAX = 1024;
 
-  /// Covers the clock skew, and the rounding of a wildcard's time.
+  /// How old a wildcard (a dot that stands for all writes up to a time) must be before it can be
+  /// confirmed. Allows for clock skew, and for the rounding of its time to seconds.
   private static final long MARGIN_SECONDS = 2;
 
   private final NodeContext node;
@@ -50,8 +51,8 @@ final class Confirmations {
   /// The highest confirmed sequence of each origin.
   private final Map<Long, Long> confirmed = new HashMap<>();
 
-  /// Confirmed dots that imply nothing about others, because their origin may not have reached
-  /// them.
+  /// Dots that count as confirmed although some writes up to them exist on no replica. They confirm
+  /// no other dots, because their origin may not have assigned those yet.
   private final SequencedSet<Dot> lost = new LinkedHashSet<>();
 
   /// By origin, the last poll to which a quorum responded without confirming its dot.
@@ -70,7 +71,9 @@ final class Confirmations {
       long startNanos,
       Map<NodeId, StoredDots> responses) {}
 
-  /// Confirms the wildcards up to a time, by confirming what every partition has stored after it.
+  /// A pass over all partitions that confirms the wildcards (dots that stand for all writes up to a
+  /// time) up to `seconds`. It reads what each partition has stored after that time, and waits
+  /// until those writes are confirmed.
   private record Sweep(long seconds, long firstPoll, Set<PartitionId> unread, List<Dot> dots) {}
 
   Confirmations(NodeContext node, Consumer<Consumer<Boolean>> checkCatalog, Runnable onProgress) {
@@ -88,12 +91,13 @@ final class Confirmations {
     return index;
   }
 
-  /// Returns the dot that stands for all writes so far.
+  /// Returns a wildcard: a dot that stands for all writes up to the current time.
   Dot wildcard() {
     return new Dot(CausalPast.WILDCARD, Math.max(1, first.time().wallMillis() / 1000));
   }
 
-  /// Replaces [CausalPast#UNKNOWN] by the current wildcard.
+  /// Lowers a wildcard whose time is in the future, such as [CausalPast#UNKNOWN], to the current
+  /// time. Returns any other dot unchanged.
   Dot dated(Dot dot) {
     return dot.origin() == CausalPast.WILDCARD && dot.sequence() > wildcard().sequence()
         ? wildcard()
@@ -108,21 +112,23 @@ final class Confirmations {
             && index().partitionOf(dot) == null);
   }
 
-  /// Returns whether a dot is unconfirmed only because of gaps that a session has not seen.
+  /// Returns whether a write quorum has every write up to a dot except `gaps`, which the session
+  /// has not seen and therefore does not depend on.
   boolean lacksOnly(Frontier gaps, Dot dot) {
     Poll poll = inconclusive.get(dot.origin());
     return poll != null && hasQuorum(poll, upTo(dot).minus(gaps));
   }
 
-  /// Returns the unconfirmed part of what a client has sent. An origin that this node does not know
-  /// may never exist, so it becomes a wildcard.
+  /// Returns the dots of a client's mark that are not confirmed. A dot whose origin this node does
+  /// not know may never be confirmed, so it is replaced by a wildcard for all writes so far.
   SessionMark remainder(SessionMark sent) {
     SessionMark rest = sent.filter(dot -> !isConfirmed(dot));
     SessionMark exact = rest.filter(dot -> index().knows(dot) && dated(dot).equals(dot));
     return exact.equals(rest) ? rest : exact.and(wildcard());
   }
 
-  /// Asks the replicas of some dots once.
+  /// Asks the replicas of the dots' partitions which writes they have stored, in order to confirm
+  /// the dots. Lost requests are not repeated.
   void poll(List<Dot> dots) {
     Map<PartitionDescriptor, List<Dot>> byPartition = new LinkedHashMap<>();
     long seconds = wildcard().sequence() - MARGIN_SECONDS;
@@ -138,7 +144,7 @@ final class Confirmations {
   }
 
   private void poll(PartitionDescriptor partition, List<Dot> dots) {
-    // Responses to the previous process can still arrive.
+    // IDs start at a random value, because responses to the previous process can still arrive.
     long id = lastId == 0 ? 1 + (node.world().entropy().nextLong() >>> 16) : lastId + 1;
     lastId = id;
     NodeId self = node.settings().self();
@@ -206,7 +212,8 @@ final class Confirmations {
     onProgress.run();
   }
 
-  /// Evaluates responses that include every write that still exists.
+  /// Handles a poll to which all nodes of the partition have responded, so that a write that none
+  /// of them has is lost. Confirms the dots that lack only lost writes, and advances the sweep.
   private void completed(long id, Poll poll) {
     Frontier all =
         poll.responses().values().stream()
@@ -245,7 +252,8 @@ final class Confirmations {
     }
   }
 
-  /// Starts a sweep if this node has the latest catalog. An outdated one would omit partitions.
+  /// Starts to confirm the wildcards up to a time, if this node has the latest catalog. An outdated
+  /// catalog could omit partitions.
   private void startSweep(long seconds) {
     if (sweep != null || isCheckingCatalog) {
       return;

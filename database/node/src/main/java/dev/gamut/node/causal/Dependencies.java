@@ -27,12 +27,14 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// An indexed set of dependencies. Each has a *position*, which increases with every addition. Not
+/// The causal dependencies that a node knows, indexed by key, dot and write. Each has a *position*,
+/// which increases with every addition, so that peers can fetch those that they lack. Not
 /// thread-safe.
 final class Dependencies {
   private static final Limit SAMPLES_PER_ORIGIN = new Limit("causal.sampled-dots", 96, 2, 8);
 
-  /// Ignores the sequence, because a later dot replaces an earlier one.
+  /// Orders dependencies by state, scope, origin and attempt. It ignores the dot's sequence number,
+  /// because a later dot of the same origin replaces an earlier one.
   private static final Comparator<Dependency> BY_SCOPE =
       Comparator.comparing(Dependency::state)
           .thenComparingInt(each -> each.scope().table())
@@ -69,7 +71,8 @@ final class Dependencies {
     }
   }
 
-  /// Identifies the dependencies that a single one can replace without a wildcard.
+  /// The table and origin of dependencies that can be merged into one: a dependency of the whole
+  /// table on that origin's last dot.
   private record Group(Scope table, long origin) {}
 
   boolean isEmpty() {
@@ -135,7 +138,7 @@ final class Dependencies {
     return byScope.subMap(from, true, to, true).keySet();
   }
 
-  /// Returns the lower bound of a dot's dependencies in the order [#BY_DOT].
+  /// Returns a search key that sorts, in the order [#BY_DOT], before all dependencies on a dot.
   private static Dependency bound(long origin, long sequence) {
     return new Dependency(Scope.EVERYTHING, new Dot(origin, sequence));
   }
@@ -180,8 +183,10 @@ final class Dependencies {
     }
   }
 
-  /// Halves a set that exceeds its capacity. It forgets the withdrawn dependencies, and then widens
-  /// as few groups as possible, because readers then wait for writes that are not in their past.
+  /// Shrinks the set to half of `capacity` if it exceeds `capacity`. It forgets the withdrawn
+  /// dependencies, and then replaces per-key dependencies by ones for a whole table. It does so for
+  /// as few tables and origins as possible, because readers then wait for writes that they do not
+  /// depend on.
   ///
   /// @param wildcard stands for all writes so far
   void limitTo(int capacity, Supplier<Dot> wildcard) {
@@ -208,7 +213,8 @@ final class Dependencies {
     }
   }
 
-  /// Returns the dots that a reader of a scope inherits.
+  /// Returns the unconfirmed writes that a reader of a key or table comes to depend on: the last
+  /// dot of each origin among the active dependencies there.
   SessionMark of(Scope read) {
     List<Dependency> inherited = activeAround(read);
     if (read.key().isEmpty()) {
@@ -222,7 +228,8 @@ final class Dependencies {
     return markOf(inherited);
   }
 
-  /// Returns the dots that the reader of a page inherits.
+  /// Returns the unconfirmed writes that the reader of a scanned range comes to depend on: the last
+  /// dot of each origin among the active dependencies there.
   SessionMark of(ScannedRange read) {
     List<Dependency> inherited = activeAround(read.first().wholeTable());
     NavigableSet<Dependency> sorted =
@@ -292,7 +299,8 @@ final class Dependencies {
     return dots;
   }
 
-  /// Removes each run of confirmed dots that starts at one of [#sampleDots].
+  /// Removes the dependencies whose dots are confirmed. To bound the work, it starts at each of the
+  /// [#sampleDots], and stops at the next unconfirmed dot.
   void removeConfirmed(Predicate<Dot> isConfirmed) {
     for (Dot dot : sampleDots()) {
       Dependency each = byDot.ceiling(bound(dot.origin(), dot.sequence()));

@@ -11,20 +11,23 @@ import dev.gamut.model.Token;
 import dev.gamut.model.WriteName;
 import java.util.List;
 
-/// An unconfirmed write on which a write in `scope` depends. Once it is active, readers of the
-/// scope inherit the dot, and the earlier dots of its origin.
+/// Records that a write to `scope` causally depends on the write `dot`, which may not have reached
+/// a write quorum yet. Once the dependency is active, readers of the scope come to depend on that
+/// dot, and on the earlier dots of its origin.
 ///
-/// @param attempt a random number for the request that sent the write; 0 if it is active
+/// @param attempt a random ID of the request that sent the dependent write; 0 once the dependency
+///   is active
 record Dependency(Scope scope, Dot dot, State state, long attempt, WriteName write) {
   enum State {
-    /// Some replica has applied the write.
+    /// Some replica has applied the dependent write.
     ACTIVE,
     PENDING,
-    /// The attempt was rejected. The dependency only cancels its pending copies.
+    /// The attempt of the dependent write was rejected. The dependency remains only to cancel its
+    /// pending copies on other nodes.
     WITHDRAWN
   }
 
-  /// One key, all keys of a table, or everything.
+  /// The keys that a dependency applies to: one key, all keys of a table, or all tables.
   ///
   /// @param key encoded as in a hash-partitioned table, with a hash in place of the end of a long
   ///   key; empty for all keys

@@ -16,15 +16,17 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// One loop's durable copy of the node's [DependencyPages], each the state of a group without
-/// entries. A loop's records become durable in order, so a write is never logged before its
-/// dependencies. Runs on that loop.
+/// Stores the node's causal dependencies in the journal for one event loop. Each of the
+/// [DependencyPages] is the state record of a journal group that has no log entries. A loop's
+/// records become durable in order, so a write is never logged before its dependencies. Runs on
+/// that loop.
 final class DependencyJournal {
   private static final long FIRST_GROUP = 1L << 62;
   private static final long LOOPS = 1 << 16;
   private static final long PAGES = 1 << 30;
 
-  /// Replaces all further changes once too many have piled up for a stalled or full disk.
+  /// A page that makes every key depend on all earlier writes. It is written instead of further
+  /// changes once too many have piled up for a stalled or full disk.
   private static final Bytes UNKNOWN =
       DependencyPages.encode(
           List.of(new Dependency(Scope.EVERYTHING, CausalPast.UNKNOWN.dots().getFirst())));
@@ -47,7 +49,8 @@ final class DependencyJournal {
     this.unknownPage = unknownPage;
   }
 
-  /// Returns the groups that earlier processes have left, which may have had more loops.
+  /// Returns the journal groups in which earlier processes stored dependencies. Those processes may
+  /// have had more event loops.
   static List<RecoveredGroup> groupsIn(RecoveredJournal journal) {
     return journal.groups().values().stream()
         .filter(each -> each.id().value() >= FIRST_GROUP)
@@ -114,7 +117,8 @@ final class DependencyJournal {
     shard.journal().appended();
   }
 
-  /// Updates the pending writes. Call it after saving the changes.
+  /// Updates which writes have pending dependencies. A removal takes effect only once it is
+  /// durable, so call this after saving the changes.
   void trackPending(Dependencies.Changes changes) {
     pendingIn(changes.added()).forEach(write -> pending.merge(write, 1, Integer::sum));
     List<WriteName> settled = pendingIn(changes.removed());

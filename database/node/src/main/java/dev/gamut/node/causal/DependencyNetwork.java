@@ -8,9 +8,9 @@ import dev.gamut.io.Network;
 import dev.gamut.wire.MessageBatch;
 import java.util.function.Consumer;
 
-/// Starts every peer frame with the tail of this node's [Dependencies], while it has any. No write
-/// then passes a [DependencyReceiver] before its dependencies, whichever protocol carries it.
-/// Thread-safe.
+/// A network that prefixes every frame to a peer with this node's latest [Dependencies] (the
+/// *tail*), while it has any. The peer's [DependencyReceiver] therefore learns a write's
+/// dependencies before the write, whichever protocol carries it. Thread-safe.
 public final class DependencyNetwork implements Network {
   /// The partition id of the messages of this package. Their first byte is their kind.
   public static final PartitionId CHANNEL = new PartitionId(Long.MAX_VALUE - 17);
@@ -34,7 +34,8 @@ public final class DependencyNetwork implements Network {
     prefix = tail.entries().isEmpty() ? Bytes.EMPTY : frameOf(TAIL, tail::write);
   }
 
-  /// Sends a message without the tail, so that the peer does not hold it back.
+  /// Sends a message without the usual prefix of dependencies, so that the peer delivers it even if
+  /// it lacks earlier dependencies.
   void sendAlone(NodeId to, int kind, Consumer<ByteWriter> body) {
     network.send(to, frameOf(kind, body));
   }

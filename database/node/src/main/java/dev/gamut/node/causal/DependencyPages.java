@@ -18,9 +18,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Divides a node's dependencies into the pages of a [DependencyJournal]. A crash can separate the
-/// writes of two pages, so a dependency never moves, and is pruned only after its replacement has
-/// been written. Not thread-safe.
+/// Divides a node's dependencies into the pages of a [DependencyJournal]. A crash can preserve one
+/// page's update and lose another's, so a dependency never moves between pages, and is removed only
+/// after its replacement has been written. Not thread-safe.
 final class DependencyPages {
   private static final Limit PAGE_COUNT_MAX = new Limit("causal.journal-page-count", 48, 4, 8);
   private static final int FORMAT = 1;
@@ -41,7 +41,8 @@ final class DependencyPages {
     return closed.nextClearBit(0);
   }
 
-  /// Stores the additions, and returns the changed pages. The removals wait for [#prune].
+  /// Assigns the added dependencies to pages, and returns the encoded pages that changed. Removed
+  /// dependencies stay in their pages until [#prune].
   Map<Integer, Bytes> apply(Dependencies.Changes changes) {
     changes.removed().stream().filter(pageOf::containsKey).forEach(obsolete::add);
     Set<Integer> changed = new TreeSet<>();

@@ -9,7 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// A node's [Dependencies] at the positions above `from`, up to and including `to`.
+/// A part of a node's [Dependencies] as it is sent to a peer: those at the positions above `from`,
+/// up to and including `to`.
 ///
 /// @param process a random number for the process that assigned the positions
 /// @param end that process's latest position

@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/// Receives the dependencies of one peer. It holds back a frame until this node has all that
-/// preceded it, and fetches the missing ones. Not thread-safe.
+/// Receives the causal dependencies of one peer. It holds back each of the peer's frames until this
+/// node has all dependencies that the peer had when it sent the frame, and fetches the missing
+/// ones. Not thread-safe.
 final class DependencyReceiver {
   private static final Limit HELD_BYTES_MAX = new Limit("causal.held-bytes", 16 << 20, 0, 500);
   private static final Limit HELD_NANOS_MAX =
@@ -35,23 +36,25 @@ final class DependencyReceiver {
   private long heldBytes;
   private Progress progress = new Progress(0);
 
-  /// The last admitted tail, which most frames repeat.
+  /// The encoded dependencies that prefixed the last delivered frame. Most frames repeat them, and
+  /// then need no decoding.
   private Bytes admitted = Bytes.EMPTY;
 
   private record Held(Runnable redeliver, int bytes, long sinceNanos) {}
 
-  /// What has arrived from one process.
+  /// How much of the dependencies of one process of the peer has arrived.
   private static final class Progress {
     final long process;
 
-    /// The end of the consecutive ranges.
+    /// The position up to which the peer's ranges of dependencies have arrived without a gap.
     long position;
 
-    /// The latest position that those ranges have reported.
+    /// The peer's latest position, as reported by the ranges that have arrived.
     long end;
 
-    /// The last `position` that has reached `end`. An earlier one does not suffice for any frame,
-    /// because a range omits the dependencies that later ones have replaced.
+    /// The value of `position` when it last caught up with `end`. Only such a position allows
+    /// frames to be delivered, because a range omits the dependencies that later ones have
+    /// replaced.
     long complete;
 
     long fetchedPosition = -1;

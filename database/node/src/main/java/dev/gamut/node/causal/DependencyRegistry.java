@@ -19,10 +19,12 @@ import java.util.SequencedSet;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
-/// A node's [Dependencies], which it stores and sends to its peers until they are confirmed. There
-/// usually are none. Runs on the first loop.
+/// Maintains a node's causal [Dependencies]: stores them in the journal and sends them to its peers
+/// until the writes that they refer to have reached a write quorum. There usually are none. Runs on
+/// the node's first event loop.
 final class DependencyRegistry {
-  /// Bounds the memory. Not a buggify point, because exceeding it is overload.
+  /// The maximum number of dependencies, which bounds their memory. Simulations do not lower it,
+  /// because exceeding it is overload.
   private static final int CAPACITY = 200_000;
 
   private static final Limit ATTEMPTS_MAX = new Limit("causal.withdrawn-attempts", 4_096, 0, 2);
@@ -36,7 +38,8 @@ final class DependencyRegistry {
   private final DependencySender sender;
   private final Map<NodeId, DependencyReceiver> receivers = new TreeMap<>();
 
-  /// The latest withdrawn attempts of any node.
+  /// The IDs of the latest write attempts that any node has rejected. A dependency that arrives
+  /// later for one of them is withdrawn at once.
   private final SequencedSet<Long> withdrawn = new LinkedHashSet<>();
 
   private volatile boolean isEmpty = true;
@@ -69,7 +72,7 @@ final class DependencyRegistry {
     publish(current.takeChanges(), (journal, all) -> journal.recover(groups, journals.size(), all));
   }
 
-  /// Thread-safe.
+  /// Returns whether the node has no dependencies. Thread-safe.
   boolean isEmpty() {
     return isEmpty;
   }
@@ -110,7 +113,7 @@ final class DependencyRegistry {
     current.limitTo(CAPACITY, confirmations::wildcard);
   }
 
-  /// Releases the dependencies of a request that has written nothing.
+  /// Cancels the pending dependencies of a write attempt that was rejected, here and on the peers.
   void withdraw(WriteName write, long attempt) {
     recordWithdrawal(write, attempt);
     announce();
@@ -124,7 +127,8 @@ final class DependencyRegistry {
     }
   }
 
-  /// Returns the view of one loop's replicas.
+  /// Returns the interface through which the replicas of one event loop activate the dependencies
+  /// of the writes that they apply.
   PendingDependencies pendingOn(Shard shard) {
     DependencyJournal journal = journals.get(shard.index());
     return new PendingDependencies() {
@@ -154,7 +158,7 @@ final class DependencyRegistry {
   private void merge(List<Dependency> received) {
     for (Dependency each : received) {
       if (each.state() == State.WITHDRAWN) {
-        // It is forwarded only if it cancels something here, so that it cannot circulate.
+        // A withdrawal is forwarded only if it cancels something here, so it cannot circulate.
         recordWithdrawal(each.write(), each.attempt());
       } else if (!confirmations.isConfirmed(each.dot())) {
         add(each);
@@ -193,7 +197,7 @@ final class DependencyRegistry {
       Dependencies.Changes changes, BiConsumer<DependencyJournal, Map<Integer, Bytes>> save) {
     isEmpty = current.isEmpty();
     Map<Integer, Bytes> changed = pages.apply(changes);
-    // A loop that no longer sees a dependency pending must send its replacement.
+    // Publish first: once a loop sees a dependency as active, its frames must carry it.
     sender.publish();
     node.shards()
         .forEach(

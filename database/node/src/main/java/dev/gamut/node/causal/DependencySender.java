@@ -18,7 +18,7 @@ final class DependencySender {
   private final Map<NodeId, Long> acknowledged = new HashMap<>();
   private long process;
 
-  /// The position up to which everything was sent to all peers.
+  /// The position up to which all dependencies have been sent to all peers.
   private long sent;
 
   DependencySender(NodeContext node, DependencyNetwork network, Dependencies all) {
@@ -27,8 +27,9 @@ final class DependencySender {
     this.all = all;
   }
 
-  /// Updates the tail that precedes every frame. Dependencies that leave it are broadcast first, so
-  /// that a peer has to fetch them only if frames are lost or reordered.
+  /// Updates the *tail*: the latest dependencies, which precede every frame. Dependencies that drop
+  /// out of the tail are broadcast first, so that a peer has to fetch them only if frames are lost
+  /// or reordered.
   void publish() {
     if (process == 0) {
       process = 1 + (node.world().entropy().nextLong() >>> 8);
@@ -42,7 +43,8 @@ final class DependencySender {
     network.publish(tail);
   }
 
-  /// Broadcasts the published tail.
+  /// Sends every peer an empty frame, so that it receives the latest dependencies, which prefix
+  /// every frame.
   void announce() {
     peers().forEach(peer -> network.send(peer, Bytes.EMPTY));
     sent = all.end();
@@ -67,7 +69,8 @@ final class DependencySender {
     }
   }
 
-  /// Returns whether most catalog voters have acknowledged a position, and asks the others to.
+  /// Returns whether a majority of the catalog's voters have this node's dependencies up to a
+  /// position. Asks the remaining voters how far they have received them.
   boolean shareWithCatalog(long position) {
     List<NodeId> voters = SiteTolerance.catalogVoters(node.catalog().get());
     int informed = 0;

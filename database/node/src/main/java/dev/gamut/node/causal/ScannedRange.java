@@ -7,8 +7,8 @@ import dev.gamut.model.PartitionBy;
 import dev.gamut.node.causal.Dependency.Scope;
 import org.jspecify.annotations.Nullable;
 
-/// The keys that one page of a scan has observed. Its bounds are widened to the precision of a
-/// [Scope].
+/// The range of keys that one page of a scan has read, used to find the dependencies that its
+/// reader inherits. Its bounds are widened, because a [Scope] retains only the start of a long key.
 ///
 /// @param from the first encoded key
 /// @param to exclusive; null for the end of the table

@@ -19,8 +19,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Garbage-collects the acceptor states of idle keys. Connects [AcceptorGarbageCollection] to the
-/// replica's log, store and network, and drives it from periodic maintenance.
+/// Garbage-collects the Paxos acceptor states (promised and accepted ballots) of idle keys.
+/// Connects [AcceptorGarbageCollection] to the replica's log, store and network, and drives it from
+/// periodic maintenance.
 final class AcceptorGarbageCollector {
   private static final Limit PAGE_BYTES_MAX =
       new Limit("paxos.collection-page-bytes", 256 << 10, 200, 600);
@@ -60,7 +61,7 @@ final class AcceptorGarbageCollector {
     collection.reconfigure(others, !isStable);
   }
 
-  /// Does nothing while the disk is full, because collection must append to the log.
+  /// Advances the garbage collection, unless the disk is full: collection must append to the log.
   void runMaintenance() {
     if (replica.machine().rules().replica() && host.hasDiskSpace()) {
       BallotFloor floor = replica.machine().acceptor().floor();

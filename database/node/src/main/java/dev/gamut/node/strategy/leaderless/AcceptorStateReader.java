@@ -32,7 +32,8 @@ public final class AcceptorStateReader {
   /// One page of acceptor states.
   ///
   /// @param next the first key of the next page, or null if this is the last page
-  /// @param floor the acceptor's floor after the read, which covers every state that it has dropped
+  /// @param floor the acceptor's promise for all keys, taken after the read. It covers the keys
+  ///   whose states the acceptor has dropped
   /// @param seen the replica's frontier after the read, which includes every write that the states
   ///   report as decided
   record Page(long id, @Nullable Bytes next, List<Held> entries, BallotFloor floor, Frontier seen) {

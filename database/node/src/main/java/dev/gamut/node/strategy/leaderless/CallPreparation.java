@@ -22,9 +22,9 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Defers a call while this replica queries the other nodes of the partition for what the call
-/// depends on: its earlier attempts ([UndatedWrites]), and then its session's past
-/// ([SessionPastReads]).
+/// Defers a client's request while this replica asks the partition's other nodes for what the
+/// request depends on: first whether an earlier attempt of it was applied ([UndatedWrites]), and
+/// then the writes that its session has seen ([SessionPastReads]).
 final class CallPreparation {
   private final LeaderlessStateMachine machine;
   private final ReplicaHost host;
@@ -45,7 +45,8 @@ final class CallPreparation {
   private @Nullable NodeCall released;
 
   /// @param dispatch runs a deferred call again
-  /// @param execute continues a call after its retry lookup
+  /// @param execute continues a write that `holdsWrite` has held, once its other attempts are
+  ///   checked
   CallPreparation(
       ReplicaHost host,
       ReplicaMoveTask.Shared shared,
@@ -89,7 +90,8 @@ final class CallPreparation {
         && machine.rules().winsByTime(put.value());
   }
 
-  /// Applies [RetryCommitWait] to the retry of a session's last-writer-wins write.
+  /// Wraps the retry of a session's last-writer-wins write in a [RetryCommitWait], which can delay
+  /// its acknowledgment. Returns any other call unchanged.
   NodeCall withCommitWait(NodeCall call) {
     return call.request().envelope().attempts().ageNanos() > 0
             && call.sessionNeed() != null
@@ -99,7 +101,8 @@ final class CallPreparation {
         : call;
   }
 
-  /// Makes the replicas retain their new markers until a put on this handoff node has ended.
+  /// Wraps a put on a handoff node so that, until the put is answered, the replicas retain the
+  /// markers that they write meanwhile. The put may duplicate a write that those markers identify.
   NodeCall retainingMarkers(NodeCall call) {
     return !machine.rules().replica()
             && machine.rules().keepsSiblings()
@@ -116,7 +119,8 @@ final class CallPreparation {
     }
   }
 
-  /// Returns whether a call must wait, and if so, starts its preparation.
+  /// Returns true if a call must not run yet, because a query of other nodes has started for it, or
+  /// because it has been answered here.
   boolean defers(NodeCall call) {
     machine.sequences().recordRequest(call.request().envelope().operation());
     if (call.request().envelope().attempts().ageNanos() > 0) {
@@ -126,7 +130,7 @@ final class CallPreparation {
       call.answer(new Result.Written(new Outcome.Unknown(Outcome.Cause.EXPIRED)), null);
       return true;
     }
-    // A handoff node only redirects these calls. A delay would make the client retry them first.
+    // A handoff node only redirects Paxos calls. Delaying the redirect would make the client retry.
     boolean isRedirected = !machine.rules().replica() && replica.terms().needsPaxos(call);
     return !call.equals(prepared)
         && !isRedirected
@@ -135,7 +139,8 @@ final class CallPreparation {
             || pastReads.start(call));
   }
 
-  /// Returns whether the client's write numbers may have been evicted. A write with an age must
+  /// Returns whether this replica may have evicted its record of the client's write numbers, and so
+  /// cannot recognize a retry. If the write states the age of its first attempt, its client ID must
   /// also be expired by the current clock, so that an eviction during a clock jump does not block
   /// new clients.
   private boolean isFromEvictedClient(NodeCall call) {
@@ -145,7 +150,8 @@ final class CallPreparation {
         && (WriteAttempts.isUndated(call) || id.expires().millis() < host.wallMillis());
   }
 
-  /// Rejects a write that this replica may have promised not to execute, or returns false.
+  /// Rejects a write, and returns true, if this replica may have promised another node not to
+  /// execute it and then forgotten that promise, for example in a restart.
   boolean rejectIfForgotten(NodeCall call) {
     boolean isForgotten = counterPromises.mayBeForgotten(call);
     if (isForgotten) {
@@ -154,7 +160,8 @@ final class CallPreparation {
     return isForgotten;
   }
 
-  /// Returns whether a write that is ready to run must wait for a check of its other attempts.
+  /// Returns whether a write that is ready to run is held, because a check has started of whether
+  /// other nodes have executed another attempt of it. The check resumes or rejects the write.
   boolean holdsWrite(NodeCall call) {
     return !call.equals(released)
         && (overtaken.check(call, this::releaseUnlessUnseen) || checksUnseen(call));
@@ -187,7 +194,9 @@ final class CallPreparation {
     }
   }
 
-  /// Returns whether the missing nodes may have acknowledged a write that no marker deduplicates.
+  /// Returns whether the nodes that did not respond (`missing`) are enough to have acknowledged an
+  /// earlier attempt of this write, so that executing it could apply it twice. Always false for a
+  /// write whose duplicates a marker removes.
   private boolean mayRepeatAcknowledged(NodeCall call, List<NodeId> missing) {
     LeaderlessCapabilities terms = replica.terms();
     if (terms.needsPaxos(call)
@@ -201,8 +210,9 @@ final class CallPreparation {
         && copiesAmong(withoutSurplusGuest(missing)) >= (own == 0 ? terms.copies() : own);
   }
 
-  /// Omits the joining or leaving node if it cannot add to a quorum. The two nodes of a move never
-  /// count toward the same quorum, and a joining node counts toward none before the cutover.
+  /// Returns `nodes` without the node that is joining or leaving the partition, if that node cannot
+  /// add to a quorum. The source and destination of a move never count toward the same quorum, and
+  /// a joining node counts toward none before the move's cutover.
   private List<NodeId> withoutSurplusGuest(List<NodeId> nodes) {
     Move move = replica.terms().descriptor().peers().move();
     if (move == null || move.resizes() || machine.table().quorums().sloppy()) {
@@ -232,7 +242,9 @@ final class CallPreparation {
     return max;
   }
 
-  /// A delete can be repeated if it replaces only values that precede all of its attempts.
+  /// Executes a write that an unreachable node may already have acknowledged, if repeating it is
+  /// harmless, and otherwise rejects it. Only a delete can be harmless: if every value that it
+  /// replaces precedes all of its attempts.
   private void executeIfHarmless(NodeCall call) {
     SessionNeed session = call.sessionNeed();
     if (!(call.request().operation() instanceof Operation.Delete delete)
@@ -270,7 +282,9 @@ final class CallPreparation {
     prepared = null;
   }
 
-  /// Consumes a message of a poll, even a late one, or a lookup that must wait.
+  /// Intercepts a peer's message before the protocol receives it. Returns true if the message
+  /// belongs to a `PartitionPolls` query, even a finished one, or is a lookup that must be logged
+  /// before it is answered.
   boolean receive(NodeId from, LeaderlessMessage message, Runnable redeliver) {
     long id =
         switch (message) {

@@ -5,7 +5,8 @@ import dev.gamut.base.NodeId;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.replication.leaderless.antientropy.CatchUp;
 
-/// Reports the anti-entropy of a replica that is far behind as a bulk transfer.
+/// Reports a replica's catch-up as a bulk transfer, so that operators can follow its progress, when
+/// anti-entropy has many writes to fetch.
 final class CatchUpMonitor {
   /// Fetching fewer writes than this is routine and is not reported.
   private static final Limit MISSING_WRITES_MIN =

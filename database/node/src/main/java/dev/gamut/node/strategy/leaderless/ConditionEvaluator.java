@@ -78,7 +78,8 @@ final class ConditionEvaluator {
     };
   }
 
-  /// Returns the result of a read, or the rejection of a write whose condition is not satisfied.
+  /// Returns the result of a call that leaves the item unchanged: the live values for a read, or a
+  /// rejection for a write, whose condition must have failed.
   static Result readResult(@Nullable NodeCall call, Item item) {
     List<Item.Sibling> live = item.shown().siblings();
     if (call != null && call.request().operation() instanceof Operation.Write) {
@@ -96,7 +97,9 @@ final class ConditionEvaluator {
     return latest;
   }
 
-  /// Returns the message format for an atomic read that could not store its result.
+  /// Returns the error message for an atomic read that could not write its value back to enough
+  /// replicas. The format's arguments are the number of replicas that have the value, and the
+  /// total.
   static String notWrittenBack(long aheadMillis) {
     String format = "the value that was read is on %d of %d replicas, too few for an atomic read";
     return aheadMillis == 0

@@ -14,8 +14,9 @@ import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import java.util.List;
 
-/// Sends the conflict log of a leaving replica or a handoff node to the replicas, because an entry
-/// may exist nowhere else. Each page goes to one replica, and to the next one after a timeout.
+/// Sends the conflict log (the record of values that lost a conflict) of a leaving replica or a
+/// handoff node to the replicas, because an entry may exist nowhere else. Each page goes to one
+/// replica, and to the next one after a timeout.
 ///
 ///     page              2 · id varint · log record bytes
 ///     acknowledgment    3 · id varint
@@ -47,7 +48,8 @@ final class ConflictHandover {
   private long pageFirst;
   private long dueNanos;
 
-  /// The clock floor at which the entries before [#end] existed.
+  /// This node's clock floor (a lower bound of its future timestamps) when the entries before
+  /// [#end] existed. It may be reported once they have been handed over.
   private HybridTime pendingFloor = HybridTime.ZERO;
 
   private HybridTime reportableFloor = HybridTime.ZERO;
@@ -58,16 +60,17 @@ final class ConflictHandover {
     this.partition = partition;
   }
 
-  /// Stops, and discards the progress.
+  /// Abandons the handover, so that the next one starts again with the whole conflict log.
   void reset() {
     first = below = end = 1;
     pageId = 0;
     pendingFloor = reportableFloor;
   }
 
-  /// Returns the latest clock floor of this handoff node whose conflict entries have reached a
-  /// replica, and sends the remaining entries. The replicas retain later tombstones, and can
-  /// therefore still record those deletes.
+  /// Returns the clock floor (a lower bound of its future timestamps) that this handoff node may
+  /// report: the latest one whose conflict entries have reached a replica. Also sends the remaining
+  /// entries. The replicas retain tombstones after that floor, and can therefore still record those
+  /// deletes in the entries.
   HybridTime limit(HybridTime floor, List<NodeId> replicas) {
     if (!replicas.isEmpty() && isHandedOver(end, replicas)) {
       reportableFloor =
@@ -77,7 +80,8 @@ final class ConflictHandover {
     return reportableFloor;
   }
 
-  /// Returns whether the entries before a number have been handed over, and sends them if not.
+  /// Returns whether a replica has acknowledged all conflict log entries numbered below `number`.
+  /// If not, sends the next page of them.
   boolean isHandedOver(long number, List<NodeId> replicas) {
     targets = replicas;
     if (below <= first && end < number) {

@@ -18,11 +18,12 @@ import java.util.Arrays;
 final class Contexts {
   private Contexts() {}
 
-  /// Returns whether a context is from this partition; another would supersede unread values. Items
-  /// that were copied from another table have dots of its origins.
+  /// Returns whether a client's causal context was read from this partition. A write with a foreign
+  /// context would supersede values that the client never read. Origins of a table from which items
+  /// were copied are accepted too.
   ///
-  /// An isolated node does not know the origins of new replicas. It accepts them next to a known
-  /// one, or from a client with a later epoch.
+  /// An isolated node does not know the origins of new replicas. It accepts an unknown origin if
+  /// the context also has a lower, known one, or if the client has a later epoch of the partition.
   static boolean belongsTo(
       Context context, long requestEpoch, TableSpec table, PartitionDescriptor partition) {
     boolean mayBeNew = NameGeneration.partitionEpoch(requestEpoch) > partition.epoch();
@@ -40,8 +41,10 @@ final class Contexts {
     return true;
   }
 
-  /// Adds the [NameDots] of a stored item to the result of a read. A network partition can precede
-  /// its detection, so every context needs them. Nodes of release 0.5.0 reject them.
+  /// Adds the operation IDs of a stored item's writes ([NameDots]) to the context that a read
+  /// returns, so that a write with that context also replaces their retries. A network partition
+  /// can precede its detection, so every context needs the IDs. They are omitted while the cluster
+  /// may have nodes of release 0.5.0, which reject them.
   static Item withNames(
       Item shown, Item stored, Frontier common, MergeRules rules, ReplicaHost host) {
     return rules.keepsSiblings()

@@ -14,15 +14,17 @@ import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.replication.leaderless.message.LeaderlessMessage;
 import java.util.Map;
 
-/// Persists a counter replica's promises not to execute a write, for writes with
-/// application-assigned IDs. Their first attempts can appear minutes old, because HTTP has no send
-/// time, so a restarted or new replica would otherwise reject them for that long.
+/// Persists the promises that a counter table's replica makes when it answers a lookup: not to
+/// execute that write itself. This applies only to writes with application-assigned IDs. Their
+/// first attempts can appear minutes old, because HTTP has no send time. Without stored promises, a
+/// restarted or new replica would have to reject them for that long.
 final class CounterPromises {
   private final ReplicaHost host;
   private final ReplicaMoveTask.Shared replica;
   private final ClientSequences sequences;
 
-  /// Whether the cluster already stored promises when this replica started.
+  /// Whether the cluster version allowed storing promises when this replica started, so that none
+  /// is missing from its log.
   private final boolean areComplete;
 
   CounterPromises(ReplicaHost host, ReplicaMoveTask.Shared replica) {
@@ -52,7 +54,8 @@ final class CounterPromises {
     return record != null;
   }
 
-  /// Returns whether this replica may have forgotten a promise not to execute a first attempt.
+  /// Returns whether this replica may have promised, in response to a lookup, not to execute this
+  /// write, and has no reliable record of that. The write must then be rejected.
   boolean mayBeForgotten(NodeCall call) {
     if (!WriteAttempts.isForgotten(call, replica.core())) {
       return false;

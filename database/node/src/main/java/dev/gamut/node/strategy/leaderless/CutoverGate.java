@@ -35,7 +35,8 @@ final class CutoverGate {
           "the table is being migrated, and this node has not yet learned from the catalog"
               + " whether the cutover completed");
 
-  /// Allows for clock skew and for errors in the age that a retry reports.
+  /// Widens the period before the cutover in which a retried write may have been first sent, to
+  /// allow for clock skew and for errors in the age that the retry reports.
   private static final long MARGIN_MILLIS = 2_000;
 
   private final ReplicaHost host;
@@ -111,10 +112,11 @@ final class CutoverGate {
     return !(isBeingFilled || isReplaced || isLocked());
   }
 
-  /// Holds or rejects a call that cannot be executed, or returns false.
+  /// Holds a call while a cutover blocks this replica, or rejects it if it cannot run on this
+  /// table. Returns false if the call may proceed.
   boolean intercept(NodeCall call) {
     if (isOpen() && isDelayed(call) && mayMissEarlierOutcome(call)) {
-      // The delay alone gives a first attempt an age, and only its client knows that it is one.
+      // After a delay, a first attempt looks like a retry. Only its client can tell them apart.
       call.refuseForNow(
           Result.Reason.RECOVERING, "the write was delayed just after a migration: send it again");
       return true;
@@ -167,8 +169,9 @@ final class CutoverGate {
     return call.request().envelope().attempts().isDelayed();
   }
 
-  /// Handoff nodes and later replicas have not inherited the outcomes of the replaced table, and no
-  /// replica has those of the clients that it had evicted.
+  /// Returns whether a retried write may have been applied in the replaced table without this
+  /// replica knowing its outcome. Handoff nodes and replicas added later have inherited no
+  /// outcomes, and no replica has those of the clients that the replaced table had evicted.
   private boolean mayMissEarlierOutcome(NodeCall call) {
     OperationId id = call.request().envelope().operation();
     long cutoverMillis = TableState.of(table).cutoverMillis();
@@ -181,7 +184,8 @@ final class CutoverGate {
             || records.inherited().adopted(InheritedWrites.evictionOf(id)) != null);
   }
 
-  /// Returns whether the [#earlierOutcome] of a call belongs to a different request.
+  /// Returns whether the call's operation ID was used for a different write in the replaced table,
+  /// so that its [#earlierOutcome] is not its own.
   boolean isIdReused(NodeCall call) {
     return retries.isReused(call.request().envelope().operation(), call.request().operation());
   }

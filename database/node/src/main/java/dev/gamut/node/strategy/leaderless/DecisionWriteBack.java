@@ -12,8 +12,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Holds the response to a Paxos operation until its result is in the items of W replicas, where
-/// every quorum read finds it. The key's next operation does not wait.
+/// Holds the response to a Paxos operation until W replicas (a write quorum) have stored its result
+/// in their items, where every quorum read finds it. The key's next operation does not wait.
 ///
 /// Normally the responses to the commit message are enough. The item itself is sent if they are
 /// late, if a joining replica must count, or if the operation committed nothing.
@@ -53,7 +53,8 @@ final class DecisionWriteBack {
     }
   }
 
-  /// Discards the responses of the previous epoch.
+  /// Starts a new epoch. Other replicas' confirmations of a commit stop counting, because a replica
+  /// may have lost what it reported in the previous epoch.
   void reconfigure() {
     proposals.values().forEach(operation -> operation.holders.retainAll(List.of(self)));
   }
@@ -63,7 +64,8 @@ final class DecisionWriteBack {
     await(operation, operation.proposed, result, answered);
   }
 
-  /// Responds to an operation that found its result in its view.
+  /// Responds to an operation that needs no proposal, because the items that it read already
+  /// determine its result. First writes their merged item back to enough replicas.
   void respondAfterRepair(PaxosOperation operation, Result result, List<NodeId> answered) {
     await(operation, operation.view, result, answered);
     QuorumRounds.Round round = operation.writeBack;

@@ -27,10 +27,11 @@ import org.jspecify.annotations.Nullable;
 /// missing acknowledged writes, so it first reads a quorum, as Riak does. The result is the
 /// delete's *view*.
 ///
-/// While an attempt waits, another one can be acknowledged elsewhere, and the key can be written
-/// again. If the view has a value that may be later than the attempt, the coordinator therefore
-/// looks for other attempts after the read. If that may need an unreachable node, and the view need
-/// not be complete, it leaves the value instead.
+/// While one attempt of a delete waits, another can be acknowledged elsewhere, and the key can be
+/// written again. The waiting attempt must not delete that new value. If the view has a value that
+/// may be later than the attempt, the coordinator therefore looks for other attempts after the
+/// read. If that lookup may need an unreachable node, and the view need not be complete, the delete
+/// leaves the value in place instead.
 ///
 /// @param proceed receives the delete as a [ViewedDelete]
 record DeleteViews(
@@ -41,7 +42,8 @@ record DeleteViews(
     Consumer<NodeCall> proceed) {
   private static final long AHEAD_MILLIS_MAX = LeaderlessConfig.defaults().aheadMillisMax();
 
-  /// Allows for the clock skew, and for the transit of an attempt.
+  /// How much older than a delete attempt a value's timestamp can be, although the value was
+  /// written after it. Allows for clock skew and for the attempt's time in transit.
   private static final long MARGIN_MILLIS = 2_000;
 
   /// The reason to look for other attempts before a delete is executed.
@@ -58,10 +60,12 @@ record DeleteViews(
   /// A delete with the result of its read.
   ///
   /// @param view the merged item of the replicas that responded
-  /// @param hasAll whether the view has the values of all wanted replicas
+  /// @param hasAll whether as many replicas responded as the read wanted, not only the minimum
   record ViewedDelete(NodeCall call, Item view, boolean hasAll, Doubt doubt)
       implements DelegatingCall {
-    /// Returns false during a lookup, because the attempt that it finds may have seen less.
+    /// Returns whether the delete is known to replace the values of all replicas that it should
+    /// read. False while other attempts are being looked up, because one of them may have read
+    /// fewer.
     boolean isComplete() {
       return hasAll && doubt == Doubt.NONE;
     }
@@ -71,15 +75,18 @@ record DeleteViews(
       return new ViewedDelete(call, view, hasAll, Doubt.NONE);
     }
 
-    /// Returns the context of the delete. It omits a timestamp from a fast clock, which would block
-    /// the delete: these conflict policies do not order deletes by time.
+    /// Returns the causal context with which the delete replaces the values in its view. The view's
+    /// timestamp is omitted if it is too far in the future, because it would block the delete. That
+    /// is safe: the conflict policies that use views do not order deletes by time.
     Context context(long wallMillis) {
       boolean isAhead = view.time().millis() - wallMillis >= AHEAD_MILLIS_MAX;
       return new Context(view.seen(), isAhead ? HybridTime.ZERO : view.time());
     }
   }
 
-  /// Returns a call as its lookup must treat it. A delayed attempt needs a conclusive lookup.
+  /// Returns the call whose other attempts are to be looked up. A delete whose view may have a
+  /// later value is marked as delayed, so that its lookup must be conclusive. Other calls are
+  /// unchanged.
   static NodeCall forLookup(NodeCall call, long nowNanos) {
     if (!(call instanceof ViewedDelete viewed && viewed.doubt() == Doubt.LATER_VALUE)) {
       return call;
@@ -89,7 +96,8 @@ record DeleteViews(
     return new InternalCall(delayed, call.deadlineNanos(), call::answer);
   }
 
-  /// Returns whether a write has read its view for so long that its client may have retried it.
+  /// Returns whether a write has spent so long reading the values that it replaces that its client
+  /// may have sent a retry.
   static boolean isSlow(NodeCall call, long nowNanos) {
     return call instanceof ViewedDelete && hasWaited(call, nowNanos);
   }
@@ -98,8 +106,9 @@ record DeleteViews(
     return nowNanos - call.arrivedNanos() >= Request.SENT_AGAIN_NANOS;
   }
 
-  /// Returns whether the view of an attempt could include writes that followed the acknowledgment
-  /// of another. A counter's replicas execute only one attempt, and last-writer-wins has no views.
+  /// Returns whether another attempt of this write may already have been acknowledged, so that this
+  /// attempt's view could include values written after that. Always false for counters, whose
+  /// replicas execute only one attempt, and for last-writer-wins, which reads no views.
   boolean mayBeAbandoned(NodeCall call) {
     ConflictPolicy policy = terms.table().quorums().conflict();
     return (policy == ConflictPolicy.SIBLINGS || policy == ConflictPolicy.ADD_WINS)
@@ -108,11 +117,14 @@ record DeleteViews(
             || hasWaited(call, host.monotonicNanos()));
   }
 
-  /// @param readers null to read only this replica
+  /// Reads the values that a delete replaces, and passes the delete to `proceed` or rejects it.
+  ///
+  /// @param readers how many replicas to read; null to read only this one
   void read(NodeCall call, Bytes encodedKey, QuorumRounds.@Nullable Goal readers) {
     QuorumRounds.Goal goal = readers == null ? new QuorumRounds.Goal(1, 1) : readers;
     Attempts attempts = call.request().envelope().attempts();
-    // A client does not retry such an attempt, and no delay gives it an age.
+    // A client does not retry an attempt that states its transit time, and no delay gives it an
+    // age.
     boolean isSole = attempts.ageNanos() == 0 && attempts.transitNanos() > 0;
     // The lookup of a later attempt then overlaps this site's quorums, or is blocked.
     boolean asksOnlyReaders =

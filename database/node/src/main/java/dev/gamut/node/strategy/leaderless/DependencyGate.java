@@ -12,8 +12,9 @@ import dev.gamut.replication.paxos.PaxosMessage;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Activates the [PendingDependencies] of the writes that a leaderless replica coordinates or
-/// commits. Every other write comes from a node that has already activated them.
+/// Delays storing a batch of writes until their causal dependencies ([PendingDependencies]) are
+/// active, so that every reader of a write inherits them. This covers the writes that a leaderless
+/// replica coordinates or commits; any other comes from a node that has already activated them.
 final class DependencyGate implements Applier.Gate {
   private final PendingDependencies pending;
   private final List<WriteName> writes = new ArrayList<>();
@@ -22,7 +23,7 @@ final class DependencyGate implements Applier.Gate {
     this.pending = pending;
   }
 
-  /// Adds a write to the current batch.
+  /// Records a write of the batch being applied, so that its dependencies are activated.
   void applied(Write write) {
     writes.add(write.sibling().name());
   }

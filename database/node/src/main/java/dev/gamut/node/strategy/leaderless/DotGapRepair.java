@@ -17,8 +17,8 @@ import dev.gamut.replication.paxos.AcceptorState;
 import java.util.List;
 
 /// Closes the gaps in the dots of former replicas. A gap is a dot that such a replica assigned and
-/// that no remaining replica has. It stops the frontier's base from advancing, and so blocks the
-/// collection of later tombstones.
+/// that no remaining replica has. It stops the frontier's base (the end of an origin's consecutive
+/// dots) from advancing, and so blocks the collection of later tombstones.
 ///
 /// Such a dot is in no item, and can enter one only if it is part of an accepted proposal that may
 /// still be decided. The partition's first replica therefore collects the frontiers of all
@@ -94,7 +94,8 @@ final class DotGapRepair {
     return gaps;
   }
 
-  /// Excludes the dots of a page's undecided proposals from the candidates.
+  /// Handles a page of a peer's acceptor states. The dots of its undecided proposals are not gaps
+  /// to close, because those writes may still be decided.
   void handlePage(NodeId sender, AcceptorStateReader.Page page) {
     if (!scan.handlePage(sender, page)) {
       return;

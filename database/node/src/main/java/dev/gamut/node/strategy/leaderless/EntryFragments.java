@@ -36,8 +36,8 @@ final class EntryFragments implements Consumer<LogEntry> {
     this.sink = sink;
   }
 
-  /// Returns false for an oversized message while the node can still return to release 0.5.0, which
-  /// cannot read fragments.
+  /// Returns whether a peer's message of this size may be accepted. One that could need fragments
+  /// is refused while the node can still be downgraded to release 0.5.0, which cannot read them.
   static boolean permitsMessage(ReplicaHost host, int bytes) {
     return bytes <= NodeIdentity.DEFAULT_PAYLOAD_SIZE_MAX
         || host.clusterVersion().isAtLeast(ClusterVersion.V0_6);
@@ -71,8 +71,9 @@ final class EntryFragments implements Consumer<LogEntry> {
     return fragments;
   }
 
-  /// Skips incomplete records: one without its start has been applied, and one without its end was
-  /// never acknowledged.
+  /// Passes a recovered log entry to the sink, joining fragments into their record. Skips
+  /// incomplete records: one without its start has been applied, and one without its end was never
+  /// acknowledged.
   @Override
   public void accept(LogEntry entry) {
     if (entry.payload().isEmpty() || entry.payload().get(0) != FORMAT) {
@@ -85,7 +86,8 @@ final class EntryFragments implements Consumer<LogEntry> {
     }
   }
 
-  /// Returns whether the fragment completes a record.
+  /// Appends a fragment to the record being reassembled, and returns whether the record is
+  /// complete.
   private boolean add(LogEntry fragment) {
     try {
       ByteReader in = new ByteReader(fragment.payload());

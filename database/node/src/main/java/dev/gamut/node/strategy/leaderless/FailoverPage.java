@@ -33,9 +33,10 @@ import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/// Corrects a page of changes below the reader's [FeedFloor]. Such a change can be older than one
-/// that another replica has delivered. If the reader then resumed from a position that it saved
-/// before the failover, it would keep the older state.
+/// Corrects a page of the change feed for a reader that has switched to this replica from another
+/// (a failover). A change below the reader's [FeedFloor], the bound of what it has already
+/// received, can be older than one that the other replica delivered. If the reader then resumed
+/// from a position that it saved before the failover, it would keep the older state.
 ///
 /// Each of these changes is therefore replaced by the key's current state. If this replica lacks
 /// writes of the floor, that state can be older too, and a [Marker.Redelivery] makes every replica
@@ -64,10 +65,11 @@ final class FailoverPage {
   /// The records of writes that this replica coordinated after the failover.
   private final BitSet ownLaterRecords = new BitSet();
 
-  /// The keys that are delivered again without a new marker.
+  /// The keys whose items already have a write or marker that makes the feed deliver them again, so
+  /// that they need no new marker.
   private final SortedSet<Bytes> repeated = new TreeSet<>();
 
-  /// The keys that need no new marker for a change in [#ownLaterRecords].
+  /// Like `repeated`, but for the changes in [#ownLaterRecords], for which more markers qualify.
   private final SortedSet<Bytes> repeatedIfOwn = new TreeSet<>();
 
   private final SortedSet<Bytes> suspect = new TreeSet<>();
@@ -103,7 +105,7 @@ final class FailoverPage {
       }
       ChangeRecord record = ChangeRecord.decode(each.record());
       records.add(record);
-      // Such a record can be that of a marker, which must not cause another one.
+      // A new write of this replica may be a redelivery marker, which must not cause another.
       boolean isNewOwnWrite =
           isNew(record.time()) && addsOwnDot(requireNonNull(record.seen()), after.dots());
       ownLaterRecords.set(
@@ -121,7 +123,8 @@ final class FailoverPage {
         .anyMatch(own -> after.last(own) > before.last(own));
   }
 
-  /// A future timestamp does not show when its write happened.
+  /// Returns whether a timestamp is too far ahead of this node's clock to show when its write
+  /// happened.
   private boolean isFuture(HybridTime time) {
     return markers.core().clock().isFuture(time, markers.host().now());
   }
@@ -169,8 +172,8 @@ final class FailoverPage {
     return markers.write(key, new Marker.Redelivery());
   }
 
-  /// Reads every key, even if its state cannot fit into the page. Otherwise, the record of its
-  /// marker would cause another marker.
+  /// Reads the current items of `keys` in batches. Reads every key, even one whose state cannot fit
+  /// into the page, to find its redelivery markers. Otherwise each marker would cause another one.
   private void readItems(SortedSet<Bytes> keys, BooleanSupplier isClosed, Runnable done) {
     if (isClosed.getAsBoolean()) {
       done.run();
@@ -192,7 +195,8 @@ final class FailoverPage {
     new KeyListReader(markers.host().store(), stored, SIZE_MAX.getInt(), found).read();
   }
 
-  /// Retains only the first batch of items, to bound memory.
+  /// Records which keys of a batch will be delivered again without a new marker. Retains the items
+  /// themselves only for the first batch, to bound memory.
   private void recordItems(SortedSet<Bytes> keys, Store.Page items) {
     Map<Bytes, Item> states = current.isEmpty() ? current : new HashMap<>();
     keys.forEach(key -> states.put(key, Item.NOTHING));
@@ -241,7 +245,9 @@ final class FailoverPage {
     return new Result.ChangesResult(all, page.next(), false);
   }
 
-  /// Returns whether an item has a write or marker that follows the reader's earlier positions.
+  /// Returns whether the feed will deliver an item's key again without a new marker, because the
+  /// item has a write or marker that follows every position that the reader had before the
+  /// failover.
   private boolean isDeliveredAgain(Item item, boolean isOwnLaterRecord) {
     for (Version marker : Markers.redeliveries(item)) {
       boolean isOwnAndLater =

@@ -15,7 +15,8 @@ import java.util.function.BooleanSupplier;
 ///
 /// @param appender logs a record
 /// @param exchange starts anti-entropy, which replicates the markers
-/// @param isRetained false during a [RebuildHandover], which would discard a new marker
+/// @param isRetained whether a new marker would be kept; false during a [RebuildHandover], after
+///   which the replica's data is discarded
 record FeedMarkers(
     ReplicaHost host,
     Leaderless core,
@@ -23,7 +24,7 @@ record FeedMarkers(
     BiConsumer<LogRecord, Continuation> appender,
     Runnable exchange,
     BooleanSupplier isRetained) {
-  /// Returns whether all nodes can read markers.
+  /// Returns whether the cluster version guarantees that all nodes can read markers.
   boolean areSupported() {
     return host.clusterVersion().isAtLeast(ClusterVersion.V0_6);
   }

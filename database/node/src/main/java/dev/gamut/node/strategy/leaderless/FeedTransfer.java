@@ -24,9 +24,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Lets readers of the change feed continue on a new replica after all older ones have left. Its
-/// backfill has the recent values. This adds the other keys in the feeds of its sources, above all
-/// those whose tombstones have been collected.
+/// Completes the change feed of a new replica, so that readers can continue on it after all older
+/// replicas have left. The feed starts with a *backfill*: the recently written values among the
+/// items that the replica copies. This class adds the other keys in the feeds of the source
+/// replicas, mainly deleted keys whose tombstones have been collected.
 ///
 /// An old write can arrive late. The backfill therefore first stops omitting old values, and the
 /// feeds are read only once the sources have every write that it may have omitted.
@@ -35,7 +36,8 @@ import org.jspecify.annotations.Nullable;
 ///     page       10 · id varint · optional next position bytes · time i64 · backfill record
 ///     position   last index varint · next store key; empty at first
 ///
-/// A page has a frontier if it starts at the oldest retained change.
+/// A page includes the frontier at which the source's feed starts, if it begins with the oldest
+/// retained change.
 final class FeedTransfer {
   static final int REQUEST = 9;
   static final int PAGE = 10;
@@ -53,7 +55,8 @@ final class FeedTransfer {
 
   private @Nullable Frontier oldest;
 
-  /// Includes the writes that the backfill has omitted; null until it omits no more.
+  /// A frontier that includes every write that the backfill has omitted as too old; null while the
+  /// backfill still omits writes.
   private @Nullable Frontier omitted;
 
   private List<NodeId> sources = List.of();
@@ -78,7 +81,8 @@ final class FeedTransfer {
                             .bytes(from)));
   }
 
-  /// Returns a time after which the backfill has omitted no value.
+  /// Returns the time from which the backfill has every written value, so that the source replicas
+  /// need not list those keys.
   private long backfillStartMillis() {
     return Math.max(0, replica.log().applier().position().time().millis() - feed.backfillMillis());
   }
@@ -173,7 +177,7 @@ final class FeedTransfer {
     private HybridTime time = HybridTime.ZERO;
     private @Nullable Frontier since;
 
-    /// Whether the next record determines [#since].
+    /// Whether the next record is the first of the feed, whose frontier becomes [#since].
     private boolean isAtStart;
 
     private long bytes;

@@ -19,17 +19,18 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Represents one run of a leaderless replica, from start to shutdown. Chooses the origin of its
-/// dots, and maintains the [ReplicaMarker] from which the next process chooses.
+/// Chooses the origin under which one run of a leaderless replica, from start to shutdown, assigns
+/// dots, so that no dot is assigned twice. Maintains the [ReplicaMarker] from which the next run
+/// chooses.
 ///
 /// A disk that was reverted, or has lost synced writes, does not show which dots were assigned. A
 /// process therefore continues the previous origin only after a normal shutdown, and if every peer
 /// has confirmed that the disk is current. Otherwise it derives a random origin ([Origins]), which
 /// needs neither a peer nor a clock.
 ///
-/// Origins remain in frontiers permanently. A replica that has [#ORIGINS_MAX] of them returns to a
-/// random one other than the previous. That repeats a dot only if the disk has lost writes of that
-/// very origin, and no peer has reported the loss in the meantime.
+/// Origins remain in frontiers permanently, so their number is limited. A replica that has used
+/// [#ORIGINS_MAX] of them reuses a random one other than the last. That repeats a dot only if the
+/// disk has lost writes of that very origin, and no peer has reported the loss in the meantime.
 final class Incarnation {
   static final int ORIGINS_MAX = 8;
 
@@ -45,7 +46,8 @@ final class Incarnation {
   private boolean isReleased;
   private Frontier converged;
 
-  /// Whether the log has every dot of [#dotOrigin], provided that the disk is current.
+  /// Whether this replica's log has every dot that was assigned under [#dotOrigin], provided that
+  /// the disk has not been reverted or lost synced writes.
   private boolean isComplete;
 
   /// @param recovered the marker of the previous process; null if there was none
@@ -72,7 +74,8 @@ final class Incarnation {
     cutover.logWith(() -> log(false));
   }
 
-  /// Logs that the replica runs in an epoch.
+  /// Logs the partition epoch that the replica enters, so that a restart cannot return to an
+  /// earlier one.
   void enter(PartitionDescriptor next) {
     if (next.epoch() > loggedEpoch) {
       loggedEpoch = next.epoch();
@@ -95,8 +98,8 @@ final class Incarnation {
     return isReleased;
   }
 
-  /// Logs the writes that every replica has. A retried add replaces them, and a node that restarts
-  /// in isolation could not determine them.
+  /// Logs which writes every replica is known to have, on an add-wins table. A retried put replaces
+  /// those writes, and a node that restarts in isolation could not otherwise determine them.
   void recordConverged(Frontier writes, Consumer<Frontier> onDurable) {
     if (machine.rules().conflict() == ConflictPolicy.ADD_WINS
         && !converged.coversAll(writes)
@@ -107,8 +110,9 @@ final class Incarnation {
     }
   }
 
-  /// Returns the writes that count as converged, once the log is applied. Release 0.5.0 does not
-  /// log them, and its retries replace every value, so all writes before an upgrade count.
+  /// Returns the writes that every replica is known to have. Call it once the log is applied.
+  /// Release 0.5.0 does not log them, and its retries replace every value, so all writes from
+  /// before an upgrade are included.
   Frontier recoverConverged(TableSpec table) {
     boolean isUpgrading =
         hasOldMarker
@@ -141,7 +145,8 @@ final class Incarnation {
     }
   }
 
-  /// Returns the origin for this process, given the dots of earlier ones.
+  /// Returns the origin under which this process assigns dots: the previous one if that is safe,
+  /// and otherwise another. `earlier` has the dots that earlier processes assigned.
   long chooseOrigin(Frontier earlier) {
     if (!mayContinue()) {
       dotOrigin = otherOrigin(Origins.ownedBy(List.of(initial.origin()), earlier));

@@ -23,8 +23,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the items of a leaderless replica for transfer to other replicas. The bases of the
-/// replica's frontier, which stored contexts omit, are added back to each context.
+/// Reads the items of a leaderless replica for transfer to other replicas. A stored item's causal
+/// context omits the bases of the replica's frontier (each origin's consecutive dots), so this
+/// class adds them back.
 final class ItemTransferReader {
   /// The maximum number of keys in a page. Their items are read sequentially.
   private static final int KEYS_MAX = 512;
@@ -73,7 +74,8 @@ final class ItemTransferReader {
             found -> done.accept(found == null ? Item.NOTHING : ItemWriter.decode(found)));
   }
 
-  /// Reads the items that contain the requested dots, until the window is full.
+  /// Reads the items that contain the writes that a peer has missed, up to the size limit of one
+  /// response.
   void read(LeaderlessEffect.ReadMissed missed, Consumer<List<TransferredItem>> done) {
     read(
         missed,
@@ -117,7 +119,7 @@ final class ItemTransferReader {
     return held;
   }
 
-  /// Reads consecutive pages of items until the window is full.
+  /// Reads items in key order for a peer's full sync, up to the size limit of one response.
   void readAll(LeaderlessEffect.ReadAll request, PageConsumer done) {
     readAll(request, request.from(), new Window(request.bytesMax(), request.windowBytes()), done);
   }
@@ -137,7 +139,7 @@ final class ItemTransferReader {
         });
   }
 
-  /// The pages of one response.
+  /// Collects the pages of items for one response to a peer, up to its size limit.
   private static final class Window {
     private final List<TransferredItem> items = new ArrayList<>();
     private final int pageBytes;

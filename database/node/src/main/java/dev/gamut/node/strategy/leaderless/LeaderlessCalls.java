@@ -76,7 +76,8 @@ final class LeaderlessCalls {
   ///
   /// @param counter the stored item after an increment; null until it is known, and for other calls
   /// @param copies the number of replicas that must have what an atomic read returns; otherwise 0
-  /// @param lookup the limit of a search for other attempts; null if the call is being executed
+  /// @param lookup when the search for other attempts of the write ends, and with what result; null
+  ///   if the call is being executed instead
   private record PendingCall(
       NodeCall call,
       Level.Kind level,
@@ -84,8 +85,8 @@ final class LeaderlessCalls {
       int copies,
       @Nullable LookupLimit lookup) {}
 
-  /// @param execute continues a retry whose lookup found no earlier attempt, or a delete whose view
-  ///   has been read
+  /// @param execute continues a retry whose lookup found no earlier attempt, or a delete that has
+  ///   read the values that it replaces
   LeaderlessCalls(
       ReplicaHost host,
       PartitionDescriptor descriptor,
@@ -130,7 +131,7 @@ final class LeaderlessCalls {
             machine.rules()));
   }
 
-  /// Enters a new epoch.
+  /// Switches to the partition's replicas and quorums of a new epoch.
   void reconfigure(PartitionDescriptor next) {
     descriptor = next;
     rounds.reconfigure(LeaderlessRoles.members(table, next));
@@ -298,7 +299,9 @@ final class LeaderlessCalls {
         new Result.Page(items, stored.page().next()), stored.known(), stored.isSettled());
   }
 
-  /// An add replaces the values that its coordinator has, so a handoff node must read them first.
+  /// Returns whether a call is the first attempt of an add-wins put on a handoff node. Such a put
+  /// replaces the values that its coordinator has, so a handoff node must first read them from the
+  /// replicas.
   private boolean isAddOnHandoffNode(NodeCall call) {
     return !machine.rules().replica()
         && machine.rules().conflict() == ConflictPolicy.ADD_WINS

@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
 /// Derives the rules of a leaderless partition from its table: the consistency levels that it
 /// offers, the quorum of each operation, and the requests that need Paxos.
 ///
-/// @param copies the minimum number of replicas that have each acknowledged write
-/// @param heldWrite the former W while writes must still use it, and otherwise 0
+/// @param copies the number of replicas that every acknowledged write is guaranteed to be on
+/// @param heldWrite the previous write quorum (W) after it was lowered, for as long as writes must
+///   still use it; otherwise 0
 record LeaderlessCapabilities(
     TableSpec table,
     PartitionDescriptor descriptor,
@@ -41,8 +42,8 @@ record LeaderlessCapabilities(
 
   /// The requirements of a read that does not use Paxos.
   ///
-  /// @param level the level that its receipt reports
-  /// @param quorum the number of replicas that it reads
+  /// @param level the consistency level that the read's receipt reports
+  /// @param quorum the number of replicas to read
   /// @param durable the number of replicas that must store the result before it is returned, as for
   ///   an atomic read; 0 if it needs no write-back
   record ReadPlan(Level.Kind level, int quorum, int durable) {}
@@ -58,7 +59,7 @@ record LeaderlessCapabilities(
     boolean isSingleReplicaLevel = kind == Level.Kind.EVENTUAL || kind == Level.Kind.SESSION;
     boolean usesTableQuorum = kind == Level.Kind.OF_TABLE || isSingleReplicaLevel;
     int minimum = usesTableQuorum && !hasOverflowed ? 1 : regularReaders();
-    // A handoff node has only what the replicas lack.
+    // A handoff node stores only writes that the replicas lack, so it cannot serve a read alone.
     boolean isReplica = descriptor.replicas().contains(self);
     int usual = isSingleReplicaLevel && isReplica ? 1 : quorums.read();
     int durable = kind == Level.Kind.ATOMIC ? writeQuorum() : 0;
@@ -85,7 +86,8 @@ record LeaderlessCapabilities(
     return replicaCount() / 2 + 1;
   }
 
-  /// Returns the number of replicas among which one has every acknowledged write.
+  /// Returns how many replicas a read needs in order to overlap the copies of every acknowledged
+  /// write.
   private int regularReaders() {
     return replicaCount() + 1 - copies;
   }
@@ -104,8 +106,9 @@ record LeaderlessCapabilities(
     return table.quorums().isRegular(table.quorums().read(), replicaCount());
   }
 
-  /// Returns the replicas that a delete without a context reads; null if it needs no others. Under
-  /// last-writer-wins, its timestamp determines what it replaces.
+  /// Returns how many replicas a delete without a context must read to find the values that it
+  /// replaces. Returns null if this replica suffices, or under last-writer-wins, where the delete's
+  /// timestamp determines what it replaces.
   QuorumRounds.@Nullable Goal deleteReaders(NodeCall call, QuorumRounds rounds) {
     Quorums quorums = table.quorums();
     int wanted = hasRegularReads() ? regularReaders() : quorums.read();
@@ -118,14 +121,16 @@ record LeaderlessCapabilities(
         : new QuorumRounds.Goal(quorums.sloppy() ? 0 : writeQuorum(call), wanted);
   }
 
-  /// Returns the replicas that a Paxos operation reads to see the unconditional writes.
+  /// Returns how many replicas a Paxos operation must read to see the acknowledged unconditional
+  /// writes, which bypass Paxos.
   QuorumRounds.Goal decisionReaders(boolean isRead) {
     Quorums quorums = table.quorums();
     int wanted = quorums.sloppy() || quorums.conditionalOnly() ? 1 : regularReaders();
     return new QuorumRounds.Goal(isRead ? wanted : majority(), wanted);
   }
 
-  /// Returns whether a Paxos operation needs the unconditional writes of other replicas.
+  /// Returns whether this replica may lack acknowledged unconditional writes that a Paxos operation
+  /// must see, so that the operation needs the items of other replicas.
   boolean mayLackWrites(QuorumRounds rounds) {
     Quorums quorums = table.quorums();
     return !quorums.sloppy()
@@ -133,7 +138,8 @@ record LeaderlessCapabilities(
         && !rounds.isQuorumAlone(regularReaders());
   }
 
-  /// Returns the replicas that store the result of a Paxos operation before it responds.
+  /// Returns how many replicas must store the result of a Paxos operation before the client
+  /// receives it.
   QuorumRounds.Goal decisionCopies(boolean isWrite) {
     Quorums quorums = table.quorums();
     if (quorums.sloppy() || quorums.conditionalOnly()) {
@@ -150,8 +156,9 @@ record LeaderlessCapabilities(
             regularReaders(), replicaCount()));
   }
 
-  /// Returns the level for the receipt of a write that Paxos does not run in this attempt. An
-  /// earlier attempt counts as complete only if it could not have proceeded with fewer replicas.
+  /// Returns the consistency level for the receipt of an unconditional write, or of a conditional
+  /// write whose retry is answered by a lookup. The earlier attempt that a lookup finds is credited
+  /// with the stronger level only if it could not have succeeded with fewer replicas.
   Level.Kind writeLevel(NodeCall call) {
     if (needsPaxos(call)) {
       int needed = Math.max(decisionReaders(false).wanted(), decisionCopies(true).wanted());

@@ -24,7 +24,8 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
-/// The local log of a leaderless replica. It is not replicated.
+/// Appends a leaderless replica's records to the node's journal, and applies them to its store.
+/// This log is local to the replica, and is not replicated.
 ///
 /// The entries appended in one event loop iteration become durable as one batch and are then
 /// applied, after which their callbacks run.
@@ -47,7 +48,8 @@ final class LeaderlessLog {
   /// The callbacks of the unapplied entries that this process has appended, in log order.
   private final ArrayDeque<LongConsumer> waiting = new ArrayDeque<>();
 
-  /// Rejects each request that waits for an entry.
+  /// For each request that waits for an entry to be applied, the callback that rejects it if the
+  /// log closes first.
   private final ArrayDeque<Consumer<Result>> rejections = new ArrayDeque<>();
 
   private final long recoveredIndex;
@@ -105,7 +107,8 @@ final class LeaderlessLog {
     listener = newListener;
   }
 
-  /// Limits the time of new entries, so that a future timestamp ends no retention period.
+  /// Sets the clock that caps the time of new log entries. Retention periods are measured in that
+  /// time, so a write with a future timestamp would otherwise end them early.
   void limitTime(Supplier<HybridTime> clock) {
     timeLimit = clock;
   }
@@ -183,6 +186,8 @@ final class LeaderlessLog {
     machine.records().expect(entry.index(), record);
   }
 
+  /// Appends an encoded record, in fragments if it exceeds one journal entry.
+  ///
   /// @param then called with the entry's index when it is durable and applied
   void append(Bytes record, HybridTime timestamp, LongConsumer then) {
     if (closed) {
@@ -215,8 +220,9 @@ final class LeaderlessLog {
     return new LogEntry(++lastIndex, 1, lastTime, payload);
   }
 
-  /// Does nothing after the log is closed. A late store read can still lead here when a new replica
-  /// of the partition has already started its own log.
+  /// Writes an entry to the journal, and adds it to the current batch. Does nothing once this log
+  /// is closed: a late store read can still lead here after a new replica of the partition has
+  /// started its own log.
   private void append(LogEntry entry, Consumer<ByteWriter> record, LongConsumer then) {
     if (closed) {
       return;

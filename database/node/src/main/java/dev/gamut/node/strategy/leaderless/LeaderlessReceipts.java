@@ -24,10 +24,11 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Builds the receipts of a leaderless replica. Each method returns null if the request did not ask
-/// for a receipt.
+/// Builds the receipts of a leaderless replica, which tell a client how its request was served: the
+/// consistency level, the replicas involved, and the writes that its session must record. Each
+/// method returns null if the request did not ask for a receipt.
 ///
-/// @param implicit converged writes that session marks omit
+/// @param implicit the writes that session marks need not list, because every replica has them
 record LeaderlessReceipts(
     ReplicaHost host,
     PartitionDescriptor descriptor,
@@ -69,9 +70,9 @@ record LeaderlessReceipts(
     return ofFound(call, level, asked, answered, stored.at(expiry.now()).shown(), stored);
   }
 
-  /// If a session finds no value, the receipt has the version of the delete, so that the session's
-  /// next write gets a later timestamp. A marker is not a delete, and never wins against that
-  /// write.
+  /// Returns the receipt of a call that read `found`, the visible part of `stored`. If a session
+  /// finds no value, the receipt has the version of the delete, so that the session's next write
+  /// gets a later timestamp. Markers are ignored, because they never win against that write.
   private @Nullable Receipt ofFound(
       NodeCall call,
       Level.Kind level,
@@ -115,7 +116,8 @@ record LeaderlessReceipts(
         .anyMatch(dot -> !converged.covers(dot) && dot.sequence() < seen.sequenceOf(dot.origin()));
   }
 
-  /// Returns the receipt of an increment, whose result shows the totals of other replicas too.
+  /// Returns the receipt of a counter increment. The result is the counter's sum, so the session
+  /// must also record the other replicas' writes that contribute to it.
   @Nullable Receipt ofIncrement(
       NodeCall call, Level.Kind level, List<NodeId> stored, Version version, Item counter) {
     Receipt receipt = ofWrite(call, level, stored, version);
@@ -125,7 +127,7 @@ record LeaderlessReceipts(
   /// Returns the receipt of a write. It lists all replicas as contacted, and any other node that
   /// stored the write.
   @Nullable Receipt ofWrite(NodeCall call, Level.Kind level, List<NodeId> stored, Version version) {
-    // The retry of a delete can find an attempt that had the view of another site.
+    // A retried delete can find an attempt from another site, which read only that site's values.
     boolean lacksView = level == Level.Kind.REGULAR && isFromOtherSite(version);
     return of(call, lacksView ? Level.Kind.EVENTUAL : level, replicasAnd(stored), stored, version);
   }

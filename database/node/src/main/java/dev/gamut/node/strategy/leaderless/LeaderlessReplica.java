@@ -326,8 +326,9 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     }
   }
 
-  /// Redirects a write to a reachable replica of the same site while this replica's hybrid clock is
-  /// in the future, or returns false.
+  /// Redirects a write to another reachable replica of the site if this replica's hybrid clock is
+  /// too far ahead, because other replicas would reject its timestamp. Returns whether it
+  /// redirected.
   private boolean redirectIfClockAhead(NodeCall call) {
     HybridClock clock = core.clock();
     if (!(call.request().operation() instanceof Operation.Write)
@@ -493,8 +494,8 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     return descriptor().isRebuilding(host.self());
   }
 
-  /// Reports the number of seen writes as the position, because log indexes are local to a replica
-  /// and cannot be compared.
+  /// Returns the replica's status. Its log positions are the number of writes that it has seen,
+  /// because log indexes are local to a replica and cannot be compared.
   @Override
   public NodeStatus.ReplicaStatus status() {
     long seen = machine.seen().dotCount();

@@ -40,8 +40,9 @@ final class LeaderlessScans {
   ///
   /// @param seen the writes that the replica has applied
   /// @param common the writes that every replica is known to have
-  /// @param implicit the writes that session marks omit
-  /// @param known the dots that are added to the contexts of stored items
+  /// @param implicit the writes that session marks need not list, because every replica has them
+  /// @param known the dots that stored items omit from their causal contexts, and that readers must
+  ///   add back
   /// @param isClosed whether the replica has stopped, in which case its data may be deleted
   record State(
       Supplier<Frontier> seen,
@@ -66,7 +67,8 @@ final class LeaderlessScans {
             new AppliedStateReader.Applied(() -> 0, state::isClosed, this::shown, this::copied));
   }
 
-  /// Returns a stored item as a read reports it.
+  /// Converts a stored item to the form that clients receive: without tombstones, markers and the
+  /// values that the conflict policy hides, and with the operation IDs that its context needs.
   Item shown(Item stored) {
     return withNames(state.rules().shown(stored), stored);
   }
@@ -75,7 +77,9 @@ final class LeaderlessScans {
     return Contexts.withNames(shown, stored, state.common().get(), state.rules(), host);
   }
 
-  /// Includes the values that add-wins hides, unless a worker of release 0.5.0 may receive them.
+  /// Converts a stored item to the form that a migration reads. Unlike a client's read, this
+  /// includes the concurrent values that add-wins hides, unless a migration worker of release 0.5.0
+  /// may receive them.
   private Item copied(Item stored) {
     return state.rules().conflict() == ConflictPolicy.ADD_WINS
             && host.clusterVersion().isAtLeast(ClusterVersion.V0_6)
@@ -83,8 +87,9 @@ final class LeaderlessScans {
         : state.rules().shown(stored);
   }
 
-  /// Returns whether only handoff nodes have served a read, although a replica is reachable. They
-  /// store no converged writes, so they must not stand in for a replica that is merely distant.
+  /// Returns whether only handoff nodes have responded to a read, although a replica is reachable.
+  /// Handoff nodes discard the writes that the replicas have, so they must not stand in for a
+  /// replica that is merely slow.
   boolean missesReplica(List<NodeId> responded) {
     return !descriptor.replicas().contains(host.self())
         && responded.stream().noneMatch(descriptor.replicas()::contains)
@@ -132,9 +137,9 @@ final class LeaderlessScans {
     }
   }
 
-  /// Returns the session mark of a page. A page has many items and omits deleted ones, so the mark
-  /// has the last write of each origin on this replica, even one after a gap. A replica without
-  /// that write could return older data.
+  /// Returns the session mark for a page of a scan. A page has many items and omits deleted ones,
+  /// so the mark has the last write of each origin on this replica, even if earlier ones are
+  /// missing. A replica without that write could return older data.
   ///
   /// Writes in `common` are omitted because every replica has them. Otherwise the mark would grow
   /// with each replica move, which adds an origin.

@@ -197,7 +197,7 @@ public final class LeaderlessStarter {
   }
 
   private void finish(long firstIndex, Incarnation incarnation, Consumer<@Nullable Replica> done) {
-    // For older writes, the replica no longer knows whether they were rejected.
+    // Only recent rejections are remembered, so older writes cannot be assumed to be applied.
     recentWrites.removeIf(
         each ->
             each.sibling().dot().sequence()
@@ -233,8 +233,9 @@ public final class LeaderlessStarter {
     replica.start();
   }
 
-  /// Returns the time before which the replica may have received lookups that it has forgotten.
-  /// Those were sent to an earlier process or, on a counter table, to the replica that it replaces.
+  /// Returns the time since which this replica remembers every lookup that it has answered. Earlier
+  /// lookups went to a previous process or, on a counter table, to the replica that this one
+  /// replaces.
   private long lookupsKnownSinceNanos() {
     if (group != null) {
       return host.startedNanos();

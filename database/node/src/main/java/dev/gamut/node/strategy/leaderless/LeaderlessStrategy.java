@@ -57,7 +57,8 @@ public final class LeaderlessStrategy implements Strategy {
     throw new IllegalStateException("another strategy's machine for " + replica.descriptor().id());
   }
 
-  /// The damaged replica stays unresponsive until the catalog replaces it with a new one.
+  /// Starts a placeholder for a replica whose local data is damaged. It serves no requests until
+  /// the catalog replaces it with a new replica.
   @Override
   public void startDamaged(Recovered replica, String reason, Consumer<@Nullable Replica> done) {
     done.accept(

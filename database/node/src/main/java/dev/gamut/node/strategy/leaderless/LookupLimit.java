@@ -7,31 +7,36 @@ import dev.gamut.wire.Envelope;
 
 /// Determines how long a replica looks for the other attempts of a write.
 ///
-/// A lookup that is unlikely to complete ends early, with a rejection of its own attempt. A client
-/// whose attempts were all rejected can send the write as a new one, which needs no lookup.
+/// A lookup that is unlikely to complete ends early, and the attempt that caused it is rejected. A
+/// client whose attempts were all rejected can send the write as a new one, which needs no lookup.
 record LookupLimit(long untilNanos, Rejection rejection) {
   /// Limits the lookup of a write that was delayed in transit. Only the client knows whether it has
   /// sent another attempt, and a rejection is faster than waiting for a slow replica or site.
   private static final long DELAYED_LOOKUP_NANOS = 500_000_000;
 
-  /// With less time left, the lookup may take most of it: every attempt of a distant client is
-  /// delayed, and the replicas may never respond within the limit above.
+  /// The time limit of an ordinary lookup that may be rejected. If a delayed write has less time
+  /// than this left, its lookup may take most of the remainder: every attempt of a distant client
+  /// is delayed, and the replicas may never respond within `DELAYED_LOOKUP_NANOS`.
   private static final long LONG_LOOKUP_NANOS = 2_000_000_000L;
 
-  /// The time that a long lookup leaves for one more attempt, which may not be delayed.
+  /// The time before the deadline that a long lookup leaves for the client to send one more
+  /// attempt, which may arrive without delay.
   private static final long LAST_ATTEMPT_NANOS = 300_000_000;
 
-  /// Specifies which lookups without a result are rejected. The others have an unknown outcome.
+  /// When an inconclusive lookup rejects its attempt, so that the client can send it again.
+  /// Otherwise the client is told that the outcome is unknown.
   enum Rejection {
     NEVER,
     ON_TIMEOUT,
     ALWAYS
   }
 
-  /// @param isBlocked whether the lookup needs an unreachable node unless it finds the write
-  /// @param isApplied whether its number shows that the write was applied. If all nodes have
-  ///   forgotten its outcome, sending it again cannot help
-  /// @param usual applies to a lookup that is neither blocked nor delayed
+  /// Returns the limit for the lookup of a write's other attempts.
+  ///
+  /// @param isBlocked whether only an unreachable node could rule out another attempt
+  /// @param isApplied whether this replica's record of the client's used write numbers includes
+  ///   this write. If all nodes have forgotten its outcome, sending it again cannot help
+  /// @param usual the rejection rule if the lookup is not blocked and the write was not delayed
   static LookupLimit of(
       NodeCall call, boolean isBlocked, boolean isApplied, Rejection usual, ReplicaHost host) {
     Envelope envelope = call.request().envelope();

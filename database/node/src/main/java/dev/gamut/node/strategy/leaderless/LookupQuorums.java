@@ -14,7 +14,8 @@ import dev.gamut.replication.leaderless.message.MergeRules;
 import dev.gamut.wire.Envelope;
 import java.util.List;
 
-/// Determines which nodes the lookup of a retry needs.
+/// Determines which nodes must respond to a lookup before it can rule out an earlier attempt of a
+/// retried write.
 record LookupQuorums(
     ReplicaHost host, LeaderlessCapabilities terms, MergeRules rules, QuorumRounds rounds) {
   /// Returns how many replicas must have a conditional write before its retry is acknowledged.
@@ -23,9 +24,10 @@ record LookupQuorums(
     return isReplaced ? 1 : rounds.reaches(copies) ? copies : terms.majority();
   }
 
-  /// Returns when the lookup of a write that this replica does not know is rejected. It waits for
-  /// an unreachable node if another replica does not remember the time of the first attempt, as
-  /// after a restart or move. A damaged replica does not respond although its node is reachable.
+  /// Returns when an inconclusive lookup rejects a write that this replica has no record of. Any
+  /// lookup can come to need an unreachable node, if another replica does not remember as far back
+  /// as the first attempt, as after a restart or move. It can also time out, because a damaged
+  /// replica does not respond although its node is reachable.
   LookupLimit.Rejection rejection(NodeCall call) {
     if (Contexts.hasUnreachableNode(terms.descriptor(), host)) {
       return LookupLimit.Rejection.ALWAYS;
@@ -84,8 +86,8 @@ record LookupQuorums(
         .toList();
   }
 
-  /// Returns whether ruling out an attempt that reached `copies` replicas can need an unreachable
-  /// node.
+  /// Returns whether a lookup may need an unreachable node to rule out an earlier attempt that was
+  /// stored on `copies` replicas.
   boolean isBlocked(Envelope envelope, int copies) {
     boolean needsAll =
         rules.counts()

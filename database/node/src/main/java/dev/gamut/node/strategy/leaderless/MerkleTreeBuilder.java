@@ -118,7 +118,8 @@ final class MerkleTreeBuilder {
                 Bytes more = next == null ? null : StoreKeys.encodedKeyOf(next);
                 List<KeyHashes> keys = keys(page, wanted);
                 Bytes resumeKey = more == null && !last ? to : more;
-                // An unlisted write may have superseded a value, too.
+                // A write that is stored but not yet in the frontier may have superseded a value,
+                // too.
                 Frontier after = machine.seen().join(machine.sync().unlisted().withoutGaps());
                 done.accept(new KeyPage(before, after, keys, resumeKey));
               }

@@ -170,8 +170,8 @@ final class MigrationParticipant {
             });
   }
 
-  /// Copies the source table's record of evicted clients to the write numbers, with which the
-  /// partition's other nodes receive it. A restart repeats this.
+  /// Copies the source table's record of evicted clients into this replica's `ClientSequences`,
+  /// which sends it to the partition's other nodes. A restart repeats this.
   private void inheritEvictions() {
     LeaderlessStateMachine machine = replica.machine();
     machine

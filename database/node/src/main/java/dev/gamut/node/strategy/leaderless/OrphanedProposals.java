@@ -10,9 +10,9 @@ import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.replication.paxos.AcceptorState;
 
-/// Completes the proposals of former replicas that this replica has accepted. Such a write may have
-/// been acknowledged without being in any item. It is normally completed by the next Paxos
-/// operation on its key, but a migration would miss it.
+/// Completes the Paxos proposals that this replica has accepted from replicas that have since left
+/// the partition. Such a write may have been acknowledged without being in any item. It is normally
+/// completed by the next Paxos operation on its key, but a migration would miss it.
 ///
 /// One pass over the acceptor's states per epoch is enough, because former replicas make no more
 /// proposals.
@@ -51,7 +51,8 @@ final class OrphanedProposals {
     return descriptor.peers().former().isEmpty() || completedEpoch == descriptor.epoch();
   }
 
-  /// Starts a pass, unless this epoch has had one or the partition's replicas are changing.
+  /// Starts to scan the acceptor's states and complete the orphaned proposals, unless that has been
+  /// done in this epoch or the partition's replicas are changing.
   void finish() {
     boolean isSettled = !TableCopy.isChangingReplicas(descriptor);
     if (isSettled && !areFinished() && startedEpoch != descriptor.epoch()) {

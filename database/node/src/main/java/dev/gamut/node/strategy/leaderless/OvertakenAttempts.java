@@ -18,18 +18,22 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Checks a first or confined attempt of an application's write that other nodes may have looked
-/// up.
+/// Prevents a delayed attempt of a write from running after another node has executed its retry. It
+/// applies to writes with application-assigned IDs that would otherwise skip a lookup: first
+/// attempts, and *confined* retries, which state that all attempts went to this replica or site.
 ///
-/// A delay before the gateway is invisible, so those nodes may have executed a later attempt. They
-/// may also have rejected an earlier one, so the write proceeds if all of them rule it out.
+/// A delay before the gateway cannot be detected, so a node that has looked up the write may have
+/// executed a later attempt. It may also merely have rejected an earlier one, so the write proceeds
+/// if all such nodes confirm that they have not applied it.
 record OvertakenAttempts(
     ReplicaHost host, ReplicaMoveTask.Shared replica, RemoteLookups lookups, PartitionPolls polls) {
-  /// The minimum time for which a response to a delete's check contests the lookups of retries.
+  /// The minimum time for which a node that has answered the check of a first delete attempt
+  /// reports that write as contested to lookups, so that no retry runs concurrently.
   private static final long VALID_NANOS_MIN = 1_000_000_000L;
 
-  /// Starts a check, or returns false if the call needs none. The check either ends the call or
-  /// passes it to `proceed`.
+  /// Starts to ask other nodes whether they have executed another attempt of a write, and then
+  /// rejects the call or passes it to `proceed`. Returns false, and does neither, if no node needs
+  /// to be asked.
   boolean check(NodeCall call, Consumer<NodeCall> proceed) {
     WriteName name = WriteName.of(call.request().envelope().operation());
     if (!name.isOfCaller()
@@ -49,8 +53,9 @@ record OvertakenAttempts(
             new Check(call, write.encodedKey(), nodes, needsQuorum, proceed));
   }
 
-  /// A last-writer-wins delete also replaces writes that this replica has not received, so a
-  /// majority must rule out other attempts. Without a write quorum, the delete is rejected anyway.
+  /// Returns whether a majority must rule out other attempts of a write. That applies to a
+  /// last-writer-wins delete, which also replaces writes that this replica has not received. If no
+  /// write quorum is reachable, the delete is rejected anyway.
   private boolean needsQuorum(NodeCall call) {
     int quorum = replica.paxos().terms().writeQuorum(call);
     return deletesByTime(call)
@@ -78,7 +83,8 @@ record OvertakenAttempts(
         : write.carriedValue() != null && rules.conflict() != ConflictPolicy.SIBLINGS;
   }
 
-  /// Returns whether an attempt may have omitted a lookup because it is the first, or confined.
+  /// Returns whether an attempt may have skipped all or part of a lookup because it claims to be
+  /// the first, or claims that all attempts went to this replica or site.
   private boolean reliesOnItsClaim(NodeCall call, WriteName name) {
     return !WriteAttempts.mayBeRetry(call)
         || (call.request().envelope().attempts().isOfSite()
@@ -130,7 +136,8 @@ record OvertakenAttempts(
               && (!needsQuorum || hasMajorityWithout(missing)));
     }
 
-    /// A rejection leaves the outcome to the gateway's other attempts, which may still be running.
+    /// Lets the write proceed if no other attempt can have been applied, and otherwise rejects it.
+    /// The gateway's other attempts, which may still be running, then determine the outcome.
     @Override
     public void finish(boolean isComplete) {
       if (!isComplete || mayBeApplied || mayHaveBeenResent() || (isFirstDelete() && isObsolete())) {
@@ -140,7 +147,8 @@ record OvertakenAttempts(
       }
     }
 
-    /// Returns whether the delete holds no lease, and replaces all that precedes its execution.
+    /// Returns whether the write is the first attempt of a last-writer-wins delete. It has made no
+    /// lookup that holds off other attempts, and it replaces every value written before it runs.
     private boolean isFirstDelete() {
       return deletesByTime(call) && !WriteAttempts.mayBeRetry(call);
     }
@@ -153,7 +161,9 @@ record OvertakenAttempts(
           || !replica.core().grantCheck(host.self(), name, startNanos);
     }
 
-    /// After the rejection, the gateway sends an attempt that it does not overtake.
+    /// Returns whether this first attempt has waited so long that the gateway may have sent a
+    /// retry. It must then be rejected, after which the gateway sends an attempt that no other
+    /// overtakes.
     private boolean mayHaveBeenResent() {
       Attempts attempts = call.request().envelope().attempts();
       return attempts.equals(Attempts.FIRST)

@@ -18,8 +18,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/// Sends a request to the other nodes of a partition, in all sites, on behalf of a call. A poll
-/// ends when it is complete, when all reachable nodes have responded, or at its time limit.
+/// Runs *polls*: queries that a replica sends to all other nodes of its partition, in all sites, on
+/// behalf of a client's call. A poll ends when the responses suffice, when all reachable nodes have
+/// responded, or at its time limit.
 final class PartitionPolls {
   /// Separates the ids of polls from those of the protocol and of [QuorumRounds].
   static final long FIRST_ID = 1L << 61;
@@ -34,7 +35,8 @@ final class PartitionPolls {
   /// Limits the wait for a replica that does not respond although its node is reachable.
   private static final long OPTIONAL_WAIT_NANOS_MAX = 3_000_000_000L;
 
-  /// Leaves a sloppy put time for further attempts. Its retry lookup waits as long.
+  /// Limits the first poll of a put with a sloppy quorum, so that the client has time for further
+  /// attempts. The lookup of such a put waits equally long.
   private static final Limit FIRST_WAIT_NANOS =
       new Limit(
           "leaderless.poll-first-wait",
@@ -42,7 +44,8 @@ final class PartitionPolls {
           Duration.ofMillis(200),
           Duration.ofMillis(800));
 
-  /// Short enough for both polls of a put to end before it counts as delayed.
+  /// Limits the polls of a sloppy put whose earlier poll has timed out. It is short enough for two
+  /// polls to end before the put counts as delayed.
   private static final long REPEATED_WAIT_NANOS = Request.SENT_AGAIN_NANOS / 3;
 
   private final ReplicaHost host;
@@ -65,7 +68,7 @@ final class PartitionPolls {
 
     void finish(boolean isComplete);
 
-    /// Returns false if the call runs during the poll.
+    /// Returns whether the client's call waits for this poll; false if it runs concurrently.
     default boolean defersCall() {
       return true;
     }
@@ -74,13 +77,15 @@ final class PartitionPolls {
   private record RunningPoll(
       long id, NodeCall call, Poll poll, List<NodeId> missing, long untilNanos) {}
 
-  /// @param mustBePrompt selects the calls that can be rejected after a slow poll
+  /// @param mustBePrompt selects the calls that a long wait could cause to be rejected as delayed;
+  ///   their polls have shorter time limits
   PartitionPolls(ReplicaHost host, Predicate<NodeCall> mustBePrompt) {
     this.mustBePrompt = mustBePrompt;
     this.host = host;
   }
 
-  /// Starts a poll, or returns false if it needs no response.
+  /// Starts to send a poll's request to the partition's other nodes. Returns false, and sends
+  /// nothing, if there are none or the poll is complete without them.
   ///
   /// @param isRequired whether the call fails unless the poll is complete
   boolean start(NodeCall call, PartitionDescriptor partition, boolean isRequired, Poll poll) {
@@ -99,7 +104,7 @@ final class PartitionPolls {
         isRequired
             ? remaining * 3 / 4
             : Math.min(remaining / 2, host.withRoundTrips(optionalNanos, 1));
-    // Responses to the previous process can still arrive.
+    // IDs start at a random value, because responses to the previous process can still arrive.
     lastId = lastId == 0 ? FIRST_ID + (host.seed() >>> 8) : lastId + 1;
     RunningPoll started = new RunningPoll(lastId, call, poll, others, now + waitNanos);
     running.put(lastId, started);

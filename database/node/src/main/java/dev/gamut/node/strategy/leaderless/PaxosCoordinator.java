@@ -74,8 +74,9 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
 
   /// Starts a client's conditional write or linearizable read.
   ///
-  /// It must see all acknowledged unconditional writes. The promises of a majority usually show
-  /// them. A quorum read runs first if that takes more replicas, or can replace the prepare phase.
+  /// The operation must see all acknowledged unconditional writes. The items that a majority
+  /// returns with its promises usually contain them. A quorum read runs first if more replicas than
+  /// a majority are needed, or if the proposer can skip the prepare phase.
   void start(NodeCall call, Bytes encodedKey) {
     LeaderlessCapabilities terms = replica.terms();
     if (!replica.rounds().reaches(terms.majority())) {
@@ -98,8 +99,9 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
     }
   }
 
-  /// Starts the Paxos round. For a session, it first reads the local item, which has the session's
-  /// past, because the other replicas alone can form the majority of promises.
+  /// Starts an operation's Paxos round. For a session, it first reads the local item, which has the
+  /// writes that the session has seen, because the majority of promises may not include this
+  /// replica.
   private void prepare(NodeCall call, PaxosOperation attempt, PaxosEvent.Begin begin) {
     if (call.sessionNeed() == null || replica.terms().table().quorums().conditionalOnly()) {
       step(begin);
@@ -137,7 +139,8 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
     step(new PaxosEvent.Begin(id, attempt.encodedKey));
   }
 
-  /// Rejects the calls that have proposed nothing, so that their clients can try another node.
+  /// If no majority of replicas is reachable, rejects the calls that have not proposed a write, so
+  /// that their clients can try another node.
   void rejectIfIsolated() {
     if (attempts.isEmpty() || replica.rounds().reaches(replica.terms().majority())) {
       return;
@@ -160,7 +163,8 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
     start(++lastId, attempt);
   }
 
-  /// Runs a round that decides the key's last proposal, or a later one.
+  /// Runs a Paxos round on a key so that any undecided proposal for it is completed or superseded,
+  /// and then runs `done`.
   void decide(Bytes encodedKey, Runnable done) {
     PaxosOperation attempt = new PaxosOperation(encodedKey, null);
     attempt.done = done;
@@ -170,8 +174,9 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
   /// Runs rounds for a key until this replica's acceptor has committed `accepted` or a later
   /// ballot.
   ///
-  /// Callers share one operation per key, which proposes nothing once that is so. Every proposal
-  /// leaves other acceptors in doubt for a round trip, and would make their callers start more.
+  /// Callers share one operation per key, which ends without a proposal once that ballot is
+  /// committed. Every proposal leaves other acceptors undecided for a round trip, which would make
+  /// their replicas start more rounds.
   void complete(Bytes encodedKey, Ballot accepted) {
     Ballot awaited = completing.get(encodedKey);
     if (awaited == null || awaited.compareTo(accepted) < 0) {
@@ -263,8 +268,9 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
     }
   }
 
-  /// Collects the items that the promises reported. A continuation has no promises, and uses the
-  /// local item because this replica made the last decision.
+  /// Collects the key's items from the replicas' promises, and chooses what to propose. A round
+  /// that skipped the prepare phase has no promises. It uses the local item, because this replica
+  /// made the key's last decision.
   private void collectViews(PaxosEffect.Choose choose) {
     if (choose.views().isEmpty()) {
       replica.item(choose.key(), item -> choose(choose, Map.of(host.self(), item)));
@@ -353,9 +359,9 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
     }
   }
 
-  /// Stores a write of this replica that another proposer has decided. The only replica that has
-  /// applied it may lose its data, which would leave a gap. An item with a future timestamp must
-  /// wait.
+  /// Stores this replica's own write after another proposer has decided it. The only replica that
+  /// has applied the write may lose its data, which would leave a permanent gap in this replica's
+  /// dots. If the item's timestamp is too far in the future, tries again later.
   private void settle(Bytes encodedKey, Version assigned, Item known) {
     long waitMillis = Math.min(replica.aheadMillis(known.time()), SETTLE_RETRY_MILLIS_MAX);
     if (waitMillis <= 0) {
@@ -366,7 +372,8 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
     }
   }
 
-  /// Checked in each round, because a different write with the same ID may have arrived since.
+  /// Returns whether a different write has used the call's operation ID. This is checked in each
+  /// round, because such a write may have arrived since the previous one.
   private boolean isIdReused(NodeCall call, Item merged) {
     return replica.isIdReused(call) || ConditionEvaluator.isIdReused(call, merged);
   }
@@ -464,8 +471,8 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
     attempt.answer(replica, ConditionEvaluator.timeoutResult(attempt.version != null), List.of());
   }
 
-  /// Checks the deadline, because after a process pause a response can arrive before the timer
-  /// fires.
+  /// Times out an operation whose deadline has passed. Its timer is not enough, because after a
+  /// process pause a response can arrive before the timer fires.
   private void expireIfLate(long id) {
     PaxosOperation attempt = attempts.get(id);
     NodeCall call = attempt == null ? null : attempt.call;
@@ -474,8 +481,8 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
     }
   }
 
-  /// Responds with a timeout. An operation that has a dot continues, because the frontier's base
-  /// cannot pass that dot until its outcome is known.
+  /// Responds to an operation with a timeout. If it has assigned a dot, its Paxos rounds continue,
+  /// because the dot remains a gap in the frontier until its outcome is known.
   private void expired(long id) {
     PaxosOperation attempt = attempts.get(id);
     if (attempt == null || attempt.call == null) {

@@ -20,7 +20,8 @@ interface PaxosHost {
 
   QuorumRounds rounds();
 
-  /// Returns the markers of a write that replaces everything in an item.
+  /// Returns the markers that a write must carry when it replaces all values of an item, so that
+  /// late retries of the replaced puts do not restore them.
   List<Marker> markersReplacing(Item item);
 
   /// Returns whether every replica is known to have all writes of an item.
@@ -44,7 +45,8 @@ interface PaxosHost {
 
   Version renew(Dot dot, HybridTime after);
 
-  /// Returns how long it is until this replica may adopt a timestamp; not positive if it may now.
+  /// Returns the milliseconds until a future timestamp is close enough to this node's clock to be
+  /// accepted; zero or less if it already is.
   long aheadMillis(HybridTime timestamp);
 
   /// Returns the version of an operation's write if this replica has recently applied it, or null.
@@ -53,7 +55,8 @@ interface PaxosHost {
   /// Returns whether this replica knows a different write with the same operation ID.
   boolean isIdReused(NodeCall call);
 
-  /// Logs that a dot of this replica is seen, unless it already is.
+  /// Adds a dot that this replica assigned to a proposal to its frontier, through the log, so that
+  /// the dot leaves no gap. Does nothing if the frontier has it.
   ///
   /// @param known an item that contains or supersedes the write; [Item#NOTHING] if the write was
   ///   never decided

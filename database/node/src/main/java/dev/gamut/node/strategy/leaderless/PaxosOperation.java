@@ -25,39 +25,41 @@ final class PaxosOperation {
   /// Fires at the call's deadline.
   Loop.@Nullable Timer deadlineTimer;
 
-  /// The version of its latest proposal, or null until it has a dot. After a restart, this may be
-  /// the version of any proposal with that dot.
+  /// The version of the write that the operation last proposed, or null until it has assigned a
+  /// dot. After a restart, this may be the version of any proposal with that dot.
   @Nullable Version version;
 
   /// The version that another attempt of the same write produced, if this operation has assigned a
   /// different dot that must be resolved first.
   @Nullable Version earlier;
 
-  /// The merged items that it has read, including values that lose under last-writer-wins.
+  /// The merge of the key's items that the operation has read from replicas, including values that
+  /// lose under last-writer-wins.
   Item view = Item.NOTHING;
 
   /// What a quorum read found before the Paxos rounds started.
   Item read = Item.NOTHING;
 
-  /// The level that its receipt reports.
+  /// The consistency level that the operation's receipt reports.
   Level.Kind level = Level.Kind.LINEARIZABLE;
 
-  /// The Paxos round of its latest proposal.
+  /// The Paxos round of the operation's latest proposal.
   long round;
 
-  /// The item that results from its latest proposal.
+  /// The item that results from the operation's latest proposal.
   Item proposed = Item.NOTHING;
 
-  /// The replicas that are known to have its proposal or, without one, its view.
+  /// The replicas that are known to store `proposed` or, if nothing was proposed, `view`.
   final List<NodeId> holders = new ArrayList<>(3);
 
-  /// Waits for further holders; null until the result is known.
+  /// The round that waits for enough replicas to store the result; null until the result is known.
   QuorumRounds.@Nullable Round writeBack;
 
   /// Runs when it is decided that the key remains unchanged.
   Runnable done = () -> {};
 
-  /// Whether it only serves [PaxosCoordinator#complete], and can end without a proposal.
+  /// Whether the operation was started by [PaxosCoordinator#complete], and so can end without a
+  /// proposal.
   boolean isCompletion;
 
   PaxosOperation(Bytes encodedKey, @Nullable NodeCall call) {
@@ -78,7 +80,8 @@ final class PaxosOperation {
         });
   }
 
-  /// Returns whether the view of a sloppy table contains a conditional write.
+  /// Returns whether the items that were read contain a conditional write. Only tables with sloppy
+  /// quorums mark such writes in their timestamps.
   boolean seesConditionalWrite() {
     return view.siblings().stream()
         .anyMatch(each -> WriteStamps.isConditional(each.version().time()));

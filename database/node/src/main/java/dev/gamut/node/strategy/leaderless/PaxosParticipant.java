@@ -98,7 +98,8 @@ final class PaxosParticipant implements PaxosHost {
             config);
   }
 
-  /// Restarts all rounds, in a new epoch or after locking for a cutover.
+  /// Restarts all Paxos rounds with the current set of acceptors, which changes in a new epoch, and
+  /// when a joining node locks this replica (see `CutoverLock`).
   void reconfigure(PartitionDescriptor next) {
     isIncomplete = LeaderlessRoles.isIncomplete(next, host.self());
     coordinator.reconfigure(
@@ -106,7 +107,7 @@ final class PaxosParticipant implements PaxosHost {
     collector.reconfigure(next);
   }
 
-  /// Collects acceptor states, and rejects waiting calls if no majority is reachable.
+  /// Garbage-collects acceptor states, and rejects waiting calls if no majority is reachable.
   void runMaintenance() {
     collector.runMaintenance();
     coordinator.rejectIfIsolated();
@@ -131,7 +132,7 @@ final class PaxosParticipant implements PaxosHost {
     coordinator.resume(dot.encodedKey(), dot.version());
   }
 
-  /// Runs a round that decides the key's last proposal, or a later one.
+  /// Runs a Paxos round on a key so that any undecided proposal for it is completed or superseded.
   void decide(Bytes encodedKey) {
     coordinator.decide(encodedKey, () -> {});
   }
@@ -267,8 +268,9 @@ final class PaxosParticipant implements PaxosHost {
             });
   }
 
-  /// An incomplete replica can have adopted a decision that its item lacks. If it reported that,
-  /// the proposer would neither complete the proposal nor see its value.
+  /// Removes the accepted and committed ballots from a promise of a joining or rebuilding replica.
+  /// Such a replica can have copied a decision that its item still lacks. If it reported the
+  /// decision, the proposer would neither complete the proposal nor see its value.
   private static PaxosMessage withoutHistory(PaxosMessage answer) {
     return answer instanceof PaxosMessage.Promise(long id, Ballot ballot, _, _, Bytes view)
         ? new PaxosMessage.Promise(id, ballot, AcceptorState.NOTHING.prepare(ballot), 0, view)
@@ -324,9 +326,10 @@ final class PaxosParticipant implements PaxosHost {
     }
   }
 
-  /// The first proposal of a dot is logged even if the disk is full, like any admitted write.
-  /// Otherwise the log would have later dots but not this one, and after a crash no replica would
-  /// know that its write had failed.
+  /// Passes a request of this replica's proposer to its own acceptor. The first proposal of a dot
+  /// is logged even if the disk is full, like any admitted write. Otherwise the log would have
+  /// later dots but not this one, and after a crash no replica would know that its write had
+  /// failed.
   @Override
   public void sendToLocalAcceptor(PaxosMessage request) {
     if (introducesDot(request)) {

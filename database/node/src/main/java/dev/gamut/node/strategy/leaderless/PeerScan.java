@@ -52,8 +52,8 @@ final class PeerScan {
     return remainingPeers.isEmpty();
   }
 
-  /// Returns the union of the pages' frontiers. It includes every write that the pages report as
-  /// decided.
+  /// Returns the union of the frontiers that the peers sent with their acceptor states. It includes
+  /// every write that those states report as decided.
   Frontier reportedFrontier() {
     return reportedFrontier;
   }

@@ -61,8 +61,9 @@ final class PendingDecisions {
         });
   }
 
-  /// Polls until the stored states show the commits. An item is stored together with the acceptor's
-  /// state, some time after the decision.
+  /// Rereads a page of acceptor states until it shows that the `accepted` ballots are committed,
+  /// and then continues with the next page. The items are then current too, because each is stored
+  /// together with its acceptor state.
   private void await(
       Bytes from,
       @Nullable Bytes next,

@@ -27,7 +27,8 @@ import java.util.function.LongFunction;
 /// replicas than the operation itself needs, so a round has two thresholds ([Goal]). It ends at the
 /// lower one only if the remaining replicas are unreachable or have not responded for long.
 final class QuorumRounds {
-  /// Separates the ids of rounds from those of the protocol, whose messages the rounds use.
+  /// The lowest request ID of a round. Rounds use the message types of the leaderless protocol, so
+  /// their IDs must not overlap with its IDs.
   static final long FIRST_ID = 1L << 60;
 
   private static final Limit POLL_NANOS =
@@ -37,7 +38,7 @@ final class QuorumRounds {
           Duration.ofMillis(10),
           Duration.ofMillis(50));
 
-  /// A request is repeated after the first poll, and then at this interval.
+  /// A round's request is sent again at the first timer tick, and then once per this many ticks.
   private static final int POLLS_PER_RESEND = 4;
 
   /// Limits the wait for a replica that does not respond although its node is reachable.
@@ -137,7 +138,8 @@ final class QuorumRounds {
         });
   }
 
-  /// Creates a round. It sends its request at the first poll, or when [Round#send] is called.
+  /// Creates a round without sending its request yet. The request is sent at the round's first
+  /// timer tick, or when [Round#send] is called.
   Round open(
       Goal goal,
       long deadlineNanos,
@@ -166,7 +168,8 @@ final class QuorumRounds {
     return true;
   }
 
-  /// Starts a new epoch. A replica may have lost what it reported in the previous one.
+  /// Starts a new epoch, and asks the other replicas again in every open round, because a replica
+  /// may have lost what it reported in the previous epoch.
   void reconfigure(ReplicaSet.Members members) {
     replicas.reconfigure(members);
     for (Round round : rounds.values()) {
@@ -201,7 +204,7 @@ final class QuorumRounds {
         LongFunction<LeaderlessMessage> request,
         Consumer<Round> done) {
       long now = host.monotonicNanos();
-      // Responses to the previous process can still arrive.
+      // IDs start at a random value, because responses to the previous process can still arrive.
       lastId = lastId == 0 ? FIRST_ID + (host.seed() >>> 8) : lastId + 1;
       this.id = lastId;
       this.goal = goal;

@@ -22,7 +22,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Restores W copies of every write in an unsynchronized partition ([GuaranteedCopies]).
+/// Determines when every write of a partition is on W replicas (the write quorum) again after the
+/// table's quorums have changed. Until then the partition is *unsynchronized* ([GuaranteedCopies]).
 ///
 /// Each participant repeatedly reports to the others which change of W it knows and, once its
 /// earlier requests have finished, its frontier. The first frontiers together contain every write
@@ -41,7 +42,7 @@ final class QuorumSync {
   private final QuorumRounds rounds;
   private final Collection<Long> openRequests;
 
-  /// The nodes that know the last change of W.
+  /// The nodes that are known to have learned of the last change of the write quorum.
   private final Set<NodeId> informed = new TreeSet<>();
 
   private final Map<NodeId, Frontier> frontiers = new TreeMap<>();
@@ -51,7 +52,8 @@ final class QuorumSync {
   private GuaranteedCopies state;
   private Loop.@Nullable Timer timer;
 
-  /// The fewest copies that were guaranteed in the past, and when that last ended.
+  /// The lowest number of copies per write that the partition has guaranteed in the past, and when
+  /// the guarantee was last raised.
   private int formerCopies = Integer.MAX_VALUE;
 
   private long raisedNanos = Long.MIN_VALUE;
@@ -59,7 +61,8 @@ final class QuorumSync {
   private int tableWrite;
   private boolean isRunning;
 
-  /// The latest change of W that this process has seen, even if it is complete.
+  /// The catalog version of the latest quorum change that this process has seen, even if the
+  /// partition has been synchronized since.
   private long knownSince;
 
   private long intervalNanos;
@@ -80,7 +83,8 @@ final class QuorumSync {
     this.state = GuaranteedCopies.of(machine.table());
   }
 
-  /// Starts to report, once the replica has recovered.
+  /// Starts to send reports to the other nodes if the partition is unsynchronized. Called once the
+  /// replica has recovered.
   void start() {
     isRunning = true;
     update(state, descriptor);
@@ -99,8 +103,9 @@ final class QuorumSync {
     return new LeaderlessCapabilities(table, partition, host.self(), copies, this::heldWriteQuorum);
   }
 
-  /// Returns the lowest quorum with which a retried write may have been acknowledged. Replicas that
-  /// synchronize do not learn the operation IDs of writes that were already replaced.
+  /// Returns the lowest write quorum with which an earlier attempt of a retried write may have been
+  /// acknowledged. The current quorum is not enough, because replicas that synchronize after a
+  /// quorum change do not learn the operation IDs of writes that were already replaced.
   int earlierQuorum(NodeCall call, int quorum) {
     long now = host.monotonicNanos();
     int current = copies < tableWrite ? Math.min(copies, quorum) : quorum;
@@ -129,7 +134,8 @@ final class QuorumSync {
     }
   }
 
-  /// Returns the former W while writes must still use it, and otherwise 0.
+  /// Returns the write quorum from before it was lowered, while nodes that have not learned of the
+  /// change could still form a read quorum. Otherwise returns 0.
   private int heldWriteQuorum() {
     boolean isSafe =
         timer == null

@@ -15,16 +15,16 @@ import dev.gamut.wire.Result;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Prepares an intact replica for a rebuild without force. It may have the only copy of a write
-/// that requested W = 1.
+/// Hands the writes of an intact replica to the other replicas before an unforced rebuild discards
+/// its data. The replica may have the only copy of a write that requested a write quorum of 1.
 ///
 ///     pause     reject new writes for as long as the catalog leader repeats its request
 ///     wait      until the reachable replicas of the site have everything that this one had by then
 ///     flush     the store: the rebuilt replica inherits the conflict log, but not the journal
 ///     release   record that durably, and propose the rebuild until the catalog accepts it
 ///
-/// A proposal can be applied at any later time. A released replica that is isolated or restarted
-/// therefore resumes only those writes that also reach another node.
+/// The catalog can apply the proposed rebuild at any later time. A released replica that is
+/// isolated or restarted therefore resumes only those writes that also reach another node.
 final class RebuildHandover {
   private static final long PAUSE_NANOS = 2_000_000_000L;
   private static final RarePath WRITE_AHEAD = new RarePath("leaderless.conflict-write-ahead");
@@ -61,7 +61,8 @@ final class RebuildHandover {
     return alwaysWritesAhead || isPaused() || incarnation.isReleased();
   }
 
-  /// Handles a request of the catalog leader.
+  /// Handles the catalog leader's repeated request to prepare for a rebuild: extends the pause of
+  /// writes, and takes the next step of the handover.
   void requested(PartitionDescriptor partition) {
     if (!isPaused()) {
       owed = null;
@@ -119,7 +120,8 @@ final class RebuildHandover {
     }
   }
 
-  /// Rejects a call that another replica must coordinate, or returns false.
+  /// Rejects a call, and returns true, if it could leave a write only on this replica, which is
+  /// about to be rebuilt.
   boolean rejectIfHandingOver(NodeCall call, LeaderlessCapabilities terms) {
     boolean isWrite = call.request().operation() instanceof Operation.Write;
     boolean isRejected =

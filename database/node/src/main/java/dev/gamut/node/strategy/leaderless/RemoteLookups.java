@@ -14,11 +14,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// Durably records that another node has looked up an application's write, and may execute it; see
-/// [OvertakenAttempts]. A lookup from another site also ends the write's confinement to this one.
-/// Counters have [CounterPromises] instead.
+/// Durably records that another node has looked up a write with an application-assigned ID, and may
+/// therefore execute it; see [OvertakenAttempts]. After a lookup from another site, a retry's claim
+/// that all attempts went to this site is no longer trusted. Counters have [CounterPromises]
+/// instead.
 record RemoteLookups(ReplicaHost host, ReplicaMoveTask.Shared replica) {
-  /// Limits the wait for a hanging disk.
+  /// How long the response to a lookup waits for its log record, if the record need not be durable.
   private static final long LOG_WAIT_NANOS = 400_000_000;
 
   /// Returns whether a lookup must be logged first, and if so, runs `redeliver` afterwards. If the
@@ -52,7 +53,9 @@ record RemoteLookups(ReplicaHost host, ReplicaMoveTask.Shared replica) {
     return false;
   }
 
-  /// Returns whether this node could later form a write quorum with nodes that missed the retry.
+  /// Returns whether a lookup by `from` must be on disk before it is answered. That is so if this
+  /// node could later execute a delayed attempt with a write quorum of nodes that all missed the
+  /// retry.
   private boolean mustBeDurable(NodeId from) {
     LeaderlessCapabilities terms = replica.paxos().terms();
     return endsConfinement(from)
@@ -60,7 +63,8 @@ record RemoteLookups(ReplicaHost host, ReplicaMoveTask.Shared replica) {
         || terms.table().quorums().write() < terms.majority();
   }
 
-  /// Records a lookup in memory if its log record is still pending.
+  /// Stops waiting for the log record of a lookup, if it is still not applied: records the lookup
+  /// in memory, and lets it be answered.
   private void stopWaiting(Map<Long, UsedNumbers> page, Runnable redeliver) {
     ClientSequences sequences = replica.machine().sequences();
     if (sequences.recordOf(page) != null) {
@@ -69,7 +73,8 @@ record RemoteLookups(ReplicaHost host, ReplicaMoveTask.Shared replica) {
     }
   }
 
-  /// Makes a write's number precede later messages; see [RetryNotices].
+  /// Records that a write is being retried. Once it is applied here, other nodes learn its write
+  /// number before any later message of this replica; see [RetryNotices].
   void recordRetry(WriteName name) {
     if (isRecorded(name)) {
       replica.machine().sequences().recordRetry(name, host.wallMillis());
@@ -82,7 +87,9 @@ record RemoteLookups(ReplicaHost host, ReplicaMoveTask.Shared replica) {
         && host.clusterVersion().isAtLeast(ClusterVersion.V0_6);
   }
 
-  /// Returns the other nodes that have looked up a write, or all if those have left the partition.
+  /// Returns the other nodes that may have executed a retry of a write, because they have sent this
+  /// node a lookup for it. If a lookup from outside this site or replica is recorded, but its
+  /// sender is no longer in the partition, returns all other nodes.
   List<NodeId> requesters(WriteName name) {
     ClientSequences sequences = replica.machine().sequences();
     List<NodeId> others = new ArrayList<>(replica.paxos().terms().descriptor().participants());
@@ -93,7 +100,8 @@ record RemoteLookups(ReplicaHost host, ReplicaMoveTask.Shared replica) {
         : nodes;
   }
 
-  /// Notifies replicas of this site that may have missed a lookup, ahead of the response.
+  /// Tells `nodes`, which are in this site and may have missed a lookup, who has looked up the
+  /// write. This is sent before the response to the lookup.
   private void share(WriteName name, List<NodeId> nodes) {
     var page = ClientSequences.lookup(name, requesters(name), true, host.wallMillis());
     for (NodeId node : nodes) {

@@ -15,8 +15,9 @@ import dev.gamut.wire.MigrationRequest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Copies the `MigrationWatch` of a migrated table to a new replica. The replica starts to record
-/// immediately, and copies the records after the items, so that it misses no removal in between.
+/// Copies a migrated table's record of removed writes (`MigrationWatch`) and its fencing tokens to
+/// a new replica. The replica starts to record removals immediately, and copies the existing
+/// records after the items, so that it misses no removal in between.
 ///
 ///     request    7 · id varint · position bytes
 ///     page       8 · id varint · optional next position bytes · log record
@@ -24,7 +25,8 @@ final class RemovalTransfer {
   static final int REQUEST = 7;
   static final int PAGE = 8;
 
-  /// Prefixes the positions of the pages of fencing tokens. It sorts after all records.
+  /// The prefix of a position that requests fencing tokens instead of removed writes. It sorts
+  /// after the positions of all removed writes.
   private static final Bytes END = Bytes.wrap(new byte[] {-1, -1, -1});
 
   private final ReplicaHost host;

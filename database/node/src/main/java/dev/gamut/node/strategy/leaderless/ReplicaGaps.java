@@ -12,7 +12,9 @@ import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 
-/// Reports [SessionGaps] while a node is unreachable. Otherwise, anti-entropy closes them soon.
+/// Reports in a receipt the earlier writes that a session cannot have seen because this replica
+/// lacks them ([SessionGaps]), so that the session does not wait for them later. This is done only
+/// while a node is unreachable; otherwise, anti-entropy soon delivers those writes.
 record ReplicaGaps(
     ReplicaHost host, PartitionDescriptor partition, LeaderlessStateMachine machine) {
   /// Returns whether the receipt of a call can report gaps.
@@ -23,7 +25,8 @@ record ReplicaGaps(
         && SessionNeed.causalPast(session) != null;
   }
 
-  /// Adds to a mark the earlier writes that neither this replica nor the item that was read has.
+  /// Returns a session mark with its gaps attached: the writes below the mark that neither this
+  /// replica nor the item that was read has.
   SessionMark addTo(SessionMark mark, Item read) {
     if (machine.hasUnlistedDots()) {
       return mark;
@@ -35,7 +38,8 @@ record ReplicaGaps(
     return mark.and(SessionGaps.embed(gaps, SessionGaps.IN_RECEIPT));
   }
 
-  /// Returns whether a frontier has every write up to a dot, except the gaps of a call's session.
+  /// Returns whether `writes` has every dot of an origin up to `last`, apart from those that the
+  /// call's session is known not to have seen.
   static boolean covers(Frontier writes, Dot last, NodeCall call) {
     return writes.base(last.origin()) >= last.sequence()
         || writes.join(SessionNeed.gaps(call.request().envelope().session())).base(last.origin())

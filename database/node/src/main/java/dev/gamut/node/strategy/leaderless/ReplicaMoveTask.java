@@ -45,7 +45,8 @@ final class ReplicaMoveTask {
           Duration.ofMillis(1),
           Duration.ofMillis(200));
 
-  /// How long a cutover may block a quorum before the move is canceled.
+  /// How long a move's cutover may wait for an unreachable joining node, and thereby block a
+  /// quorum, before the move is canceled.
   private static final long BLOCKED_NANOS_MAX = Duration.ofSeconds(3).toNanos();
 
   private static final RarePath EARLY_CANCEL = new RarePath("leaderless.blocked-move");
@@ -54,7 +55,8 @@ final class ReplicaMoveTask {
 
   private static final int REQUEST = 0;
 
-  /// Type 1 is reserved: it denotes a page without a floor.
+  /// The message type of a page of acceptor states. Type 1 is reserved: it denotes such a page
+  /// without the acceptor's floor.
   private static final int PAGE = 4;
 
   private final ReplicaHost host;
@@ -73,7 +75,8 @@ final class ReplicaMoveTask {
   private long lockedEpoch;
   private long unblockedNanos;
 
-  /// The conflict entries before this number must be handed over; 0 until the items have been.
+  /// The conflict log entries below this number must be handed over before this node leaves; 0
+  /// until its items have been handed over.
   private long owedConflicts;
 
   private boolean closed;
@@ -107,7 +110,9 @@ final class ReplicaMoveTask {
     replica.core().antiEntropy().limitFloor(this::reportableFloor);
   }
 
-  /// Returns the clock floor that a handoff node may report, and advances its conflict handover.
+  /// Returns the clock floor (a lower bound of its future timestamps) that a handoff node may
+  /// report. It is held back until the node's conflict log has reached a replica, and this call
+  /// also advances that transfer.
   private HybridTime reportableFloor(HybridTime floor) {
     boolean isExempt = ownMove() != null || !host.clusterVersion().isAtLeast(ClusterVersion.V0_6);
     return isExempt
@@ -143,7 +148,8 @@ final class ReplicaMoveTask {
     }
   }
 
-  /// Sends the inherited write numbers to the handoff nodes, which a migration does not fill.
+  /// After a migration's cutover, sends the client write numbers from the replaced table to the
+  /// handoff nodes, because the migration copies them only to the replicas.
   void completeMigration() {
     if (!descriptor.peers().fallbacks().isEmpty()) {
       sequences.reconfigure(descriptor);
@@ -193,8 +199,8 @@ final class ReplicaMoveTask {
     return LeaderlessRoles.suppliesJoiningNode(table(), descriptor, host.self());
   }
 
-  /// Returns the move in which this node is the guest, that is, neither a replica nor a handoff
-  /// node; null if there is none.
+  /// Returns the move in which this node is joining or leaving the partition, and so is listed
+  /// neither as a replica nor as a handoff node; null if there is none.
   private @Nullable Move ownMove() {
     Move move = descriptor.peers().move();
     return move != null && move.guest().equals(host.self()) ? move : null;
@@ -280,7 +286,8 @@ final class ReplicaMoveTask {
   /// Reads a page of acceptor states, after applying all current log entries.
   ///
   /// The requester treats the page's frontier as all writes that this replica has. There is
-  /// therefore no response while dots are unlisted, and the requester retries.
+  /// therefore no response while the replica stores writes that its frontier does not list yet, and
+  /// the requester retries.
   private void readPage(long id, Bytes from, Consumer<AcceptorStateReader.Page> answer) {
     replica
         .log()
@@ -332,7 +339,8 @@ final class ReplicaMoveTask {
 
   private void sendPage(NodeId to, long id, Bytes from) {
     if (!closed) {
-      // A joining replica then logs the numbers before it has finished.
+      // Send the clients' write numbers first, so that a joining replica logs them before it counts
+      // as complete.
       sequences.send(to);
       readPage(
           id, from, page -> host.send(to, out -> page.write(out.u8(replica.channel()).u8(PAGE))));

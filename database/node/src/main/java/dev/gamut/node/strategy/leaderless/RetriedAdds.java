@@ -18,15 +18,18 @@ import org.jspecify.annotations.Nullable;
 final class RetriedAdds {
   private static final long SKEW_MILLIS = 1_000;
 
-  /// Covers the errors of two clocks, and the transit of the retry.
+  /// Subtracted from the estimated time of a put's first attempt, to allow for the errors of two
+  /// clocks and for the retry's time in transit.
   private static final long MARGIN_MILLIS = 3 * SKEW_MILLIS;
 
   private RetriedAdds() {}
 
-  /// Returns a context with the timestamp up to which a retry replaces values, or null.
+  /// Returns a context whose timestamp limits the values that an add-wins put replaces to those
+  /// before its first attempt. Returns null if the write needs no such context.
   ///
-  /// @param isChecked whether the put has no age, and overlapping quorums show that no attempt was
-  ///   acknowledged. It can then take effect as if it were the first
+  /// @param isChecked whether the put does not state the age of its first attempt, and overlapping
+  ///   quorums show that no attempt was acknowledged. It can then take effect as if it were the
+  ///   first
   static @Nullable Context context(
       NodeCall call, LeaderlessCapabilities terms, boolean isChecked, ReplicaHost host) {
     if (terms.table().quorums().conflict() != ConflictPolicy.ADD_WINS
@@ -53,8 +56,9 @@ final class RetriedAdds {
     return new Context(Frontier.EMPTY, new HybridTime(before));
   }
 
-  /// A put without an age replaces the values up to its session's timestamp. During a network
-  /// partition it does not, because another attempt of such a value may have replaced this put.
+  /// Returns the context for a put that does not state whether it is a retry: it replaces the
+  /// values up to its session's timestamp. Returns null during a network partition, because a retry
+  /// of one of those values may have replaced this put.
   private static @Nullable Context ofUndated(
       NodeCall call, LeaderlessCapabilities terms, ReplicaHost host) {
     SessionNeed session = call.sessionNeed();

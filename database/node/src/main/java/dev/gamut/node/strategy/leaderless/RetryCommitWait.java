@@ -16,9 +16,10 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Delays the acknowledgment of a retry while an earlier attempt may have a fast clock's timestamp,
-/// which would win against the session's next write. The wait ends when a concurrent poll rules
-/// that out, or when the maximum clock skew has passed.
+/// Delays the acknowledgment of a session's retried last-writer-wins write. An earlier attempt on
+/// another node may have a timestamp from a fast clock, which would win against the session's next
+/// write. The wait ends when a concurrent query of those nodes rules that out, or when the maximum
+/// clock skew has passed.
 final class RetryCommitWait implements DelegatingCall, PartitionPolls.Poll {
   private static final long MILLI = 1_000_000;
   private static final long SKEW_NANOS = LeaderlessConfig.defaults().aheadMillisMax() * MILLI;
@@ -44,7 +45,8 @@ final class RetryCommitWait implements DelegatingCall, PartitionPolls.Poll {
             : terms.descriptor().participants();
   }
 
-  /// Returns the call to execute in place of a write.
+  /// Starts to ask other nodes for the timestamps of a write's earlier attempts, and returns a
+  /// wrapper that delays its acknowledgment. Returns the write itself if no node needs to be asked.
   static NodeCall start(
       ReplicaHost host, NodeCall write, LeaderlessCapabilities terms, PartitionPolls polls) {
     RetryCommitWait wait = new RetryCommitWait(host, write, terms);
@@ -71,7 +73,9 @@ final class RetryCommitWait implements DelegatingCall, PartitionPolls.Poll {
     }
   }
 
-  /// A retry that finds an old write does not wait again. Its age is uncertain by the skew.
+  /// Returns how much longer the acknowledgment must wait for the maximum clock skew to pass. The
+  /// age of the applied write counts toward the wait, less the skew, by which that age is
+  /// uncertain.
   private long remainingNanos() {
     long skewNanos = host.withRoundTrips(SKEW_NANOS, 1);
     long ageNanos = Math.max(0, host.wallMillis() - written.time().millis()) * MILLI;

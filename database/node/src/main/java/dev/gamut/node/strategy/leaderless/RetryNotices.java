@@ -15,9 +15,9 @@ import dev.gamut.replication.leaderless.message.LeaderlessMessage;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Delivers a message only after the numbers of the retries that its sender has applied. A node
-/// that missed a retry would otherwise learn of a later write first, and let a delayed attempt
-/// replace it.
+/// Ensures that a peer learns which retried writes this replica has applied before it processes any
+/// later message of this replica. A node that missed a retry would otherwise learn of a later write
+/// first, and let a delayed attempt of the retried write replace it.
 ///
 /// A notice holds a range of the sender's changes of [ClientSequences]. A message states the change
 /// that it requires, and is dropped unless the receiver has all changes up to that one. Notices are
@@ -35,7 +35,8 @@ public final class RetryNotices {
   private static final Limit INTERVAL_NANOS =
       new Limit("leaderless.retry-notice-nanos", 10_000_000, 100_000, 5_000_000);
 
-  /// Lengthens the interval after a large notice.
+  /// The minimum interval before notices are repeated, per client listed in them, so that large
+  /// notices are repeated less often.
   private static final long NANOS_PER_CLIENT = 100_000;
 
   private final ReplicaHost host;
@@ -46,14 +47,16 @@ public final class RetryNotices {
   private int pendingRecords;
 
   private static final class Outgoing {
-    /// Distinguishes the changes of this process from those of earlier ones.
+    /// A random ID that distinguishes this sequence of notices from those of earlier processes and
+    /// epochs.
     final long stream;
 
     long sent;
     boolean hasMore;
     long requestDueNanos = Long.MIN_VALUE;
 
-    /// Separate, because requests are also sent, and lost, until the moment a node reconnects.
+    /// When notices are next repeated ahead of a response. Requests have their own time, because
+    /// they are also sent, and lost, until the moment that a node reconnects.
     long responseDueNanos = Long.MIN_VALUE;
 
     Outgoing(long stream) {
@@ -65,7 +68,9 @@ public final class RetryNotices {
     }
   }
 
-  /// @param received the change up to which no notice is missing
+  /// The progress of the notices from one peer.
+  ///
+  /// @param received the number of the peer's change up to which no notice is missing
   /// @param complete the end of the last such notice that was not truncated
   private record Incoming(long stream, long received, long complete) {}
 
@@ -90,7 +95,8 @@ public final class RetryNotices {
     outgoing.clear();
   }
 
-  /// Sends a message to a node that has acknowledged only the changes up to `acknowledged`.
+  /// Sends a message to a node, preceded by notices of the changes to `ClientSequences` after
+  /// `acknowledged`, the last change that the node has confirmed.
   void send(NodeId node, long acknowledged, LeaderlessMessage message) {
     Outgoing peer = outgoing.computeIfAbsent(node, _ -> new Outgoing(host.seed() >>> 8));
     boolean isResponse =
@@ -119,7 +125,7 @@ public final class RetryNotices {
         node, out -> LeaderlessCodec.write(peer.header(out, MESSAGE).varint(required), message));
   }
 
-  /// Sends the next notices, and returns the number of their clients.
+  /// Sends a node the next notices, and returns how many clients they list.
   private int sendNotices(NodeId node, Outgoing peer, long acknowledged) {
     int clients = sendNotice(node, peer, acknowledged);
     for (int i = 1; i < NOTICES_PER_MESSAGE_MAX && peer.hasMore; i++) {
@@ -166,7 +172,8 @@ public final class RetryNotices {
     }
   }
 
-  /// The numbers take effect before they are logged, so that a slow disk delays no message.
+  /// Adds the write numbers of a received notice. They take effect before they are logged, so that
+  /// a slow disk delays no message.
   private void apply(Map<Long, UsedNumbers> page) {
     Bytes record = sequences.recordOf(page);
     page.forEach(sequences::addRemote);
@@ -176,7 +183,7 @@ public final class RetryNotices {
     }
   }
 
-  /// Runs an action after the pending log records of notices.
+  /// Runs an action once the write numbers from all received notices are logged.
   void onceLogged(Runnable action) {
     if (pendingRecords == 0) {
       action.run();

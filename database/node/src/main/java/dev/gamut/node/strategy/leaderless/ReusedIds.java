@@ -11,8 +11,8 @@ import dev.gamut.wire.Result;
 /// Rejects a write if an application has used its operation ID for another key, or for another
 /// value that the item still has. The protocol compares only the recent values of the same key.
 record ReusedIds(ReplicaMoveTask.Shared shared, ItemTransferReader items) {
-  /// Starts a check, or returns false if the call needs none. The check either rejects the call or
-  /// runs `proceed`.
+  /// Starts to check whether a write's operation ID belongs to a different write, and then rejects
+  /// the call or runs `proceed`. Returns false, and does neither, if no check is needed.
   boolean check(NodeCall call, Runnable proceed) {
     OperationId id = call.request().envelope().operation();
     WriteName name = WriteName.of(id);

@@ -19,8 +19,9 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Sends the changes of [ClientSequences] to the other nodes of a partition. Transferred items omit
-/// the IDs of replaced writes, so a new or lagging replica would otherwise execute their retries.
+/// Sends the write numbers that clients have used ([ClientSequences]) to the other nodes of a
+/// partition, as they change. Transferred items omit the IDs of replaced writes, so a new or
+/// lagging replica would otherwise execute their retries.
 ///
 ///     page              5 · id varint · numbers
 ///     acknowledgment    6 · id varint
@@ -44,14 +45,16 @@ final class SequenceExchange {
   private final ClientSequences sequences;
   private final Map<NodeId, Peer> peers = new TreeMap<>();
 
-  /// The changes that this node must deliver before it leaves; -1 while it still applies writes.
+  /// The last change to the write numbers that this node must deliver before it leaves the
+  /// partition; -1 while it still applies writes.
   private long lastOwnChange = -1;
 
   private static final class Peer {
     long acknowledged;
 
-    /// The last change of an acknowledged final page. Earlier pages omit the clients that changed
-    /// again.
+    /// The change up to which the peer is known to have all write numbers. It advances only when
+    /// the last page of a series is acknowledged, because earlier pages omit the clients that
+    /// changed again.
     long complete;
 
     long sent;
@@ -59,7 +62,8 @@ final class SequenceExchange {
     long dueNanos = Long.MIN_VALUE;
     boolean hasMore;
 
-    /// Whether it must learn when it has all numbers, even if there are none.
+    /// Whether the peer is a handoff node that must be told when it has all write numbers, even if
+    /// there are none.
     final boolean awaitsCompletion;
 
     Peer(boolean awaitsCompletion) {
@@ -76,7 +80,8 @@ final class SequenceExchange {
     this.notices = new RetryNotices(host, replica);
   }
 
-  /// Starts again, because any node of the new epoch may have a new replica.
+  /// Starts to send all write numbers to every peer again, because any node may have a new, empty
+  /// replica in the new epoch.
   void reconfigure(PartitionDescriptor next) {
     sequences.forgetRemote();
     replica
@@ -101,7 +106,8 @@ final class SequenceExchange {
     peers.keySet().forEach(this::sendIfDue);
   }
 
-  /// Returns whether a node has the numbers of this leaving replica, and sends them if not.
+  /// Returns whether a node has acknowledged all client write numbers of this leaving replica, and
+  /// sends them if not.
   boolean isHandedOverTo(NodeId node) {
     lastOwnChange = lastOwnChange < 0 ? sequences.lastChange() : lastOwnChange;
     sendIfDue(node);
@@ -151,7 +157,8 @@ final class SequenceExchange {
     host.send(node, out -> UsedNumbers.write(page, out.u8(replica.channel()).u8(PAGE).varint(id)));
   }
 
-  /// Sends a message, through [RetryNotices] if the node may have missed a retry.
+  /// Sends a protocol message to a node. If the node may not know of a retry that this replica has
+  /// applied, the message goes through [RetryNotices], which reports the retry first.
   void sendAfterRetries(NodeId node, LeaderlessMessage message) {
     long lastRetry = sequences.lastRetry();
     Peer peer = lastRetry > 0 ? peers.get(node) : null;

@@ -51,7 +51,7 @@ record SessionPastReads(
     PaxosHost replica,
     PartitionPolls polls,
     Consumer<NodeCall> resume) {
-  /// How much a request depends on the session's past.
+  /// How much a request needs the writes that its session has seen to be copied to this replica.
   private enum Need {
     NONE,
     IF_REACHABLE,
@@ -59,13 +59,15 @@ record SessionPastReads(
     REQUIRED
   }
 
-  /// A write for which the session's past was read. If an add may be a retry, it replaces only what
-  /// it lists, and merely hides the other recent values.
+  /// A write for which the values that its session has seen were read from other nodes. If it is an
+  /// add-wins put that may be a retry, it replaces only `past`, and merely hides other recent
+  /// values.
   ///
   /// @param past the key's writes up to the session's timestamp, which include all that it has seen
   record PutWithPast(NodeCall call, Frontier past) implements DelegatingCall {}
 
-  /// Starts a read, or returns false if the call needs none.
+  /// Starts to copy the key's item from other nodes if this replica may lack writes that the call's
+  /// session has seen. The call is then resumed or rejected. Returns false if it can run at once.
   boolean start(NodeCall call) {
     SessionNeed session = call.sessionNeed();
     PartitionDescriptor partition = replica.terms().descriptor();
@@ -101,7 +103,7 @@ record SessionPastReads(
     if (mark == null
         && partition.participants().size() == 1
         && clock.isFuture(session.stamp(), host.now())) {
-      // Without a read, an add would rely on the timestamp.
+      // There is no node to ask, but without a read an add-wins put would rely on the timestamp.
       read.finish(true);
       return true;
     }
@@ -123,8 +125,9 @@ record SessionPastReads(
     }
   }
 
-  /// Returns whether a session has seen only writes of this handoff node, which its clock follows.
-  /// The marks of a sloppy table omit nothing but the writes of a predecessor.
+  /// Returns whether a session has seen only writes of this handoff node, so that this node's clock
+  /// is already past all of them. The marks of a sloppy table omit only writes of a table that it
+  /// replaced.
   private boolean hasSeenOnlyOwnHints(@Nullable SessionMark mark, PartitionDescriptor partition) {
     long origin = partition.originOf(host.self());
     return mark != null
@@ -143,7 +146,8 @@ record SessionPastReads(
         && !replica.rounds().reachesWriters(terms.writeQuorum(call));
   }
 
-  /// Returns whether the call's own read has every write that reached the table's write quorum.
+  /// Returns whether the call itself reads a quorum, and so sees every write that reached the
+  /// table's write quorum without a separate read for the session.
   private boolean quorumSuffices(NodeCall call) {
     return !machine.table().strategy().isOfSites()
         && !machine.table().quorums().sloppy()
@@ -180,7 +184,8 @@ record SessionPastReads(
     return ((Operation.Write) operation).deletes() ? Need.REQUIRED : Need.IF_REACHABLE;
   }
 
-  /// Makes the receipt of a conditional write report that its view may omit the session's past.
+  /// Wraps a conditional write so that its receipt reports the level `eventual`, because its
+  /// condition may be evaluated without some writes that the session has seen.
   private static NodeCall withoutPast(NodeCall call) {
     return InternalCall.of(
         call, (result, receipt) -> call.answer(result, receipt == null ? null : eventual(receipt)));
@@ -200,7 +205,8 @@ record SessionPastReads(
         .seeing(receipt.seen());
   }
 
-  /// Counts the wait as a delay in transit, during which another attempt may have been executed.
+  /// Returns an unconditional write with its wait on this node counted as a delay in transit,
+  /// because another attempt may have been executed meanwhile. Other calls are unchanged.
   NodeCall delayed(NodeCall call) {
     if (!call.request().operation().isUnconditionalWrite()) {
       return call;
@@ -264,8 +270,10 @@ record SessionPastReads(
                   .anyMatch(node -> hasAssigned(node, last) && !missing.contains(node)));
     }
 
-    /// A client's context can add the dot of a write to an item without its [Marker.SessionPast].
-    /// Under the policies that rely on that marker, the item can retain what the write replaced.
+    /// Returns whether a dot in an item's context proves that the item reflects that write. A
+    /// client's context can add the dot without the write's [Marker.SessionPast]. Under the
+    /// conflict policies that rely on that marker, the item can then retain what the write
+    /// replaced.
     private boolean contextProvesWrites() {
       return switch (machine.rules().conflict()) {
         case LAST_WRITER_WINS, COUNTER -> true;
@@ -277,8 +285,9 @@ record SessionPastReads(
       return partition.originOf(node) == Origins.owner(dot.origin());
     }
 
-    /// Returns whether no response has a write whose replica was removed or may have been reverted.
-    /// Responses omit the dots after a gap, so only a call that can be retried suspects a revert.
+    /// Returns whether a write that the session has seen may be lost: no response has it, and the
+    /// replica that coordinated it was removed or may have lost data. Responses omit the dots after
+    /// a gap, so loss on a current replica is suspected only for a call that can be retried.
     private boolean isLost(Dot last) {
       long origin = last.origin();
       boolean mayBeReverted =
@@ -292,7 +301,7 @@ record SessionPastReads(
           && Math.max(machine.applied().last(origin), proof.seen().last(origin)) < last.sequence();
     }
 
-    /// Returns whether the nodes that have responded include the session's past.
+    /// Returns whether the responses include every write to the key that the session has seen.
     private boolean hasPast(boolean isComplete) {
       if (mark != null) {
         return isComplete && mark.dots().stream().noneMatch(this::isLost);

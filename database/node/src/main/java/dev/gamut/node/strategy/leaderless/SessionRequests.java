@@ -28,9 +28,9 @@ import dev.gamut.wire.Result;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/// Checks the requests of sessions on a leaderless replica. A write gets a later timestamp than its
-/// session has seen in any table, unless that is in the future ([SessionPastReads]). A replica that
-/// lacks some of those writes rejects the session's reads.
+/// Enforces session guarantees on a leaderless replica. A write gets a later timestamp than any
+/// that its session has seen in any table, unless that one is in the future ([SessionPastReads]). A
+/// replica that lacks writes that the session has seen rejects the session's reads.
 record SessionRequests(
     ReplicaHost host,
     PartitionDescriptor descriptor,
@@ -94,7 +94,8 @@ record SessionRequests(
             : policy == ConflictPolicy.ADD_WINS);
   }
 
-  /// Returns whether a write relies on its session's timestamp to replace the session's past.
+  /// Returns whether a write must get a later timestamp than its session has seen in order to
+  /// replace the values that the session has read or written. That applies under last-writer-wins.
   static boolean needsTimestamp(NodeCall call, ConflictPolicy policy) {
     return policy == ConflictPolicy.LAST_WRITER_WINS
         && call.request().operation() instanceof Operation.Write write
@@ -102,8 +103,9 @@ record SessionRequests(
             || write.condition() instanceof Condition.Seen);
   }
 
-  /// Returns the dots that a write replaces even if they arrive after it. A reset cannot do so,
-  /// because it must know the totals.
+  /// Returns the dots of the writes that the session has seen and that this write replaces, even if
+  /// they reach a replica after it. Empty for a counter reset, which must know the totals that it
+  /// removes.
   static Frontier past(NodeCall call, ConflictPolicy policy) {
     if (call instanceof SessionPastReads.PutWithPast put) {
       return put.past();
@@ -117,19 +119,21 @@ record SessionRequests(
     if (mark != null) {
       return SessionGaps.upTo(mark);
     }
-    // A delete has read all nodes. This put could not, because it runs on a handoff node.
+    // The token has overflowed. A delete has read all nodes; a put on a handoff node could not.
     return ((Operation.Write) operation).carriedValue() != null
         ? Marker.SessionPast.until(need.stamp())
         : Frontier.EMPTY;
   }
 
-  /// Adds the operation IDs that the session lists to its [#past].
+  /// Returns the [#past] of a write together with the operation IDs of the puts that its session
+  /// lists, so that the write also replaces retries of those puts.
   static Frontier pastWithNames(NodeCall call, ConflictPolicy policy) {
     Frontier past = past(call, policy);
     return past.isEmpty() ? past : past.join(SessionNeed.puts(call.request().envelope().session()));
   }
 
-  /// Redirects a delete that needs [SessionPastReads], which a handoff node cannot store.
+  /// On a handoff node, redirects the delete of a session whose token has overflowed to a replica,
+  /// and returns true. It needs [SessionPastReads], whose result a handoff node cannot store.
   private boolean needsReplica(NodeCall call, SessionNeed need) {
     Operation operation = call.request().operation();
     boolean needsReplica =
@@ -147,8 +151,9 @@ record SessionRequests(
     return needsReplica;
   }
 
-  /// Makes a session's later writes win against the deletes that a scan or query reflects. A page
-  /// omits them, so its receipt reports the latest timestamp of the replica, and its gaps.
+  /// Wraps a session's scan or query so that the session's later writes win against the deletes
+  /// that the result reflects. A page omits deleted items, so its receipt reports the replica's
+  /// latest timestamp instead, and the earlier writes that the replica lacks.
   NodeCall observingDeletes(NodeCall call) {
     if (!(call.request().operation() instanceof Operation.PagedRead)
         || call.sessionNeed() == null) {
@@ -187,7 +192,8 @@ record SessionRequests(
             .seeing(page.seen());
   }
 
-  /// Varies between attempts, because a forwarded request goes only to the specified replica.
+  /// Returns a random replica as the target of a redirect. The choice must vary between attempts,
+  /// because a forwarded request goes only to the specified replica.
   private NodeId anyReplica() {
     List<NodeId> replicas = descriptor.replicas();
     return replicas.get(RandomSource.seeded(host.monotonicNanos()).below(replicas.size()));

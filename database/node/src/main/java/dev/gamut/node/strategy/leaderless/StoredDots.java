@@ -18,10 +18,12 @@ import org.jspecify.annotations.Nullable;
 
 /// The writes that a leaderless replica has stored durably.
 ///
-/// @param writeQuorum the highest W on which any read may rely, as the replica knows it
-/// @param isComplete false if its items can contain other writes too
+/// @param writeQuorum the highest write quorum that any read may assume, as far as the replica
+///   knows
+/// @param isComplete false if the replica's items can also contain writes that `dots` omits
 public record StoredDots(long epoch, int writeQuorum, boolean isComplete, Frontier dots) {
-  /// Returns null unless the replica is leaderless and has recovered. Runs on the replica's loop.
+  /// Returns the writes that a replica has stored, or null unless it is leaderless and has
+  /// recovered. Must run on the replica's event loop.
   public static @Nullable StoredDots of(@Nullable Replica replica) {
     return replica instanceof LeaderlessReplica open && open.calls.isOpen()
         ? new StoredDots(

@@ -17,9 +17,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Sweeps a replica's items for untracked tombstones, which are those that the dot log does not
-/// have: they predate the process, were evicted from the dot log, or arrived in a full sync. On a
-/// handoff node, it finds the delivered hints in the same way.
+/// Sweeps a replica's items for *untracked* tombstones, which the dot log (the in-memory map from
+/// recent dots to their keys) does not have: they predate the process, were evicted from the dot
+/// log, or arrived in a full sync. On a handoff node, it finds the writes that have been delivered
+/// to the replicas in the same way.
 ///
 /// A sweep reads the whole partition, so it starts only once an untracked dot is collectable. It
 /// reads one page at a time, and the next one when the tombstones have been removed. On a busy loop

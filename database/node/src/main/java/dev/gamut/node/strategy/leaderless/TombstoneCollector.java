@@ -22,9 +22,9 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Garbage-collects tombstones and expired values on a replica, and delivered hints on a handoff
-/// node. It finds their keys in the dot log, or by a sweep ([TombstoneCleanup]) if the dot log does
-/// not have them.
+/// Garbage-collects tombstones and expired values on a replica, and on a handoff node the writes
+/// that it has delivered to the replicas (hints). It finds their keys in the dot log, which maps
+/// recent dots to keys, or otherwise by a sweep of all items ([TombstoneCleanup]).
 final class TombstoneCollector {
   /// How long expired values are retained, in case this node's clock is ahead of the others.
   private static final long EXPIRED_RETENTION_MILLIS = 5_000;
@@ -73,7 +73,8 @@ final class TombstoneCollector {
             });
   }
 
-  /// Called after recovery. Any write of an earlier process may be an untracked tombstone.
+  /// Schedules a sweep for the tombstones of earlier processes, which the dot log may not have.
+  /// Called after recovery.
   void start() {
     cleanup.addUntracked(machine.applied().withoutGaps());
   }
@@ -88,14 +89,16 @@ final class TombstoneCollector {
     collectNext();
   }
 
-  /// Logs one record at a time: any part of the dot log can become collectable at once.
+  /// Logs a record that removes the next batch of collectable tombstones, unless one is pending.
+  /// Batches are needed because any part of the dot log can become collectable at once.
   private void collectNext() {
     if (pendingRecords == 0) {
       collect(machine.dotLog().collect(collectable, KEYS_MAX.getInt()), collectable);
     }
   }
 
-  /// Continues after a record of this process is applied.
+  /// Handles an applied log record: continues with the next batch after a collection, and registers
+  /// the tombstones of a partial merge for a sweep.
   void applied(LogRecord record) {
     if (record instanceof LogRecord.Collect) {
       pendingRecords--;
@@ -105,7 +108,8 @@ final class TombstoneCollector {
     }
   }
 
-  /// The dot log does not have unlisted tombstones.
+  /// Registers the tombstones of an item for a sweep. A partial merge can store them without adding
+  /// their dots to the dot log.
   private void addUnlistedTombstones(TransferredItem merged) {
     for (Item.Sibling sibling : merged.item().siblings()) {
       if (sibling.value().isTombstone()) {
@@ -114,8 +118,8 @@ final class TombstoneCollector {
     }
   }
 
-  /// Removes the expired values whose dots are collectable, as if they were tombstones. Returns
-  /// whether there were any.
+  /// Removes the values that expired by `millis`, once their dots are collectable like those of
+  /// tombstones. Returns whether there were any.
   private boolean expire(List<EncodedItem> items, long millis) {
     List<Bytes> encodedKeys = new ArrayList<>();
     boolean hasMarked = false;

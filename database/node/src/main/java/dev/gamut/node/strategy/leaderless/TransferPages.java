@@ -29,7 +29,8 @@ final class TransferPages {
     runMaintenance();
   }
 
-  /// Adapts the page size to the number of replicas on this loop.
+  /// Limits the size of requested pages to this replica's share of the event loop's capacity, which
+  /// depends on the number of replicas on the loop.
   void runMaintenance() {
     catchUp.limitPages(host.backpressure().pageBytesMax());
   }
@@ -40,7 +41,8 @@ final class TransferPages {
         .paceTransfer(partition, bytes, () -> awaitCapacity(deliver, RETRIES_MAX.getInt()));
   }
 
-  /// Under a write load, the log is often saturated briefly. Dropping a page costs a timeout.
+  /// Runs `deliver` once the node can log a page, or when the retries are used up. Under a write
+  /// load the log is often saturated briefly, and dropping the page instead would cost a timeout.
   private void awaitCapacity(Runnable deliver, int retries) {
     if (closed) {
       return;

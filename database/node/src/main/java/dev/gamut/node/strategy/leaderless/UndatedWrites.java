@@ -20,9 +20,9 @@ import dev.gamut.wire.Operation;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Queries the reachable nodes to determine whether a write with an operation ID but no age is a
-/// retry. This replica alone cannot determine that if it lags, or if it received the key only after
-/// the write had been replaced.
+/// Asks the reachable nodes whether an *undated* write is a retry. Such a write has an
+/// application-assigned operation ID, but does not state the age of its first attempt. This replica
+/// alone cannot tell if it lags, or if it received the key only after the write had been replaced.
 ///
 /// An unconditional put needs all nodes only if the replica has copied items since it last checked
 /// a write of that client. Otherwise, a majority suffices where write quorums overlap, and markers
@@ -36,13 +36,14 @@ record UndatedWrites(
     Leaderless core,
     ClientSequences sequences,
     MigrationRecords migration) {
-  /// The result of a check.
+  /// What the other nodes reported about an undated write.
   ///
   /// @param isRetry whether a node has applied the write, or may have forgotten it
   /// @param missing the nodes that did not respond
   record Finding(boolean isRetry, List<NodeId> missing) {}
 
-  /// Starts a check, or returns false if the call needs none.
+  /// Starts to ask the other nodes whether an undated write is a retry, and passes the finding to
+  /// `done`. Returns false, and asks nothing, if the call is not undated or needs no other node.
   boolean check(NodeCall call, LeaderlessCapabilities terms, Consumer<Finding> done) {
     if (!(call.request().operation() instanceof Operation.Write write)
         || !WriteAttempts.isUndated(call)) {
@@ -64,7 +65,8 @@ record UndatedWrites(
             new Check(write.encodedKey(), name, terms, needsAll, done));
   }
 
-  /// Responds to the check of another node, or to its [RetryCommitWait].
+  /// Tells another node whether this one may have applied a write, and with which version. Answers
+  /// the queries of this class, `OvertakenAttempts` and [RetryCommitWait].
   void respond(NodeId to, RetryLookupRequest request) {
     RetryLookupResponse.Kind kind = RetryLookupResponse.Kind.NEVER_CAME;
     if (mayBeApplied(request.encodedKey(), request.name())) {
@@ -114,7 +116,8 @@ record UndatedWrites(
       return new RetryLookupRequest(id, key, name, 1);
     }
 
-    /// Nodes of release 0.5.0 respond as to any other lookup.
+    /// Notes whether a response shows that the write was applied or is in progress. Nodes of
+    /// release 0.5.0 respond as to any other lookup, so both kinds of response count.
     @Override
     public void accept(LeaderlessMessage response) {
       isRetry |=
@@ -136,8 +139,10 @@ record UndatedWrites(
       done.accept(new Finding(isRetry, isComplete ? List.of() : unanswered));
     }
 
-    /// A handoff node that started with a migration or in a later epoch has held back no markers,
-    /// so only the replicas know the earlier writes.
+    /// Returns whether this is a handoff node that cannot recognize the retry of an earlier write,
+    /// because no replica has responded or sent it the clients' write numbers. A handoff node that
+    /// started with a migration or in a later epoch has not made the replicas retain their markers,
+    /// so only they know the earlier writes.
     private boolean missesEarlierWrites() {
       PartitionDescriptor partition = terms.descriptor();
       return partition.peers().fallbacks().contains(terms.self())

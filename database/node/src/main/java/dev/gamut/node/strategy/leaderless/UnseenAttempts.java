@@ -22,23 +22,26 @@ import dev.gamut.wire.Result;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Rejects a put if an earlier attempt may be unreachable and replaced.
+/// Rejects the retry of a put if it could restore a replaced value: an earlier attempt may have
+/// been applied on an unreachable node, and then replaced by a later write.
 ///
-/// A session or context replaces puts by their dots, and lists only the latest operation IDs. The
-/// retry of another one would receive a new dot and restore the replaced value.
+/// A write with a session or context replaces puts by their dots, and lists the operation IDs of
+/// only the latest ones. The retry of an unlisted put would receive a new dot, and so reappear.
 record UnseenAttempts(
     ReplicaHost host,
     ReplicaMoveTask.Shared shared,
     ItemTransferReader items,
     PartitionPolls polls) {
-  /// Allows for the clock skew, and for the transit time that an attempt's age omits.
+  /// Subtracted from the estimated time of a write's first attempt, to allow for clock skew and for
+  /// the transit time that the attempt's age omits.
   private static final long MARGIN_MILLIS = 2_000;
 
-  /// Part of the past of every session whose token has overflowed.
+  /// A frontier that intersects the replaced writes of every session whose token has overflowed,
+  /// and so identifies such sessions.
   private static final Frontier OVERFLOW = Marker.SessionPast.until(new HybridTime(1));
 
-  /// Starts a check of an unconditional write that may be a retry, or returns false if it needs
-  /// none. The check either rejects the call or runs `proceed`.
+  /// Starts to check whether a possibly retried put could restore a replaced value, and then
+  /// rejects the call or runs `proceed`. Returns false, and does neither, if no check is needed.
   boolean check(NodeCall call, Runnable proceed) {
     if (!(call.request().operation() instanceof Operation.Put put)
         || WriteName.of(call.request().envelope().operation()).isNone()
@@ -112,7 +115,9 @@ record UnseenAttempts(
       this.unanswered = coordinators(call);
     }
 
-    /// During a fault, the replacing write may have reached only another node so far.
+    /// Asks the other nodes for their items, unless the local item rules out a replaced attempt.
+    /// They are always asked if a possible coordinator is unreachable, because the replacing write
+    /// may then have reached only another node so far.
     void start(Item local) {
       boolean needsPoll = unanswered.stream().anyMatch(host::isUnreachable) || mayRestore(local);
       if (!needsPoll || !polls.start(call, shared.paxos().terms().descriptor(), false, this)) {
@@ -173,7 +178,8 @@ record UnseenAttempts(
       return mayBeUnseen && shared.core().known(key, name) == null && !identifiesPut(local);
     }
 
-    /// Returns the dots that were replaced without their IDs since the earliest possible attempt.
+    /// Returns the dots that an item's writes have replaced without listing their operation IDs,
+    /// since the earliest possible attempt of this put. Any of them could be such an attempt.
     private Frontier replacedByDots(Item item) {
       Frontier pasts = Markers.sessionPastsSince(item, earliestMillis(call));
       return omitsPuts(item) ? pasts.join(item.context()) : pasts;

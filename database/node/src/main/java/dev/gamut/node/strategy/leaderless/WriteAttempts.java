@@ -44,7 +44,8 @@ final class WriteAttempts {
     return call.request().envelope().attempts().ageNanos() > 0 || isUndated(call);
   }
 
-  /// Returns whether a write has the application's own operation ID, but no age.
+  /// Returns whether a write has an application-assigned operation ID, but does not state the age
+  /// of its first attempt, so that it may or may not be a retry.
   static boolean isUndated(NodeCall call) {
     return Refusals.isUndated(call);
   }
@@ -57,8 +58,9 @@ final class WriteAttempts {
         && (core.known(write.encodedKey(), name) != null || core.mayHaveForgotten(name));
   }
 
-  /// Returns whether only its number shows that a write may have been applied. The numbers of a
-  /// counter also include its [CounterPromises].
+  /// Returns whether a write may have been applied according to the client's used write numbers,
+  /// although this replica does not remember its outcome. Not for counters, whose used numbers also
+  /// include [CounterPromises], unless the write does not state its age.
   static boolean isLate(NodeCall call, LeaderlessStateMachine machine, Leaderless core) {
     WriteName name = WriteName.of(call.request().envelope().operation());
     if (isUndated(call)) {
@@ -74,7 +76,8 @@ final class WriteAttempts {
         && !mayBeApplied(call, core);
   }
 
-  /// Returns whether a write is a retry, or its number cannot show that no retry has overtaken it.
+  /// Returns whether other replicas must be asked for other attempts of a write: it is a retry, or
+  /// the client's write numbers are too coarsely recorded to show that no retry has overtaken it.
   static boolean needsLookup(NodeCall call, LeaderlessStateMachine machine) {
     Envelope envelope = call.request().envelope();
     return envelope.attempts().ageNanos() > 0
@@ -84,8 +87,9 @@ final class WriteAttempts {
             && !machine.rules().counts());
   }
 
-  /// Returns whether a first attempt was in transit for longer than this replica remembers retries.
-  /// A retry that is confined to this site counts as a first attempt from its arrival.
+  /// Returns whether a first attempt may have been sent before the oldest retry that this replica
+  /// remembers, so that a retry may have overtaken it unnoticed. A retry whose attempts all went to
+  /// this site counts as a first attempt sent at its arrival.
   static boolean isForgotten(NodeCall call, Leaderless core) {
     Envelope envelope = call.request().envelope();
     return call.request().operation() instanceof Operation.Write
@@ -93,8 +97,8 @@ final class WriteAttempts {
         && core.mayBeForgotten(call.arrivedNanos() - envelope.attempts().transitNanos());
   }
 
-  /// Rejects the first attempts that have waited for a closed replica for so long that a retry may
-  /// have been acknowledged elsewhere, and returns the other calls.
+  /// Rejects the first attempts that have waited so long for the replica to accept requests that a
+  /// retry may have been acknowledged elsewhere. Returns the other calls.
   static List<NodeCall> withoutOvertaken(List<NodeCall> calls, long nowNanos) {
     List<NodeCall> remaining = new ArrayList<>();
     for (NodeCall call : calls) {
@@ -112,8 +116,9 @@ final class WriteAttempts {
     return remaining;
   }
 
-  /// Returns whether a retry could be blocked if only this replica had applied a write. A lookup
-  /// needs all replicas for a counter, and after W was lowered, which an isolated node cannot know.
+  /// Returns whether a write should be rejected at once if no write quorum is reachable. If only
+  /// this replica applied it, the lookup of its retry could be blocked: a lookup needs all replicas
+  /// for a counter, and after the write quorum was lowered, which an isolated node cannot know.
   static boolean blocksRetries(NodeCall call, LeaderlessCapabilities terms) {
     return call.request().operation() instanceof Operation.Write write
         && (write.derivesValue() || terms.writeQuorum(call) > 1);
@@ -126,8 +131,9 @@ final class WriteAttempts {
         && (write.condition() instanceof Condition.Always || !rules.keepsSiblings());
   }
 
-  /// Returns false for an attempt that could replace writes made after an acknowledgment. A client
-  /// that generates its own IDs sends no attempt after that, but an earlier one can arrive late.
+  /// Returns whether executing this attempt is harmless even if another attempt was acknowledged;
+  /// false if it could replace writes made after that acknowledgment. A client that generates its
+  /// own IDs sends no attempt after an acknowledgment, but an earlier one can arrive late.
   static boolean isRepeatable(NodeCall call, MergeRules rules, ReplicaHost host) {
     Envelope envelope = call.request().envelope();
     boolean isDelayed = envelope.attempts().isDelayed();
@@ -146,7 +152,8 @@ final class WriteAttempts {
     };
   }
 
-  /// Rejects a write. If its item cannot mark another put, the rejection is temporary.
+  /// Answers a write with the error for `reason`. If a put fails because its item has no room for
+  /// another marker, the error is temporary, so that the client can retry.
   static void reject(NodeCall call, LeaderlessEffect.Reason reason, ItemTransferReader items) {
     Result usual = ConditionEvaluator.rejection(call, reason);
     if (reason == LeaderlessEffect.Reason.TOO_MANY_SIBLINGS

@@ -41,7 +41,8 @@ final class WriteBatcher {
     this.core = core;
   }
 
-  /// Delivers a request now or within [#CLIENT_DELAY_NANOS]. Only a get overtakes a write.
+  /// Delivers a client's request now or, if it is a write that is batched, within
+  /// [#CLIENT_DELAY_NANOS]. Only a get overtakes a delayed write.
   void handle(NodeCall call, Runnable deliver) {
     Operation operation = call.request().operation();
     if (operation instanceof Operation.Write write && !write.isConditional() && isBusy()) {

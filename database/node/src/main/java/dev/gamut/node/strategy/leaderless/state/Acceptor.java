@@ -19,8 +19,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The Paxos acceptor of a replica. Its per-key states and its floor are in the store, and change
-/// when the logged requests are applied, in log order.
+/// The Paxos acceptor of a replica. Its per-key states and its *floor*, a promise for all keys at
+/// once, are in the store. They change when the logged requests are applied, in log order.
 ///
 /// One additional record has the floor and the number of states: `format u8 = 1 · floor · count
 /// varint`.
@@ -84,7 +84,7 @@ public final class Acceptor {
         floorKey,
         found -> {
           if (found == null) {
-            // Nothing was collected yet.
+            // No floor record exists before the first garbage collection, so count the states.
             count(StoreKeys.acceptor(descriptor, Bytes.EMPTY), done);
             return;
           }
@@ -242,7 +242,8 @@ public final class Acceptor {
     }
   }
 
-  /// Adds the item to a promise.
+  /// Adds the key's encoded item to the promise that answers log entry `index`, so that the
+  /// proposer learns the current value.
   void attachItem(long index, Bytes view) {
     if (answers.get(index) instanceof PaxosMessage.Promise promise) {
       answers.put(index, promise.showing(view));

@@ -40,8 +40,9 @@ public final class ChangeFeedWriter {
     this.rules = rules;
   }
 
-  /// Makes changes retain operation IDs once all nodes accept them in contexts. Each replica has
-  /// its own feed, so they need not start at the same write.
+  /// Makes the feed's changes include operation IDs whenever `isSupported` reports that all nodes
+  /// accept them in contexts. Each replica has its own feed, so they need not start at the same
+  /// write.
   public void listNamesIf(BooleanSupplier isSupported) {
     listsNames = isSupported;
   }
@@ -66,8 +67,10 @@ public final class ChangeFeedWriter {
     }
   }
 
-  /// Old values, and those that a migration or restore loaded, are not changes. An update is always
-  /// recorded, even of a tombstone, because the feed may have the previous state.
+  /// Returns whether a change belongs in the *backfill*, the recent items that a new replica adds
+  /// to its feed while it copies them. Old values, and those that a migration or restore loaded,
+  /// are omitted. An update of a stored item is always included, because the feed may have its
+  /// previous state.
   private boolean isBackfill(LogEntry entry, Item before, Item item) {
     return feed.isBackfilling() && (!before.siblings().isEmpty() || !isOmitted(entry, item));
   }
@@ -77,13 +80,15 @@ public final class ChangeFeedWriter {
         || feed.omits(orTombstone(shown(item), item), entry);
   }
 
-  /// The origins of the partition's first replicas were also granted before the cutover.
+  /// Returns whether a migration or restore loaded a value, as opposed to a client writing it. The
+  /// partition's own origins are excluded, because its first ones also precede the cutover.
   private boolean wasLoaded(Item.Sibling value) {
     long origin = value.dot().origin();
     return TableState.of(table).mayHaveInherited(origin) && !feed.partition().isOrigin(origin);
   }
 
-  /// Returns a stored item as a change reports it; null if nothing is stored.
+  /// Converts a stored item to the form in which the change feed reports it: its visible values, or
+  /// a tombstone if it is deleted. Returns null if nothing is stored.
   public @Nullable Item stateOf(Item stored) {
     return orNull(orTombstone(shown(stored), stored));
   }
@@ -99,14 +104,16 @@ public final class ChangeFeedWriter {
     feed.applied(entry, Frontier.EMPTY, batch);
   }
 
-  /// Returns whether a backfill of the items written since a time includes this state.
+  /// Returns whether a new replica's feed already has this item from copying it, which is so if it
+  /// has a live value that a client wrote at or after `sinceMillis`.
   public boolean isBackfilled(@Nullable Item state, long sinceMillis) {
     return state != null
         && state.live().stream()
             .anyMatch(value -> !wasLoaded(value) && value.version().time().millis() >= sinceMillis);
   }
 
-  /// Records the states of those keys that the backfill may lack, such as deleted ones.
+  /// Adds to a new replica's feed the current states of the keys in `page` that copying the items
+  /// may not have recorded, such as deleted keys.
   void backfill(
       LogEntry entry, MigrationRequest.Backfill page, Map<Bytes, Item> items, Store.Batch batch) {
     if (!feed.awaitsTransfer()) {
@@ -122,6 +129,8 @@ public final class ChangeFeedWriter {
     feed.advanceBackfill(page.since());
   }
 
+  /// Completes the feed's record of an applied log entry, and applies a change of its retention.
+  ///
   /// @param before the replica's frontier before the entry
   void applied(LogEntry entry, LogRecord record, Frontier before, Store.Batch batch) {
     if (before.isEmpty()) {

@@ -7,12 +7,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Numbers the changes of [ClientSequences] by [SequenceWindow#parts], so that storing or sending
-/// them takes the same time however many numbers a client has used.
+/// Tracks which parts ([SequenceWindow#parts]) of each client's write numbers in [ClientSequences]
+/// have changed, and numbers the changes. Only changed parts are stored or sent, so the cost does
+/// not grow with the number of writes that a client has made.
 final class ChangedParts {
   record Part(long client, long index) {}
 
-  /// The last change of each part, in ascending order.
+  /// The number of each part's last change, in ascending order.
   private final LinkedHashMap<Part, Long> changes = new LinkedHashMap<>();
 
   final Set<Part> unsaved = new LinkedHashSet<>();
@@ -22,7 +23,8 @@ final class ChangedParts {
     return lastChange;
   }
 
-  /// Records that `added` has turned one window of a client into another.
+  /// Records the parts that changed when `added` turned a client's write numbers from `before` into
+  /// `after`.
   void record(long client, SequenceWindow before, SequenceWindow added, SequenceWindow after) {
     if (after.floor() > before.floor()) {
       for (long index : before.parts()) {

@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
 /// writes, as far as this node knows. They distinguish a new write from a retry that does not state
 /// its age.
 ///
-/// Each part of a client's window has a state record `client/ID/part`. The numbers that another
-/// node sends are logged as `4 u8 · numbers`; see [UsedNumbers#write].
+/// A client's numbers are stored in parts, each in a state record `client/ID/part`. The numbers
+/// that another node sends are logged as `4 u8 · numbers`; see [UsedNumbers#write].
 ///
 /// As in ordered tables, a client is retained until its ID has expired. Only coordinators see the
 /// expiry, so each node stores the lowest upper bound that it has learned.
@@ -53,13 +53,16 @@ public final class ClientSequences implements WriteNumbers {
 
   private static final long EXPIRED = InheritedWrites.EVICTED_IDS;
 
-  /// The entry that follows all numbers of a replica. Its receiver stores it, but never sends it.
+  /// A reserved client ID whose entry tells the receiver that it has all write numbers of a
+  /// replica. The receiver stores the entry, but never sends it on.
   private static final long COMPLETE = EXPIRED - 1;
 
-  /// Added to a client ID for the numbers that other sites have looked up in this site.
+  /// Added to a client ID to form the entry that lists the client's writes for which another site
+  /// has sent a lookup to this site.
   private static final long LOOKED_UP = 1L << 62;
 
-  /// The number of ranges of client IDs above that one, for the lookups of individual nodes.
+  /// The number of ranges of entry IDs above `LOOKED_UP`. Each lists the lookups of the nodes whose
+  /// IDs map to it.
   private static final int NODE_RANGES = 127;
 
   private static final Limit PAGE_COUNT = new Limit("leaderless.client-page-count", 1_024, 1, 3);
@@ -76,7 +79,8 @@ public final class ClientSequences implements WriteNumbers {
   private LongSupplier rememberedSinceMillis = () -> Long.MAX_VALUE;
   private long evictedMillis;
 
-  /// False while stored parts are read, which must not be summarized unless that is stored too.
+  /// False while the numbers are loaded from the store. They must not be summarized into coarser
+  /// ranges then, because the stored parts would no longer match.
   private boolean isLoaded = true;
 
   /// The operation ID of the latest request, by client.
@@ -108,7 +112,8 @@ public final class ClientSequences implements WriteNumbers {
     this.descriptor = descriptor;
   }
 
-  /// Ends recovery. From now on, the replica remembers the IDs of writes with later timestamps.
+  /// Ends recovery. `millis` supplies the timestamp after which the replica remembers the operation
+  /// IDs of writes; the numbers of earlier writes count as forgotten.
   public void rememberSince(LongSupplier millis) {
     rememberedSinceMillis = millis;
     forgetRemote();
@@ -153,7 +158,8 @@ public final class ClientSequences implements WriteNumbers {
     return mayBeUsed(new WriteName(lookupsOf(node) + name.client(), name.sequence()));
   }
 
-  /// Returns the numbers for [#wasLookedUpBy] and, if `isOfOtherSite`, for [#wasLookedUp].
+  /// Returns the entries that record a lookup of a write by `nodes`, for [#wasLookedUpBy] and, if
+  /// `isFromOtherSite`, for [#wasLookedUp].
   public static SortedMap<Long, UsedNumbers> lookup(
       WriteName name, List<NodeId> nodes, boolean isFromOtherSite, long nowMillis) {
     UsedNumbers used = UsedNumbers.grantedBy(SequenceWindow.of(name.sequence()), nowMillis);
@@ -187,7 +193,8 @@ public final class ClientSequences implements WriteNumbers {
     return requests.getOrDefault(client, OperationId.NONE).lowestUnfinished();
   }
 
-  /// Returns a client's numbers, of which only the unfinished ones are exact.
+  /// Returns a client's used write numbers, with those of its finished writes summarized into
+  /// ranges that may include unused numbers.
   SequenceWindow unfinished(long client) {
     Numbers numbers = clients.get(client);
     return numbers == null
@@ -206,17 +213,20 @@ public final class ClientSequences implements WriteNumbers {
     return numbers != null && numbers.remote.contains(name.sequence()) && mayBeUsed(name);
   }
 
-  /// Returns whether this node has ever received all numbers of a replica.
+  /// Returns whether some replica has ever finished sending this node all client write numbers that
+  /// it knows.
   public boolean hasNumbersOfReplica() {
     return clients.containsKey(COMPLETE);
   }
 
-  /// Marks a page as the last one of a replica; see [#hasNumbersOfReplica].
+  /// Marks a page of write numbers as the last one that this replica has to send; see
+  /// [#hasNumbersOfReplica].
   public static void markComplete(Map<Long, UsedNumbers> page) {
     page.put(COMPLETE, new UsedNumbers(SequenceWindow.of(1), Long.MAX_VALUE));
   }
 
-  /// Stops relying on other nodes to remember their writes, because one of them may have left.
+  /// Treats the writes whose operation IDs only other nodes knew as forgotten, because those nodes
+  /// may have left the partition.
   public void forgetRemote() {
     clients.values().forEach(each -> each.forgotten = each.forgotten.union(each.remote));
   }
@@ -232,7 +242,7 @@ public final class ClientSequences implements WriteNumbers {
         .toList();
   }
 
-  /// Records what the other nodes know of a write that is about to run.
+  /// Records the result of asking the other nodes whether a write that is about to run is a retry.
   public void checked(WriteName name, boolean isRetry) {
     if (isRetry) {
       reported = name;
@@ -244,17 +254,20 @@ public final class ClientSequences implements WriteNumbers {
     checked.putIfAbsent(name.client(), name.sequence());
   }
 
-  /// Returns whether a write is newer than all that this replica has received without their IDs.
+  /// Returns whether a write has a higher number than one of its client that no other node knew
+  /// when asked. It then cannot be among the writes that this replica has copied without their
+  /// operation IDs.
   public boolean followsCheckedWrite(WriteName name) {
     return name.sequence() > checked.getOrDefault(name.client(), Long.MAX_VALUE);
   }
 
-  /// Records that writes arrived as part of items, which omit the IDs of replaced ones.
+  /// Invalidates the earlier checks of writes, because this replica has copied items from a peer,
+  /// and items omit the operation IDs of replaced writes.
   void copiedItems() {
     checked.clear();
   }
 
-  /// Records the writes that an item has gained.
+  /// Records the write numbers of the values that are in `after` but not in `before`.
   void applied(Item before, Item after) {
     for (int i = 0; i < after.siblings().size(); i++) {
       Item.Sibling sibling = after.siblings().get(i);
@@ -264,7 +277,8 @@ public final class ClientSequences implements WriteNumbers {
     }
   }
 
-  /// Records the write of a log record. It can lose on arrival everywhere, and so enter no item.
+  /// Records the write number of the write in a log record. Items alone would not show it, because
+  /// a write can lose a conflict on arrival at every replica, and so enter no item.
   void applied(LogRecord record, @Nullable Write coordinated) {
     Write write = record instanceof LogRecord.ReplicatedWrite(Write sent) ? sent : coordinated;
     Item.Sibling sibling = write == null ? null : write.sibling();
@@ -330,12 +344,13 @@ public final class ClientSequences implements WriteNumbers {
         .forEach(entry -> each.accept(entry.getKey(), entry.getValue().all));
   }
 
-  /// Returns the number of changes in this process.
+  /// Returns the sequence number of the latest change to the write numbers in this process.
   public long lastChange() {
     return parts.lastChange();
   }
 
-  /// Fills a page with the parts that changed after `change`, and returns its last change.
+  /// Fills a page for a peer with the write numbers that changed after change number `change`, up
+  /// to about `bytesMax`. Returns the number of the last change that the page covers.
   ///
   /// @param withLookups whether to include the numbers of [#wasLookedUp]
   public long changedAfter(
@@ -372,7 +387,8 @@ public final class ClientSequences implements WriteNumbers {
     }
   }
 
-  /// Returns the last change that applied a retry, or [Long#MIN_VALUE].
+  /// Returns the number of the last change that may have recorded a retried write, or
+  /// [Long#MIN_VALUE] if there is none.
   public long lastRetry() {
     return retried.lastChange();
   }
@@ -386,7 +402,8 @@ public final class ClientSequences implements WriteNumbers {
     return added.isEmpty() ? null : out.take();
   }
 
-  /// An evicted client is not accepted again, or the nodes would evict and resend it endlessly.
+  /// Returns whether another node's write numbers for a client add anything to this node's. An
+  /// evicted client is not accepted again, or the nodes would evict and resend it endlessly.
   private boolean isNew(long client, UsedNumbers used) {
     Numbers known = clients.get(client);
     Numbers expired = clients.get(EXPIRED);
@@ -412,7 +429,7 @@ public final class ClientSequences implements WriteNumbers {
     UsedNumbers.read(new ByteReader(windows)).forEach(this::addRemote);
   }
 
-  /// Adds numbers that were applied elsewhere.
+  /// Adds write numbers of a client that another node has reported as used.
   public void addRemote(long client, UsedNumbers used) {
     if (!isNew(client, used)) {
       return;

@@ -1,11 +1,13 @@
 package dev.gamut.node.strategy.leaderless.state;
 
-/// Records whether a joining node still depends on this replica to complete its move.
+/// Records whether a joining node may have finished copying from this replica, which determines
+/// whether this replica's quorums must include that node.
 ///
 /// After copying the items, that node requests the state of every replica, and catches up with each
-/// response. Until this replica responds, the next epoch cannot start, and whatever it stores will
-/// reach the joining node. Its quorums therefore need only the current replicas. It locks durably
-/// before it responds, and uses joint quorums from then on.
+/// response. Until this replica responds, the lock is *open*: the next epoch cannot start, and
+/// whatever this replica stores will reach the joining node. Its quorums therefore need only the
+/// current replicas. It locks durably before it responds, and from then on needs a quorum of both
+/// the old and the new set of replicas.
 ///
 /// See `docs/internals/protocols/leaderless-moves.md`.
 public final class CutoverLock {
@@ -20,7 +22,7 @@ public final class CutoverLock {
     log = action;
   }
 
-  /// Sets the state of an epoch that the replica is about to enter.
+  /// Sets whether the lock starts open in an epoch that the replica is about to enter.
   public void prepare(long epoch, boolean isOpen) {
     openEpoch = isOpen ? epoch : NONE;
   }
@@ -38,7 +40,8 @@ public final class CutoverLock {
     return openEpoch == epoch;
   }
 
-  /// Locks the replica for the rest of the current epoch. The caller waits for the journal.
+  /// Closes the lock for the rest of the current epoch, and logs that. The caller must wait until
+  /// the journal is durable before it responds to the joining node.
   public void lock() {
     if (isOpen()) {
       openEpoch = NONE;

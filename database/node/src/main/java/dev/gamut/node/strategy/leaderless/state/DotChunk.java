@@ -147,7 +147,7 @@ final class DotChunk {
     return unsettledCount > 0;
   }
 
-  /// Returns whether an entry waits for a record that collects it.
+  /// Returns whether any entry waits for a logged garbage collection of its key to be applied.
   boolean isCollecting() {
     return collectingCount > 0;
   }
@@ -203,7 +203,8 @@ final class DotChunk {
     return (flags[at] & UNSETTLED) != 0;
   }
 
-  /// Returns whether the entry is unsettled, and no record that collects it is pending.
+  /// Returns whether the entry's item may have a tombstone or context to collect, and no log record
+  /// that collects it is pending.
   boolean isUncollected(int at) {
     return flags[at] == UNSETTLED;
   }

@@ -28,7 +28,8 @@ public final class DotLog {
   private long sizeBytes;
 
   /// @param index the index of the log entry that applied the dot
-  /// @param unsettled whether the item must be checked again when the dot is collectable
+  /// @param unsettled whether the item may have a tombstone or context to remove once the dot can
+  ///   be garbage-collected
   void add(long index, Dot dot, Bytes encodedKey, boolean unsettled) {
     writableChunk(chunks).add(index, dot, encodedKey, unsettled);
     count++;
@@ -83,7 +84,8 @@ public final class DotLog {
     return first == null ? Long.MAX_VALUE : first.index(first.from());
   }
 
-  /// Removes the settled entries whose dots every replica has seen.
+  /// Removes the entries whose dots every replica has seen, unless their items still await garbage
+  /// collection.
   public void forget(Frontier common) {
     ArrayDeque<DotChunk> kept = new ArrayDeque<>();
     boolean open = false;
@@ -109,7 +111,7 @@ public final class DotLog {
     }
   }
 
-  /// Appends the remaining entries of a chunk to `kept`.
+  /// Copies the entries of a chunk that cannot be removed yet to the end of `kept`.
   private static void copyRemaining(DotChunk chunk, Frontier common, ArrayDeque<DotChunk> kept) {
     for (int i = chunk.from(); i < chunk.to(); i++) {
       if (!chunk.isRemovable(i, common)) {
@@ -118,8 +120,8 @@ public final class DotLog {
     }
   }
 
-  /// Returns the keys of the unsettled entries whose dots are collectable. Each entry is returned
-  /// only once.
+  /// Returns the keys whose items may have a tombstone or context to remove for a dot in
+  /// `collectable`. Each entry is returned only once.
   ///
   /// @param countMax the maximum number of keys; the next call returns further ones
   public List<Bytes> collect(Frontier collectable, int countMax) {
@@ -141,8 +143,9 @@ public final class DotLog {
     return List.copyOf(encodedKeys);
   }
 
-  /// Settles the entries whose keys have been collected. Call it only once that is durable, because
-  /// a restart checks only the entries that remain here.
+  /// Records that the given keys have been garbage-collected for the dots in `collected`, and
+  /// removes their entries. Call it only once that is durable, because a restart checks only the
+  /// entries that remain here.
   void collected(Set<Bytes> encodedKeys, Frontier collected) {
     for (DotChunk chunk : chunks) {
       for (int i = chunk.from(); i < chunk.to() && chunk.isCollecting(); i++) {

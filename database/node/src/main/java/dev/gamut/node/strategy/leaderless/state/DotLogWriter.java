@@ -61,8 +61,9 @@ final class DotLogWriter {
         });
   }
 
-  /// Adds an entry. It is unsettled if its item is unknown because the previous process applied it.
-  /// On a handoff node it is always unsettled, because hints are removed only by collection.
+  /// Adds a dot to the dot log. The entry is marked for garbage collection if its item has a
+  /// tombstone or context, or is unknown because the previous process applied it. On a handoff node
+  /// it is always marked, because only collection removes the writes that the node has delivered.
   private void add(long index, Dot dot, Bytes encodedKey, Map<Bytes, Item> items) {
     Item item = items.get(encodedKey);
     boolean settled =

@@ -11,11 +11,12 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Lists the numbers of forgotten writes one by one for the target of a migration, which would
-/// otherwise treat the unused numbers between them as forgotten too.
+/// Tells the target table of a migration exactly which write numbers were used by writes whose
+/// outcomes are forgotten. With only an upper bound, the target would treat the unused numbers
+/// below it as forgotten too.
 public final class ForgottenWrites {
-  /// Shared by all clients, because writes wait during the cutover. The target retains no more than
-  /// this for one client.
+  /// The maximum number of write numbers listed, for all clients together, because writes wait
+  /// during the cutover. The target retains no more than this for one client.
   private static final Limit COUNT_MAX = new Limit("leaderless.migrated-numbers", 32_768, 1, 16);
 
   private static final CallerWrites.Write UNKNOWN =
@@ -23,7 +24,8 @@ public final class ForgottenWrites {
 
   private ForgottenWrites() {}
 
-  /// Returns the same writes, with each [CallerWrites#lowestKnown] as low as the numbers allow.
+  /// Returns `callers` with each client's forgotten writes listed individually, with unknown
+  /// outcomes, so that [CallerWrites#lowestKnown] is as low as possible.
   ///
   /// @param callers can contain a client more than once
   public static List<CallerWrites> enumerate(List<CallerWrites> callers, ClientSequences numbers) {

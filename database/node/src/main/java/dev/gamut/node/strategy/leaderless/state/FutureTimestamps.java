@@ -15,8 +15,9 @@ import dev.gamut.replication.leaderless.message.LogRecord;
 import dev.gamut.replication.leaderless.message.Write;
 import org.jspecify.annotations.Nullable;
 
-/// Tracks the stored timestamps that the time of a replica's log may not cover, because a clock was
-/// wrong. If necessary, they follow the frontier in its state record: `latest i64 · raised i64`.
+/// Tracks the highest timestamp that a replica has stored, which can be later than the time of its
+/// log if a clock was wrong. In that case, two values follow the frontier in its state record:
+/// `latest i64 · raised i64`.
 public final class FutureTimestamps {
   private final ConflictPolicy policy;
   private final boolean isLastWriterWins;
@@ -24,7 +25,7 @@ public final class FutureTimestamps {
   private HybridTime latest = HybridTime.ZERO;
   private HybridTime saved = HybridTime.ZERO;
 
-  /// The latest logged timestamp of a write that was applied with a higher one.
+  /// The latest timestamp with which a write was logged and then given a higher one when applied.
   private HybridTime raised = HybridTime.ZERO;
 
   FutureTimestamps(ConflictPolicy policy) {
@@ -32,7 +33,8 @@ public final class FutureTimestamps {
     this.isLastWriterWins = policy == ConflictPolicy.LAST_WRITER_WINS;
   }
 
-  /// Returns an upper bound of the stored timestamps that remove values with earlier ones.
+  /// Returns an upper bound of the stored timestamps that can override a write with an earlier one:
+  /// those of last-writer-wins values, and of the session markers of add-wins tables.
   public HybridTime latest() {
     return latest;
   }
@@ -61,7 +63,8 @@ public final class FutureTimestamps {
     }
   }
 
-  /// Returns whether a session could lose its next write if a retry returned this logged version.
+  /// Returns whether a write may have been applied with a higher timestamp than the logged one. A
+  /// retry must not return the logged version then, or the session's next write could lose to it.
   boolean mayBeRaised(Version logged) {
     return logged.time().compareTo(raised) <= 0;
   }

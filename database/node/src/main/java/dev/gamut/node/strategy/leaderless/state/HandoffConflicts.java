@@ -10,7 +10,8 @@ import dev.gamut.replication.leaderless.message.LogRecord;
 import java.util.List;
 import java.util.Map;
 
-/// Completes the conflict log entries of handoff nodes, which do not receive a key's later writes.
+/// Adapts the conflict log entries that handoff nodes create. A handoff node does not receive a
+/// key's later writes, so its entries are incomplete until a replica takes them over.
 final class HandoffConflicts {
   private HandoffConflicts() {}
 
@@ -25,7 +26,8 @@ final class HandoffConflicts {
         : record.encodedKeys();
   }
 
-  /// Returns conflict entries in the form in which this node stores them.
+  /// Returns conflict log entries as this node stores them. A handoff node marks them as
+  /// incomplete, and a replica removes that mark where it can track the key's later writes.
   static List<LostValue> recordable(
       List<LostValue> lost, Map<Bytes, Item> items, Frontier seen, boolean isReplica) {
     return lost.isEmpty()
@@ -43,8 +45,9 @@ final class HandoffConflicts {
     return Absence.of(entry.lost()) == Absence.UNKNOWN;
   }
 
-  /// A replica can record all later writes unless it has already removed the winner and its
-  /// successors.
+  /// Returns a handoff node's conflict log entry without its mark of incompleteness, because this
+  /// replica can track the key's later writes. The mark remains if the replica has already removed
+  /// the winning value and its successors.
   private static LostValue adopt(LostValue entry, Item stored, Frontier seen) {
     boolean isRemoved =
         seen.covers(entry.winner().dot())

@@ -64,8 +64,9 @@ public final class LeaderlessRoles {
     return joining != null && sourceReplicas(table, partition, joining).contains(replica);
   }
 
-  /// Confirms to a client that the new replica has not counted as a complete one yet, if this node
-  /// can know that.
+  /// Answers a client that asks whether its epoch of the partition is still current. This node
+  /// confirms that only if it knows that a joining or rebuilding replica does not count as complete
+  /// yet. Otherwise it refers the client to the catalog leader.
   public static void confirmEpoch(
       LeaderlessStateMachine machine, PartitionDescriptor partition, NodeId self, NodeCall call) {
     if (isIncomplete(partition, self) || machine.identity().cutover().isOpen()) {
@@ -77,7 +78,9 @@ public final class LeaderlessRoles {
     }
   }
 
-  /// Returns the acceptors of a proposer. A node that leaves still logs its own proposals first.
+  /// Returns the Paxos acceptors for this node's proposals, and the sets of which each needs a
+  /// majority. The node itself is always an acceptor, even while it leaves, because it must log its
+  /// own proposals first.
   public static Acceptors acceptors(
       PartitionDescriptor partition, NodeId self, CutoverLock cutover) {
     List<NodeId> replicas = partition.replicas();
@@ -132,7 +135,8 @@ public final class LeaderlessRoles {
             Result.Reason.STALE_EPOCH, label(partition, node) + " " + partition.id());
   }
 
-  /// Returns the replicas from which a node must copy its state; empty unless it is incomplete.
+  /// Returns the replicas from which a joining or rebuilding node must copy its state; empty for
+  /// any other node.
   public static List<NodeId> sourceReplicas(
       TableSpec table, PartitionDescriptor partition, NodeId node) {
     return isIncomplete(partition, node)
@@ -140,8 +144,9 @@ public final class LeaderlessRoles {
         : List.of();
   }
 
-  /// Returns whether a node responds in Paxos. An incomplete replica does if the rest of each
-  /// quorum knows all earlier decisions: a majority of the current replicas, or the only other one.
+  /// Returns whether a node acts as a Paxos acceptor. A joining or rebuilding replica does so only
+  /// if the rest of each quorum knows all earlier decisions. That holds if the rest is a majority
+  /// of the current replicas, or the only other replica.
   public static boolean promises(PartitionDescriptor partition, NodeId node) {
     if (partition.isRebuilding(node)) {
       return partition.replicas().size() == 2;

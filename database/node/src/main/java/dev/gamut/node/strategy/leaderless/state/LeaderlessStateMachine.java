@@ -82,7 +82,6 @@ public final class LeaderlessStateMachine implements StateMachine {
   private long crowdedWrites;
   private Consumer<Write> watcher = _ -> {};
 
-  /// @param self the local node
   /// @param feed the replica's change feed, which a handoff node does not retain
   public LeaderlessStateMachine(
       Store store,
@@ -120,7 +119,8 @@ public final class LeaderlessStateMachine implements StateMachine {
     feed.setFirstClientIndex(migrationRecords.marks()::openedAt);
   }
 
-  /// Takes the role that the log's marker records. Call it before any entry is replayed.
+  /// Restores from the log's `ReplicaMarker` whether this node is a replica or a handoff node. Call
+  /// it before any entry is replayed.
   public void resumeRole(Bytes mark) {
     identity.resumeRole(mark);
     rules = new MergeRules(rules.conflict(), rules.siblingsMax(), !identity.isHandoffNode());
@@ -156,7 +156,8 @@ public final class LeaderlessStateMachine implements StateMachine {
     return migration;
   }
 
-  /// Returns whether the table could have inherited state when this replica started.
+  /// Returns whether the table may have inherited state, such as fencing tokens, from a table that
+  /// it replaced. This reflects the table's definition when the replica started.
   public boolean isSuccessor() {
     return FencingTokens.mayBeInheritedBy(table);
   }
@@ -185,13 +186,14 @@ public final class LeaderlessStateMachine implements StateMachine {
     return written;
   }
 
-  /// Returns the sync state that belongs to [#seen].
+  /// Returns the progress of this replica's catch-up from its peers, as stored together with
+  /// [#seen].
   public SyncState sync() {
     return writtenSync;
   }
 
-  /// Returns [#seen] with the highest unlisted dots. Its bases are those of [#seen], and no stored
-  /// write is later than its last dots.
+  /// Returns [#seen] plus, for each origin, the highest dot that a catch-up has stored without
+  /// listing it there. No stored write is later than the last dot of its origin in the result.
   public Frontier applied() {
     return written.join(writtenSync.unlisted());
   }
@@ -210,9 +212,9 @@ public final class LeaderlessStateMachine implements StateMachine {
     watcher = newWatcher;
   }
 
-  /// The outcome of a coordinated record.
+  /// The outcome of a write that this replica coordinated.
   ///
-  /// @param item the stored item of its key after the write
+  /// @param item the key's stored item after the write
   public record Coordinated(Write write, Item item) {}
 
   /// Removes and returns the outcome of a log entry, or null if it applied no coordinated write.
@@ -382,7 +384,8 @@ public final class LeaderlessStateMachine implements StateMachine {
     return changes;
   }
 
-  /// Returns how often this process has stored an item with many markers.
+  /// Returns how often this process has stored an item with many markers, which indicates that
+  /// markers are accumulating on frequently written keys.
   public long crowdedWrites() {
     return crowdedWrites;
   }

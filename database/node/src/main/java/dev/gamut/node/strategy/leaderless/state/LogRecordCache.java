@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class LogRecordCache {
   private final PartitionId partition;
 
-  /// By log index.
+  /// The records that are appended but not yet applied, by log index.
   private final Map<Long, LogRecord> expected = new HashMap<>();
 
   LogRecordCache(PartitionId partition) {

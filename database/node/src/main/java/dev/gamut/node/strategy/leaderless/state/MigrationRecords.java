@@ -98,7 +98,8 @@ public final class MigrationRecords {
     return marks;
   }
 
-  /// Returns the fencing tokens of earlier ordered tables, which a later one enforces again.
+  /// Returns the fencing tokens inherited from the ordered tables that this one replaced. They are
+  /// kept so that a later migration to an ordered table can enforce them again.
   public Fences fences() {
     return fences;
   }
@@ -153,12 +154,13 @@ public final class MigrationRecords {
     }
   }
 
-  /// Returns the position of an entry in a convergent replica's own log, which has no terms.
+  /// Converts an index of a leaderless replica's log to a position. That log has no terms.
   public static Position position(long index) {
     return new Position(0, index);
   }
 
-  /// Adds the fencing tokens that a record has from another replica, if any.
+  /// Stores the fencing tokens that a log record has copied from another replica, if any, and then
+  /// runs `done`.
   void adoptFences(LogEntry entry, LogRecord record, Store.Batch batch, Runnable done) {
     if (!(record instanceof LogRecord.Removals page) || page.fences().isEmpty()) {
       done.run();

@@ -20,9 +20,9 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.TreeMap;
 
-/// Tracks the dots that a replica has assigned to Paxos proposals and has not seen yet, decided or
-/// not. The replica must never assign them again. After a restart it must determine the outcome of
-/// each, because the frontier's base cannot pass them until then.
+/// Tracks the dots that a replica has assigned to Paxos proposals and that are not in its frontier
+/// yet, decided or not. The replica must never assign them again. After a restart it must determine
+/// the outcome of each, because each is a gap in the frontier until then.
 ///
 /// A dot is stored when its proposal is applied, so that the log can be truncated: a decision is
 /// delayed for as long as a majority is unreachable.
@@ -66,7 +66,7 @@ public final class ProposedDots {
     return (dot.origin() == origin ? key : key.i64(dot.origin())).take();
   }
 
-  /// Removes the dots that are seen.
+  /// Stops tracking the dots that `seen` covers, and deletes their records in the batch.
   public void save(Frontier seen, Store.Batch batch) {
     Iterator<Dot> dots = given.keySet().iterator();
     while (dots.hasNext()) {
@@ -78,7 +78,7 @@ public final class ProposedDots {
     }
   }
 
-  /// Returns the dots that are not seen yet.
+  /// Returns the proposed dots that are not in the replica's frontier yet.
   public Frontier dots() {
     return given.keySet().stream().map(Frontier::of).reduce(Frontier.EMPTY, Frontier::join);
   }

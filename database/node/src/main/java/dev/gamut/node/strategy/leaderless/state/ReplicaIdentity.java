@@ -66,7 +66,7 @@ public final class ReplicaIdentity {
         });
   }
 
-  /// Returns the standing of the state in the store.
+  /// Returns whether the state in the store belongs to this replica, an earlier one or a later one.
   public Standing stored() {
     return stored;
   }
@@ -85,8 +85,9 @@ public final class ReplicaIdentity {
     return isHandoffNode;
   }
 
-  /// Restores the role that this origin had in the previous process. The catalog does not
-  /// distinguish a withdrawing handoff node from a replica whose move was canceled.
+  /// Restores from the log's marker whether this node was a handoff node in the previous process.
+  /// The catalog does not distinguish a withdrawing handoff node from a replica whose move was
+  /// canceled.
   void resumeRole(Bytes mark) {
     if (!mark.isEmpty()) {
       ReplicaMarker marker = ReplicaMarker.decode(mark);
@@ -94,8 +95,8 @@ public final class ReplicaIdentity {
     }
   }
 
-  /// Returns the standing of a log, given its marker. A log without a marker is from the first
-  /// epoch.
+  /// Returns whether a recovered log belongs to this replica, an earlier one or a newer catalog,
+  /// given its marker. A log without a marker is from the first epoch.
   public Standing logged(Bytes mark) {
     boolean first = partition.epoch() == PartitionDescriptor.FIRST_EPOCH;
     if (mark.isEmpty()) {

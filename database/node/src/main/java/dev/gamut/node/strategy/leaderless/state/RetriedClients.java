@@ -4,12 +4,13 @@ import dev.gamut.model.WriteName;
 import dev.gamut.model.internal.TableHistory;
 import java.util.LinkedHashMap;
 
-/// Tracks the last change of [ClientSequences] that may have applied a retry. A client that has
-/// retried is retained for as long as its ID can be valid.
+/// Tracks the last change of [ClientSequences] that may have recorded a retried write. Peers must
+/// receive that change before this replica's later messages. A client that has retried is
+/// remembered for as long as its ID can be valid.
 final class RetriedClients {
   private record Retries(long highest, long lastMillis) {}
 
-  /// By client, in the order of their last retries.
+  /// The highest retried write number of each client, in the order of the clients' last retries.
   private final LinkedHashMap<Long, Retries> clients = new LinkedHashMap<>();
 
   private long lastChange = Long.MIN_VALUE;

@@ -12,11 +12,13 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The write numbers of one client in one partition. Immutable.
+/// The write numbers that one client has used in one partition, and how long they must be retained.
+/// Immutable.
 ///
 /// @param millis the expiry of the client's ID, or a later time
 public record UsedNumbers(SequenceWindow window, long millis) {
-  /// Returns numbers whose client ID is only known to have been granted by the given time.
+  /// Returns used write numbers for a client whose ID's expiry is unknown. The ID was granted by
+  /// `millis` at the latest, which gives an upper bound.
   public static UsedNumbers grantedBy(SequenceWindow window, long millis) {
     return new UsedNumbers(window, millis + TableHistory.RETENTION_MILLIS);
   }
