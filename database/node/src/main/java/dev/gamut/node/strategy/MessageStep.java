@@ -17,6 +17,8 @@ public sealed interface MessageStep {
   /// A leader replicates the entries that follow `prevIndex`.
   record Append(long prevIndex, List<Appended> entries) implements MessageStep {}
 
+  /// One log entry of an `Append` message.
+  ///
   /// @param kind the name of the entry's kind
   /// @param command the encoded command; empty for other kinds of entries
   record Appended(long index, String kind, Bytes command) {}

@@ -11,9 +11,10 @@ import dev.gamut.replication.paxos.PaxosMessage;
 import dev.gamut.replication.raft.message.RaftCodec;
 import dev.gamut.replication.raft.message.RaftMessage;
 
-/// The type of a message between replicas, for the simulator, which cannot see the protocols.
+/// Names the type of a message between replicas for the simulator, which may not depend on the
+/// protocol classes.
 ///
-/// @param carriesData whether it transfers log entries, items or a snapshot to a replica
+/// @param carriesData whether the message transfers log entries, items or a snapshot to a replica
 public record MessageType(String name, boolean carriesData) {
   public static MessageType ofRaft(ByteReader message) throws MalformedException {
     return of(RaftCodec.read(message));

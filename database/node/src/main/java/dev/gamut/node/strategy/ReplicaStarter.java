@@ -84,8 +84,9 @@ public final class ReplicaStarter {
 
   /// Returns whether the store has lost none of this replica's keys.
   ///
-  /// Checks only keys that a rebuild writes or deletes. The unused keys between them remain marked
-  /// as lost, and would cause a rebuilt replica to be discarded at every start.
+  /// Checks only the keys that rebuilding a replica writes or deletes. After a repair of the store,
+  /// the unused keys between those remain marked as lost, and would cause a rebuilt replica to be
+  /// discarded at every start.
   private boolean isStoreIntact() {
     PartitionId id = descriptor.id();
     return isDataIntact()

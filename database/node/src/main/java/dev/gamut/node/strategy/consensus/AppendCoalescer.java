@@ -32,11 +32,12 @@ final class AppendCoalescer {
   static final Limit DELAY_NANOS =
       new Limit("consensus.coalescing-delay", ofMillis(5), ofMillis(10), ofMillis(50));
 
-  /// For how long a read suspends batching.
+  /// For how long a follower stops batching after it detects that the leader is serving a read.
   static final Limit SUSPENSION_NANOS =
       new Limit("consensus.coalescing-suspension", ofSeconds(1), ofMillis(1), ofMillis(200));
 
-  /// Well below what the leader caches, so that it need not read its journal to apply entries.
+  /// The size at which a follower stops delaying a batch of entries. It is well below what the
+  /// leader caches, so that the leader need not read its journal to apply the entries.
   private static final Limit HELD_BYTES_MAX =
       new Limit("consensus.coalesced-bytes", 64 << 10, 1, 400);
 
@@ -98,7 +99,7 @@ final class AppendCoalescer {
     this.roundNanos = suspendedUntilNanos - config.heartbeatNanos();
   }
 
-  /// Delivers a message now or within [#DELAY_NANOS], in the order of arrival.
+  /// Passes a received message to Raft, now or within [#DELAY_NANOS], in the order of arrival.
   ///
   /// @param lastIndex the last index of the follower's log
   void receive(NodeId from, RaftMessage message, long lastIndex) {
@@ -144,7 +145,9 @@ final class AppendCoalescer {
     return !message.entries().isEmpty();
   }
 
-  /// A round between two periodic heartbeats is at most half a period from one of them.
+  /// Suspends batching if heartbeats arrive faster than the heartbeat period, which shows that the
+  /// leader is confirming reads. A heartbeat for a read is at most half a period from a periodic
+  /// one.
   private void noteRound(long next) {
     if (next == round) {
       return;
@@ -157,7 +160,7 @@ final class AppendCoalescer {
     roundNanos = now;
   }
 
-  /// Delivers the held entries.
+  /// Passes the delayed entries, if any, to Raft as one merged message.
   void flush() {
     Batch held = batch;
     if (held != null) {

@@ -60,7 +60,8 @@ final class CommitRelay {
     }
   }
 
-  /// Responds with committed entries, or else lets Raft send a snapshot.
+  /// Responds to a node that has no leader with the committed catalog entries that it is missing.
+  /// If the log cannot supply them, passes the request to Raft, which can send a snapshot.
   void serve(NodeId from, RaftMessage.CommitRequest request, Consumer<RaftEvent> step) {
     long first = request.commit() + 1;
     if (raft.isRecovering() || first > raft.appliedIndex()) {

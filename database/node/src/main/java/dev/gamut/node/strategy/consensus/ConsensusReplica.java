@@ -52,10 +52,12 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Strategy `consensus`: feeds events to a Raft core and executes its effects. Writes, reads,
-/// snapshots and compaction each have their own class.
+/// A replica of a partition that Raft replicates. It feeds events to the `Raft` state machine and
+/// executes the resulting effects. Writes, reads, snapshots and compaction each have their own
+/// class.
 public final class ConsensusReplica extends EventProcessor<RaftEvent> implements Replica {
-  /// When the preferred leader campaigns after it starts.
+  /// The delays after startup at which the preferred leader (the partition's first replica) starts
+  /// an election, unless it knows a leader by then.
   private static final long[] CAMPAIGN_DELAYS_NANOS = {10_000_000L, 60_000_000L, 300_000_000L};
 
   private final ReplicaHost host;
@@ -260,7 +262,8 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
     }
     if (!items.isCompleteFor(read)
         || (!ReplicaReads.isEventual(call) && locks.reads().isLocked(read))) {
-      // The leader serves the read once its result is determined.
+      // A migration or a transaction has yet to determine the result, so leave the read to the
+      // leader.
       return false;
     }
     long applied = applier.position().index();
@@ -466,7 +469,8 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
     return members.release(leaving, raft);
   }
 
-  /// A replica that is still joining does not count, because the partition does not depend on it.
+  /// Returns whether this replica must catch up before it can vote. A replica that is still moving
+  /// to this node does not count, because the partition does not depend on it yet.
   @Override
   public boolean isRecovering() {
     return raft.isRecovering() && descriptor.replicas().contains(host.self());

@@ -69,7 +69,8 @@ public final class ConsensusStarter {
     return state.equals(markOfLeft());
   }
 
-  /// Starts the replica and passes it to `done`.
+  /// Starts the replica and passes it to `done`. The replica does not vote if its `NonVotingMarker`
+  /// records a data loss from which it has not recovered.
   ///
   /// @param installing the marker of a snapshot whose installation was interrupted; null for none
   /// @param applied the position that the state machine has loaded
@@ -105,7 +106,8 @@ public final class ConsensusStarter {
     }
     LogCompaction.GroupState groupState = groupState();
     if (group != null && group.damaged()) {
-      // A blank replica has no records until its first snapshot is installed.
+      // A replica that started without state has no journal records until its first snapshot is
+      // installed.
       rebuild(
           group.isLost() && behind ? "was being rebuilt" : "has damaged records", groupState, done);
       return;
@@ -141,9 +143,9 @@ public final class ConsensusStarter {
         () -> rebuild("has records that cannot be read", groupState, done));
   }
 
-  /// Repairs the membership after a crash. A pending membership is persisted before its log entry.
-  /// If that entry was lost, the log may still contain an earlier pending membership that it was to
-  /// overwrite, and that one is in effect.
+  /// Corrects the stored Raft membership after a crash. An uncommitted (pending) membership is
+  /// persisted before its log entry. If the crash lost that entry, the last membership entry that
+  /// is actually in the log applies instead.
   private static void repairMembership(
       LogCompaction.GroupState groupState,
       TermReader reader,
@@ -190,8 +192,9 @@ public final class ConsensusStarter {
     return move != null && move.brings(host.self());
   }
 
-  /// Starts a replica without state. Only the other replicas know whether it ever had any. Until
-  /// they respond, the marker prevents it from voting, even across restarts.
+  /// Starts a replica that has no stored state. Only the other replicas know whether it is new or
+  /// has lost its data. Until they respond, the `NonVotingMarker` prevents it from voting, even
+  /// across restarts.
   ///
   /// A replica that had left its group waits for a snapshot. It must not assume that the group is
   /// new: an outdated catalog may list only this replica, or others that have also left.
@@ -251,7 +254,8 @@ public final class ConsensusStarter {
     return group != null && group.suspect() && membership().voters().size() > 2;
   }
 
-  /// Restarts the log after the applied position. The journal needs this before the next append.
+  /// Restarts the log, empty, after the applied position, and then finishes starting the replica.
+  /// The journal must know where the log starts before it accepts the next entry.
   private void restartLog(
       LogCompaction.GroupState groupState,
       TermReader reader,
@@ -347,7 +351,8 @@ public final class ConsensusStarter {
     return start(groupState, InitialState.Standing.INSTALLING, discardedLogEnd);
   }
 
-  /// Returns an initial state with an empty log.
+  /// Returns the state with which Raft starts when the replica has no usable log. The stored term,
+  /// vote and membership are retained.
   private InitialState start(
       LogCompaction.GroupState groupState,
       InitialState.Standing standing,

@@ -10,6 +10,9 @@ import java.util.function.LongPredicate;
 final class EntryLoader {
   private EntryLoader() {}
 
+  /// Reads the requested entries and passes them to Raft through `step`. If the journal is missing
+  /// an entry that the log should contain, reports the log as lost instead.
+  ///
   /// @param isInLog tests whether the log still contains an index when the read completes. The log
   ///   may have been truncated or replaced by a snapshot, or the replica may have been closed
   static void load(

@@ -16,10 +16,12 @@ final class FollowerLag {
   private static final Limit SHORT_ROUND_NANOS =
       new Limit("consensus.short-round", ofSeconds(2), ofMillis(50), ofSeconds(1));
 
-  /// A follower that trails by a constant time has caught up as far as it ever will.
+  /// The number of long catch-up rounds after which a follower counts as caught up anyway. A
+  /// follower that trails its leader by a constant time will never get closer.
   private static final Limit LONG_ROUNDS_MAX = new Limit("consensus.long-rounds", 10, 1, 3);
 
-  /// Without a leader for this long, there is nothing to catch up with.
+  /// After this long without a message from a leader, a follower no longer counts as lagging,
+  /// because it has no leader to catch up with.
   private static final Limit SILENCE_NANOS =
       new Limit("consensus.leader-silence", ofSeconds(10), ofSeconds(1), ofSeconds(3));
 
@@ -67,7 +69,8 @@ final class FollowerLag {
     return !hasCaughtUp && hasLeader(nowNanos);
   }
 
-  /// Returns whether the follower trails its leader by more than a short round.
+  /// Returns whether the follower is lagging: it has a leader, and needs more than
+  /// `SHORT_ROUND_NANOS` to reach the commit index that the leader has sent.
   boolean isBehind(long nowNanos) {
     return isInRound
         && hasLeader(nowNanos)

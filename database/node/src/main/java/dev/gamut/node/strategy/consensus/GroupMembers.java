@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Reconciles the membership of a Raft group with the catalog while this replica is the leader. It
 /// changes one node at a time and adds nodes as learners (Raft §4.2.1). A voter is removed only
-/// after its replacement votes. It then advances the move in the catalog, which assigns a replica
-/// to both nodes until then.
+/// after its replacement has become a voter. The leader then advances the replica move in the
+/// catalog, which until then assigns a replica to both the source and the destination node.
 ///
 /// If writes are acknowledged before they are committed, an unreachable replica may have the only
 /// copy of some. It remains a voter until it has reported its log, or is declared lost.
@@ -43,7 +43,8 @@ final class GroupMembers {
   private static final Limit CHECK_INTERVAL_NANOS =
       new Limit("consensus.membership-interval", ofMillis(50), ofMillis(10), ofMillis(300));
 
-  /// A request to advance a move may be lost, so it is resent until the catalog changes.
+  /// The interval at which the leader repeats its request that the catalog advance a replica move.
+  /// The request may be lost, so it is resent until the catalog changes.
   private static final Limit RESEND_NANOS =
       new Limit("consensus.move-resend", ofMillis(500), ofMillis(50), ofMillis(200));
 
@@ -59,7 +60,7 @@ final class GroupMembers {
   private final ReplicaHost host;
   private final int votersMax;
 
-  /// Whether writes are acknowledged before they are committed.
+  /// Whether a failover can lose writes, because they are acknowledged before they are committed.
   private final boolean canLose;
 
   private final Consumer<RaftEvent> step;
@@ -72,7 +73,8 @@ final class GroupMembers {
   private long suggestedNanos = Long.MIN_VALUE;
   private long notBeforeNanos = Long.MIN_VALUE;
 
-  /// The node that was last passed to [#release], which must not vote until the time below.
+  /// The departing node that was last passed to [#release]. It must not be a voter until
+  /// `releasedUntilNanos`.
   private @Nullable NodeId released;
 
   private long releasedUntilNanos;
@@ -134,8 +136,9 @@ final class GroupMembers {
         voters, replicas.stream().filter(node -> !voters.contains(node)).toList());
   }
 
-  /// Returns whether a move was canceled after the new replica had replaced a lost one. The lost
-  /// replica cannot return, so the new one stays.
+  /// Returns whether a replica move was canceled too late to be undone: its destination has already
+  /// replaced, as a voter, a source that is lost. The source cannot return, so the destination
+  /// stays.
   private boolean isTooLateToWithdraw(Membership current) {
     Move move = descriptor.peers().move();
     return move != null
@@ -145,7 +148,8 @@ final class GroupMembers {
         && !current.isVoter(move.from());
   }
 
-  /// Demotes a departing node to a learner, unless it is the only member. See
+  /// Starts to demote a node that is leaving the cluster to a learner. Returns true once the node
+  /// no longer votes, or if it is the only member. See
   /// [dev.gamut.node.strategy.replica.Replica#release].
   boolean release(NodeId leaving, Raft raft) {
     released = leaving;
@@ -197,8 +201,9 @@ final class GroupMembers {
     return lists.pending() == null && nextChange(lists.latest().members()) == null;
   }
 
-  /// Takes the leader's next step. Requires the latest catalog: with a stale one, the leader would
-  /// revert changes that others have made since.
+  /// Makes the next membership change or, if none is left, asks the catalog to advance the replica
+  /// move. Requires the latest catalog: with a stale one, the leader would revert changes that
+  /// others have made since.
   private void reconcileAsLeader(Raft raft) {
     MemberLists lists = raft.members();
     boolean leads = !closed && raft.role() == Role.LEADER;
@@ -219,8 +224,10 @@ final class GroupMembers {
     }
   }
 
-  /// Three sites can have three or five catalog voters, but one of them has half of four. The
-  /// fourth is therefore promoted only if the fifth can follow.
+  /// Returns whether promoting a catalog voter must wait, because it could leave one site with half
+  /// of the voters, so that losing the site would lose the majority. With three sites, this happens
+  /// with four voters, but not with three or five. The fourth is therefore promoted only if the
+  /// fifth is reachable.
   private boolean wouldRemainCrowded(Membership current, RaftEvent.ChangeMember next) {
     if (!descriptor.id().equals(PartitionId.CATALOG) || next.role() != MemberRole.VOTER) {
       return false;
@@ -231,8 +238,9 @@ final class GroupMembers {
         && target.stream().anyMatch(node -> !current.isVoter(node) && host.isUnreachable(node));
   }
 
-  /// Returns whether a voter may have acknowledged writes that it has not reported. A node to which
-  /// the catalog no longer assigns a replica cannot report any.
+  /// Returns whether a voter may have the only copy of acknowledged writes, because it has not yet
+  /// reported its uncommitted entries to this leader. A node that is lost, or to which the catalog
+  /// no longer assigns a replica, cannot report any and does not count.
   private boolean mayHaveUnreportedWrites(NodeId node, Raft raft) {
     Move move = descriptor.peers().move();
     return canLose
@@ -274,8 +282,9 @@ final class GroupMembers {
     return null;
   }
 
-  /// Returns the voter that a promotion replaces, or null. Release 0.5.0 has no joint
-  /// configurations.
+  /// Returns the voter to demote in the same membership change that promotes a learner, or null if
+  /// there is none. Always null before cluster version 0.6, because release 0.5.0 cannot swap two
+  /// voters in one change.
   private @Nullable NodeId replaced(Membership current, Membership target) {
     return host.clusterVersion().isAtLeast(ClusterVersion.V0_6)
         ? current.voters().stream().filter(node -> !target.isVoter(node)).findFirst().orElse(null)
@@ -292,7 +301,8 @@ final class GroupMembers {
     }
   }
 
-  /// Logs a rejected change if it may need an operator. Most rejections are transient.
+  /// Logs a membership change that Raft has rejected, if an operator may have to intervene. Most
+  /// rejections are transient, and are not logged.
   void refused(NodeId node, ChangeRefusal reason) {
     boolean needsOperator =
         reason == ChangeRefusal.NO_LIVE_MAJORITY || reason == ChangeRefusal.TOO_MANY;

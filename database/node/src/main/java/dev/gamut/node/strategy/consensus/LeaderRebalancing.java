@@ -16,23 +16,25 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Decides when to transfer leadership. It returns to the preferred replica once that replica is
-/// reachable and up to date, and no snapshot is being sent. A leader whose store is about to stall,
-/// or whose disk is full, transfers leadership to a replica that can accept writes. A full disk
-/// causes a transfer only if a quorum has free space.
+/// Decides when a Raft leader transfers its leadership. Leadership returns to the preferred replica
+/// (the partition's first) once that replica is reachable and up to date, and no snapshot is being
+/// sent. A leader whose store is about to stall, or whose disk is full, transfers leadership to a
+/// replica that can accept writes. A full disk causes a transfer only if a quorum has free space.
 ///
 /// A target that fails to become leader may be able to reach only this leader, and constant retries
 /// would keep deposing a healthy leader. Each failed attempt therefore doubles the backoff.
 final class LeaderRebalancing {
   private static final long CONTACT_NANOS_MAX = 500_000_000L;
 
-  /// A follower that has not responded for this long does not count toward a quorum with space.
+  /// A follower that has not responded for this long is not counted when the leader checks whether
+  /// a majority of the voters has free disk space.
   private static final long SILENCE_NANOS = 2_000_000_000L;
 
   private static final Limit LAG_MAX = new Limit("consensus.transfer-lag", 1_000, 10, 30);
   private static final long BACKOFF_NANOS_MIN = 1_000_000_000L;
 
-  /// A node whose leader has resigned stops within this time, and must not regain leadership first.
+  /// How long a leader that has succeeded the preferred replica waits before returning leadership
+  /// to it. That replica may have resigned because its node is about to stop.
   private static final long RESIGNING_NANOS = 2_000_000_000L;
 
   /// The initial backoff before a resigning leader tries another successor.
@@ -53,7 +55,8 @@ final class LeaderRebalancing {
   private long notBeforeNanos = Long.MIN_VALUE;
   private @Nullable NodeId lastLeader;
 
-  /// The target of the latest resignation, and the term in which it was chosen.
+  /// The follower to which this leader last tried to hand over leadership when resigning, and the
+  /// term of that attempt.
   private @Nullable NodeId successor;
 
   private long successorTerm;
@@ -98,7 +101,8 @@ final class LeaderRebalancing {
       chosen = null;
     }
     if (self.equals(leader) && preferred.equals(lastLeader)) {
-      // If its replica is moving away, this leader first needs several round trips to demote it.
+      // If the preferred replica is moving off its node, this leader needs several round trips to
+      // demote it, and must not return leadership to it before then.
       notBeforeNanos = Math.max(notBeforeNanos, nowNanos + host.withRoundTrips(RESIGNING_NANOS, 8));
     }
     lastLeader = leader == null ? lastLeader : leader;
@@ -106,7 +110,8 @@ final class LeaderRebalancing {
       resignBackoffNanos = RESIGN_BACKOFF_NANOS_MIN;
       resignNotBeforeNanos = Long.MIN_VALUE;
     }
-    // Electing the preferred replica after a failed transfer to the chosen one keeps the backoff.
+    // Reset the backoff once the preferred replica leads, unless an operator has chosen another
+    // leader: the transfer to that one has then failed.
     if (preferred.equals(leader) && preferred.equals(preferred(nowNanos))) {
       backoffNanos = BACKOFF_NANOS_MIN;
       notBeforeNanos = Long.MIN_VALUE;
@@ -125,7 +130,8 @@ final class LeaderRebalancing {
     }
   }
 
-  /// Returns whether this replica leads, and can commit only with the help of a read-only voter.
+  /// Returns whether this replica is the leader, and can reach a majority only by counting a voter
+  /// that is read-only because its disk is full.
   boolean needsFullDisk(Raft raft, long nowNanos) {
     if (!pressure.isAnyReadOnly() || raft.role() != Role.LEADER) {
       return false;

@@ -37,13 +37,15 @@ final class LinearizableReads {
   private final LockWaits locks;
   private List<NodeCall> arrived = new ArrayList<>();
 
-  /// Rounds that await confirmation, by read ID. Iterated only to reject all reads.
+  /// The batches of reads that wait for a majority to confirm this leader, by Raft read ID. The map
+  /// is iterated only to reject all reads, so its order does not matter.
   private final Map<Long, Round> unconfirmed = new HashMap<>();
 
-  /// Rounds that are confirmed but not yet applied, in index order.
+  /// The batches of reads whose read index is confirmed but not yet applied, in index order.
   private final ArrayDeque<Confirmed> confirmed = new ArrayDeque<>();
 
-  /// Tasks that await a leadership confirmation: those of this turn, and earlier ones by read ID.
+  /// The tasks passed to `confirmLeadership` in this event loop turn. Once the confirmation is
+  /// requested, they move to `unconfirmedTasks`, by Raft read ID.
   private final List<Runnable> arrivedTasks = new ArrayList<>();
 
   private final Map<Long, List<Runnable>> unconfirmedTasks = new HashMap<>();
@@ -51,7 +53,7 @@ final class LinearizableReads {
   private long lastId;
   private long lastRoundNanos;
 
-  /// Reads that are confirmed together.
+  /// A batch of reads that share one confirmation of leadership by a majority.
   private record Round(List<NodeCall> calls, long requestedNanos) {}
 
   private record Confirmed(long index, Round round) {}
@@ -107,11 +109,12 @@ final class LinearizableReads {
     startRound(round, step);
   }
 
-  /// Notifies the followers that clients are reading, unless a recent round has done so already.
-  /// See [AppendCoalescer].
+  /// Sends an extra round of heartbeats, unless one was sent recently, so that the followers notice
+  /// that clients are reading and stop delaying their appends. See [AppendCoalescer].
   void announce(Consumer<RaftEvent> step) {
     if (host.monotonicNanos() - lastRoundNanos >= AppendCoalescer.SUSPENSION_NANOS.get() / 2) {
-      // Acknowledged writes are not committed yet, so this round must not bound staleness.
+      // Writes may be acknowledged but not yet committed, so this confirmation does not prove that
+      // the applied state is fresh. Long.MIN_VALUE marks it as such.
       startRound(new Round(List.of(), Long.MIN_VALUE), step);
     }
   }
@@ -131,10 +134,11 @@ final class LinearizableReads {
     step.accept(new RaftEvent.ReadRequested(lastId));
   }
 
-  /// Handles a confirmed read index.
+  /// Handles Raft's confirmation of leadership for read ID `id`: runs the waiting tasks, or serves
+  /// the waiting reads once the log is applied up to `index`.
   ///
-  /// @return when the confirmation was requested, or [Long#MIN_VALUE] if it does not bound
-  ///   staleness
+  /// @return when the confirmation was requested, as the time up to which `index` covers all
+  ///   acknowledged writes; [Long#MIN_VALUE] if the confirmation gives no such guarantee
   long ready(long id, long index, long appliedIndex) {
     List<Runnable> tasks = unconfirmedTasks.remove(id);
     if (tasks != null) {

@@ -11,17 +11,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// A copy, in the store, of applied log entries that a replica needs after its snapshot and for
-/// which the journal has no space. All partitions of a node share the journal, so retaining the
-/// entries there would eventually block all writes.
+/// Holds, in the leader's store, the applied log entries that a follower will need after it has
+/// installed a snapshot, when the journal has no space for them. All partitions of a node share the
+/// journal, so retaining the entries there would eventually block all writes.
 ///
 /// The archive is not durable state: its bounds exist only in memory, and a restart discards it.
 final class LogArchive {
-  /// The size that an archive may always reach.
+  /// The size that an archive may reach however small its partition is.
   private static final Limit BYTES_ALLOWED = new Limit("consensus.archive-bytes", 1L << 30, 0, 500);
 
-  /// Beyond that, it may grow to this multiple of the partition's size. A follower that needs more
-  /// is slower than the writes, and would never catch up.
+  /// An archive larger than `BYTES_ALLOWED` may grow to this multiple of the partition's size. A
+  /// follower that needs more is slower than the writes, and would never catch up.
   private static final int PARTITION_SIZES_MAX = 4;
 
   private final ReplicaHost host;
@@ -33,7 +33,7 @@ final class LogArchive {
 
   private long end;
 
-  /// The last entry to copy.
+  /// The index of the last log entry to copy from the journal into the archive.
   private long target;
 
   private long bytes;
@@ -135,7 +135,8 @@ final class LogArchive {
     }
   }
 
-  /// Reads consecutive entries from `from` on; none if the archive does not contain the first.
+  /// Reads consecutive archived entries, starting at index `from`. The result is empty if the
+  /// archive does not contain that index.
   void read(long from, long toExclusive, int bytesMax, Consumer<List<Bytes>> answer) {
     if (from < first || from >= end) {
       answer.accept(List.of());

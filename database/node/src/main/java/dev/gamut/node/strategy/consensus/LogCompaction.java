@@ -98,7 +98,8 @@ final class LogCompaction {
     host.logState(groupState.encode());
   }
 
-  /// Returns the number to assign to the next data loss.
+  /// Returns the number by which a `NonVotingMarker` identifies this replica's next data loss: one
+  /// more than that of the last loss from which it has recovered.
   long nextLoss() {
     return groupState.recovered() + 1;
   }

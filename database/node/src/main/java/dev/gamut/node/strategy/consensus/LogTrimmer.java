@@ -13,9 +13,10 @@ import dev.gamut.replication.raft.message.RaftEvent;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Truncates a log as far as [LogCompaction#limit] allows, but retains the entries that a replica
-/// needs after its snapshot ([Raft#firstRetainedIndex]). If the journal needs their space, they
-/// move to the [LogArchive]. Raft still considers them part of its log, and loads them from there.
+/// Truncates a Raft log as far as [LogCompaction#limit] allows, but retains the entries that a
+/// follower will need after it has installed a snapshot ([Raft#firstRetainedIndex]). If the journal
+/// needs their space, they move to the [LogArchive]. Raft still considers them part of its log, and
+/// loads them from there.
 final class LogTrimmer {
   private static final RarePath EARLY_ARCHIVE = new RarePath("consensus.early-archive");
 
@@ -66,7 +67,8 @@ final class LogTrimmer {
     }
   }
 
-  /// Returns the first entry to retain; 0 if there is none, or if it cannot be retained.
+  /// Returns the index of the first entry that a follower will need after its snapshot; 0 if no
+  /// follower needs any, or if neither the journal nor the archive can retain them.
   private long firstRetained(Raft raft) {
     long retained = raft.firstRetainedIndex();
     if (retained == 0) {
@@ -98,7 +100,8 @@ final class LogTrimmer {
     }
   }
 
-  /// Discards the archive without notifying Raft, which replaces its whole log with a snapshot.
+  /// Discards the archived entries when a snapshot starts to replace the whole log. Raft need not
+  /// be notified, because it drops those entries anyway.
   void discardArchive() {
     archivedUpTo = 0;
     archive.clear();

@@ -28,12 +28,14 @@ final class NonVotingMarker {
     key = StoreKeys.behind(partition);
   }
 
-  /// Adds the marker to a batch.
+  /// Adds the partition's non-voting marker to a batch, for the data loss with the number `loss`.
   static void put(Store.Batch batch, PartitionId partition, long loss) {
     batch.put(StoreKeys.behind(partition), new ByteWriter(9).varint(loss).take());
   }
 
-  /// @param callback receives the number of the loss, or 0 if there is no marker
+  /// Reads the replica's non-voting marker from the store.
+  ///
+  /// @param callback receives the number that identifies the data loss, or 0 if there is no marker
   void find(Consumer<Long> callback) {
     store.get(key, found -> callback.accept(found == null ? 0 : lossOf(found)));
   }
@@ -46,15 +48,17 @@ final class NonVotingMarker {
     }
   }
 
-  /// Writes the marker, and calls `done` once it is durable.
+  /// Writes the non-voting marker for the data loss with the number `loss`, and calls `done` once
+  /// it is durable.
   void set(PartitionId partition, long loss, Runnable done) {
     Store.Batch batch = new Store.Batch();
     put(batch, partition, loss);
     write(batch, () -> true, () -> store.flush(done));
   }
 
-  /// Deletes the marker, unless the replica is closed first. The marker then belongs to its
-  /// successor.
+  /// Deletes the non-voting marker after the replica has caught up. Does nothing once `isOpen` is
+  /// false, because the next replica of the partition on this node uses the same key and may have
+  /// set its own marker.
   void clear(BooleanSupplier isOpen) {
     write(new Store.Batch().delete(key), isOpen, () -> {});
   }

@@ -37,7 +37,8 @@ import org.jspecify.annotations.Nullable;
 /// Tracks a leader's in-flight writes. They are collected during an event loop turn and proposed as
 /// one batch. Each then waits for its log index, and finally for its outcome.
 final class PendingWrites {
-  /// See [#deferFinishes].
+  /// The longest time for which the entries that finish committed transactions wait for another
+  /// write to be proposed with. See [#deferFinishes].
   static final Limit FINISH_DELAY_NANOS =
       new Limit("consensus.finish-delay", ofMillis(5), ofMillis(10), ofMillis(100));
 
@@ -49,10 +50,11 @@ final class PendingWrites {
   private final LockQueue locks;
   private final List<NodeCall> arrived = new ArrayList<>();
 
-  /// In proposal ID order, which is the order in which Raft reports on them.
+  /// The writes that were proposed to Raft and have no log index yet. They are in proposal ID
+  /// order, which is the order in which Raft reports on them.
   private final ArrayDeque<Proposed> proposed = new ArrayDeque<>();
 
-  /// In log order.
+  /// The writes that are in the log and wait to be applied, in log order.
   private final ArrayDeque<Appended> appended = new ArrayDeque<>();
 
   /// Resubmits a write that was blocked by a lock when it was applied.
@@ -60,7 +62,8 @@ final class PendingWrites {
 
   private long lastId;
 
-  /// Ends the deferral of the arrived calls; null if they are not deferred.
+  /// The timer after which the calls that `deferFinishes` delays are proposed anyway; null if no
+  /// calls are delayed.
   private Loop.@Nullable Timer deferral;
 
   private boolean isOverdue;
@@ -97,10 +100,10 @@ final class PendingWrites {
     host.touch();
   }
 
-  /// Defers the arrived calls if they only finish committed transactions, so that they share a
-  /// round of replication with the next write. Their clients already have a response, and a write
-  /// that needs their locks is ordered after them. Only reads have to wait, so do not call this
-  /// while there are any.
+  /// Delays the proposal of the collected calls if all of them only finish committed transactions,
+  /// so that they share a round of replication with the next write. Their clients already have a
+  /// response, and a write that needs their locks is ordered after them. Only reads have to wait,
+  /// so do not call this while any read is in flight.
   ///
   /// @return whether nothing is to be proposed in this turn
   boolean deferFinishes() {
@@ -133,7 +136,7 @@ final class PendingWrites {
     }
   }
 
-  /// Proposes the arrived calls as one batch.
+  /// Proposes the calls that were collected since the last proposal to Raft, as one batch.
   ///
   /// @param unappliedEntries the number of unapplied log entries, of any term
   void propose(long nowNanos, long unappliedEntries, Consumer<RaftEvent> step) {
@@ -235,7 +238,7 @@ final class PendingWrites {
             .call()
             .answer(applied.result(), reader.receipt(first.call(), guarantee, applied.result()));
       } else {
-        // Another leader's entry has overwritten it.
+        // Another leader's entry has overwritten this write's entry.
         answerUnknown(first.call());
       }
     }

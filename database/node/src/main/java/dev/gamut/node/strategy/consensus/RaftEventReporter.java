@@ -89,6 +89,8 @@ final class RaftEventReporter {
     }
   }
 
+  /// Reports to the observer that the replica has become a candidate or the leader.
+  ///
   /// @param members the latest membership in the replica's log
   void roleChanged(RaftEffect.RoleChanged changed, Membership members) {
     if (probe != null && changed.role() == Role.CANDIDATE) {

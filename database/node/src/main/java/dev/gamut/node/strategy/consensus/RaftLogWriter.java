@@ -23,7 +23,8 @@ final class RaftLogWriter {
     this.reporter = reporter;
   }
 
-  /// Returns false for entries that must be dropped for lack of space. The leader resends them.
+  /// Returns false if a received message has log entries for which the journal has no space. The
+  /// follower then drops the message, and the leader resends the entries.
   boolean hasRoomFor(RaftMessage message) {
     if (!(message instanceof RaftMessage.AppendEntries append) || append.entries().isEmpty()) {
       return true;
@@ -35,11 +36,14 @@ final class RaftLogWriter {
     return host.mayAppend(bytes);
   }
 
+  /// Writes the entries and the hard state (term, vote and membership) that Raft asks to persist.
+  ///
   /// @param step receives the `Persisted` event once the write is durable
   void persist(RaftEffect.Persist persist, Consumer<RaftEvent> step) {
     HardState state = persist.state();
-    // A crash can separate the two writes. Recovery ignores a pending membership without its entry,
-    // but could not detect the reverse.
+    // Write an uncommitted membership before its log entry, because a crash can separate the two
+    // writes. Recovery ignores such a membership without its entry, but could not detect the
+    // reverse.
     if (state != null && state.hasPendingMembers()) {
       compaction.persist(state);
     }

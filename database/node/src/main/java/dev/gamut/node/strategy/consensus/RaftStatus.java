@@ -57,13 +57,17 @@ final class RaftStatus {
     return behind;
   }
 
-  /// Records a message that the replica has processed.
+  /// Updates this follower's replication lag after it has processed a message from the current
+  /// leader. Other messages are ignored.
   void received(RaftMessage message, long nowNanos) {
     if (message.isFromLeader() && message.term() == raft.term()) {
       lag.received(message, raft.commitIndex(), nowNanos);
     }
   }
 
+  /// Adds to the node's metrics whether this follower is catching up or, on the leader, how many
+  /// bytes each follower is behind.
+  ///
   /// @param hasJoined false while the replica is still moving to this node
   void addFigures(Map<String, Long> metrics, boolean hasJoined, long nowNanos) {
     if (hasJoined && raft.role() != Role.LEADER) {

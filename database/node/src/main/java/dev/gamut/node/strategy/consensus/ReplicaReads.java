@@ -22,7 +22,8 @@ final class ReplicaReads {
   /// Every write that was acknowledged before this time is applied.
   private long freshAsOfNanos = Long.MIN_VALUE;
 
-  /// Once this position is applied, the state is fresh as of `nextNanos`.
+  /// A log position that the leader has confirmed, but that this replica may not have applied yet.
+  /// Once it is applied, so is every write that was acknowledged before `nextNanos`.
   private long nextPosition;
 
   private long nextNanos = Long.MIN_VALUE;
@@ -44,7 +45,8 @@ final class ReplicaReads {
     return call.request().envelope().level().rungs().getFirst().kind() == Level.Kind.EVENTUAL;
   }
 
-  /// Records a position that the leader has confirmed.
+  /// Records the leader's confirmation that every write acknowledged before `requestedNanos` is in
+  /// the log at or before `position`. This bounds the staleness of local reads.
   ///
   /// @param requestedNanos a time before the confirmation was requested
   void confirmed(long position, long requestedNanos, long applied) {
@@ -57,7 +59,8 @@ final class ReplicaReads {
     }
   }
 
-  /// Resets the freshness, because a snapshot that may be older is replacing the applied state.
+  /// Forgets how fresh the applied state is, because a Raft snapshot that may be older is replacing
+  /// that state.
   void reset() {
     freshAsOfNanos = Long.MIN_VALUE;
     nextPosition = 0;

@@ -13,21 +13,25 @@ import dev.gamut.replication.raft.message.RaftMessage.SnapshotDeferred;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Starts an incoming snapshot only when the replica holds one of its node's snapshot slots.
+/// Limits how many Raft snapshots a node receives concurrently: a replica starts to install one
+/// only when it holds one of its node's snapshot slots.
 ///
 /// If no slot is free, the first chunk is discarded and the leader is asked to wait. The replica
 /// keeps its old state until then. Three kinds of snapshots need no slot: those of the catalog,
 /// those of one chunk, and those from a release before 0.5.0, which cannot be deferred.
 final class SnapshotAdmission {
-  /// A snapshot of at most this many chunks is small.
+  /// A snapshot of at most this many chunks counts as small when the replica requests one of the
+  /// node's slots for incoming snapshots.
   private static final Limit SMALL_CHUNKS_MAX =
       new Limit("consensus.small-snapshot-chunks", 64, 0, 4);
 
-  /// Maintenance rounds without progress after which the slot is released. Rounds are counted
-  /// instead of time, so that a pause of this node does not count.
+  /// The number of maintenance rounds without a snapshot chunk after which the replica gives up its
+  /// snapshot slot. Rounds are counted instead of time, so that a pause of this node does not
+  /// count.
   private static final Limit IDLE_ROUNDS_MAX = new Limit("consensus.snapshot-idle-rounds", 5, 1, 2);
 
-  /// A deferral lasts this many election timeouts, and is renewed in every maintenance round.
+  /// For how many election timeouts a replica without a snapshot slot asks the leader to postpone
+  /// the snapshot. The request is repeated in every maintenance round.
   private static final int DEFERRAL_TIMEOUTS = 3;
 
   private enum State {
@@ -49,13 +53,13 @@ final class SnapshotAdmission {
   private State state = State.NONE;
   private @Nullable Offer offer;
 
-  /// The first chunk, until the request for a slot is answered.
+  /// The snapshot's first chunk, retained until the node answers the request for a snapshot slot.
   private @Nullable InstallSnapshot firstChunk;
 
   private boolean isLarge;
   private int idleRounds;
 
-  /// Identifies the current request; responses to earlier ones are ignored.
+  /// Identifies the current request for a snapshot slot; responses to earlier ones are ignored.
   private long requestId;
 
   SnapshotAdmission(
@@ -69,7 +73,8 @@ final class SnapshotAdmission {
     this.admitted = admitted;
   }
 
-  /// Passes a chunk on, now or when a free slot has been granted, or defers its snapshot.
+  /// Passes a snapshot chunk to Raft if the replica holds a snapshot slot or needs none. Otherwise
+  /// requests a slot and, if none is free, asks the leader to postpone the snapshot.
   void receive(NodeId from, InstallSnapshot chunk, long currentTerm) {
     boolean needsSlot = chunk.estimatedBytes() > 0 && !isCatalog && chunk.term() >= currentTerm;
     if (!needsSlot || state == State.HELD) {
@@ -108,7 +113,8 @@ final class SnapshotAdmission {
     }
   }
 
-  /// Records that a chunk is being installed.
+  /// Records that a chunk is being installed, so that the replica keeps its snapshot slot, or takes
+  /// it back if it was released as idle.
   void progressed() {
     idleRounds = 0;
     if (state == State.LAPSED) {
@@ -117,6 +123,9 @@ final class SnapshotAdmission {
     }
   }
 
+  /// Releases a snapshot slot that has been idle for too long. While the replica waits for a slot,
+  /// asks the leader again to postpone the snapshot, or stops waiting if that leader is gone.
+  ///
   /// @param hasLeader whether the replica knows a leader of `currentTerm`
   void runMaintenance(long currentTerm, boolean hasLeader) {
     if (state == State.HELD && IDLE_ROUNDS_MAX.isExceededBy(++idleRounds)) {

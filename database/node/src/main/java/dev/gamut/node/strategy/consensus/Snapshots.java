@@ -58,8 +58,9 @@ final class Snapshots {
   private final SnapshotAdmission admission;
   private @Nullable Installing installing;
 
-  /// Counts the last entry of a closed applier and a reload while they are unfinished. Their reads
-  /// cannot be canceled, and would change the state machine after the next snapshot is loaded.
+  /// The number of unfinished operations on the state machine: a closed applier's last entry, or a
+  /// reload. An installation waits for them, because their reads cannot be canceled, and would
+  /// change the state machine after the next snapshot is loaded.
   private int machineUsers;
 
   private final ArrayDeque<Runnable> awaitingMachine = new ArrayDeque<>(0);
@@ -72,7 +73,6 @@ final class Snapshots {
   private record Sending(
       long snapshotId, SnapshotPoint point, long estimatedBytes, SnapshotReader reader) {}
 
-  /// A snapshot that is being installed.
   private record Installing(long snapshotId, SnapshotInstaller installer) {}
 
   /// The installation steps that the replica performs.
@@ -83,7 +83,8 @@ final class Snapshots {
 
     void installed();
 
-    /// Returns the loss number to record if the snapshot is older than the discarded log.
+    /// Returns the number for the `NonVotingMarker` that is set if the snapshot is older than the
+    /// log that it replaces, in which case the replica has lost acknowledged entries.
     long nextLoss();
   }
 
@@ -165,7 +166,8 @@ final class Snapshots {
     admission.receive(from, chunk, currentTerm);
   }
 
-  /// Passes the message with a chunk to Raft.
+  /// Passes `message`, which is or contains the snapshot chunk `chunk`, to Raft. For a first chunk,
+  /// also records the sender and the size for progress reports.
   void deliver(NodeId from, InstallSnapshot chunk, RaftMessage message) {
     if (chunk.chunk() == 0) {
       source = from;
@@ -283,7 +285,8 @@ final class Snapshots {
     }
   }
 
-  /// The sender waits for acknowledgments, so delaying them slows the snapshot down.
+  /// Delays the acknowledgment of a written chunk as backpressure requires. The sender waits for
+  /// acknowledgments, so this slows the snapshot down.
   private void pace(Installing current, RaftEffect.InstallChunk chunk, Steps steps) {
     host.backpressure()
         .paceTransfer(descriptor.id(), chunk.data().length(), () -> written(current, chunk, steps));

@@ -35,7 +35,8 @@ final class StrangerFilter {
     this.leaderSeenNanos = host.monotonicNanos();
   }
 
-  /// Records the time if the group has a leader.
+  /// Updates the time at which the group was last seen to have a leader. A catalog replica ignores
+  /// vote requests from unknown nodes for a grace period after that time.
   void runMaintenance(Raft raft) {
     if (raft.leader() != null) {
       leaderSeenNanos = host.monotonicNanos();

@@ -65,6 +65,8 @@ public final class TermReader {
     return lastTime;
   }
 
+  /// Loads the terms of a group's log and the timestamp of its last entry, and then calls `done`.
+  ///
   /// @param group null if the journal has no records of the group
   /// @param onUnreadable called instead of `done` if the last entry cannot be read
   void read(@Nullable RecoveredGroup group, Runnable done, Runnable onUnreadable) {

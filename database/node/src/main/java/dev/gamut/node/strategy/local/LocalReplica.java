@@ -67,7 +67,8 @@ public final class LocalReplica implements Replica {
   private boolean closed;
 
   /// @param recovered the journal's entries after the applied position
-  /// @param startRaft replaces this replica with one that can move
+  /// @param startRaft replaces this replica with a Raft replica, so that the partition can move to
+  ///   another node
   public LocalReplica(
       ReplicaHost host,
       PartitionDescriptor descriptor,

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Starts the unreplicated replicas of `local` tables. A partition of a replaced table can move,
-/// and uses Raft from then on.
+/// Starts the unreplicated replicas of `local` tables. Once an online migration has replaced such a
+/// table, its partitions can move to other nodes, and use Raft from then on.
 public final class LocalStrategy implements Strategy {
   private final Strategy raft = new ConsensusStrategy();
 
@@ -41,7 +41,9 @@ public final class LocalStrategy implements Strategy {
             () -> startDamaged(replica, SilentReplica.UNREADABLE, done));
   }
 
-  /// The journal decides, because a node can restart with a catalog from before the move.
+  /// Returns whether this partition of a `local` table has switched to Raft in order to move. The
+  /// journal takes precedence over the catalog, because a node can restart with a catalog from
+  /// before the move.
   private static boolean usesRaft(Recovered replica) {
     RecoveredGroup group = replica.group();
     boolean hasLog = group != null && !group.damaged() && group.lastIndex() > 0;
@@ -62,7 +64,8 @@ public final class LocalStrategy implements Strategy {
                 .startFromLocal(applied));
   }
 
-  /// Quarantines the only replica, and rebuilds the destination of a move.
+  /// Starts a replica that has lost data. If it is the partition's only replica, it rejects all
+  /// requests (quarantine). If it is the destination of a move, a Raft snapshot rebuilds it.
   @Override
   public void startDamaged(Recovered replica, String reason, Consumer<@Nullable Replica> done) {
     raft.startDamaged(replica, reason, done);

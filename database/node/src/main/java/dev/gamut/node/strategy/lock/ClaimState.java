@@ -24,7 +24,7 @@ final class ClaimState {
   /// The log time at which the claim started to hold the lock, or to wait for it.
   long sinceMillis;
 
-  /// The remaining lease time in the log, from which a new leader counts down.
+  /// The remaining lease time as last recorded in the log. A new leader counts down from it.
   long leftMillis;
 
   ClaimState(Claim claim, long createdIndex, long nowMillis) {

@@ -10,7 +10,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Tracks when the leases of all claims expire, by the leader's monotonic clock.
+/// Tracks, by the leader's monotonic clock, when the lease of each claim expires. A claim is a
+/// client's request that holds or waits for a lock.
 ///
 /// A new leader counts down from the remaining time that the log records. That time must never be
 /// less than the claim was guaranteed. It must also shrink while the owner does not renew, or a
@@ -20,12 +21,15 @@ import java.util.Map;
 final class LeaseCountdown {
   private static final long MILLI = 1_000_000;
 
-  /// Below this fraction of a lease, only the expiration is logged. The extra time that leader
-  /// changes can then add is negligible.
+  /// Once the logged remainder of a lease is at most the full lease divided by this number, the
+  /// leader logs no further remainder, only the expiration. The extra time that leader changes can
+  /// then add is negligible.
   private static final Limit PARTS_MAX = new Limit("lock.lease-parts", 8, 4, 64);
 
   private final Map<ClaimId, Lease> leases = new HashMap<>();
 
+  /// The leader's countdown of one claim's lease.
+  ///
   /// @param expiresNanos the expiration time on the monotonic clock
   /// @param loggedMillis the least remaining time in the log, including unapplied entries
   /// @param isEnding whether the expiration has been proposed
@@ -39,7 +43,8 @@ final class LeaseCountdown {
     leases.remove(claim.claim.id());
   }
 
-  /// Records that an entry for the claim was applied, possibly one from an earlier leader.
+  /// Starts or updates the countdown of a claim's lease after a log entry for the claim was
+  /// applied. The entry may come from an earlier leader.
   void applied(ClaimState claim, long nowNanos) {
     Lease old = leases.get(claim.claim.id());
     long ends = nowNanos + claim.leftMillis * MILLI;
@@ -61,17 +66,20 @@ final class LeaseCountdown {
         });
   }
 
-  /// Returns whether the claim's expiration has been proposed, so that it must not be confirmed.
+  /// Returns whether the leader has proposed the claim's expiration, after which it must neither
+  /// renew the claim nor report it as holding the lock.
   boolean isEnding(ClaimState claim, long nowNanos) {
     return leaseOf(claim, nowNanos).isEnding;
   }
 
-  /// Returns whether the log records less than a full lease.
+  /// Returns whether the log records less than a full lease for the claim. A renewal must then log
+  /// the full lease first, or the next leader would expire the claim too early.
   boolean isShortened(ClaimState claim, long nowNanos) {
     return leaseOf(claim, nowNanos).loggedMillis < claim.claim.leaseMillis();
   }
 
-  /// Restarts the lease. The log must record the full lease time.
+  /// Restarts the countdown of a claim's lease. The caller must have ensured that the log records
+  /// the full lease time, from which the next leader would count.
   void renewed(ClaimState claim, long nowNanos) {
     long lease = claim.claim.leaseMillis();
     leases.put(claim.claim.id(), new Lease(nowNanos + lease * MILLI, lease, false));
@@ -89,8 +97,8 @@ final class LeaseCountdown {
     return leaseOf(claim, nowNanos).loggedMillis;
   }
 
-  /// Returns the lease updates that are due. Call [#updateFailed] for any that fails to reach the
-  /// log.
+  /// Returns the log entries to propose now, each of which records the remaining time of a lease,
+  /// or its expiration. Call [#updateFailed] for any that fails to reach the log.
   List<LockRequest.NoteLease> due(Collection<ClaimState> claims, long nowNanos) {
     List<LockRequest.NoteLease> updates = new ArrayList<>();
     for (ClaimState claim : claims) {

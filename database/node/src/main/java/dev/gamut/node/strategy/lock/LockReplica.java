@@ -59,10 +59,12 @@ public final class LockReplica extends WrappedReplica {
   private final ParkedCalls parked = new ParkedCalls();
   private final LockViews views;
 
-  /// The claims that this leader released before their request arrived.
+  /// The lock claims whose release reached this leader before their acquire request. The late
+  /// acquire request is then not granted.
   private final WithdrawnClaims withdrawn = new WithdrawnClaims();
 
-  /// The claims that ended under any leader. A request that is sent later may reuse their ids.
+  /// The lock claims that were recently released or expired, under any leader. An acquire request
+  /// that was sent before its claim ended is rejected; one that is sent later may reuse the ID.
   private final WithdrawnClaims ended = new WithdrawnClaims();
 
   /// The current term if this replica is the leader, and otherwise 0.
@@ -118,7 +120,7 @@ public final class LockReplica extends WrappedReplica {
       // A client that still wants the lock retries.
       call.refuseForNow(Result.Reason.RECOVERING, "the claim ended after this request was sent");
     } else if (transitNanos > 0 && term != 0 && !isReady) {
-      // The release may be among the entries that this new leader has yet to apply.
+      // This new leader may have yet to apply an entry that releases the claim, so catch up first.
       afterConfirmation(call, () -> acquire(call, claim));
     } else {
       log.handle(
@@ -215,8 +217,8 @@ public final class LockReplica extends WrappedReplica {
     } else {
       NodeCall displaced = parked.park(renew.claim(), call, now + renew.waitMillis() * 1_000_000L);
       if (displaced != null) {
-        // Unlike the response to a timed-out wait, this one describes the lock: see
-        // LockRequest.Renew.
+        // A newer renewal has replaced the claim's waiting one. Unlike the response to a timed-out
+        // wait, this response describes the lock: see LockRequest.Renew.
         displaced.answer(views.explain(ParkedCalls.stillWaiting(), claim.claim, now), null);
       }
       schedule();
@@ -227,7 +229,8 @@ public final class LockReplica extends WrappedReplica {
     log.handle(InternalCall.of(host, log.descriptor(), new Operation.OfLocks(update), done));
   }
 
-  /// Handles claims whose changes have been written to the store.
+  /// Updates the lease countdowns and responds to waiting requests, after changes to these claims
+  /// have been written to the store.
   private void changed(List<ClaimState> claims) {
     long now = now();
     for (ClaimState claim : claims) {
@@ -244,8 +247,8 @@ public final class LockReplica extends WrappedReplica {
     schedule();
   }
 
-  /// Resets the leader's state if the term has changed. Noticing a change late only lengthens
-  /// leases.
+  /// Discards the lease countdowns and rejects the waiting requests if this replica has gained or
+  /// lost leadership. Noticing that late is safe, because it only lengthens leases.
   private void followLeadership() {
     long currentTerm = leadingTerm.getAsLong();
     if (currentTerm == term || isClosed) {
@@ -359,7 +362,8 @@ public final class LockReplica extends WrappedReplica {
 
     private record Parked(NodeCall call, long untilNanos) {}
 
-    /// Returns the claim's call that was parked until now, which the caller must answer.
+    /// Holds a claim's request until the lock is granted or `untilNanos` passes. Returns the
+    /// claim's previous waiting request, which the caller must answer, or null if there is none.
     @Nullable NodeCall park(ClaimId claim, NodeCall call, long untilNanos) {
       Parked before = calls.put(claim, new Parked(call, untilNanos));
       return before == null ? null : before.call;

@@ -22,7 +22,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Applies the log of the lock table. All claims are in memory, and each has a record in the store.
+/// Applies the log of the table that stores the distributed locks. All claims (requests that hold
+/// or wait for a lock) are in memory, and each has a record in the store.
 ///
 /// A retry is recognized by its claim ID, so no outcomes are stored for deduplication.
 public final class LockStateMachine implements StateMachine {
@@ -33,7 +34,8 @@ public final class LockStateMachine implements StateMachine {
   private final PartitionDescriptor descriptor;
   private final Bytes records;
 
-  /// Changes that are not in a batch yet, by [ClaimState#createdIndex]; null for a removed claim.
+  /// The changed claims that have not been added to a store batch yet, by
+  /// [ClaimState#createdIndex]. The value is null for a removed claim.
   private final Map<Long, @Nullable ClaimState> unsaved = new LinkedHashMap<>();
 
   /// Claims that changed since the store was last written.

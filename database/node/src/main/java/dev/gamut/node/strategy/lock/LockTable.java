@@ -15,7 +15,9 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The claims to all locks, and the transitions between their states. It depends only on the log.
+/// Holds the state of all distributed locks, and applies the log entries that acquire, release and
+/// expire them. A claim is a request that holds or waits for a lock. The state depends only on the
+/// log.
 ///
 /// The entry that frees a permit also grants it to the longest waiter. An entry grants at most one
 /// permit, so its index yields a unique fencing token.
@@ -32,7 +34,8 @@ final class LockTable {
     void removed(ClaimState claim);
   }
 
-  /// @param tokensFrom is added to the index: see [dev.gamut.model.lock.LocksTable#tokensFrom]
+  /// @param tokensFrom added to the index of the entry that grants a lock to form its fencing
+  ///   token: see [dev.gamut.model.lock.LocksTable#tokensFrom]
   LockTable(Changes changes, long tokensFrom) {
     this.changes = changes;
     this.tokensFrom = tokensFrom;
@@ -55,7 +58,8 @@ final class LockTable {
     locks.clear();
   }
 
-  /// Adds a claim unchanged. The claims to one lock must be added in creation order.
+  /// Adds a claim as a holder or waiter of its lock, according to its existing state, without
+  /// granting anything. The claims to one lock must be added in creation order.
   void restore(ClaimState claim) {
     claims.put(claim.claim.id(), claim);
     locks
@@ -63,6 +67,8 @@ final class LockTable {
         .add(claim);
   }
 
+  /// Applies a log entry that acquires or releases a lock, or records a lease's remaining time.
+  ///
   /// @param index the index of the entry that contains the change
   /// @param nowMillis the entry's timestamp
   Result apply(LockRequest.Change change, long index, long nowMillis) {

@@ -23,7 +23,8 @@ final class LockViews {
   /// The maximum number of holders, and of waiters, that are listed for a lock.
   private static final int MEMBERS_MAX = 16;
 
-  /// A claim's ID is sufficient to release or renew it, so the IDs of the nodes' claims are hidden.
+  /// Replaces the claim IDs in descriptions of the backup schedule's lock, which nodes hold. Any
+  /// client that knew such an ID could release or renew the claim.
   private static final ClaimId HIDDEN = new ClaimId(0, 0);
 
   private final LockTable locks;
@@ -34,8 +35,9 @@ final class LockViews {
     this.leases = leases;
   }
 
-  /// Adds the lock's holders to a response, or the remaining lease if the claim is a holder. The
-  /// claim may have ended since the log granted it.
+  /// Adds details to the response to a lock request: the lock's holders and waiters if the claim
+  /// did not get the lock, or the remaining lease if it did. A claim that has ended since the log
+  /// granted it is reported as gone.
   Result explain(Result result, Claim requested, long nowNanos) {
     ClaimQueue lock = locks.locks().get(requested.lock());
     if (!(result instanceof Result.LockResult(LockAnswer answer))) {

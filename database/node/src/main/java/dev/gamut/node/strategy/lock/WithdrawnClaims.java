@@ -5,15 +5,15 @@ import dev.gamut.model.lock.ClaimId;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 
-/// Remembers recently released claims. Granting a delayed request for one of them would block the
-/// lock for a full lease, because its client has left.
+/// Remembers recently released lock claims, so that a delayed acquire request for one of them is
+/// not granted. Its client has left, so the lock would be blocked for a full lease.
 ///
 /// They are kept only in memory. Forgetting one does not affect mutual exclusion.
 final class WithdrawnClaims {
-  /// The longest timeout of a gateway request.
+  /// How long a released claim is remembered: the longest timeout of a gateway request.
   private static final long RETENTION_NANOS = 300_000_000_000L;
 
-  /// The oldest is first.
+  /// When each claim was released, oldest first.
   private final SequencedMap<ClaimId, Long> withdrawnNanos = new LinkedHashMap<>();
 
   void add(ClaimId claim, long nowNanos) {

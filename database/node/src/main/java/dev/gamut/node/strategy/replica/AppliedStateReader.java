@@ -39,7 +39,8 @@ public final class AppliedStateReader {
   /// loop.
   private static final int EXAMINED_MAX = 2_000;
 
-  /// A scan that finds only tombstones and expired items reads again, this many times as far.
+  /// The factor by which a scan raises its page limits before it reads again, when it has found
+  /// only tombstones and expired items.
   private static final int WIDENING = 16;
 
   private static final Result DATA_DISCARDED =
@@ -58,7 +59,8 @@ public final class AppliedStateReader {
   /// Provides access to the current applied state.
   ///
   /// @param position returns the last applied log index; 0 if there is no log
-  /// @param present returns a [Guarantee#isDiscarded] test for the current state
+  /// @param present returns a test of whether the state at the time of the call has since been
+  ///   discarded ([Guarantee#isDiscarded])
   /// @param shown converts a stored item to the form that clients see
   /// @param copied converts a stored item to the form that a migration reads
   public record Applied(
@@ -95,7 +97,8 @@ public final class AppliedStateReader {
             : new ChangeFeedReader(host, feed, FeedProgress.ofLog(applied.position()));
   }
 
-  /// Enables the reports of [dev.gamut.wire.Intent#REVALIDATE].
+  /// Sets the record of recent deletions. With it, the receipt for a missing key can report the
+  /// key's last write, as Redis commands request with [dev.gamut.wire.Intent#REVALIDATE].
   void reportRemovals(RecentRemovals history) {
     removals = history;
   }
@@ -162,6 +165,9 @@ public final class AppliedStateReader {
     }
   }
 
+  /// Responds to a read. If a linearizable read omits an expired item that a future leader might
+  /// still consider live, the item is first deleted through the log.
+  ///
   /// @param expired the omitted item that expired last; null if no expired item was omitted
   private void answer(
       NodeCall call, Guarantee guarantee, Result result, Result.@Nullable EncodedItem expired) {
@@ -336,7 +342,8 @@ public final class AppliedStateReader {
     new KeyListReader(host.store(), keys, scan.size(), respond).read();
   }
 
-  /// A handoff node has no change feed. Everything that it stores is a recent change.
+  /// Responds to an incremental backup's request for changed keys with a page of all stored keys.
+  /// This serves a handoff node, which has no change feed, and stores only recent changes.
   private void allKeys(NodeCall call, ReadChangedKeys request, Guarantee guarantee) {
     host.store()
         .scan(
@@ -408,7 +415,8 @@ public final class AppliedStateReader {
     Bytes next = page.next();
     Store.Range wider = items.isEmpty() && next != null ? widen(range, page) : null;
     if (wider != null && !guarantee.isDiscarded().getAsBoolean()) {
-      // From the start again, so that the page reflects a single state.
+      // Repeat the scan from its start with higher limits, so that the page reflects a single
+      // state.
       scan(call, scan, guarantee, wider);
       return;
     }
@@ -416,8 +424,8 @@ public final class AppliedStateReader {
     answer(call, guarantee, new Result.Page(items, nextKey), expired);
   }
 
-  /// Returns the range with higher limits, or null if the one that ended the page is at its
-  /// maximum.
+  /// Returns the scan range with higher limits on entries and bytes, or null if the limit that
+  /// ended `page` is already at its maximum.
   private Store.@Nullable Range widen(Store.Range range, Store.Page page) {
     int count = Math.min(range.countMax() * WIDENING, host.limits().page(EXAMINED_MAX));
     int bytes = Math.min(range.bytesMax() * WIDENING, Limits.PAGE_SIZE_MAX);
@@ -426,7 +434,8 @@ public final class AppliedStateReader {
     return readsMore ? new Store.Range(range.from(), range.to(), count, bytes) : null;
   }
 
-  /// Retains the versions and the context, by which clients compare replicas, and the TTLs.
+  /// Returns the item with empty values, for a keys-only scan. It retains the TTLs, and the
+  /// versions and causal context, by which clients compare replicas.
   private static Item withoutValues(Item item) {
     List<Item.Sibling> siblings = new ArrayList<>(item.siblings().size());
     for (Item.Sibling each : item.siblings()) {
@@ -466,8 +475,9 @@ public final class AppliedStateReader {
             result instanceof Result.Found(Item item) ? item.deadlineMillis() - expiry.now() : 0);
   }
 
-  /// A stale log position must not replace a mark that the token has dropped, which may be later.
-  /// Only partitions without a single log have peer origins.
+  /// Returns what a read adds to the client's session token. A possibly stale read of an ordered
+  /// partition (one without peer origins) adds nothing if the token has dropped its mark for the
+  /// partition, because the dropped mark may be later than this replica's log position.
   private SessionMark seen(NodeCall call, Guarantee guarantee) {
     SessionNeed need = call.sessionNeed();
     boolean mayBeStale =

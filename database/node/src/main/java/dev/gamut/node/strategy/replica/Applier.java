@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// See `docs/internals/formats/store.md`.
 public final class Applier {
-  /// Bytes of changes in one batch.
+  /// The size of the changes beyond which a batch is written to the store.
   private static final Limit BATCH_SIZE_MAX =
       new Limit("replica.apply-batch-bytes", 1 << 20, 0, 500);
 
@@ -50,12 +50,13 @@ public final class Applier {
   private Store.Batch batch = new Store.Batch();
   private AppliedPosition position;
 
-  /// The entries that were queued when the batch began. Later ones do not join it, so that a steady
-  /// stream of entries with slow reads cannot delay its results indefinitely.
+  /// The maximum number of log entries in the current store batch: those that were queued when it
+  /// began. Later ones do not join it, so that a steady stream of entries with slow reads cannot
+  /// delay its results indefinitely.
   private int batchEntriesMax;
 
-  /// The entries that were queued when the last task ended. They are applied before the next task,
-  /// so that a series of tasks cannot starve them.
+  /// The number of log entries to apply before the next `exclusively` task may start: those that
+  /// were queued when the last one ended. A series of tasks therefore cannot starve the log.
   private int entriesBeforeTask;
 
   /// The callbacks of [#close(Runnable)] that wait for the current entry.
@@ -75,13 +76,15 @@ public final class Applier {
     void applied(List<Applied> entries);
   }
 
-  /// Can delay a batch before it reaches the store.
+  /// Can delay a batch of applied entries before it is written to the store, for example until the
+  /// causal dependencies of its writes are durable.
   public interface Gate {
     /// Returns whether the batch must wait, and if so, calls `resume` in a later turn.
     boolean holds(List<Applied> batch, Runnable resume);
   }
 
-  /// Returns the applier of a log of commands.
+  /// Returns the applier for a partition whose writes one log orders. It activates the pending
+  /// causal dependencies of writes before it stores them.
   public static Applier ordered(
       ReplicaHost host,
       StateMachine machine,
@@ -284,7 +287,7 @@ public final class Applier {
     private AppliedPosition newest;
     private AppliedPosition flushed;
 
-    /// The lowest index for the next checkpoint.
+    /// The lowest log index at which the next checkpoint (sampled applied position) is recorded.
     private long nextIndex;
 
     private record Checkpoint(long sequence, AppliedPosition position) {}
@@ -308,7 +311,7 @@ public final class Applier {
       }
     }
 
-    /// Drops every second checkpoint, but not the first.
+    /// Drops every second checkpoint, but not the first, to bound the number of checkpoints.
     private void thin() {
       List<Checkpoint> all = new ArrayList<>(points);
       points.clear();
@@ -330,8 +333,8 @@ public final class Applier {
       return flushed;
     }
 
-    /// Returns the last known position at or below an index, or null if there is none, and drops
-    /// the checkpoints up to that index.
+    /// Returns the position up to which the log can be truncated: the last recorded one at or below
+    /// `index`, or null if there is none. Drops the checkpoints up to that index.
     @org.jspecify.annotations.Nullable
     AppliedPosition truncate(long index) {
       AppliedPosition best = flushed.index() <= index ? flushed : null;

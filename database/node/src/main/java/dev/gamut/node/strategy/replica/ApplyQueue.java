@@ -8,8 +8,8 @@ import dev.gamut.storage.Store;
 import java.util.ArrayDeque;
 import java.util.List;
 
-/// The entries that wait for an [Applier], with the prefetches for the first of them. An entry's
-/// prefetch stays open until the entry has been applied.
+/// Queues the log entries that wait for an [Applier], and prefetches the store keys that the first
+/// of them will read. An entry's prefetched values are retained until it has been applied.
 final class ApplyQueue {
   /// No further entry is prefetched beyond this many keys. An entry counts as at least one key.
   private static final Limit KEYS_AHEAD_MAX = new Limit("replica.prefetched-keys", 256, 1, 4);
@@ -19,7 +19,8 @@ final class ApplyQueue {
   private final Store store;
   private final StateMachine machine;
 
-  /// The head of the queue.
+  /// The entries at the head of the queue, whose store reads have been started. `rest` follows
+  /// them.
   private final ArrayDeque<Prefetched> prefetched = new ArrayDeque<>();
 
   private final ArrayDeque<LogEntry> rest = new ArrayDeque<>();

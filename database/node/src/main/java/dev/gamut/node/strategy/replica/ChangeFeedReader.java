@@ -27,8 +27,9 @@ import org.jspecify.annotations.Nullable;
 public final class ChangeFeedReader {
   private static final long MILLI = 1_000_000L;
 
-  /// A frame, and by default a gRPC message, holds 4 MiB, which includes positions and versions.
-  /// Only the old and new siblings of a key can exceed this together.
+  /// The size to which a change record is shortened before it is sent. A frame, and by default a
+  /// gRPC message, holds 4 MiB, which includes positions and versions. Only a record with both the
+  /// old and the new siblings of a key can be larger.
   private static final int RECORD_SIZE_MAX = (4 << 20) - (32 << 10);
 
   private static final Result FEED_STARTING =
@@ -44,14 +45,15 @@ public final class ChangeFeedReader {
   private Loop.@Nullable Timer timer;
   private long timerNanos;
 
-  /// A read in progress, whose `position` refers to this replica's log.
+  /// A consumer's request for changes that has no response yet. Its `position` refers to this
+  /// replica's log, even if the consumer sent a position from another replica.
   private record Waiting(
       ReadChanges request,
       PartitionPosition position,
       FeedFloor floor,
       long untilNanos,
       Consumer<Result> callback) {
-    /// The index up to which everything is read.
+    /// Returns the log index up to which the consumer has read all changes.
     long after() {
       return position.index();
     }
@@ -62,12 +64,13 @@ public final class ChangeFeedReader {
     /// Returns the last applied log index.
     long index();
 
-    /// Returns the origin that owns the log; 0 if the partition has a single log.
+    /// Returns the origin of the leaderless replica whose own log this feed follows; 0 if all
+    /// replicas of the partition share one log.
     default long origin() {
       return 0;
     }
 
-    /// Returns the writes that a replica with its own log has seen.
+    /// Returns the writes that this leaderless replica has seen; empty for an ordered partition.
     default Frontier seen() {
       return Frontier.EMPTY;
     }
@@ -93,8 +96,9 @@ public final class ChangeFeedReader {
   ///
   /// @param deadlineNanos the request's deadline
   public void read(ReadChanges request, long deadlineNanos, Consumer<Result> callback) {
-    // The state of the feed includes the batch that is being applied. No position may be past the
-    // store, or a reader would find a write neither in the table nor in the changes after it.
+    // The feed's in-memory state includes the batch that is being applied. A returned position must
+    // not be ahead of the store, or a consumer would find a write neither in the table nor in the
+    // changes after that position.
     if (!feed.recordsValues() || feed.from() > progress.index()) {
       callback.accept(FEED_STARTING);
     } else if (request.after().equals(ReadChanges.FROM_START)) {
@@ -152,7 +156,8 @@ public final class ChangeFeedReader {
     if (position.origin() != progress.origin()) {
       return new FeedFloor(floor.dots(), host.wallMillis());
     }
-    // A floor with lost writes is never reached, but the positions that it protects expire.
+    // If the consumer's floor includes lost writes, no replica ever reaches it. Drop it after twice
+    // the retention period, when the older changes that it guards against have expired.
     boolean isExpired = (host.wallMillis() - floor.failoverMillis()) / 2 > feed.retentionMillis();
     return isExpired ? FeedFloor.NONE : floor;
   }
@@ -181,7 +186,8 @@ public final class ChangeFeedReader {
     if (since != null && foreign.seen().reaches(since)) {
       found.accept(feed.hasBackfill() ? 0 : feed.from());
     } else if (foreign.seen().isEmpty() && feed.begin() >= feed.from()) {
-      // The changes that a migration announced have no dots.
+      // The consumer has seen no write, so start at the beginning: the changes that a migration
+      // added to the feed have no dots to search by.
       found.accept(feed.begin());
     } else if (foreign.seen().reaches(progress.seen())) {
       found.accept(Math.max(all.index(), feed.from()));
@@ -215,7 +221,9 @@ public final class ChangeFeedReader {
     }
   }
 
-  /// Finds what this replica had seen before the first change after an entry.
+  /// Finds the frontier (set of seen writes) for a consumer's position just after log entry
+  /// `index`: the one that is stored with the next change, or the replica's current one if no
+  /// change follows. Another replica uses it to find where the consumer resumes.
   private void seenAfter(long index, Consumer<Frontier> found) {
     Frontier seen = progress.seen();
     if (progress.origin() == 0) {
@@ -285,8 +293,11 @@ public final class ChangeFeedReader {
     }
   }
 
+  /// Builds a page of changes from feed records, each with the position at which to resume after
+  /// it.
+  ///
   /// @param end the end of the feed; null unless the entries reach it
-  /// @param applied what the replica had seen after the last entry
+  /// @param applied the writes that the replica had seen after the last of the entries
   private Result result(
       Waiting reader,
       List<Store.Entry> entries,
@@ -300,7 +311,8 @@ public final class ChangeFeedReader {
       Frontier before = PositionSearch.seen(entry);
       PartitionPosition resumeAt =
           positionAfter(entry, ChangeRecord.hasMore(entry.value()) ? before : after);
-      // Announcements and backfills record no frontier.
+      // Changes that come from a migration or a replica rebuild record no frontier, so use the
+      // current one.
       Frontier highest = after.isEmpty() ? progress.seen() : after;
       records.addFirst(new Result.EncodedChange(floor.encode(resumeAt, highest), sendable(entry)));
       after = StoreKeys.changeNumber(entry.key()) == 0 ? before : after;

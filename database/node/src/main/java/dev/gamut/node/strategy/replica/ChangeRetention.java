@@ -42,8 +42,9 @@ public final class ChangeRetention {
     check();
   }
 
-  /// Logs the retention period if necessary. Called periodically, and before each write to an
-  /// ordered log.
+  /// Appends the change feed's retention period to the replica's log if an entry is due, for
+  /// example because the catalog has changed it. Called periodically, and before each write to an
+  /// ordered partition.
   public void check() {
     changes.track(host.trackingMillis(table));
     if (!changes.wantsLess()) {

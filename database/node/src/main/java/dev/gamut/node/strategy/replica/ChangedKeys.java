@@ -26,7 +26,7 @@ import java.util.function.LongSupplier;
 /// Reads from a change feed which keys have changed, for incremental backups. An instance covers
 /// the changes up to the position at which it was created.
 public final class ChangedKeys {
-  /// About as many records without values as are needed for one page of keys.
+  /// The bytes to scan for one page of changed keys, if the feed's records contain no values.
   private static final Limit KEY_RECORDS_BYTES_MAX =
       new Limit("replica.changed-keys-bytes", 128 << 10, 200, 2000);
 
@@ -50,12 +50,14 @@ public final class ChangedKeys {
     this.from = () -> first;
   }
 
-  /// Reads a page from a view of the feed, which retention does not affect.
+  /// Reads a page of the keys that changed after position `after`, from a view of the change feed.
+  /// Retention cannot delete records from a view.
   void readFromView(Bytes after, int countMax, Consumer<Result> callback) {
     start(after, callback, position -> read(position, countMax, Limits.PAGE_SIZE_MAX, callback));
   }
 
-  /// Reads a page from the store of a leaderless replica, also after a position of another replica.
+  /// Reads a page of changed keys from the live store of a leaderless replica. The requested
+  /// position may come from another replica, and is then translated to this replica's log.
   public void readFromReplica(Store store, ReadChangedKeys requested, Consumer<Result> callback) {
     from = feed::keysFrom;
     Consumer<PartitionPosition> read =
@@ -86,7 +88,9 @@ public final class ChangedKeys {
         });
   }
 
-  /// Continues if the position belongs to this replica's history, or to another replica.
+  /// Validates a backup's position `after`, and passes the position from which to read to `then`.
+  /// Responds through `callback` instead if changes are not tracked, or if the position is empty,
+  /// invalid, or from a history that this replica lost when its disk was rolled back.
   private void start(Bytes after, Consumer<Result> callback, Consumer<PartitionPosition> then) {
     if (!isTracked || after.isEmpty()) {
       callback.accept(
@@ -121,8 +125,9 @@ public final class ChangedKeys {
         });
   }
 
-  /// Returns the position from which to resume. The feed had no change between the requested
-  /// position and its witness, but may have some after a rollback to the witness.
+  /// Returns the position from which a backup resumes: its witness (the change that was checked to
+  /// detect a disk rollback), if that precedes the requested position. The feed had no change
+  /// between the two, but may have some after a rollback to the witness.
   private PartitionPosition afterWitness(TrackedPosition requested) {
     PartitionPosition position = requested.position();
     long verified = Math.max(requested.witnessIndex(), from.getAsLong());
@@ -137,12 +142,13 @@ public final class ChangedKeys {
     if (requested.position().index() > reached) {
       isSameHistory.accept(false);
     } else if (witness == 0) {
-      // After a rollback, another table can have the same id.
+      // The position names no change to check, so compare when tracking started. After a disk
+      // rollback, another table can have the same ID.
       isSameHistory.accept(requested.witnessMillis() == feed.trackedMillis());
     } else if (witness <= from.getAsLong()) {
       isSameHistory.accept(true);
     } else if (witness > reached) {
-      // It was taken from a batch that had not been written to the store yet.
+      // The change to check comes from a batch that had not been written to the store yet.
       isSameHistory.accept(witness <= end.witnessIndex());
     } else {
       records.accept(
@@ -170,7 +176,8 @@ public final class ChangedKeys {
         });
   }
 
-  /// Ends the page after the record that reaches `countMax` keys.
+  /// Collects the changed keys from a page of feed records. Stops after the record with which their
+  /// number reaches `countMax`, or at the last position that this instance covers.
   private TrackedChanges keys(Store.Page page, int countMax) {
     SortedSet<Bytes> keys = new TreeSet<>();
     PartitionPosition last = null;

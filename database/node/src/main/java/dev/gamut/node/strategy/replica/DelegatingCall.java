@@ -6,7 +6,8 @@ import dev.gamut.wire.Result;
 import dev.gamut.wire.SlowDetails.Wait;
 import org.jspecify.annotations.Nullable;
 
-/// A call that adds state to another one, and forwards to it.
+/// A wrapper that adds state to a request in progress, and forwards its methods to the wrapped
+/// call.
 public interface DelegatingCall extends NodeCall {
   NodeCall call();
 

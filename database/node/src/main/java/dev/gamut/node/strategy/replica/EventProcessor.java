@@ -26,7 +26,7 @@ public abstract class EventProcessor<E> {
     drainQueue();
   }
 
-  /// Runs another action on the state machine, and then processes the events that it caused.
+  /// Runs `change`, which may cause events, and processes those events only after it has returned.
   public final void feedAfter(Runnable change) {
     running = true;
     change.run();

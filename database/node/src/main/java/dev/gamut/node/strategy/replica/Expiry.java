@@ -69,8 +69,9 @@ public final class Expiry {
     if (partition == null) {
       return host.wallMillis();
     }
-    // The log's time also advances between entries. Measuring from after the last entry was applied
-    // keeps this estimate at or below the timestamp of its leader's next entry.
+    // The log's time also advances between entries. The elapsed time is measured from after the
+    // last entry was applied, so the estimate cannot exceed the timestamp of the leader's next
+    // entry.
     long nanos = host.monotonicNanos();
     if (!applied.equals(lastApplied)) {
       lastApplied = applied;

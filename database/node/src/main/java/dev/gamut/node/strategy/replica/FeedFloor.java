@@ -5,20 +5,22 @@ import dev.gamut.base.Frontier;
 import dev.gamut.base.MalformedException;
 import dev.gamut.model.PartitionPosition;
 
-/// An upper bound on the writes that a reader of a convergent feed has received. After a failover,
-/// the new replica's feed can have older states until it reaches this floor. Immutable.
+/// Protects a change feed consumer of a leaderless or multi-leader table when it fails over to
+/// another replica. The floor is an upper bound on the writes that the consumer has received; until
+/// the new replica reaches it, that replica's feed can contain older states. Immutable.
 ///
-/// A position stores the floor after the gaps of its frontier, which release 0.5.0 ignores: each
-/// origin's last dot is one above the floor, and origin 0 has the time of the failover.
+/// The floor is encoded as extra dots in the frontier of a feed position, after a gap, where
+/// release 0.5.0 ignores them: each origin's last dot is one above the floor, and origin 0 has the
+/// time of the failover.
 ///
-/// @param dots has no gaps
+/// @param dots for each origin, all dots up to the highest that the consumer may have received
 /// @param failoverMillis when the reader last changed replicas; 0 once the floor has been reached
 public record FeedFloor(Frontier dots, long failoverMillis) {
   static final FeedFloor NONE = new FeedFloor(Frontier.EMPTY, 0);
 
   private static final long TIME = 0;
 
-  /// Reads the floor of a replica's position.
+  /// Decodes the floor from an encoded position in a leaderless replica's change feed.
   public static FeedFloor of(Bytes position) throws MalformedException {
     Frontier stored = PartitionPosition.readFrontier(position);
     Frontier dots = stored.bases();
@@ -31,7 +33,8 @@ public record FeedFloor(Frontier dots, long failoverMillis) {
     return new FeedFloor(dots, stored.last(TIME));
   }
 
-  /// Encodes a later position of the same reader.
+  /// Encodes a consumer's next feed position, together with its floor (the upper bound on the
+  /// writes that it has received) raised to include `applied`.
   ///
   /// @param applied has the last dots that the replica had applied at that position
   Bytes encode(PartitionPosition position, Frontier applied) {

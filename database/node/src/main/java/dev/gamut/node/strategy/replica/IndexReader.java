@@ -98,7 +98,6 @@ final class IndexReader {
   /// @param expired the omitted item that expired last; null if no expired item was omitted
   record Found(Result.Matches matches, Result.@Nullable EncodedItem expired) {}
 
-  /// The state of reading one page.
   private final class PageRead {
     private final Operation.Query query;
     private final DerivedEntries index;
@@ -110,7 +109,8 @@ final class IndexReader {
     private int entriesRead;
     private ReadAhead readAhead = new ReadAhead(store, 0, this::itemKey);
 
-    /// The position of the next scan; null at the end of the range.
+    /// The index position at which the next scan of entries starts; null at the end of the queried
+    /// range.
     private @Nullable Bytes next;
 
     private Result.@Nullable EncodedItem expired;
@@ -181,7 +181,8 @@ final class IndexReader {
       return StoreKeys.positionOf(entries.get(number).key());
     }
 
-    /// Returns the store key of an entry's item, or null if an earlier entry returns that item.
+    /// Returns the store key of the item to which index entry `number` points, or null if an
+    /// earlier entry in the queried range points to the same item, which is returned only once.
     private @Nullable Bytes itemKey(int number) {
       Bytes earlier = entries.get(number).value();
       if (!earlier.isEmpty() && earlier.compareTo(query.from()) >= 0) {

@@ -54,7 +54,7 @@ public record InternalCall(
         done);
   }
 
-  /// Returns a call that deletes an item, unless it has been overwritten.
+  /// Returns a call that deletes an expired item, unless it has been overwritten since it was read.
   static InternalCall delete(
       ReplicaHost host,
       PartitionDescriptor partition,

@@ -34,14 +34,18 @@ public final class ItemMaintenance {
   private final LongSupplier now;
   private final Expired expired;
 
-  /// Where the scan of expiry records resumes; null at the start of a pass.
+  /// Where the scan of expiry records (the store's index of items by TTL deadline) resumes; null to
+  /// start from the first record.
   private @Nullable Bytes expiryScanFrom;
 
-  /// The applier that has an unfinished page of work, if any. A snapshot replaces the applier.
+  /// The applier that has an unfinished page of maintenance work, if any. This is not a flag,
+  /// because installing a Raft snapshot replaces the applier and abandons its page.
   private @Nullable Applier busyApplier;
 
   /// Deletes expired items.
   public interface Expired {
+    /// Deletes the given expired items.
+    ///
     /// @param more called after the deletion succeeds, to look for more items without delay
     void delete(List<EncodedItem> items, Runnable more);
   }
@@ -115,7 +119,8 @@ public final class ItemMaintenance {
               });
     }
 
-    /// Deletes the items that are due, and the expiry records of rewritten or deleted items.
+    /// Deletes one page of expired items. Also removes the expiry records (which index items by TTL
+    /// deadline) of items that have since been rewritten or deleted.
     void expire() {
       long millis = now.getAsLong();
       Bytes from = expiryScanFrom;
@@ -162,7 +167,8 @@ public final class ItemMaintenance {
       }
     }
 
-    /// Starts the next page once the stores have had time for this one.
+    /// Starts the next page of maintenance work, after the delay that backpressure requires for the
+    /// bytes that this page has written.
     private void runNext() {
       long bytes = batch.sizeBytes() + (long) due.size() * DELETE_BYTES;
       host.backpressure().paceMaintenance(partition, bytes, ItemMaintenance.this::runSoon);
@@ -187,7 +193,7 @@ public final class ItemMaintenance {
     host.loop().post(this::run);
   }
 
-  /// Returns a deleter that writes through the log.
+  /// Returns an `Expired` that deletes each expired item with an entry in the partition's log.
   ///
   /// @param isLeader whether this replica can write; nothing is deleted otherwise
   public static Expired throughLog(Expiry expiry, BooleanSupplier isLeader) {

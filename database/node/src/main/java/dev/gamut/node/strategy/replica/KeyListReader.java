@@ -34,7 +34,8 @@ public final class KeyListReader {
     this.answer = answer;
   }
 
-  /// Loops while the store responds immediately, and is called again by the last late response.
+  /// Reads the keys, a few at a time, and passes the page to the callback. If some reads have to
+  /// wait for the disk, this method returns, and the last of them to complete calls it again.
   public void read() {
     while (pending == 0) {
       for (Bytes key : keys.subList(start, end)) {

@@ -22,6 +22,8 @@ public final class LogReader {
     this.sink = sink;
   }
 
+  /// Passes the entries from index `from` through the last one to the sink, and then calls `done`.
+  ///
   /// @param onMissing called instead of `done` if entries are missing
   public void read(long from, Runnable done, Runnable onMissing) {
     if (from > last) {

@@ -31,16 +31,17 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The views that are open on one event loop for snapshots and backups. Later writes do not change
-/// a view, and neither does the deletion of its replica, so it outlives a move or migration. It
-/// ends when it is closed or idle for some minutes, or when its table is dropped.
+/// Holds the views that are open on one event loop for snapshots and backups. Later writes do not
+/// change a view, and neither does the deletion of its replica, so it outlives a move or migration.
+/// It ends when it is closed or idle for some minutes, or when its table is dropped.
 ///
 /// A view that the log has opened is a *standby* until it is used. Its snapshot may have been
 /// closed without this node's knowledge, so it delays neither other snapshots nor a drain.
 public final class OpenViews {
   private static final int COUNT_MAX = 100;
 
-  /// Beyond [#COUNT_MAX], the backups of each user may have this many views.
+  /// The number of views that each user's backups may have open on a partition even when it has
+  /// reached [#COUNT_MAX], so that other snapshots cannot block a backup.
   private static final int RESERVED_COUNT = 10;
 
   private static final Limit CLOSED_COUNT_MAX =
@@ -77,10 +78,11 @@ public final class OpenViews {
     long usedNanos;
     boolean isStandby;
 
-    /// See [Result.ViewDetails#state].
+    /// Identifies the viewed data: equal for two views of a partition only if their items are the
+    /// same. See [Result.ViewDetails#state].
     long state;
 
-    /// The user whose backup reads it; null for another snapshot.
+    /// The user whose backup reads this view; null if the view is not for a backup.
     @Nullable String backupUser;
 
     /// A view of the change feed at the same moment; null if changes are not tracked.
@@ -125,12 +127,14 @@ public final class OpenViews {
     open.computeIfAbsent(view.partition.id(), _ -> new TreeMap<>()).put(id, view);
   }
 
-  /// Returns whether a view that was logged this long ago is worth opening.
+  /// Returns whether to open the view that a log entry of this age requests. False if the view has
+  /// already been closed, would have expired as idle, or this event loop is stopping.
   boolean mayBeInUse(long id, long ageMillis) {
     return !isClosed && !closedEarly.remove(id) && ageMillis < IDLE_NANOS / 1_000_000;
   }
 
-  /// Adds a standby view. Beyond the limit, it replaces the oldest one of its partition.
+  /// Adds a standby view: one that a log entry has opened, and that no client has used yet. If its
+  /// partition already has the maximum number of standbys, the oldest is closed.
   void addStandby(long id, OpenView view) {
     Map<Long, OpenView> views = open.getOrDefault(view.partition.id(), Map.of());
     if (views.containsKey(id)) {
@@ -148,7 +152,8 @@ public final class OpenViews {
     add(id, view);
   }
 
-  /// Returns a view and renews its lease, or returns null if it is not open.
+  /// Returns a view, marks it as in use and restarts its idle timeout, or returns null if it is not
+  /// open.
   @Nullable OpenView use(PartitionId partition, long id) {
     OpenView view = open.getOrDefault(partition, Map.of()).get(id);
     if (view != null) {
@@ -261,8 +266,9 @@ public final class OpenViews {
         });
   }
 
-  /// Leaves an item that exceeds the size of a first page to the next page. An archiver requests
-  /// the first pages of many partitions at once.
+  /// On the first page of changed items, moves a last item that alone exceeds the requested size to
+  /// the next page. This keeps first pages small, because the backup archiver requests those of
+  /// many partitions at once.
   private static Store.Page withoutOversizedItem(Store.Page page, ReadViewChanges request) {
     List<Store.Entry> entries = page.entries();
     if (!request.from().isEmpty()
@@ -299,7 +305,7 @@ public final class OpenViews {
     closeIf(view -> nanos.getAsLong() - view.usedNanos > IDLE_NANOS);
   }
 
-  /// Closes the views of all other partitions.
+  /// Closes the views of every partition for which `isRetained` is false.
   public void retain(Predicate<PartitionId> isRetained) {
     closeIf(view -> !isRetained.test(view.partition.id()));
   }

@@ -9,7 +9,8 @@ import dev.gamut.wire.TransactionRequest;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Activates the [PendingDependencies] of the writes that take effect in an ordered log.
+/// Delays a batch of an ordered partition's writes until their causal dependencies are activated,
+/// so that whoever reads a write inherits its dependencies. See [PendingDependencies].
 record OrderedDependencyGate(PendingDependencies pending) implements Applier.Gate {
   @Override
   public boolean holds(List<Applier.Applied> batch, Runnable resume) {

@@ -79,7 +79,8 @@ public final class OrderedItems {
                             && (migration == null || !migration.isBeingFilled())));
   }
 
-  /// Unless the applier is idle, the state machine may be ahead of the applied position.
+  /// Reports the state machine's in-memory state at the applied position to the simulator. Does so
+  /// only while the applier is idle, because the state may otherwise be ahead of that position.
   private static void reportState(
       ReplicaHost host, PartitionDescriptor descriptor, StateMachine machine, Applier applier) {
     ReplicaObserver probe = host.probe();
@@ -113,7 +114,8 @@ public final class OrderedItems {
     return reader;
   }
 
-  /// See [MigrationSteps#canServe].
+  /// Returns whether the replica has the data for a read, which it may not while an online
+  /// migration is filling its table. See [MigrationSteps#canServe].
   public boolean isCompleteFor(Operation.Read read) {
     return migration == null || migration.canServe(read);
   }

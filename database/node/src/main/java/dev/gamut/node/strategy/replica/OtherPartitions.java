@@ -34,7 +34,8 @@ public interface OtherPartitions {
   ///
   /// @param steps the steps for each partition
   /// @param fault why the transaction is invalid; null if it is valid
-  /// @param fingerprints see [TransactionRequest#fingerprints]
+  /// @param fingerprints the checksums by which a retry of the transaction is recognized; see
+  ///   [TransactionRequest#fingerprints]
   /// @param inCutover the partitions that a cutover may have locked, in ascending order
   /// @param isOutdated whether a migration has replaced one of the tables
   record Located(

@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Completes a page of a local index with the documents that match only by entries that the index
-/// omits. See [IndexOverflow].
+/// Adds to a page of index query results the matching documents that the index scan cannot find,
+/// because they have more entries than the index stores for one document. See [IndexOverflow].
 final class OverflowReader {
   private static final Limit BATCH_COUNT = new Limit("replica.overflow-batch", 64, 1, 3);
   private static final int BATCH_BYTES = 256 << 10;
@@ -118,7 +118,8 @@ final class OverflowReader {
     }
   }
 
-  /// Adds a match that belongs to this page, and moves those that no longer fit to the next one.
+  /// Adds a match if its index position is within this page. If the page then exceeds its count or
+  /// size limit, its last matches are left to the next page.
   private void add(Result.Match match) {
     Bytes position = match.position();
     if (position.compareTo(query.start()) < 0 || (next != null && position.compareTo(next) >= 0)) {

@@ -3,8 +3,9 @@ package dev.gamut.node.strategy.replica;
 import dev.gamut.model.WriteName;
 import java.util.List;
 
-/// The causal dependencies of writes that no replica is known to have applied. A replica must
-/// activate them before it stores such a write. See `docs/internals/protocols/causality.md`.
+/// Tracks the causal dependencies of writes that no replica is known to have applied. Before a
+/// replica stores such a write, it must activate them, which makes readers inherit them. See
+/// `docs/internals/protocols/causality.md`.
 public interface PendingDependencies {
   PendingDependencies NONE =
       new PendingDependencies() {
@@ -19,10 +20,11 @@ public interface PendingDependencies {
         }
       };
 
-  /// Returns whether there are any, which is rare.
+  /// Returns whether any write has pending causal dependencies, which is rare.
   boolean exist();
 
-  /// Makes readers inherit the dependencies of some writes, or returns false if none are pending.
+  /// Makes readers inherit the causal dependencies of the `applied` writes. Returns false, without
+  /// calling `done`, if none of these writes has pending dependencies.
   ///
   /// @param done called in a later turn, once the change is durable and precedes all peer frames
   boolean activate(List<WriteName> applied, Runnable done);

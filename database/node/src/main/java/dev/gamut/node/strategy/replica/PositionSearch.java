@@ -18,7 +18,8 @@ final class PositionSearch {
   private final Frontier known;
   private final Consumer<@Nullable Long> found;
 
-  /// The best result so far.
+  /// The latest log index found so far after which the consumer can resume without missing a
+  /// change; null if none has been found.
   private @Nullable Long best;
 
   /// @param known the writes that the consumer has seen
@@ -30,13 +31,18 @@ final class PositionSearch {
     this.found = found;
   }
 
+  /// Finds the latest log index after which a consumer that has seen the writes `known` can resume
+  /// without missing a change. Passes it to `found`, or null if there is none.
+  ///
   /// @param from the index after which the feed is searched
   static void run(
       Store store, ChangeFeed feed, long from, Frontier known, Consumer<@Nullable Long> found) {
     new PositionSearch(store, feed, known, found).search(from + 1, feed.last());
   }
 
-  /// Runs a binary search, which is valid because the frontier only grows along the log.
+  /// Searches the changes at log indexes `first` to `last` for the last one before which the
+  /// replica had seen only writes that the consumer has seen. A binary search is valid, because the
+  /// set of seen writes only grows along the log.
   private void search(long first, long last) {
     if (first > last) {
       found.accept(best);
@@ -61,7 +67,8 @@ final class PositionSearch {
         });
   }
 
-  /// Returns what the replica had seen before a change; empty if the partition has a single log.
+  /// Returns the writes that the replica had seen before the change in a feed record; empty for an
+  /// ordered partition, whose records do not store them.
   static Frontier seen(Store.Entry entry) {
     try {
       Frontier seen = ChangeRecord.seen(entry.value());

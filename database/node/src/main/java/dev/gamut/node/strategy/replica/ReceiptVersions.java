@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
 final class ReceiptVersions {
   private ReceiptVersions() {}
 
-  /// Returns the version for a missing key, see [Intent#REVALIDATE].
+  /// Returns the version that a receipt reports for a missing key: that of its last write, or an
+  /// upper bound, so that a Redis command can detect that the key was created and deleted again.
+  /// Other requests get no version. See [Intent#REVALIDATE].
   ///
   /// @param expired the key's item, if it is still stored
   /// @param position the last applied log index

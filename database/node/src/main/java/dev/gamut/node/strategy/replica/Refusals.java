@@ -16,7 +16,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Rejections that several parts of a strategy share.
+/// Builds the error responses that several replica classes share, and checks whether a write may be
+/// logged.
 public final class Refusals {
   private static final Result.Refused APPLYING_INHERITED =
       Result.Refused.forNow(
@@ -27,7 +28,8 @@ public final class Refusals {
       Result.Refused.of(
           Result.Reason.TOO_LATE, "the request timed out before it could be executed");
 
-  /// The client finds the migration's target table when it refreshes its catalog.
+  /// The error for a request to a table that an online migration has replaced. The client finds the
+  /// target table when it refreshes its catalog.
   public static final Result.Refused REPLACED =
       Result.Refused.of(Result.Reason.STALE_EPOCH, "the table was replaced by an online migration");
 
@@ -76,7 +78,8 @@ public final class Refusals {
     return mayExceedLimit ? APPLYING_INHERITED : null;
   }
 
-  /// Returns whether a write has the application's own operation ID, but no age.
+  /// Returns whether a write has an operation ID that the application chose, and does not state how
+  /// long ago its first attempt was sent. It may then be a retry of any age.
   public static boolean isUndated(NodeCall call) {
     Envelope envelope = call.request().envelope();
     TableUse use =

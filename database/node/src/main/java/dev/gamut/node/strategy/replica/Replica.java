@@ -45,7 +45,8 @@ public interface Replica {
     return true;
   }
 
-  /// Returns whether this replica leads, and has no quorum without a node whose disk is full.
+  /// Returns whether this replica is the leader, and cannot acknowledge writes without a node whose
+  /// disk is full.
   default boolean needsFullDisk() {
     return false;
   }
@@ -66,7 +67,8 @@ public interface Replica {
   /// Performs periodic work, such as truncating the log and rebalancing leadership.
   void runMaintenance();
 
-  /// Returns the size of a leaderless replica's [DotLog]; 0 for other replicas.
+  /// Returns the size of a leaderless replica's [DotLog], its list of the writes that some peer may
+  /// have missed; 0 for other replicas.
   default long dotLogBytes() {
     return 0;
   }
@@ -102,7 +104,8 @@ public interface Replica {
     return false;
   }
 
-  /// See [dev.gamut.node.statemachine.MigrationSteps#hasDroppedItems].
+  /// Returns whether the replica has deleted its items because an online migration has replaced its
+  /// table. See [dev.gamut.node.statemachine.MigrationSteps#hasDroppedItems].
   default boolean hasDroppedItems() {
     return false;
   }
@@ -132,7 +135,8 @@ public interface Replica {
     return descriptor().isLeaderless();
   }
 
-  /// Responds to a request for lost writes, or for the write that followed one.
+  /// Responds to a request that lists the acknowledged writes that the partition has lost, or that
+  /// looks up the latest write to the key of a lost one.
   default void readLostWrites(NodeCall call, Store store) {
     if (call.request().operation() instanceof FindLatestWrite(_, Bytes key)) {
       new MigrationWatch(store, descriptor()).find(key, result -> call.answer(result, null));

@@ -28,8 +28,8 @@ public final class ReplicaDataRemoval {
 
   /// Deletes a replica's data.
   ///
-  /// @param retainsConflicts whether the next replica on this node inherits an undamaged conflict
-  ///   log
+  /// @param retainsConflicts whether to keep the record of writes that lost a conflict, if it is
+  ///   undamaged, for the partition's next replica on this node
   public static void remove(
       Store store,
       PartitionDescriptor partition,

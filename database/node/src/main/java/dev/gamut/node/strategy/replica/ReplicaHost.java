@@ -101,18 +101,20 @@ public interface ReplicaHost {
   /// Returns the reporter of bulk transfers to this replica.
   TransferProgress transfer();
 
-  /// Requests one of the node's slots for incoming snapshots.
+  /// Requests one of the slots that limit how many Raft snapshots the node receives concurrently.
   ///
-  /// @param granted called on this replica's loop, possibly immediately, and possibly after the
-  ///   request was withdrawn; if with false, then again with true when a slot is free
+  /// @param granted receives true when the slot is granted, and before that false if the request
+  ///   has to wait. Called on this replica's loop, possibly immediately, and possibly after the
+  ///   request was withdrawn
   default void requestSnapshotSlot(boolean isLarge, Consumer<Boolean> granted) {
     granted.accept(true);
   }
 
-  /// Takes a slot even if none is free.
+  /// Takes one of the node's slots for incoming Raft snapshots even if none is free, for a transfer
+  /// that resumes after its slot was released as idle.
   default void occupySnapshotSlot(boolean isLarge) {}
 
-  /// Releases the slot, or withdraws the request for one.
+  /// Releases this replica's slot for an incoming Raft snapshot, or withdraws its request for one.
   default void releaseSnapshotSlot() {}
 
   /// Returns whether the store's disk is full.
@@ -120,8 +122,8 @@ public interface ReplicaHost {
     return false;
   }
 
-  /// Returns how many applied entries the log may retain as a precaution. The limit keeps the total
-  /// for all replicas small compared with the journal's capacity.
+  /// Returns how many applied entries the log may retain in case a follower needs them. The limit
+  /// keeps the total for all replicas small compared with the journal's capacity.
   long entriesKeptMax();
 
   /// Returns the limits on the replica's retained state and page sizes.
@@ -129,17 +131,20 @@ public interface ReplicaHost {
     return ReplicaLimits.DEFAULT;
   }
 
-  /// Returns the maximum size of the replica's [DotLog].
+  /// Returns the maximum size of the replica's [DotLog], its list of the writes that some peer may
+  /// have missed.
   ///
   /// @param bytes its current size
   long dotLogBytesMax(long bytes);
 
-  /// Returns whether the journal accepts data that peers can resend. If not, its remaining space is
-  /// reserved for entries that free space. Also false while too many entries wait for the store.
+  /// Returns whether the journal has space for data that peers could resend if it were dropped. If
+  /// not, its remaining space is reserved for entries that free space. Also false while too many
+  /// entries wait for the store.
   boolean hasDiskSpace();
 
-  /// Returns whether a follower may append entries of this size. On a full disk, the end of the
-  /// journal's reserve is for the catalog, through which the node learns of dropped tables.
+  /// Returns whether a follower may append entries of this size to the journal. On a full disk, the
+  /// last of the journal's reserved space is only for the catalog, through which the node learns of
+  /// dropped tables and so can free space.
   default boolean mayAppend(long bytes) {
     return true;
   }
@@ -178,7 +183,8 @@ public interface ReplicaHost {
     return false;
   }
 
-  /// Returns whether a peer has confirmed that it knows of no later state of this node's disk.
+  /// Returns whether a peer has confirmed that it knows of no later state of this node's disk,
+  /// which would show that the disk was rolled back, for example to an old copy.
   default boolean hasConfirmedDisk(NodeId peer) {
     return false;
   }
@@ -195,8 +201,8 @@ public interface ReplicaHost {
   /// Writes a significant event to the node's log, formatted by [dev.gamut.base.LogLine].
   void event(String message);
 
-  /// Converts a timestamp, which is an upper bound on the time, to the clock reading at that
-  /// moment.
+  /// Converts a timestamp from `wallMillis`, which is an upper bound on the time, to what the wall
+  /// clock actually read at that moment, for reports to users.
   default long timeOfDay(long stampMillis) {
     return stampMillis;
   }
@@ -204,6 +210,7 @@ public interface ReplicaHost {
   /// Reports that all replicas of the group started empty, so that none has lost data.
   default void groupIsNew() {}
 
-  /// Serves the partition with another replica, in place of one that has closed itself.
+  /// Makes the node serve the partition with `successor`, after the current replica has closed
+  /// itself. A `local` replica uses this to switch to Raft.
   void replaceWith(Replica successor);
 }

@@ -73,9 +73,11 @@ public interface ReplicaObserver {
 
   /// The voters of a Raft configuration.
   ///
-  /// @param outgoing in a joint configuration, the voter that the last one replaces
+  /// @param outgoing while one voter replaces another (a joint configuration), the voter that the
+  ///   last of `nodes` replaces; otherwise null
   record Voters(List<NodeId> nodes, @Nullable NodeId outgoing) {
-    /// Returns whether the voters with some property are a majority, before and after a swap.
+    /// Returns whether the voters that satisfy `counts` are a majority. While one voter replaces
+    /// another, they must be a majority of both the old and the new voters.
     public boolean isQuorum(Predicate<NodeId> counts) {
       return isMajorityWithout(outgoing, counts)
           && (outgoing == null || isMajorityWithout(nodes.getLast(), counts));
@@ -100,7 +102,8 @@ public interface ReplicaObserver {
   /// A linearizable read starts. The replica does not reuse the ID.
   void readRequested(PartitionId partition, long id);
 
-  /// A read may be served from the state at this index, or a later one.
+  /// Raft has confirmed that the linearizable read `id` may be served from the state at this log
+  /// index, or a later one.
   void readConfirmed(PartitionId partition, long id, long index);
 
   /// A leaderless replica has durably logged a write that it coordinates. This is reported again
@@ -112,7 +115,8 @@ public interface ReplicaObserver {
 
   /// A single-leader replica records a write as lost.
   ///
-  /// @param wasExpected whether its status had reported a possible loss for that time
+  /// @param wasExpected whether the replica's status had reported that writes from that time might
+  ///   be lost
   void lost(PartitionId partition, Version version, boolean wasExpected);
 
   /// A leaderless replica has found that another replica is inconsistent with it.

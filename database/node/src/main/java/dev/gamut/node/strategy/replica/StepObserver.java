@@ -31,7 +31,8 @@ public interface StepObserver {
   /// The journal is about to discard the entries of a partition before `firstIndex`.
   void compacting(PartitionId partition, long firstIndex);
 
-  /// A replica with an ordered log has applied it up to `index`, and has this state in memory.
+  /// A replica of an ordered partition has applied its log up to `index`, and its state machine has
+  /// `state` in memory.
   void reached(PartitionId partition, long index, Map<String, Bytes> state);
 
   /// A single-leader replica is about to acknowledge the write in this log entry.
@@ -47,14 +48,16 @@ public interface StepObserver {
   /// A leaderless replica has applied more of its log.
   void progressed(PartitionId partition, LeaderlessProgress progress);
 
-  /// A leaderless replica is about to discard the tombstones of these writes, or a handoff node its
-  /// hints for them.
+  /// A leaderless replica is about to discard the tombstones of these writes, or a handoff node is
+  /// about to discard the copies of them that it stores for unreachable replicas.
   void discarding(PartitionDescriptor partition, Frontier writes);
 
-  /// A leaderless replica reports to the catalog that it has copied the data of the others.
+  /// A leaderless replica that is moving to this node reports to the catalog that it has copied the
+  /// data of the other replicas.
   void joining(PartitionDescriptor partition, Frontier seen);
 
-  /// A leaderless replica reports to the catalog that the others have all of its data.
+  /// A leaderless replica that is moving off this node reports to the catalog that the other
+  /// replicas have all of its data.
   void leaving(PartitionDescriptor partition, Frontier seen);
 
   /// A Paxos acceptor is about to send a promise.
@@ -74,7 +77,7 @@ public interface StepObserver {
   /// @param logMillis the time of the last entry that the replica has applied
   void omitting(PartitionId partition, Bytes key, Item expired, long logMillis);
 
-  /// The leader of the lock table confirms a renewal.
+  /// The leader of the lock table confirms the renewal of a lock's lease.
   ///
   /// @param ageNanos the time since the request arrived, by the clock of the leader
   void renewed(ClaimId claim, long ageNanos);

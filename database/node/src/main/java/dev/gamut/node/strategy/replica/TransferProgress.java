@@ -113,7 +113,8 @@ public final class TransferProgress {
     }
   }
 
-  /// Returns the names and values that all events of a running transfer have, and one more.
+  /// Returns the log fields, as alternating names and values, that every event of a running
+  /// transfer has, followed by `name` and `value`.
   private Object[] fields(String name, Object value) {
     Object estimate = estimatedBytes == 0 ? "unknown" : estimatedBytes;
     return new Object[] {

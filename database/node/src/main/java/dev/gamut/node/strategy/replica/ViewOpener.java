@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Opens views of one replica's items, and passes them to the [OpenViews] of its event loop.
 ///
-/// A snapshot's view is opened by a log entry, so that every replica has the same one. A backup can
-/// start again, so only the leader opens its view.
+/// A snapshot's view is opened by a log entry, so that every replica has the same one and the
+/// snapshot survives a failover. A backup can start again, so only the leader opens its view.
 public final class ViewOpener {
   private static final Result.Refused NOT_LOGGED =
       Result.Refused.of(
@@ -37,13 +37,15 @@ public final class ViewOpener {
   private final LongSupplier position;
   private final @Nullable ChangeFeed feed;
 
-  /// Random. Another replica, or this one after a restore of its disk, may have other items at the
-  /// same log position, so states are comparable only within one incarnation.
+  /// A random number that identifies this run of the replica, and is mixed into each view's
+  /// `state`. Another replica, or this one after a restore of its disk, may have other items at the
+  /// same log position, so their views must not compare as equal.
   private final long incarnation;
 
   private long lastId;
 
-  /// The applied entries that have only opened a view, and therefore left the state unchanged.
+  /// The number of applied log entries that only opened a view. They change no item, so they are
+  /// subtracted from the log position that identifies a view's data.
   private long viewEntries;
 
   private @Nullable Consumer<NodeCall> log;
@@ -61,7 +63,8 @@ public final class ViewOpener {
   public interface SnapshotBarrier {
     /// Executes a snapshot step, after the replica has applied all acknowledged writes.
     ///
-    /// @param view opens a view and responds, given [Result.ViewDetails#homes]
+    /// @param view opens a view and responds. It receives the coordinators of the transactions that
+    ///   were prepared here during the snapshot ([Result.ViewDetails#homes])
     void serve(
         NodeCall call, Operation.SnapshotOperation snapshot, Consumer<List<PartitionId>> view);
   }
@@ -92,7 +95,8 @@ public final class ViewOpener {
     barrier.serve(call, snapshot, coordinators -> open(call, snapshot, partition, coordinators));
   }
 
-  /// Opens a standby view if the last entry in the store requests one.
+  /// Opens a view on this replica if `entry`, the last one applied to the store, requests one. The
+  /// view is a standby until a client uses it.
   public void applied(LogEntry entry, PartitionDescriptor partition) {
     if (Command.opensView(entry)
         && Command.of(entry).operation() instanceof Operation.SnapshotOperation snapshot) {
@@ -143,7 +147,8 @@ public final class ViewOpener {
             logged));
   }
 
-  /// A full disk must not prevent a snapshot.
+  /// Returns whether to open a view on all replicas with a log entry, instead of only on this one.
+  /// False if a full disk could block that entry, because a full disk must not prevent a snapshot.
   private boolean canReplicate(PartitionDescriptor partition) {
     return partition.replicas().size() > 1
         && host.clusterVersion().isAtLeast(ClusterVersion.V0_6)
@@ -187,7 +192,8 @@ public final class ViewOpener {
       return;
     }
     view.reading.add(call);
-    // The tokens may be newer than the view. They only rise, so they still fence all its writes.
+    // The fencing tokens are read from the live store, so they may be newer than the view. They
+    // only rise, so they are still at least those of all writes in the view.
     new FenceRecords(host.store(), view.partition)
         .summarize(
             fences -> {

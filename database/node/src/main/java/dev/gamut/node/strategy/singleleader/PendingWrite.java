@@ -22,7 +22,7 @@ final class PendingWrite implements LoggedCall, DelegatingCall {
   long term;
   HybridTime time = HybridTime.ZERO;
 
-  /// The result, while the response is delayed.
+  /// The result of the applied write while its response waits for more replicas; otherwise null.
   private @Nullable Result result;
 
   private @Nullable Receipt receipt;

@@ -47,7 +47,9 @@ final class ReachableReplicas {
     return count;
   }
 
-  /// A table that continues with fewer replicas does not wait for one whose disk is full.
+  /// Returns whether a follower counts toward acknowledgments: it is a voter and has responded
+  /// recently. If the table may continue with fewer replicas, a follower whose disk is full does
+  /// not count, so that writes do not wait for it.
   private boolean isReached(FollowerStatus follower) {
     return follower.voter()
         && follower.lastContactNanos() >= host.monotonicNanos() - SILENCE_NANOS
@@ -58,7 +60,8 @@ final class ReachableReplicas {
     return host.backpressure().pressure().isReadOnly(follower.node());
   }
 
-  /// Returns whether this replica leads, and reaches enough replicas only with read-only ones.
+  /// Returns whether this replica is the leader, and reaches the required number of replicas only
+  /// by counting followers that are read-only because their disks are full.
   boolean needsFullDisk() {
     if (!host.backpressure().pressure().isAnyReadOnly() || view.leadingTerm() == 0) {
       return false;

@@ -67,7 +67,7 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
   /// Reads that wait until the writes acknowledged before them are applied.
   private final ArrayDeque<WaitingRead> reads = new ArrayDeque<>();
 
-  /// The last write that was acknowledged before it was committed.
+  /// The log index and term of the last write that was acknowledged before it was committed.
   private long acknowledgedIndex;
 
   private long acknowledgedTerm;
@@ -79,7 +79,8 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
 
   private ReachableReplicas reached;
 
-  /// Unanswered requests that lock keys. A write behind one of them may be rejected.
+  /// The number of unanswered transaction and migration requests that lock keys. A write that
+  /// follows one in the log may be rejected, so it is not acknowledged before it is committed.
   private int locking;
 
   /// The number of lost writes since the last log event.
@@ -117,8 +118,8 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
     machine.onLost(this::lost);
   }
 
-  /// The new acknowledgment rule also applies to writes that are already waiting. Whether a
-  /// failover can lose writes does not change while a table is in use.
+  /// Applies changed table settings. A new acknowledgment rule also applies to writes that are
+  /// already waiting. Whether a failover can lose writes does not change while a table is in use.
   @Override
   public void alter(TableSpec changed) {
     log.alter(changed);
@@ -129,8 +130,8 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
     }
   }
 
-  /// Returns a table's acknowledgment rule. "Half of the replicas" follows their actual number,
-  /// even while that number is changing.
+  /// Returns a table's acknowledgment rule, adjusted to the table's replica count. A rule that
+  /// requires half of the replicas thus follows that count, even while it is changing.
   public static Acknowledgement acknowledgement(TableSpec table) {
     return table.acknowledgement().resized(table.replicaCount());
   }
@@ -143,8 +144,8 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
     }
   }
 
-  /// Returns the required number of replicas, capped at those that exist while more are being
-  /// added.
+  /// Returns how many replicas must have a write before it is acknowledged. While replicas are
+  /// being added, this is capped at the number that already exist.
   private int copies() {
     int replicas = descriptor().replicas().size();
     return Math.min(replicas, acknowledgement.copies(replicas));
@@ -169,8 +170,8 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
           write(countLocking(call));
       case Operation.OfTransaction transaction
           when view.leadingTerm() != 0 && transaction.kind() == OperationKind.TRANSACT ->
-          // Only this kind waits for more replicas. Ending a transaction must not, as it blocks
-          // others.
+          // Only requests that prepare or commit a transaction wait for more replicas. Those that
+          // end one must not, because its locks block other requests.
           write(call);
       case Operation.Get _ when isEventual(call) -> log.handle(call);
       case Operation.Read _ when mustDeferReads() -> defer(call, () -> log.handle(call));
@@ -178,7 +179,9 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
     }
   }
 
-  /// Waits like a read, because a restore would undo an acknowledged delete that is not reported.
+  /// Responds to a request about lost writes, once all acknowledged writes are applied, as for a
+  /// read. Otherwise the response could omit an acknowledged delete, and restoring a lost write
+  /// would undo that delete.
   @Override
   public void readLostWrites(NodeCall call, Store store) {
     if (mustDeferReads()) {
@@ -197,8 +200,9 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
     view.announceRead();
   }
 
-  /// Stepping down does not end the risk. An entry of a later term does: once it is applied, each
-  /// earlier write is either committed or discarded.
+  /// Returns whether this replica has acknowledged writes that a failover could still lose. That
+  /// remains so after it steps down, until it applies them or an entry of a later term: each
+  /// earlier write is then either committed or discarded.
   @Override
   public boolean hasWritesAtRisk() {
     return machine.isInTerm(acknowledgedTerm) && machine.writtenIndex() < acknowledgedIndex;
@@ -397,7 +401,9 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
     reportLosses();
   }
 
-  /// Requests would otherwise occupy the node's budget for as long as a replica is down.
+  /// Reports an unknown outcome for committed writes whose deadline passed while they waited for
+  /// more replicas. They would otherwise count against the node's admission limits for as long as a
+  /// replica is down.
   private void expireHeldBack() {
     while (!heldBack.isEmpty() && host.monotonicNanos() >= heldBack.getFirst().deadlineNanos()) {
       heldBack

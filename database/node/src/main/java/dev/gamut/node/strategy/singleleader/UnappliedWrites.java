@@ -17,13 +17,15 @@ final class UnappliedWrites {
   private final SingleLeaderStateMachine machine;
   private final ArrayDeque<Unapplied> writes = new ArrayDeque<>();
 
-  /// By client ID. Never iterated.
+  /// The unapplied writes of each client, by client ID. Never iterated, so its order does not
+  /// matter.
   private final Map<Long, ClientWrites> clients = new HashMap<>();
 
   private long term;
   private long grantedMillis;
 
-  /// Omits the payload, because the last writes stay in the queue until further ones arrive.
+  /// A write that is in the log but not yet applied. It omits the payload to save memory, because
+  /// applied writes are removed from the queue only when further writes arrive.
   private record Unapplied(long index, OperationId id) {}
 
   private static final class ClientWrites {

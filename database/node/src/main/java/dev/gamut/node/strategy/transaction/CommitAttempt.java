@@ -19,8 +19,9 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// One attempt to commit a transaction, which releases its prepares only if it cannot commit: it
-/// has proposed no decision, or the log has applied the decision without effect.
+/// Tracks one attempt at a two-phase commit, so that its coordinator can release the participants'
+/// locks when the attempt certainly cannot commit: it has proposed no decision, or the log has
+/// applied the decision without effect.
 ///
 /// A commit that a leader proposes without a majority stays in doubt, and keeps the participants
 /// locked, until the majority returns. The leader therefore confirms its leadership while they
@@ -57,7 +58,8 @@ final class CommitAttempt {
     isConfirmed = number == 0;
   }
 
-  /// Returns the request for a participant. The first call also starts the confirmation.
+  /// Returns the prepare request to send to a participant. The first call also asks a majority to
+  /// confirm the coordinator's leadership, which the commit waits for.
   TransactionRequest.Prepare prepare(
       PartitionId participant, List<Step> steps, List<Integer> fingerprints) {
     if (participants.isEmpty() && !isConfirmed) {
@@ -74,13 +76,16 @@ final class CommitAttempt {
     return TransactionRequest.AwaitTurn.of(id.request(), steps);
   }
 
-  /// Returns whether a restart would leave no locks, except in dropped or replaced partitions.
+  /// Returns whether this attempt can be abandoned for a retry without leaving locks behind: either
+  /// all nodes support `Release` requests, or only dropped or replaced partitions (`isRemoved`) may
+  /// have locked keys for it.
   boolean canRestart(Predicate<PartitionId> isRemoved) {
     return number != 0 || holders.stream().allMatch(isRemoved);
   }
 
-  /// Releases the participants of an attempt that cannot commit, and waits for them for a limited
-  /// time: after a cutover, the retry has another ID and would conflict with these locks.
+  /// Releases the participants' locks for an attempt that cannot commit, and runs `done` once they
+  /// have confirmed that, or after a timeout. The wait is needed because, after a cutover, the
+  /// client's retry has another transaction ID and would conflict with these locks.
   ///
   /// @param done may run more than once
   void restart(Runnable done) {
@@ -116,7 +121,8 @@ final class CommitAttempt {
     return proposal != null && (isConfirmed || participants.isEmpty());
   }
 
-  /// Releases the participants, unless the commit may have been proposed.
+  /// Asks the participants to release this attempt's locks, unless its commit may have been
+  /// proposed.
   void release() {
     if (!isReleased && !mayCommit()) {
       isReleased = true;
@@ -124,7 +130,9 @@ final class CommitAttempt {
     }
   }
 
-  /// Call this after each response to a prepare, which an earlier release may have overtaken.
+  /// Asks a participant to release its locks if this attempt has been released. Call this after
+  /// each response to a prepare: an earlier release request may have arrived before the prepare,
+  /// and so left its locks in place.
   void releaseIfEnded(PartitionId participant) {
     if (isReleased && number != 0) {
       send(participant, RETRY_COUNT_MAX);

@@ -9,8 +9,8 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 
-/// The keys of transactions that recently conflicted with others. A transaction that uses one of
-/// them queues for its locks ([LockQueue]), which costs a round trip for each partition.
+/// Remembers the keys of transactions that recently conflicted with others. A transaction that uses
+/// one of them queues for its locks ([LockQueue]), which costs a round trip for each partition.
 ///
 /// Keys are tracked by hash. A false positive only makes a transaction queue needlessly.
 final class ContendedKeys {
@@ -20,10 +20,12 @@ final class ContendedKeys {
 
   private static final Limit SLOT_BITS = new Limit("transaction.contention-bits", 10, 1, 4);
 
-  /// Empty until the first conflict, because most partitions never have one.
+  /// For each hash slot, the time until which its keys count as contended. Empty until the first
+  /// conflict, because most partitions never have one.
   private long[] untilNanos = {};
 
-  /// Records a conflict of the transaction with these steps.
+  /// Marks all keys of a transaction that had a conflict as contended. `parts` has its steps for
+  /// each partition.
   void add(Collection<List<Step>> parts, long nowNanos) {
     if (untilNanos.length == 0) {
       untilNanos = new long[1 << SLOT_BITS.getInt()];

@@ -38,7 +38,8 @@ import java.util.function.Function;
 ///
 /// A hold belongs to one term: another leader does not know it, and rejects the next step.
 final class DecisionHold implements ViewOpener.SnapshotBarrier {
-  /// A hold expires in case its client has failed. Within these limits, its duration is
+  /// The minimum duration of a hold, during which a snapshot delays commit decisions. A hold
+  /// expires in case its client has failed. Between the minimum and the maximum, its duration is
   /// proportional to the timeout of its request, which the client derives from measured round
   /// trips.
   private static final long HOLD_NANOS_MIN = 2_000_000_000;
@@ -57,12 +58,13 @@ final class DecisionHold implements ViewOpener.SnapshotBarrier {
   private final Transactions state;
   private final Function<CommitRecord, Collection<PartitionId>> unfinished;
 
-  /// By snapshot ID.
+  /// The snapshots that currently delay commit decisions, by snapshot ID.
   private final Map<Long, Hold> holds = new TreeMap<>();
 
   final WritePause writes = new WritePause();
 
-  /// While a decision is waiting, no hold may start after this time, so that overlapping holds end.
+  /// While a commit decision is delayed, no further snapshot may start to delay decisions after
+  /// this time. Overlapping snapshots could otherwise delay it indefinitely.
   private long joinUntilNanos;
 
   private List<Decision> heldBack = new ArrayList<>();
@@ -70,8 +72,11 @@ final class DecisionHold implements ViewOpener.SnapshotBarrier {
   /// The partitions of each decision that is proposed and not yet applied.
   private final List<Set<PartitionId>> proposed = new ArrayList<>();
 
+  /// One snapshot's request to delay commit decisions until its views are open.
+  ///
   /// @param scope the viewed partitions; empty for all
-  /// @param homes of the transactions that were prepared here at any time during the hold
+  /// @param homes the coordinators of the transactions that were prepared here at any time during
+  ///   the hold
   /// @param waiting hold requests that have no response yet
   /// @param pauseMark see [WritePause#start]; [Long#MAX_VALUE] if writes continue
   private record Hold(
@@ -85,9 +90,10 @@ final class DecisionHold implements ViewOpener.SnapshotBarrier {
     }
   }
 
-  /// Ends a hold. The request for the view extends it, because a retried hold request has little
-  /// time left, and the client may have waited for other homes. Only a client that is more distant
-  /// than the nodes extends it beyond their [PauseLimit].
+  /// The timer that ends a snapshot's hold on commit decisions if its client does not. The request
+  /// that opens the view extends it once, because a retried hold request has little time left, and
+  /// the client may have waited for other coordinators. Only a client that is more distant than the
+  /// nodes extends it beyond their [PauseLimit].
   private final class Expiry {
     private final long snapshotId;
     private final long startNanos = host.monotonicNanos();
@@ -126,8 +132,9 @@ final class DecisionHold implements ViewOpener.SnapshotBarrier {
     state.locks().onPrepared(this::recordHomes);
   }
 
-  /// Called when a snapshot step reaches the leader, before leadership is confirmed. A hold starts
-  /// here, so that all decisions that it does not delay precede the state that the step sees.
+  /// Starts or extends a snapshot's hold on commit decisions when one of its requests reaches the
+  /// leader. The hold starts before leadership is confirmed, so that every decision that it does
+  /// not delay is part of the state that the request sees.
   void arrived(NodeCall call, Operation.SnapshotOperation snapshot) {
     long now = host.monotonicNanos();
     long timeoutNanos = call.deadlineNanos() - call.arrivedNanos();
@@ -145,7 +152,7 @@ final class DecisionHold implements ViewOpener.SnapshotBarrier {
     if (now < joinUntilNanos) {
       Expiry expiry = new Expiry(snapshot.cut(), now + holdNanos);
       Set<PartitionId> scope = new TreeSet<>(snapshot.scope());
-      // The view of a single partition shows one moment in any case.
+      // A snapshot of a single partition is consistent anyway, so it need not pause writes.
       boolean pauses = scope.size() > 1 && scope.contains(call.request().envelope().partition());
       long mark = pauses ? writes.start(snapshot.cut()) : Long.MAX_VALUE;
       holds.put(snapshot.cut(), new Hold(scope, expiry, new TreeSet<>(), new ArrayList<>(), mark));
@@ -161,7 +168,9 @@ final class DecisionHold implements ViewOpener.SnapshotBarrier {
     }
   }
 
-  /// A batch of an `async` or `local` table writes only its home, so no view can have a part of it.
+  /// Returns whether a prepared transaction may write outside its coordinator's partition, so that
+  /// a snapshot could contain only part of it. A batch of an `async` or `local` table writes only
+  /// that partition.
   private boolean mayWriteOutsideHome(Prepared prepared) {
     return prepared.steps().stream().anyMatch(EvaluatedStep::isWritten)
         || host.catalog().tables().values().stream()
@@ -191,7 +200,8 @@ final class DecisionHold implements ViewOpener.SnapshotBarrier {
       }
       case OPEN, OPEN_FOR_BACKUP -> {
         if (writes.hasAdmittedSince(hold.pauseMark())) {
-          // An earlier attempt of this request has ended the pause.
+          // An earlier attempt of this request has let the paused writes resume, so a view that is
+          // opened now could be inconsistent with the snapshot's other views.
           call.answer(ENDED, null);
         } else {
           view.accept(List.copyOf(hold.homes()));
@@ -205,7 +215,8 @@ final class DecisionHold implements ViewOpener.SnapshotBarrier {
     }
   }
 
-  /// Proposes a decision, immediately or after the holds that affect it.
+  /// Runs `propose` to log a transaction's commit decision: immediately, or once no snapshot of any
+  /// of the transaction's partitions is delaying decisions.
   ///
   /// @param partitions the partitions in which the transaction has keys
   void decide(Set<PartitionId> partitions, Runnable propose) {
@@ -228,7 +239,8 @@ final class DecisionHold implements ViewOpener.SnapshotBarrier {
     answerSettledHolds();
   }
 
-  /// Responds to the holds whose viewed partitions have finished everything that is decided.
+  /// Responds to each snapshot's waiting hold requests once the partitions that it reads have
+  /// finished all transactions that this coordinator has decided. Its views can then be opened.
   void answerSettledHolds() {
     if (holds.isEmpty()) {
       return;
@@ -265,7 +277,8 @@ final class DecisionHold implements ViewOpener.SnapshotBarrier {
     decisions.forEach(each -> decide(each.partitions(), each.propose()));
   }
 
-  /// Releases all holds, because the term has changed or the replica is closing.
+  /// Ends the holds of all snapshots, so that the delayed decisions and writes proceed. Called when
+  /// the term has changed or the replica is closing.
   void end() {
     List.copyOf(holds.keySet()).forEach(this::release);
   }

@@ -48,7 +48,8 @@ final class LeaderLog {
     this.log = log;
   }
 
-  /// Returns how long the leader of another partition may take to log a step.
+  /// Returns the timeout for a request that asks another partition's leader to log a step of a
+  /// transaction.
   long timeoutNanos() {
     return host.withRoundTrips(TIMEOUT_NANOS, 4);
   }
@@ -82,7 +83,8 @@ final class LeaderLog {
             }));
   }
 
-  /// Submits such an entry on behalf of the leader itself.
+  /// Submits an entry that ends a transaction, unless an identical one is in flight. Used when the
+  /// leader itself, and not a received request, is the source of the entry.
   void submitEnding(OperationId operation, TransactionRequest request, Consumer<Result> done) {
     Envelope envelope =
         Envelope.own(

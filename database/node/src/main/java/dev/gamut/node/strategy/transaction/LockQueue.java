@@ -43,10 +43,11 @@ import org.jspecify.annotations.Nullable;
 /// The queue is not replicated, and a new leader starts with an empty one. It only reduces
 /// conflicts; correctness depends on [TransactionLocks] alone.
 public final class LockQueue {
-  /// The transaction's turn was granted without waiting.
+  /// The response to a transaction whose keys were reserved for it without waiting.
   static final Result GRANTED = new Result.Missing();
 
-  /// The transaction's turn was granted after it waited for others.
+  /// The response to a transaction whose keys were reserved for it after it waited for others,
+  /// which shows the coordinator that the keys are contended.
   static final Result GRANTED_AFTER_WAIT = new Result.Written(new Outcome.Applied(Version.NONE));
 
   static final Result COLLISION = new Result.Written(Outcome.Aborted.COLLISION);
@@ -107,7 +108,8 @@ public final class LockQueue {
     }
   }
 
-  /// Lets a transaction keep its turn for longer, because its other partitions are distant.
+  /// Sets the extra time for which keys stay reserved for a transaction, to allow for round trips
+  /// to its other partitions.
   void extendTurns(long nanos) {
     extensionNanos = nanos;
   }
@@ -186,7 +188,8 @@ public final class LockQueue {
     return found;
   }
 
-  /// Returns the holders other than `own`, whose keys an earlier leader may already have locked.
+  /// Returns the transactions other than `own` whose locks block these keys. `own` is excluded
+  /// because it may already have locked them under an earlier leader.
   private Set<TransactionId> holders(TransactionId own, List<KeyUse> keys) {
     Set<TransactionId> found = holders(keys);
     found.remove(own);
@@ -224,8 +227,9 @@ public final class LockQueue {
     return !holders(id, keys).isEmpty();
   }
 
-  /// Responds when it is the transaction's turn. A transaction that has read a key that another is
-  /// about to write gets a collision immediately, because it has to read again in any case.
+  /// Queues a transaction, and responds once its keys are reserved for it (its turn). A transaction
+  /// that has read a key that another is about to write gets a collision immediately, because it
+  /// has to read again in any case.
   void await(TransactionId id, List<KeyUse> keys, long untilNanos, Consumer<Result> answer) {
     Turn known = turns.get(id);
     if (isReplaced) {
@@ -248,7 +252,7 @@ public final class LockQueue {
 
   private boolean hasStaleReads(TransactionId id, List<KeyUse> keys) {
     if (locks != null && locks.isAllLocked()) {
-      // A cutover changes no item.
+      // A cutover has locked the whole partition. It changes no item, so no read is stale.
       return false;
     }
     List<KeyUse> read =
@@ -296,7 +300,8 @@ public final class LockQueue {
     proceed();
   }
 
-  /// Ends the reservation of a released attempt. A turn that still waits may be that of a retry.
+  /// Frees the keys that are reserved for a transaction whose coordinator has abandoned its commit
+  /// attempt. A request that is still queued stays, because it may belong to a retry.
   void release(TransactionId id) {
     Turn turn = turns.get(id);
     if (turn != null && turn.isHeld) {
@@ -391,7 +396,8 @@ public final class LockQueue {
     proceed();
   }
 
-  /// Rejects all waiting requests, and later requests for a turn: a replaced table stays locked.
+  /// Rejects all waiting requests, and all later requests to queue for keys, after a migration has
+  /// replaced the table. Such a table stays locked, so they would wait in vain.
   public void tableReplaced() {
     isReplaced = true;
     endAll(Refusals.REPLACED);

@@ -18,6 +18,8 @@ public final class LockWaits {
   private final @Nullable TransactionLocks locks;
   private List<Waiting> waiting = new ArrayList<>();
 
+  /// A read that waits for transactions to release their locks, and then runs `then`.
+  ///
   /// @param blockers the lock holders when the read arrived; later ones do not block it
   /// @param untilNanos when to reject the read, so that the client learns of it before its deadline
   private record Waiting(

@@ -39,7 +39,7 @@ final class OrphanedLocks {
     this.log = log;
   }
 
-  /// Resets the timeouts for a new term.
+  /// Forgets how long each transaction has been prepared, because the leader's term has changed.
   void clear() {
     seenNanos.clear();
   }
@@ -82,8 +82,9 @@ final class OrphanedLocks {
         });
   }
 
-  /// Returns whether the coordinator's table was dropped, or the operation ID belongs to another
-  /// transaction.
+  /// Returns whether the coordinator's error proves that the prepared transaction can never commit,
+  /// so that this participant may roll it back: the coordinator's table was dropped, or the
+  /// operation ID belongs to another transaction.
   private static boolean isFinal(Result.Refused refused) {
     return refused.equals(OtherPartitions.DROPPED)
         || refused.reason() == Result.Reason.OPERATION_ID_REUSED;

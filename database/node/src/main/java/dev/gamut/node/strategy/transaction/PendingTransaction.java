@@ -56,7 +56,8 @@ final class PendingTransaction {
   /// The timeout of one attempt to prepare a participant.
   private static final long PREPARE_NANOS = 700_000_000;
 
-  /// The time for all attempts, which covers a leader election in a participant.
+  /// The total time for all attempts to prepare the participants. It is long enough for a
+  /// participant to elect a new leader.
   private static final long FAILOVER_NANOS = 3_000_000_000L;
 
   /// The part of the caller's timeout that is reserved for logging and reporting the decision.
@@ -129,7 +130,8 @@ final class PendingTransaction {
     }
     isOutdated = located.isOutdated();
     if (isOutdated && coordinator.markOutdated(id)) {
-      // The client fetches the catalog from this node, and starts again with the same id.
+      // A migration has replaced one of the tables. The client fetches the catalog from this node,
+      // and starts again with the same ID.
       end(Result.Refused.ALTERED, null);
       return;
     }
@@ -139,7 +141,8 @@ final class PendingTransaction {
         .state
         .retries()
         .isReused(operation(), new Operation.OfTransaction(abortFor(Outcome.Aborted.REUSED)))) {
-      // Participants would store an outcome under the id. The log confirms the refusal.
+      // The operation ID belongs to another transaction. Do not prepare, because participants would
+      // store an outcome under that ID. Logging an abort confirms the reuse.
       abort(Outcome.Aborted.REUSED);
       return;
     }
@@ -159,7 +162,8 @@ final class PendingTransaction {
   }
 
   private void recordConflict() {
-    // The retry of a distant client arrives later.
+    // Mark the keys as contended for some extra round trips, because the retry of a distant client
+    // arrives later.
     coordinator.contended.add(
         parts.values(), coordinator.host.withRoundTrips(coordinator.host.monotonicNanos(), 4));
   }
@@ -237,7 +241,8 @@ final class PendingTransaction {
         .anyMatch(each -> coordinator.state.retries().hasFingerprint(operation(), each));
   }
 
-  /// Rejects this attempt without storing an abort, so that a retry with its ID can commit.
+  /// Releases this attempt's locks and responds with an error that makes the client send the
+  /// transaction again. No abort is stored, so that a retry with the same operation ID can commit.
   private void restart(Result.Refused abortCause) {
     isAwaitingTurns = false;
     decision = null;
@@ -249,7 +254,9 @@ final class PendingTransaction {
     return parts.getOrDefault(partition, List.of()).getFirst().table();
   }
 
-  /// Stores no abort because of a cutover, so that a retry can commit if the cutover fails.
+  /// Ends a transaction that could not reserve its keys, normally by aborting it. If a cutover is
+  /// blocking it, no abort is stored and the client retries, so that it can commit if the cutover
+  /// fails.
   private void stopWaiting(Outcome.Aborted abortCause) {
     if ((isBlockedByCutover || coordinator.state.locks().isAllLocked()) && !hasOutcome()) {
       restart(IN_CUTOVER);
@@ -261,7 +268,8 @@ final class PendingTransaction {
   // Prepare phase.
 
   private void prepareAll() {
-    // Keys in the other partitions stay locked while waiting, so a lasting outage gets one attempt.
+    // Keys in the other partitions stay locked while a participant is retried, so allow time for
+    // only one attempt if a participant was also unavailable for its previous transaction.
     boolean isOutage = !Collections.disjoint(coordinator.unavailable, parts.keySet());
     long budgetNanos = isOutage ? PREPARE_NANOS : FAILOVER_NANOS;
     untilNanos =
@@ -336,7 +344,9 @@ final class PendingTransaction {
     }
   }
 
-  /// Prevents deadlocks: a large Redis command that holds locks waits only for later partitions.
+  /// Returns whether this transaction must abort, instead of waiting, when a Redis command has
+  /// locked a participant. To prevent deadlocks, a large Redis command that holds locks waits only
+  /// for partitions with a higher ID than its coordinator's.
   private boolean yieldsTo(PartitionId participant) {
     return participant.compareTo(coordinator.partition()) < 0
         && RedisItems.advancesCommit(parts.getOrDefault(coordinator.partition(), List.of()));
@@ -353,7 +363,10 @@ final class PendingTransaction {
         partition, parts.getOrDefault(partition, List.of()), lastErrors.get(partition));
   }
 
-  /// @param abortCause the participant aborts the transaction; null if it does not
+  /// Records a participant's response to the prepare request. After the last response, commits,
+  /// aborts or restarts the transaction.
+  ///
+  /// @param abortCause why the participant aborts the transaction; null if it does not
   private void answered(PartitionId partition, Outcome.@Nullable Aborted abortCause) {
     if (!awaited.remove(partition)) {
       return;
@@ -450,7 +463,7 @@ final class PendingTransaction {
     boolean isOpen =
         result instanceof Result.Written(Outcome.Unknown(Outcome.Cause cause)) && !cause.isFinal();
     if (isOpen) {
-      // The participants will query the coordinator.
+      // The outcome is unknown, so do not notify the participants. They will query the coordinator.
       return;
     }
     TreeSet<PartitionId> participants = new TreeSet<>(parts.keySet());
@@ -460,7 +473,8 @@ final class PendingTransaction {
         id, participants, isCommitted(result) && coordinator.state.mayAwaitCommit(id));
   }
 
-  /// Replaces a result that is not final for the operation ID with one that causes a retry.
+  /// Returns the result to send to the clients. If a retry with the same operation ID could have
+  /// another outcome, for example because of a migration, returns an error that causes that retry.
   private Result forCallers(Result result) {
     if (isReused(result)
         && isDecidedInOtherFormat(first.request(), id, coordinator.state.retries())) {

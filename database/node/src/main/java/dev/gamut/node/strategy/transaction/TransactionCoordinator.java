@@ -61,7 +61,9 @@ public final class TransactionCoordinator {
       new Limit("transaction.maintenance-interval", ofMillis(100), ofMillis(10), ofMillis(300));
   private static final int OUTDATED_COUNT_MAX = 10_000;
 
-  /// A client can wait for the former leader for one attempt timeout, by default a second.
+  /// How long a new leader allows clients to resend their commits before it aborts transactions
+  /// that it does not know. A client can wait for the former leader for one attempt timeout, by
+  /// default a second.
   private static final long RESEND_NANOS = 1_200_000_000;
 
   private static final Result.Refused UNFINISHED =
@@ -92,7 +94,8 @@ public final class TransactionCoordinator {
   final DecisionHold hold;
   final ContendedKeys contended = new ContendedKeys();
 
-  /// The participants that were not prepared in time for their latest transaction.
+  /// The participants that were not prepared in time for their latest transaction. Transactions
+  /// that involve them get a shorter prepare timeout.
   final Set<PartitionId> unavailable = new TreeSet<>();
 
   /// The undecided transactions that this leader coordinates.
@@ -185,19 +188,21 @@ public final class TransactionCoordinator {
     }
   }
 
-  /// Registers a snapshot step on arrival. [#serve] executes it once all acknowledged writes are
-  /// applied.
+  /// Notes a snapshot's request on arrival, so that commit decisions are delayed from this moment
+  /// if it asks for that. [#serve] executes the request once all acknowledged writes are applied.
   public void arrived(NodeCall call, Operation.SnapshotOperation snapshot) {
     followLeadership();
     hold.arrived(call, snapshot);
   }
 
-  /// Passes a write to the log, after any [WritePause].
+  /// Passes a write to the log, once no snapshot that is opening its views delays it
+  /// ([WritePause]).
   public void write(NodeCall call) {
     hold.writes.admit(() -> log.submit(call));
   }
 
-  /// Executes a snapshot step. See [ViewOpener.SnapshotBarrier].
+  /// Executes a snapshot's request to delay commit decisions, open a view or resume decisions. See
+  /// [ViewOpener.SnapshotBarrier].
   public void serve(
       NodeCall call, Operation.SnapshotOperation snapshot, Consumer<List<PartitionId>> view) {
     followLeadership();
@@ -304,8 +309,9 @@ public final class TransactionCoordinator {
     others.locate(request, next::located);
   }
 
-  /// A leader of release 0.5.0 may have logged the transaction in command format 1, which has
-  /// another checksum. A retry adopts the id of that attempt.
+  /// Returns the ID of a transaction, from its operation ID and checksum. A leader of release 0.5.0
+  /// may have logged the transaction in command format 1, which has another checksum. A retry then
+  /// adopts the ID of that attempt.
   private TransactionId identify(OperationId operation, TransactionRequest.Commit request) {
     TransactionRequest.Commit asked = request.asAsked();
     if (asked.equals(request)) {
@@ -329,8 +335,10 @@ public final class TransactionCoordinator {
     return descriptor.id();
   }
 
-  /// Returns true only for the first attempt that addresses a replaced table. Clients up to 0.5.0,
-  /// and those that have lost a response, resend the same steps until they receive an outcome.
+  /// Records that a transaction addresses a table that a migration has replaced. Returns true only
+  /// for its first attempt, which is rejected so that the client refreshes its catalog. Later
+  /// attempts proceed, because clients up to 0.5.0, and those that have lost a response, resend the
+  /// same steps until they receive an outcome.
   boolean markOutdated(TransactionId id) {
     if (outdated.size() > OUTDATED_COUNT_MAX) {
       outdated.removeFirst();
@@ -384,7 +392,8 @@ public final class TransactionCoordinator {
     schedule();
   }
 
-  /// Called when entries were applied, or leadership may have changed.
+  /// Schedules a check of any unfinished transactions, and responds to the snapshots that no longer
+  /// have to wait for one. Called when entries were applied, or leadership may have changed.
   public void applied() {
     if (!state.prepared().isEmpty() || !state.decided().isEmpty() || !queue.isEmpty()) {
       schedule();
@@ -433,7 +442,8 @@ public final class TransactionCoordinator {
     applied();
   }
 
-  /// A new leader presumes no abort until clients have had time to resend their commits.
+  /// Returns whether this leader is so new that clients may still resend commits that the former
+  /// leader received. Until then, it does not abort a transaction that a participant asks about.
   private boolean awaitsRetries() {
     return term != 0
         && host.monotonicNanos() < host.withRoundTrips(termStartNanos + RESEND_NANOS, 4);
@@ -459,10 +469,10 @@ public final class TransactionCoordinator {
     List.copyOf(deciding.values()).forEach(each -> each.abandon(error));
   }
 
-  /// Performs periodic work.
   public void runMaintenance() {
     followLeadership();
-    // A retried commit can add an entry just before its commit record is deleted.
+    // A retried commit can add its transaction to these collections just before its commit record
+    // is deleted. Remove such leftovers.
     finishing.keySet().removeIf(id -> !state.mayAwaitCommit(id));
     finished.removeIf(id -> !state.mayAwaitCommit(id));
     queue.extendTurns(host.withRoundTrips(0, 4));

@@ -61,8 +61,10 @@ final class TransactionResults {
     return isRemoved ? Result.Refused.ALTERED : null;
   }
 
-  /// Whether the stored outcome belongs to this transaction, under its checksum in the other
-  /// command format. A new leader can receive a retry before it has applied the earlier decision.
+  /// Returns whether the outcome that is stored under the operation ID belongs to this same
+  /// transaction, logged in the other command format (that of release 0.5.0 or the current one),
+  /// which has another checksum. A new leader can receive a retry before it has applied the earlier
+  /// decision.
   static boolean isDecidedInOtherFormat(Request request, TransactionId id, RetryMatcher retries) {
     return request.operation() instanceof Operation.OfTransaction(TransactionRequest.Commit commit)
         && IntStream.of(commit.checksum(), commit.asAsked().checksum())

@@ -4,7 +4,8 @@ import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Delays the writes to a partition from a snapshot's hold until its view is open.
+/// Delays the writes to a partition from a snapshot's first request (its hold) until the
+/// partition's view is open, so that views that are opened at different times are consistent.
 ///
 /// Every hold precedes every view, so each write in any view arrived before the last hold. All
 /// writes that precede it were acknowledged by then, and are in their views too.
@@ -12,13 +13,15 @@ import java.util.TreeMap;
 /// A write waits only for the pauses that started before it arrived, so overlapping snapshots
 /// cannot starve it. Admission control bounds the waiting writes.
 final class WritePause {
-  /// For each snapshot that pauses writes, the number of the first write that it delays.
+  /// For each snapshot that pauses writes, by snapshot ID, how many writes had arrived when its
+  /// pause started. Later writes are delayed.
   private final Map<Long, Long> pauses = new TreeMap<>();
 
   private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
   private long arrived;
 
-  /// Starts a pause, and returns its mark for [#hasAdmittedSince].
+  /// Starts to delay writes for a snapshot. Returns the number of writes that have arrived so far,
+  /// to pass to [#hasAdmittedSince].
   long start(long snapshotId) {
     pauses.put(snapshotId, arrived);
     return arrived;
@@ -34,7 +37,8 @@ final class WritePause {
     }
   }
 
-  /// Returns whether a write has run that arrived after a pause started.
+  /// Returns whether any write that arrived after a pause started has since been run. `mark` is the
+  /// value that `start` returned for that pause.
   boolean hasAdmittedSince(long mark) {
     return admitted() > mark;
   }
