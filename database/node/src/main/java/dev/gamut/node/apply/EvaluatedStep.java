@@ -31,6 +31,8 @@ public record EvaluatedStep(
   private static final int HAS_VALUE = 2;
   private static final int EXPIRES = 4;
 
+  /// Returns the effect of a transaction step, given its key's item before and after the step.
+  ///
   /// @param current the key's item at the time of the log entry, or null
   /// @param next the key's new item, or null
   static EvaluatedStep of(Step step, @Nullable Item current, @Nullable Item next) {

@@ -33,7 +33,7 @@ public final class TransactionEvaluation {
   /// @param replacedBytes the limit on the total size of the overwritten values
   /// @param tooMuchReplaced the error message if that limit is exceeded
   public record Bounds(long writtenBytes, long replacedBytes, String tooMuchReplaced) {
-    /// Uses the error message of `writtenBytes` for both limits.
+    /// Creates limits that both report the error message for too many written bytes.
     public Bounds(long writtenBytes, long replacedBytes) {
       this(writtenBytes, replacedBytes, tooMuchWritten(writtenBytes));
     }

@@ -70,7 +70,8 @@ public final class Access {
           "this cluster requires authentication: connect with a user's token (`gamut user"
               + " create` issues one)");
 
-  /// Retryable, because a node that was unreachable may learn of a new user a moment later.
+  /// The error for an unknown user token. Retryable, because a node that was unreachable may learn
+  /// of a new user a moment later.
   private static final Result.Refused INVALID_TOKEN =
       Result.Refused.forNow(Result.Reason.FORBIDDEN, User.INVALID_TOKEN);
 
@@ -151,7 +152,10 @@ public final class Access {
     return status.withKeysOf(each -> mayRead(caller, principal, each, named.get(each)));
   }
 
-  /// @param table used if the partition is unknown, because a slow request outlives a migration
+  /// Returns whether a caller may see the keys of a partition in a node's status.
+  ///
+  /// @param table the table recorded with a slow request, used if a migration has since removed the
+  ///   partition
   private boolean mayRead(
       Caller caller, String principal, PartitionId partition, @Nullable SlowTable table) {
     Envelope envelope =
@@ -214,7 +218,7 @@ public final class Access {
   /// caller that addresses a table by its previous name is told to refresh its catalog instead: it
   /// may well have the privilege on the table that has the name now.
   public Result.Refused response(Request request, Result.Refused rejection) {
-    // Epoch 0 is that of a table which the caller's own catalog already shows as unreadable.
+    // A caller sends epoch 0 for a table that its own catalog already shows as unreadable.
     boolean isOutdated =
         rejection.reason() == Result.Reason.FORBIDDEN
             && !rejection.equals(INVALID_TOKEN)
@@ -361,15 +365,17 @@ public final class Access {
     };
   }
 
-  /// The backup role may record when it has made a backup, and give the cluster its instance id.
+  /// Returns whether a user with the backup role is setting a flag that the role may set: the
+  /// record of the last backup, or the cluster's instance id if it has none yet.
   private boolean recordsBackup(User user, Flag flag) {
     return user.mayBackUp()
         && (flag.name().equals(LastBackup.FLAG)
             || (!hasInstance && flag.name().startsWith(LastBackup.INSTANCE_PREFIX)));
   }
 
-  /// A hold with a scope reveals nothing of the partition that it is sent to, and delays only
-  /// transactions that involve the scope.
+  /// Checks the read privilege for a step of a snapshot. A step that only holds back transactions
+  /// on a list of partitions (its scope) needs the privilege on those. It reveals nothing of the
+  /// partition that it is sent to, and delays only transactions that involve the scope.
   private Result.@Nullable Refused checkSnapshotStep(
       User user, PartitionId partition, Operation.SnapshotOperation step) {
     if (!step.isScoped() || step.step().opensView()) {
@@ -389,7 +395,8 @@ public final class Access {
     return refused == null ? checkPrivilege(user, Right.ADMINISTER, to) : refused;
   }
 
-  /// A restore needs the right to administer the names under which its tables are published.
+  /// Checks the privilege for a step of a restore, which is generally to administer the names under
+  /// which the restored tables are published.
   private Result.@Nullable Refused checkRestore(User user, RestoreStep step) {
     return switch (step) {
       case RestoreStep.Stage stage -> checkPrivilege(user, Right.ADMINISTER, stage.wanted().name());
@@ -415,7 +422,8 @@ public final class Access {
     return refused;
   }
 
-  /// Users may load restored tables, which [RestoreCheck] limits to those that are still staged.
+  /// Checks the privilege for a migration request from a user. Users may load restored tables,
+  /// which [RestoreCheck] limits to those that are not yet published.
   private Result.@Nullable Refused checkRestoreLoad(
       User user, PartitionId partition, MigrationRequest step) {
     TableId table = tableOf(partition);
@@ -434,14 +442,16 @@ public final class Access {
     };
   }
 
-  /// Returns the privilege needed to create a table. The locks table and a consumer's table are
-  /// created on first use, so the write privilege suffices for them.
+  /// Returns the privilege needed to create a table. The locks table and the table of a change feed
+  /// consumer are created on first use, so the write privilege suffices for them.
   private static Right rightToCreate(TableSpec spec) {
     boolean isCreatedOnFirstUse =
         spec.name().equals(LocksTable.NAME) || FollowedTables.isOfConsumers(spec);
     return isCreatedOnFirstUse ? Right.WRITE : Right.ADMINISTER;
   }
 
+  /// Checks the privileges for every step of a transaction.
+  ///
   /// @param home the partition of the transaction coordinator
   private Result.@Nullable Refused checkSteps(User user, PartitionId home, List<Step> steps) {
     Result.Refused refused = checkPrivilege(user, Right.READ, home);
@@ -462,7 +472,8 @@ public final class Access {
     return table == null ? rejectUnknown(partition) : checkPrivilege(user, right, table);
   }
 
-  /// Returns the table to which a partition was migrated, or else its own.
+  /// Returns the table that has replaced a partition's table in a migration, or else the
+  /// partition's own table. Returns null if the partition is unknown.
   public @Nullable TableId tableOrSuccessor(PartitionId partition) {
     TableId successor = migrated.successors().get(partition);
     return successor == null ? tableOf(partition) : successor;

@@ -15,8 +15,9 @@ import dev.gamut.wire.Result;
 import dev.gamut.wire.TableUse;
 import org.jspecify.annotations.Nullable;
 
-/// Applies the degradations that a table has configured for overload. The receipt of a degraded
-/// read reports the weaker consistency level as a second choice.
+/// Applies the degradations that a table has configured for overload: rejecting scans, or serving
+/// reads at the eventual level. The receipt of a degraded read reports the weaker consistency level
+/// as a second choice.
 public final class DegradedCall {
   private DegradedCall() {}
 
@@ -30,7 +31,8 @@ public final class DegradedCall {
         : null;
   }
 
-  /// Snapshots, archiving, migrations and index builds continue while scans are off.
+  /// Returns whether a request is an application's scan or query, which overload may turn off. The
+  /// scans of snapshots, archiving, migrations and index builds continue.
   private static boolean isApplicationScan(Request request) {
     if (!(request.operation() instanceof Operation.Scan scan)) {
       return request.operation() instanceof Operation.Query;
@@ -40,7 +42,9 @@ public final class DegradedCall {
     return !RedisItems.isInternal(scan) && (use == null || !isMaintenance(use));
   }
 
-  /// Clients survey a table before they migrate it. Redis uses the same intent to list keys.
+  /// Returns whether a scan is maintenance: it comes from a node, or is a client's internal scan,
+  /// such as the survey of a table before a migration. Redis also marks its key listings as
+  /// internal, but those serve the application.
   private static boolean isMaintenance(TableUse use) {
     return use.api() == ClientApi.NODE
         || (use.intent() == Intent.INTERNAL && use.api() != ClientApi.REDIS);

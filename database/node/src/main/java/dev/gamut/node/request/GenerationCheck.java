@@ -9,8 +9,9 @@ import dev.gamut.wire.Result;
 import dev.gamut.wire.TransactionRequest;
 import org.jspecify.annotations.Nullable;
 
-/// Enforces the [TableHistory.Fence] of each table that a client's request addresses. Clients take
-/// the TTL, default level and quorums from a cached catalog, which must have the last alteration.
+/// Rejects a client's request if it was planned before the last alteration of one of its tables, or
+/// that table is locked for a drop or rename ([TableHistory.Fence]). Clients take the TTL, default
+/// level and quorums from a cached catalog, which must therefore include the last alteration.
 public final class GenerationCheck {
   private static final Result.Refused LOCKED =
       Result.Refused.forNow(
@@ -20,7 +21,8 @@ public final class GenerationCheck {
 
   private GenerationCheck() {}
 
-  /// Returns why a request for a partition of the given table is rejected, or null.
+  /// Returns why a request is rejected because a table that it addresses was altered or is locked,
+  /// or null.
   public static Result.@Nullable Refused check(
       Request request, TableId table, TableHistory history) {
     if (history.fences().isEmpty()) {

@@ -27,11 +27,12 @@ final class KeySampler {
   static final int SECONDS = 10;
   static final int SAMPLES_PER_SECOND = 16;
 
-  /// Beyond this limit, a new partition replaces the least busy one.
+  /// The maximum number of sampled partitions. Beyond it, a new one replaces the least busy one.
   private static final Limit PARTITIONS_MAX = new Limit("request.sampled-partitions", 64, 1, 3);
 
-  /// A partition keeps only [#LONG_KEYS_MAX] distinct keys above this size, which bounds the memory
-  /// of a loop at about 4 MB. A hot one is likely to be among them.
+  /// The size above which a key is long. A partition's samples keep only [#LONG_KEYS_MAX] distinct
+  /// long keys, which bounds the memory of a loop at about 4 MB. A hot key is likely to be among
+  /// them.
   private static final Limit KEY_SIZE_MAX = new Limit("request.sampled-key-bytes", 256, 1, 12);
 
   private static final int LONG_KEYS_MAX = 2;
@@ -49,7 +50,8 @@ final class KeySampler {
   private static final class Second {
     private final long number;
 
-    /// The 90th percentile of the keys written in the preceding seconds; empty if there are none.
+    /// The 90th percentile of the keys written in the preceding seconds; empty if there are none. A
+    /// write above it counts as an append.
     private final Bytes highest;
 
     private final List<Sample> samples = new ArrayList<>(SAMPLES_PER_SECOND);
@@ -91,7 +93,8 @@ final class KeySampler {
       return written.isEmpty() ? Bytes.EMPTY : written.get(written.size() * 9 / 10);
     }
 
-    /// Returns the key to store for a sample. It does not refer to the request's frame.
+    /// Returns a copy of a key to store in a sample, so that the request's frame can be freed.
+    /// Returns no bytes for a long key if the partition already has too many.
     private Bytes retain(Bytes encodedKey) {
       if (!KEY_SIZE_MAX.isExceededBy(encodedKey.length())) {
         return encodedKey.copy();

@@ -11,7 +11,8 @@ import java.util.TreeMap;
 
 /// The recently sampled keys of one partition, from one event loop or from all loops of a node.
 final class KeySamples {
-  /// The minimum number of sampled writes from which the share of appends is reported.
+  /// The minimum number of sampled writes needed to report the share of appends, which are writes
+  /// to a key above nearly all recently written keys.
   private static final int WRITES_MIN = 20;
 
   private final Map<Bytes, Requests> byKey = new TreeMap<>();
@@ -44,6 +45,8 @@ final class KeySamples {
     this.seconds = seconds;
   }
 
+  /// Adds a sampled request to the totals of its key and of the partition.
+  ///
   /// @param requests the number of requests that the sample represents
   void add(Sample sample, double requests) {
     double writes = sample.isWrite() ? requests : 0;
@@ -55,6 +58,8 @@ final class KeySamples {
     all.add(requests - writes, writes);
   }
 
+  /// Adds to the counts from which the share of writes in ascending key order is estimated.
+  ///
   /// @param count the number of sampled writes that were compared with the keys of earlier seconds
   /// @param appends how many of them had a key above nearly all of those keys
   void addWrites(int count, int appends) {

@@ -10,9 +10,11 @@ import org.jspecify.annotations.Nullable;
 
 /// The recent request load of one event loop, or of all loops of a node.
 public final class LoadSummary {
-  /// The approximate number of keys that a node reports. Some clients poll its status every second.
+  /// The approximate maximum number of sampled keys in a node's status. It is small because some
+  /// clients poll the status every second.
   private static final int KEYS_MAX = 1_024;
 
+  /// The number of sampled keys that each partition may report however many partitions there are.
   /// See [dev.gamut.wire.KeyLoad#GROUPED_PERCENT_MAX].
   private static final int KEYS_MIN = 16;
 

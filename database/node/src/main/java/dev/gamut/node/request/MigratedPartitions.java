@@ -9,14 +9,16 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The partitions that migrations have replaced since this node started. The catalog forgets them,
-/// but their open views remain readable with the privileges on the successor. Immutable.
+/// Maps the partitions that migrations have replaced since this node started to their successor
+/// tables. The catalog forgets these partitions, but their open snapshot views remain readable with
+/// the privileges on the successor. Immutable.
 ///
 /// @param successors the table that now has the items of each partition
 public record MigratedPartitions(Map<PartitionId, TableId> successors) {
   public static final MigratedPartitions NONE = new MigratedPartitions(Map.of());
 
-  /// Returns the state after a change of the catalog.
+  /// Returns this mapping, updated for the migrations and drops between two versions of the
+  /// catalog.
   public MigratedPartitions follow(Catalog before, Catalog after) {
     Map<TableId, TableId> current = new HashMap<>();
     for (Table table : after.tables().values()) {

@@ -1,8 +1,8 @@
 package dev.gamut.node.request;
 
-/// The state of a node's request chain. Degraded modes are states of the same chain, so that a mode
-/// change cannot lose a stage. (etcd once rebuilt its chain for a full disk without the
-/// authorization stage.)
+/// The operating mode of a node, which determines the requests that its `RequestChain` serves.
+/// Degraded modes are states of the same chain, so that a mode change cannot lose one of its
+/// checks. (etcd once rebuilt its chain for a full disk without the authorization stage.)
 public enum Mode {
   /// All requests are served.
   NORMAL("serving"),

@@ -2,13 +2,15 @@ package dev.gamut.node.request;
 
 import org.jspecify.annotations.Nullable;
 
-/// A latency histogram for a few seconds, whose percentiles are accurate to one eighth. It is finer
-/// than [dev.gamut.base.DurationHistogram], all of whose buckets appear in every scrape.
+/// A histogram of the request latencies of a few seconds, whose percentiles are accurate to one
+/// eighth. It can be finer than [dev.gamut.base.DurationHistogram], because its buckets are not
+/// exported as metrics.
 ///
 /// Each power of two is divided into four buckets, so the highest three bits of a duration select
 /// its bucket.
 final class RecentLatencies {
-  /// Durations are clamped to the range from 8 µs to 34 s.
+  /// The range of durations, as powers of two of nanoseconds. Durations are clamped to it, which is
+  /// from 8 µs to 34 s.
   private static final int POWER_MIN = 13;
 
   private static final int POWER_MAX = 34;

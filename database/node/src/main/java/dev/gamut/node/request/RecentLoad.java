@@ -26,7 +26,7 @@ public final class RecentLoad {
   /// The period after which the current latency histogram replaces the previous one.
   private static final int TIMES_SECONDS = 5;
 
-  /// The current second of the monotonic clock.
+  /// The second of the monotonic clock that the current counters cover.
   private long second;
 
   private int[] answered = new int[0];
@@ -112,7 +112,8 @@ public final class RecentLoad {
   }
 
   private void count(PartitionId partition) {
-    // The table is known, so the catalog assigned this id and the arrays remain small.
+    // The request's table is known, so the catalog assigned this partition id. The arrays that it
+    // indexes therefore remain small.
     int number = (int) partition.value();
     if (number >= answered.length) {
       answered = Arrays.copyOf(answered, number + number / 2 + 1);
@@ -199,7 +200,7 @@ public final class RecentLoad {
     }
   }
 
-  /// Returns the current metrics.
+  /// Returns the recent load of this loop's partitions, tables and sampled keys.
   public LoadSummary summary(long nowNanos) {
     rotate(nowNanos);
     LoadSummary summary = new LoadSummary();

@@ -35,7 +35,8 @@ public final class RequestChain {
   /// The memory that a request in flight uses in addition to its key and value, in bytes.
   private static final long REQUEST_OVERHEAD = 512;
 
-  /// The least that a held request is charged, which limits their number.
+  /// The minimum bytes charged for a request that waits until the node is less busy, which limits
+  /// the number of such requests.
   private static final long HELD_SIZE_MIN = 2 << 10;
 
   private static final long RETRY_AFTER_MILLIS = 50;
@@ -62,11 +63,11 @@ public final class RequestChain {
   private long heldBytes;
   private int briefCount;
 
-  /// The bytes in flight per table, for the requests admitted once an eighth of the budget was
-  /// used.
+  /// The bytes in flight per table. It counts only the requests that were admitted while at least
+  /// an eighth of the budget was in use.
   private final SharedCapacity<TableId> tables;
 
-  /// The table that was charged for the last admitted request; null if none was.
+  /// The table whose share of the budget the last admitted request counts against; null if none.
   private @Nullable TableId charged;
 
   private long refusedCount;
@@ -85,7 +86,7 @@ public final class RequestChain {
 
   /// @param budgetBytes the limit for requests in flight; each priority may use a fraction of it
   /// @param admission rejects requests while the node is overloaded
-  /// @param access applies until the first catalog is applied
+  /// @param access the access rules that apply until the first catalog is applied
   public RequestChain(long budgetBytes, Admission admission, Access access) {
     this.budgetBytes = budgetBytes;
     this.access = access;
@@ -101,8 +102,8 @@ public final class RequestChain {
     mode = next;
   }
 
-  /// Sets whether the catalog may be older than before the restart. If so, a request that it does
-  /// not authorize receives a retryable error.
+  /// Sets whether the node's catalog may be older than before its restart. If so, a request that
+  /// fails authorization receives a retryable error, because the catalog may lack the privilege.
   public void setCatalogRecovering(boolean isRecovering) {
     isCatalogRecovering = isRecovering;
   }
@@ -182,7 +183,8 @@ public final class RequestChain {
     return null;
   }
 
-  /// Returns whether requests are in flight, other than those that may wait for an event.
+  /// Returns whether requests are in flight, other than those that may wait indefinitely for a
+  /// change, a lock or a new catalog.
   public boolean hasBriefRequests() {
     return briefCount > 0;
   }
@@ -194,9 +196,10 @@ public final class RequestChain {
         || operation instanceof Operation.NewestCatalog);
   }
 
-  /// Records that a rejected request waits instead, until [#resumed].
+  /// Records that a request which was not admitted waits for another attempt instead of being
+  /// rejected. Its memory is counted until [#resumed].
   ///
-  /// @param bytes its [#queuedBytes]
+  /// @param bytes the request's [#queuedBytes]
   public void held(long bytes) {
     refusedCount--;
     heldBytes += Math.max(HELD_SIZE_MIN, bytes);
@@ -216,12 +219,12 @@ public final class RequestChain {
     return admission.tableOf(request.envelope().partition());
   }
 
-  /// Returns the table that was charged for the last admitted request, or null if none was.
+  /// Returns the table whose share of the budget the last admitted request counts against, or null.
   public @Nullable TableId charged() {
     return charged;
   }
 
-  /// Returns the charge of a completed request to the budget.
+  /// Frees the bytes that a completed request has counted against the budget.
   ///
   /// @param chargedTo the result of [#charged] right after the request was admitted
   public void release(Request request, @Nullable TableId chargedTo) {
@@ -249,7 +252,8 @@ public final class RequestChain {
         : access.response(request, refused);
   }
 
-  /// Runs before validation, so that rejecting requests under overload remains cheap.
+  /// Rejects a request if the node is overloaded. This stage precedes validation, so that such
+  /// rejections remain cheap.
   private Result.@Nullable Refused checkLoad(Request request, Stage.Arrival arrival) {
     return admission.check(request.envelope());
   }
@@ -338,7 +342,8 @@ public final class RequestChain {
         : checkKey(write.encodedKey().length());
   }
 
-  /// An encoded key is longer than its key. The exact size is checked where the key is decoded.
+  /// Rejects an encoded key that is too long for any valid key. Encoding lengthens a key, so the
+  /// exact size is checked where the key is decoded.
   private static Result.@Nullable Refused checkKey(int length) {
     return length <= 2 * Limits.KEY_SIZE_MAX + Key.PLACE_OVERHEAD
         ? null
@@ -393,7 +398,9 @@ public final class RequestChain {
     };
   }
 
-  /// A status contains keys, so a node with outdated users does not show it to any of them.
+  /// Returns whether a request asks for the node's status with all privileges, rather than as a
+  /// user. A lost node serves only those, because a status contains keys and the node's list of
+  /// users is outdated.
   private static boolean isStatusForOperator(Request request, Caller caller) {
     return request.operation() instanceof Operation.GetStatus
         && !(caller instanceof Caller.User)
@@ -402,7 +409,8 @@ public final class RequestChain {
 
   private Result.@Nullable Refused admit(Request request, Stage.Arrival arrival) {
     Priority priority = request.envelope().priority();
-    // Control traffic passes even when interactive work has filled its share.
+    // Each priority may fill a fraction of the budget, so control traffic passes even when
+    // interactive work has filled its share.
     long share =
         switch (priority) {
           case CONTROL -> budgetBytes;
@@ -420,8 +428,9 @@ public final class RequestChain {
     return chargeTable(request, arrival.sizeBytes());
   }
 
-  /// Prevents a table whose requests hang from using the whole budget. While most of the budget is
-  /// free, no table is charged, which avoids the cost of accounting.
+  /// Counts a request against its table's share of the budget, or returns a rejection if that share
+  /// is full, so that a table whose requests hang cannot use the whole budget. While most of the
+  /// budget is free, no table is charged, which avoids the cost of accounting.
   private Result.@Nullable Refused chargeTable(Request request, long sizeBytes) {
     charged = null;
     Priority priority = request.envelope().priority();

@@ -72,7 +72,8 @@ public final class RequestCounters {
     return recent;
   }
 
-  /// Returns how callers use each table. It is empty in a [#copy].
+  /// Returns the record of how callers use each table, which shows what a migration could break. It
+  /// is empty in a [#copy].
   public TableUses uses() {
     return uses;
   }

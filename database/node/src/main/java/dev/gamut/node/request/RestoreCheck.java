@@ -33,13 +33,14 @@ public final class RestoreCheck {
   static final Result.Refused RENAMED =
       Result.Refused.of(Result.Reason.STALE_EPOCH, "the table was renamed or replaced");
 
-  /// Retryable, because the catalog may have published the table before this node learns of it.
+  /// The error for an application's write to a table that a restore is still loading. Retryable,
+  /// because the catalog may have published the table before this node learns of it.
   private static final Result.Refused STAGED =
       Result.Refused.forNow(Result.Reason.STALE_EPOCH, "the table is being restored");
 
   private RestoreCheck() {}
 
-  /// Returns why a request for a partition is rejected, or null.
+  /// Returns why a request is rejected because of a restore or rename of its tables, or null.
   public static Result.@Nullable Refused check(
       Request request,
       PartitionDescriptor partition,
@@ -54,7 +55,8 @@ public final class RestoreCheck {
     return checkNames(request, table, tables);
   }
 
-  /// Rejects a client's request that replicas of release 0.5.0 could not read from the log.
+  /// Rejects a client's migration request that replicas of release 0.5.0 could not read from the
+  /// log, unless the whole cluster is upgraded. Returns null if the request may proceed.
   public static Result.@Nullable Refused checkVersion(
       MigrationRequest request, ClusterVersion version) {
     boolean needsUpgrade =
@@ -69,7 +71,7 @@ public final class RestoreCheck {
 
   /// Returns whether a request was routed by a name that one of its tables no longer has.
   ///
-  /// @param table that of the request's partition; null if it is unknown
+  /// @param table the table of the request's partition; null if it is unknown
   static boolean usesPreviousName(
       Request request, @Nullable TableId table, Function<TableId, @Nullable TableSpec> tables) {
     return RENAMED.equals(checkNames(request, table == null ? null : tables.apply(table), tables));
@@ -103,8 +105,9 @@ public final class RestoreCheck {
     return isOutdated && !Defect.SERVE_BY_PREVIOUS_NAME.isPlanted() ? RENAMED : null;
   }
 
-  /// Returns whether a request is one that a restore sends to a staged table. It comes from a user,
-  /// unlike the same request in a migration, so replicas must not receive it unchecked.
+  /// Returns whether a request is one with which a restore loads a table before publishing it. It
+  /// comes from a user, unlike the same request in a migration, so replicas must not receive it
+  /// unchecked.
   static boolean isLoad(MigrationRequest request) {
     return request instanceof MigrationRequest.ForTarget
         && !(request instanceof MigrationRequest.Announce);
@@ -143,7 +146,8 @@ public final class RestoreCheck {
     }
   }
 
-  /// Applies only the limits of the storage formats, not those for new writes.
+  /// Validates an item that a restore loads. Only the limits of the storage formats apply, not
+  /// those for new writes.
   private static void checkItem(
       MigrationRequest.Adopted adopted, PartitionDescriptor partition, TableSpec table)
       throws MalformedException {
@@ -182,7 +186,8 @@ public final class RestoreCheck {
     }
   }
 
-  /// A restore adopts fencing tokens, and no outcomes of earlier writes.
+  /// Validates the state that a restore loads, which may contain fencing tokens but no outcomes of
+  /// earlier writes.
   private static void checkFences(Bytes state) throws MalformedException {
     ByteReader page = new ByteReader(state);
     ByteReader fences = new ByteReader(page.bytes());

@@ -24,10 +24,11 @@ import org.jspecify.annotations.Nullable;
 /// Records the request latencies of each table, and the slowest requests of the last ten minutes.
 /// Confined to one event loop.
 public final class TableLatencies {
-  /// Further tables share [#OTHERS], because each histogram appears in every scrape.
+  /// The number of tables with a latency histogram of their own. Further tables share [#OTHERS],
+  /// because each histogram enlarges every response of the metrics endpoint.
   private static final Limit TABLES_MAX = new Limit("request.timed-tables", 50, 0, 2);
 
-  /// Stands for all tables beyond the limit. No table has this id.
+  /// The id under which the tables without their own histogram are recorded. No table has this id.
   public static final TableId OTHERS = new TableId(Integer.MAX_VALUE);
 
   /// Slow requests retained per table, so that one table cannot hide the others.
@@ -63,8 +64,9 @@ public final class TableLatencies {
 
   private final List<Slow> slowest = new ArrayList<>(SLOW_MAX);
 
-  /// The duration of the request that each table last lost to a limit. A faster request would be
-  /// dropped too, which matters under overload, when every request is slow.
+  /// For each table, the latency of the request that was last evicted from the slowest requests. A
+  /// faster one would be evicted too and is skipped, which saves work under overload, when every
+  /// request is slow.
   private final Map<TableId, Long> evictedNanos = new TreeMap<>();
 
   private Map<TableId, TableSpec> specs = Map.of();
@@ -80,6 +82,8 @@ public final class TableLatencies {
       long nanos,
       long endedNanos) {}
 
+  /// Records the latency of a completed request in its table's histogram.
+  ///
   /// @param table null if the table is unknown, or the request is for the catalog
   void answered(@Nullable TableId table, Request request, long nanos) {
     if (table == null || !isTimed(request.operation())) {
@@ -145,14 +149,16 @@ public final class TableLatencies {
     }
   }
 
-  /// A request that waited for a cutover is answered when its table already has an internal name.
+  /// Returns the name by which users know a table, which is its successor's after a migration. A
+  /// request that waited for a cutover completes when its own table already has an internal name.
   private String visibleName(TableSpec table) {
     TableId successor = TableState.of(table).successor();
     TableSpec current = successor == null ? null : specs.get(successor);
     return current == null ? table.name() : visibleName(current);
   }
 
-  /// Drops the fastest request of the table with the most, if a limit is exceeded.
+  /// Drops the fastest slow request of the table that has the most, if there are too many for that
+  /// table or in total.
   private void evict() {
     Map<TableId, Integer> counts = new TreeMap<>();
     Slow surplus = slowest.getFirst();
@@ -176,7 +182,8 @@ public final class TableLatencies {
     }
   }
 
-  /// Follows the catalog. Dropped tables lose their histograms but keep their slow requests.
+  /// Sets the tables of the current catalog. Dropped tables lose their histograms but keep their
+  /// slow requests.
   public void setTables(Map<TableId, TableSpec> tables) {
     specs = tables;
     times.keySet().removeIf(table -> !table.equals(OTHERS) && !tables.containsKey(table));

@@ -14,14 +14,17 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Records when each table last served each [TableUse]. Confined to one event loop.
+/// Records when each table last served each kind of request ([TableUse]), to show which of them a
+/// migration could break. Confined to one event loop.
 public final class TableUses {
-  /// Uses that are kept for a table. Clients choose the codes, so their number needs a bound.
+  /// The maximum number of distinct uses recorded for a table. Clients choose the codes that
+  /// identify uses, so their number needs a bound.
   static final int USES_MAX = 256;
 
   private final Map<TableId, LastUses> tables = new HashMap<>();
 
-  /// The uses of one table. There are usually a handful, so a linear search is the cheapest.
+  /// When one table last served each kind of request. There are usually a handful of kinds, so a
+  /// linear search is the cheapest.
   private static final class LastUses {
     private long[] codes = new long[0];
     private long[] nanos = new long[0];
@@ -45,7 +48,8 @@ public final class TableUses {
     }
   }
 
-  /// Records a request unless it was rejected: a migration cannot break what fails already.
+  /// Records how a completed request used its tables. A rejected request is ignored, because a
+  /// migration cannot break what fails already.
   public void answered(@Nullable TableId table, Request request, Result result, long atNanos) {
     long code = table == null || result instanceof Result.Refused ? 0 : TableUse.codeOf(request);
     if (table == null || code == 0) {

@@ -87,9 +87,10 @@ public final class WriteCheck {
         : Result.Refused.of(Result.Reason.BAD_REQUEST, fault);
   }
 
-  /// Checks a batch at the partition that decides it. A table without transactions decides only
-  /// writes of that partition, because a drop does not wait for its unfinished transactions. Any
-  /// other can also decide the first write for a local table.
+  /// Returns why a batch of writes is invalid at the partition that coordinates it, or null. A
+  /// table without transactions may coordinate only writes to that partition, because dropping the
+  /// table does not wait for its unfinished transactions. Any other table may also coordinate a
+  /// batch whose first step writes to a `local` table.
   public static Result.@Nullable Refused checkBatch(
       TransactionRequest.Batch batch,
       PartitionDescriptor home,
@@ -120,7 +121,8 @@ public final class WriteCheck {
     return fault;
   }
 
-  /// An unknown table is reported when its partition is located.
+  /// Returns whether the table `home` may coordinate a write to another table, which must be
+  /// `local`. An unknown table passes here, and is reported when its partition is located.
   private static boolean mayDecideFor(@Nullable TableSpec written, TableSpec home) {
     return TransactionTables.fault(home) == null
         && (written == null || written.strategy() == StrategyKind.LOCAL);
@@ -150,7 +152,8 @@ public final class WriteCheck {
         : "'" + table.name() + "' is an index and cannot be written directly";
   }
 
-  /// Only the holder of a global index's lock may write the index table.
+  /// Returns whether a write carries a fencing token of a global index's lock. Only the holder of
+  /// that lock may write the index table.
   private static boolean hasLock(Operation.Write write, TableSpec table) {
     return write.condition() instanceof Condition.Fenced(String lock, _, _)
         && lock.equals(GlobalIndex.lockOf(table.name()));

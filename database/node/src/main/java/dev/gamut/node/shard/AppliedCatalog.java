@@ -52,7 +52,7 @@ public final class AppliedCatalog implements Supplier<Catalog> {
     listener.accept(catalog);
   }
 
-  /// Returns whether the principal that a request names may send it.
+  /// Returns whether the user that a request names as its principal has the privileges to send it.
   public boolean permits(Request request) {
     return access.check(Caller.NODE, request) == null;
   }

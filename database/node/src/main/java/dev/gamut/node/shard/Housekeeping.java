@@ -16,7 +16,7 @@ public final class Housekeeping {
   private final Shards shards;
   private final Runnable nodeMaintenance;
 
-  /// One per shard, each used only on its shard's loop.
+  /// The maintenance timer of each shard, which is used only on that shard's loop.
   private final List<ShardTimer> timers = new ArrayList<>();
 
   /// @param nodeMaintenance the maintenance of the whole node, which runs on the first loop
@@ -36,7 +36,7 @@ public final class Housekeeping {
     }
   }
 
-  /// The periodic work of a shard.
+  /// Runs the maintenance of one shard at every housekeeping interval.
   private final class ShardTimer {
     private final Shard shard;
     private Loop.@Nullable Timer next;

@@ -47,7 +47,7 @@ public final class MetricsCollector {
     shards.first().run(() -> addResult(index, metrics));
   }
 
-  /// Runs on the shard's loop.
+  /// Reads the current metrics of one shard. Must run on that shard's loop.
   private static ShardMetrics metricsOf(Shard shard) {
     RequestChain chain = shard.chain();
     RequestCounters requests = shard.counters().requests();

@@ -31,7 +31,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Implements the node's services for the replica of one partition.
+/// Gives the replica of one partition access to its node's journal, store, clocks and network.
 public final class PartitionHost implements ReplicaHost {
   /// The total log size that all replicas may retain for followers that are briefly unreachable. It
   /// is well below [dev.gamut.storage.journal.segment.JournalConfig#copyForwardBytes], beyond which
@@ -50,13 +50,13 @@ public final class PartitionHost implements ReplicaHost {
   private Bytes lastState;
   private boolean touched;
 
-  /// A moving average of the size of recent entries.
+  /// A moving average of the size of the partition's recent log entries.
   private int entryBytes;
 
   /// The services that all replicas of a node share.
   ///
   /// @param proposals receives the catalog changes that replicas request, on the first loop
-  /// @param clusterIsNew called when the catalog's group is first created
+  /// @param clusterIsNew called when the catalog's Raft group is first created
   /// @param newest determines whether this node has the latest catalog, on the first loop
   public record NodeServices(
       NodeContext node,
@@ -64,7 +64,8 @@ public final class PartitionHost implements ReplicaHost {
       Runnable clusterIsNew,
       Consumer<Consumer<Boolean>> newest) {}
 
-  /// @param lastState the group state that the journal stores alongside the log
+  /// @param lastState the replica's latest protocol state, which the journal stores alongside its
+  ///   log
   public PartitionHost(
       NodeServices surroundings,
       Shard shard,
@@ -98,7 +99,8 @@ public final class PartitionHost implements ReplicaHost {
         () -> shard.counters().count(ReplicaEvent.VALUE_LOST));
   }
 
-  /// Returns the latest group state, which survives a rebuild of the log.
+  /// Returns the protocol state that the replica last wrote to the journal, such as its Raft term
+  /// and vote. It survives a rebuild of the log.
   public Bytes lastState() {
     return lastState;
   }

@@ -7,11 +7,13 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Tracks the shortages that require replicas to discard data: which partitions must compact their
-/// logs to free journal segments, and how much memory the dot logs use.
+/// Tracks the shortages that require a shard's replicas to discard data: which partitions must
+/// compact their logs to free journal segments, and how much memory the dot logs use. A dot log
+/// lists the keys of a leaderless replica that other replicas are missing.
 ///
 /// The journal requests compaction only once. The request remains in effect until the partition's
-/// log starts after the pinned entries, which may need another flush of the store.
+/// log starts after the entries that keep the segment in use, which may need another flush of the
+/// store.
 public final class ResourcePressure {
   private final Map<PartitionId, Long> lastPinnedIndexes = new TreeMap<>();
   private final DotLogBudget dotLogs;
@@ -40,7 +42,8 @@ public final class ResourcePressure {
     return lastPinnedIndexes.size();
   }
 
-  /// Records the new first index of a partition's log.
+  /// Records the new first index of a partition's log, and ends the request to compact that log if
+  /// it no longer keeps an old journal segment in use.
   public void logStartsAt(PartitionId partition, long firstIndex) {
     Long last = lastPinnedIndexes.get(partition);
     if (last != null && last < firstIndex) {
@@ -60,7 +63,7 @@ public final class ResourcePressure {
       this.bytesMax = bytesMax;
     }
 
-    /// Measures the memory that the replicas currently use.
+    /// Measures the memory that the replicas' dot logs currently use.
     void measure(Collection<Replica> replicas) {
       bytes = 0;
       replicaCount = 0;
@@ -70,9 +73,9 @@ public final class ResourcePressure {
       }
     }
 
-    /// Returns the limit for one replica.
+    /// Returns the memory that one replica's dot log may use.
     ///
-    /// @param own the memory that this replica uses
+    /// @param own the memory that this dot log already uses
     long bytesMax(long own) {
       long share = bytesMax / Math.max(1, replicaCount);
       return Math.max(share, bytesMax - (bytes - own));

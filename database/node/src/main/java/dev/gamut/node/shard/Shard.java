@@ -179,8 +179,8 @@ public final class Shard implements ConnectionHost {
     return flushedAtBytes;
   }
 
-  /// Writes the buffered changes, so that the store lags the applied state by at most one
-  /// housekeeping interval.
+  /// Writes the buffered changes to the store, so that it lags the applied state by at most one
+  /// housekeeping interval. Also flushes the store if the journal is waiting to free segments.
   void flushStoreBuffer() {
     bufferingStore.flushBuffer();
     if (!pressure.isEmpty()) {
@@ -248,6 +248,8 @@ public final class Shard implements ConnectionHost {
     return replicas;
   }
 
+  /// Updates the shard's access rules, table settings and counters from a new catalog.
+  ///
   /// @param partitionTables the table of each partition, indexed by partition id
   void applyCatalog(
       Catalog catalog,
@@ -480,7 +482,8 @@ public final class Shard implements ConnectionHost {
       this.changed = changed;
     }
 
-    /// Accounts for a replica that starts on the shard.
+    /// Notifies the node if a replica that starts on the shard is the first to be recovering lost
+    /// data.
     void replicaStarted(Replica replica) {
       update(recovering || replica.isRecovering());
     }

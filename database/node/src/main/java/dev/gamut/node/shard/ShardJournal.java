@@ -15,7 +15,8 @@ import java.util.function.Consumer;
 /// Batches a shard's journal writes. The records that replicas append during one loop iteration are
 /// submitted together at its end, and waiting tasks run when they are durable.
 public final class ShardJournal {
-  /// The backlog of a full journal above which peer messages are dropped. Peers resend them.
+  /// The bytes waiting for a journal without disk space, above which the shard drops messages from
+  /// peers to bound its memory. Peers resend them.
   private static final long STUCK_BYTES_MAX = 16 << 20;
 
   private static final RarePath STUCK = new RarePath("shard.stuck-journal");
@@ -60,7 +61,8 @@ public final class ShardJournal {
     beforeNextSync.add(task);
   }
 
-  /// Runs the tasks that wait for a sync, if this turn needs one. Returns whether any ran.
+  /// Runs the tasks registered with `beforeNextSync`, if this loop iteration has appended records
+  /// and so will sync the journal. Returns whether any ran.
   boolean prepareSync() {
     if (!appended || beforeNextSync.isEmpty()) {
       return false;

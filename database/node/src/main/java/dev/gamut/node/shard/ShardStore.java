@@ -67,7 +67,8 @@ final class ShardStore implements Store {
     store.scan(range, caller, page -> onLoop(() -> answer.accept(maybeShorten(page))));
   }
 
-  /// Lets a simulation end a request's page early, as a large item would.
+  /// Returns a scanned page unchanged, except that a simulation occasionally halves it, as a large
+  /// item would, to test the handling of short pages.
   private static Page maybeShorten(Page page) {
     int half = page.entries().size() / 2;
     return half > 0 && SHORT_PAGE.isTaken()

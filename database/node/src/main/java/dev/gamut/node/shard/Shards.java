@@ -35,7 +35,8 @@ public final class Shards {
     return snapshotSlots;
   }
 
-  /// Must be called before any replica starts.
+  /// Sets the function that supplies each shard's `PendingDependencies`. Must be called before any
+  /// replica starts.
   public void setPendingDependencies(Function<Shard, PendingDependencies> source) {
     pendingDependencies = source;
   }

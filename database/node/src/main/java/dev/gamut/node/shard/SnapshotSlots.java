@@ -9,16 +9,18 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/// Limits how many snapshots a node receives concurrently, so that each finishes early and its
-/// group retains little log. Large and small snapshots have separate slots, so a small partition
-/// never waits for a large one. Slots are granted in request order. Used on the first loop only.
+/// Limits how many Raft snapshots a node receives concurrently, so that each finishes early and its
+/// sender need not retain much log meanwhile. Large and small snapshots have separate slots, so a
+/// small partition never waits for a large one. Slots are granted in request order. Used on the
+/// first loop only.
 final class SnapshotSlots {
   private static final Limit SLOTS = new Limit("shard.snapshot-slots", 2, 1, 1);
 
   private final Queue large = new Queue();
   private final Queue small = new Queue();
 
-  /// Requests a slot for a partition that has neither a slot nor a pending request.
+  /// Requests a slot to receive a snapshot, for a partition that has neither a slot nor a pending
+  /// request.
   ///
   /// @param granted called immediately; if with false, then again with true when a slot is free
   void request(PartitionId partition, boolean isLarge, Consumer<Boolean> granted) {

@@ -56,7 +56,8 @@ final class AppliedItems {
     new Visit(batch, encodedKeys, visitor, done).proceed();
   }
 
-  /// Loops instead of recursing while the store responds immediately.
+  /// Reads the items of several keys in order, and passes each to a visitor. It loops while the
+  /// store responds immediately, because recursion could overflow the stack.
   private final class Visit {
     private final Batch batch;
     private final List<@Nullable Bytes> encodedKeys;

@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The change feed of a partition: the changes to its items, by the index of the log entry that
-/// made them. It is part of the applied state.
+/// Records the change feed of a partition: the changes to its items, by the index of the log entry
+/// that made them. It is part of the applied state.
 ///
 ///     configure   a log entry sets the retention period; the catalog cannot, because replicas
 ///                 learn of a catalog at different times
@@ -33,25 +33,28 @@ import org.jspecify.annotations.Nullable;
 ///
 /// If one log orders the writes, all replicas have the same feed, snapshots include it, and a
 /// consumer can resume at any replica. Otherwise each replica has its own feed, and records with
-/// each change what it had seen before, from which a consumer of another replica finds its
-/// position. A replica that is built from others starts its feed afterward. The recent items that
-/// it received until then are its *backfill*, to which `FeedTransfer` adds the deletes. It serves
-/// readers from the start, and those of replicas that have left.
+/// each change the writes that it had seen before, from which a consumer of another replica finds
+/// its position. A new replica that is built from others starts its feed afterward. The recent
+/// items that it received until then are its *backfill*, to which `FeedTransfer` adds the deletes.
+/// The backfill serves consumers that read from the start, and those of replicas that have left.
 public final class ChangeFeed {
   private static final int STRETCHES = 8;
 
-  /// Records without values may take this fraction of the size limit, as a power of two.
+  /// A feed that records only keys is limited to the size limit shifted right by this many bits.
   private static final int KEYS_PARTS_BITS = 3;
 
-  /// Limits a record to this fraction of the size limit, as a power of two: 1 MiB by default.
+  /// One record is limited to the feed's size limit shifted right by this many bits: 1 MiB by
+  /// default.
   private static final int RECORD_PARTS_BITS = 10;
 
-  /// Expired changes are left to the next write for this long, before an entry is logged for them.
+  /// How long expired changes wait for a write to delete them, before a log entry is proposed only
+  /// for that purpose.
   private static final long TRIM_DELAY_MILLIS = 30_000;
 
   private static final String STATE = "changes";
 
-  /// Frontiers that no reader reaches: before the feed transfer, and during it.
+  /// Placeholders for `backfillSince` before and while `FeedTransfer` copies the changed keys from
+  /// other replicas' feeds. No consumer ever reaches these frontiers.
   private static final Frontier UNTRANSFERRED = Frontier.ofRange(Long.MAX_VALUE, 1, 1);
 
   private static final Frontier TRANSFERRING = Frontier.ofRange(Long.MAX_VALUE, 1, 2);
@@ -71,31 +74,34 @@ public final class ChangeFeed {
   private long retentionMillis;
 
   /// The log time at which this feed started, if other replicas may have older changes; otherwise
-  /// 0. During the backfill, when it first [#collected] a key.
+  /// 0. During the backfill, the time at which a key first left the store ([#collected]).
   private long sinceMillis;
 
   private boolean isKeysOnly;
 
-  /// The maximum age of the items in the backfill; 0 to record none. Not part of the state.
+  /// The maximum age of the items that a new replica records in its feed while it is built (its
+  /// backfill); 0 to record none. Not stored.
   private long backfillMillis;
 
-  /// Null if the backfill has omitted or dropped a change.
+  /// The writes after which every changed key is in the backfill or the feed; null if the backfill
+  /// has omitted or dropped a change.
   private @Nullable Frontier backfillSince;
 
-  /// The time of the entry that started tracking for backups; otherwise 0.
+  /// The log time at which the feed started to record only keys, for backups; otherwise 0.
   private long trackedMillis;
 
-  /// Records up to this index may lack values.
+  /// The records up to this log index may contain only the changed keys, without their values.
   private long valuesFrom;
 
   private long from;
   private long bytes;
   private boolean changed;
 
-  /// The retention period that the catalog specifies. Not part of the state.
+  /// The retention period that the catalog specifies, which the log may not have applied. Not
+  /// stored.
   private long wantedMillis;
 
-  /// How long backups need changes to be tracked. Not part of the state.
+  /// How long backups need the changed keys to be retained. Not stored.
   private long trackingMillis;
 
   /// @param bytesMax the total size of records above which the oldest are deleted early
@@ -105,7 +111,7 @@ public final class ChangeFeed {
     this.bytesMax = bytesMax;
   }
 
-  /// Returns the partition as it was when this replica started.
+  /// Returns the descriptor that the feed's partition had when this replica started.
   public PartitionDescriptor partition() {
     return descriptor;
   }
@@ -115,13 +121,14 @@ public final class ChangeFeed {
     wantedMillis = millis;
   }
 
-  /// Sets how long backups need changes to be tracked; 0 for not at all.
+  /// Sets how long backups need the changed keys to be retained; 0 for not at all.
   public void track(long millis) {
     trackingMillis = millis;
   }
 
-  /// Returns the retention that the catalog requires. Backups extend that of a table's own feed
-  /// only to their minimum, because its records are large.
+  /// Returns the retention period that the catalog requires, for consumers and backups together.
+  /// Backups extend a table's own feed only to their minimum period, because its records contain
+  /// values and are large.
   public long wantedMillis() {
     return wantedMillis == 0
         ? trackingMillis
@@ -132,12 +139,14 @@ public final class ChangeFeed {
     return wantedMillis == 0 && trackingMillis > 0;
   }
 
-  /// Returns whether the log has yet to apply the catalog's settings.
+  /// Returns whether the feed's retention or keys-only setting differs from the catalog's, so that
+  /// a log entry must change it.
   public boolean isAltered() {
     return wantedMillis() != retentionMillis || wantsKeysOnly() != isKeysOnly;
   }
 
-  /// Returns whether the catalog requires a shorter retention, or for keys instead of values.
+  /// Returns whether the catalog requires less than the feed records: a shorter retention, or only
+  /// keys instead of values.
   public boolean wantsLess() {
     return isKeysOnly
         ? wantedMillis == 0 && trackingMillis < retentionMillis
@@ -159,17 +168,18 @@ public final class ChangeFeed {
     return from;
   }
 
-  /// Returns the time of the [#last] change. If there is none, returns when tracking started, or 0.
+  /// Returns the time of the [#last] change. If there is none, returns when the feed started to
+  /// record keys for backups, or 0.
   public long lastMillis() {
     return stretches.isEmpty() ? trackedMillis : stretches.getLast().lastMillis();
   }
 
-  /// Returns when tracking for backups started; 0 if a change feed existed before.
+  /// Returns when the feed started to record keys for backups; 0 if it was already enabled then.
   public long trackedMillis() {
     return trackedMillis;
   }
 
-  /// Sets the source of [#begin].
+  /// Sets the supplier of the log index after which changes come from clients ([#begin]).
   public void setFirstClientIndex(LongSupplier index) {
     begin = index;
   }
@@ -184,7 +194,8 @@ public final class ChangeFeed {
     return Math.max(from(), begin());
   }
 
-  /// Records a backfill of items up to the given age until the feed starts; 0 discards it.
+  /// Makes a new replica record the items that it receives before its feed starts (its backfill),
+  /// if they are at most the given age. An age of 0 ends that.
   public void backfill(long millis) {
     backfillMillis = millis;
   }
@@ -197,15 +208,16 @@ public final class ChangeFeed {
     return backfillMillis;
   }
 
-  /// Returns whether the backfill omits the first state of a key because of its age.
+  /// Returns whether the first version of an item that a new replica receives is too old to be
+  /// recorded in the feed's backfill.
   public boolean omits(Item state, LogEntry entry) {
     return (backfillSince == null || UNTRANSFERRED.equals(backfillSince))
         && !hasShortHistory()
         && state.time().millis() < entry.time().millis() - backfillMillis;
   }
 
-  /// Records that a key has left the store. Its next state would look like a first one although the
-  /// backfill may have its delete, so nothing is omitted for its age from now on.
+  /// Records that a key has left the store, which stops the backfill from omitting old items. The
+  /// key's next version would look like its first, although the backfill may contain its delete.
   public void collected(LogEntry entry) {
     if (isBackfilling() && !hasShortHistory()) {
       sinceMillis = entry.time().millis();
@@ -213,7 +225,8 @@ public final class ChangeFeed {
     }
   }
 
-  /// Records that the replica has no items yet, so that the backfill can become complete.
+  /// Records that the replica has no items yet, so that its backfill sees every item that arrives
+  /// and can become complete.
   public void startBackfill() {
     if (isBackfilling() && from == 0 && backfillSince == null) {
       backfillSince = UNTRANSFERRED;
@@ -230,9 +243,11 @@ public final class ChangeFeed {
     return UNTRANSFERRED.equals(backfillSince) || TRANSFERRING.equals(backfillSince);
   }
 
-  /// Applies a page of the feed transfer. From the first one on, no item is omitted for its age.
+  /// Records that a page of changed keys has arrived from another replica's feed. From the first
+  /// page on, the backfill omits no item for its age.
   ///
-  /// @param since [#backfillSince] on the last page; the backfill then expires as a whole
+  /// @param since the new [#backfillSince] on the last page, otherwise null. The backfill then
+  ///   expires as a whole
   public void advanceBackfill(@Nullable Frontier since) {
     if (awaitsTransfer()) {
       backfillSince = since == null ? TRANSFERRING : since;
@@ -250,7 +265,8 @@ public final class ChangeFeed {
     return recordsValues() && !isUntransferred() ? backfillSince : null;
   }
 
-  /// Returns whether a backfill precedes [#from].
+  /// Returns whether the feed retains a backfill: items that this replica received while it was
+  /// built, which precede [#from].
   public boolean hasBackfill() {
     return valuesFrom <= from && !stretches.isEmpty() && stretches.getFirst().last() <= from;
   }
@@ -270,8 +286,8 @@ public final class ChangeFeed {
     return retentionMillis > 0;
   }
 
-  /// Returns whether changes have expired and no write has removed them. Any entry of the log with
-  /// the current time does.
+  /// Returns whether changes have expired and no write has deleted them. Applying any log entry
+  /// with the current time deletes them.
   public boolean needsTrimming(long nowMillis) {
     Stretch oldest = stretches.peekFirst();
     return isTracked()
@@ -333,9 +349,10 @@ public final class ChangeFeed {
     return !pending.isEmpty() && pending.getLast().encodedKey().equals(encodedKey);
   }
 
-  /// Adds the changes of an entry to its batch, and removes expired ones.
+  /// Adds the changes that a log entry has made to its batch, and deletes expired records.
   ///
-  /// @param seen what a convergent replica had seen before; null on an ordered table
+  /// @param seen the writes that a leaderless or multi-leader replica had seen before the entry;
+  ///   null in an ordered partition
   public void applied(LogEntry entry, @Nullable Frontier seen, Store.Batch batch) {
     long millis = entry.time().millis();
     long retainedMillis = isBackfilling() ? Long.MAX_VALUE : retentionMillis;

@@ -19,17 +19,17 @@ import java.util.function.LongToIntFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The outcomes of one client's writes, and the client's deduplication state. The outcomes are in
-/// two arrays sorted by sequence number, because nearly all are added at one end and removed at the
-/// other.
+/// Holds the outcomes of one client's writes in a partition, so that its retries are recognized.
+/// The outcomes are in two arrays sorted by sequence number, because nearly all are added at one
+/// end and removed at the other.
 ///
 /// The newest [#NEWEST_MAX] are stored in one record. The older ones are stored in chunks of
 /// [#CHUNK] sequence numbers each.
 final class ClientOutcomes {
-  /// The maximum number of outcomes in the newest record.
+  /// The maximum number of outcomes in the store record that holds a client's newest outcomes.
   static final Limit NEWEST_MAX = new Limit("state.newest-outcomes", 64, 1, 4);
 
-  /// The number of consecutive sequence numbers that one chunk covers.
+  /// The number of consecutive sequence numbers that one stored chunk of older outcomes covers.
   static final int CHUNK = 64;
 
   /// The interval of log time at which expired clients are removed.
@@ -37,15 +37,15 @@ final class ClientOutcomes {
 
   final long id;
 
-  /// Whether [DeduplicationTable] has yet to save the newest record. Such clients form a linked
-  /// list through `changedBefore`.
+  /// Whether [DeduplicationTable] has yet to save the record of this client's newest outcomes. Such
+  /// clients form a linked list through `changedBefore`.
   boolean isChanged;
 
   @Nullable ClientOutcomes changedBefore;
 
   private long lowestUnfinished;
 
-  /// A value of [HybridTime].
+  /// When the client's id expires, as the value of a [HybridTime].
   private long expires;
 
   private long[] numbers = new long[4];
@@ -92,7 +92,8 @@ final class ClientOutcomes {
     return SequenceWindow.unionOf(windows);
   }
 
-  /// Omits the transactions that were aborted or only prepared; see [Command#isUntimedPrepare].
+  /// Returns the sequence numbers of the client's writes, without the transactions that were
+  /// aborted or only prepared; see [Command#isUntimedPrepare].
   SequenceWindow appliedWindow() {
     return window(
         outcome ->
@@ -131,7 +132,10 @@ final class ClientOutcomes {
         : Arrays.binarySearch(numbers, from, to, number);
   }
 
-  /// @param older receives a sequence number in each chunk that changes
+  /// Stores the outcome of the write with a sequence number.
+  ///
+  /// @param older receives a sequence number in each chunk of older outcomes that must be saved
+  ///   again
   void put(long number, Outcome outcome, LongConsumer older) {
     int index = indexOf(number);
     if (index < 0) {
@@ -149,7 +153,10 @@ final class ClientOutcomes {
     }
   }
 
-  /// @param older receives a sequence number in each chunk that changes
+  /// Removes the outcome of the write with a sequence number, if there is one.
+  ///
+  /// @param older receives a sequence number in each chunk of older outcomes that must be saved
+  ///   again
   void remove(long number, LongConsumer older) {
     int index = indexOf(number);
     if (index < 0) {
@@ -196,7 +203,7 @@ final class ClientOutcomes {
 
   /// Adds many outcomes in one pass, because each single insertion would move all newer ones.
   ///
-  /// @param older receives a sequence number in each chunk that may change
+  /// @param older receives a sequence number in each chunk of older outcomes that may have changed
   void merge(ClientOutcomes added, LongConsumer older) {
     eachOlder(older);
     long[] mergedNumbers = new long[count() + added.count() + 4];
@@ -223,7 +230,7 @@ final class ClientOutcomes {
     return count() > count ? numbers[to - count] : 0;
   }
 
-  /// Returns the index of the first outcome in the newest record.
+  /// Returns the array index of the first outcome that is stored in the record of newest outcomes.
   private int newest() {
     return Math.max(from, to - NEWEST_MAX.getInt());
   }
@@ -291,7 +298,8 @@ final class ClientOutcomes {
     return end < to ? numbers[end] : 0;
   }
 
-  /// Encodes the chunk that starts at a sequence number. Returns null if it is empty.
+  /// Encodes the chunk of older outcomes that starts at a sequence number, or returns null if the
+  /// chunk is empty.
   @Nullable Bytes encodeOlder(long first) {
     int start = indexOf(first);
     start = start < 0 ? -(start + 1) : start;

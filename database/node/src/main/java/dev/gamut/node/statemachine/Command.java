@@ -22,11 +22,12 @@ import dev.gamut.wire.TransactionRequest;
 ///
 /// @param epoch the partition's epoch when the command was proposed; checked again when it is
 ///   applied
-/// @param retainsFences see [#retainingFences]; adds 64 to the format
+/// @param retainsFences whether the partition stops evicting fencing tokens, see
+///   [#retainingFences]; adds 64 to the format
 public record Command(
     long epoch, OperationId id, Operation operation, int format, boolean retainsFences) {
 
-  /// A flag in the format byte, see [#retainingFences].
+  /// The flag in the format byte that stops the eviction of fencing tokens, see [#retainingFences].
   private static final int RETAINS_FENCES = 64;
 
   /// The original format, for any operation. An expected document is compared byte for byte.
@@ -39,7 +40,7 @@ public record Command(
   /// leader may also have received.
   private static final int FORMAT_RETRY = 3;
 
-  /// Revises three rules, and is the last format that release 0.4.0 supports.
+  /// The format that revises the following three rules, and the last that release 0.4.0 supports.
   ///
   /// - The fingerprint of a document update omits what was added from the table's settings, so a
   ///   retry is recognized after the table is altered.
@@ -60,9 +61,9 @@ public record Command(
   /// tracks [dev.gamut.model.PendingReplicas].
   public static final int FORMAT_PENDING_REPLICAS = 9;
 
-  /// Like format 6, but a finish step gives expiring values the timestamp of the prepare, and a
-  /// decide step with participants stores no abort if the partition is closed or locked for a
-  /// cutover. Requires cluster version 1.
+  /// Like format 6, with two changes to two-phase commit. A finish step gives expiring values the
+  /// timestamp of the prepare. A decide step with other participants stores no abort if the table
+  /// is dropped or locked for a cutover. Requires cluster version 1.
   private static final int FORMAT_REVISED_STEP = 10;
 
   /// Marks the log position at which every replica opens a view for a snapshot. Requires cluster
@@ -114,7 +115,8 @@ public record Command(
     return format == FORMAT_UNTIMED_PREPARE;
   }
 
-  /// Returns this command in format 10 if it decides or finishes a two-phase commit.
+  /// Returns this command in `FORMAT_REVISED_STEP` if it decides or finishes a two-phase commit,
+  /// and otherwise unchanged.
   public Command asRevisedStep() {
     return operation instanceof Operation.OfTransaction(var step)
             && (step instanceof TransactionRequest.Finish
@@ -123,33 +125,34 @@ public record Command(
         : this;
   }
 
-  /// Returns this command so that, if it has fencing tokens, it stops the partition from evicting
-  /// any. Requires cluster version 1.
+  /// Returns this command, flagged if it carries fencing tokens so that applying it permanently
+  /// stops the partition from evicting tokens. Requires cluster version 1.
   public Command retainingFences() {
     return Fences.locksOf(operation).isEmpty()
         ? this
         : new Command(epoch, id, operation, format, true);
   }
 
-  /// Returns whether a cutover or a drop rejects this step without aborting its transaction.
+  /// Returns whether this is a transaction step that a cutover or a dropped table rejects without
+  /// storing an abort, so that the transaction can start again.
   boolean isRestartable() {
     return operation instanceof Operation.OfTransaction(var step)
         && ((step instanceof TransactionRequest.Prepare prepare && prepare.attempt() != 0)
             || (step instanceof TransactionRequest.Decide && format == FORMAT_REVISED_STEP));
   }
 
-  /// Returns whether the expiring values that an entry writes have the time of their prepare. A
-  /// fault can delay a finish until long after the transaction was acknowledged.
+  /// Returns whether the values that an entry writes count their TTL from the transaction's prepare
+  /// rather than from its finish, which a fault can delay until long after the acknowledgment.
   static boolean countsTtlFromPrepare(LogEntry entry) {
     return entry.payload().get(0) == FORMAT_REVISED_STEP;
   }
 
-  /// Returns whether replicas open a view after an entry, without decoding it.
+  /// Returns whether replicas open a snapshot view after an entry. Does not decode the entry.
   public static boolean opensView(LogEntry entry) {
     return !entry.payload().isEmpty() && entry.payload().get(0) == FORMAT_VIEW;
   }
 
-  /// Returns this catalog change in format 9.
+  /// Returns this catalog change in format 9, which makes the catalog track `PendingReplicas`.
   public Command trackingPending() {
     return new Command(epoch, id, operation, FORMAT_PENDING_REPLICAS);
   }
@@ -179,8 +182,8 @@ public record Command(
     return format == FORMAT_REVISED_RULES || format >= FORMAT_UNTIMED_PREPARE;
   }
 
-  /// Returns whether an entry's format makes a migration that it starts record the table's
-  /// identity.
+  /// Returns whether a migration that this entry starts records the `TableIdentity`, by which the
+  /// target table recognizes retries. The entry's format determines this.
   public static boolean recordsIdentity(LogEntry entry) {
     int format = entry.payload().isEmpty() ? 0 : entry.payload().get(0);
     return format == FORMAT_IDENTITY || format == FORMAT_PENDING_REPLICAS;
@@ -198,8 +201,8 @@ public record Command(
     }
   }
 
-  /// Returns whether this is a transaction step that is evaluated only against the log and the
-  /// items.
+  /// Returns whether this is a transaction step in format 6 or later, whose result depends only on
+  /// the log and the items, and not on which indexes a replica has.
   boolean isRevisedTransaction() {
     return hasRevisedRules() && operation instanceof Operation.OfTransaction;
   }

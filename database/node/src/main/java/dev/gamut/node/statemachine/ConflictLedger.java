@@ -25,10 +25,10 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The conflict log of a replica: the values that last-writer-wins dropped because a concurrent
-/// write had a later timestamp, or the lost writes of a single-leader partition. A value is
-/// retained for a time window. It is written in the batch that drops it, so both are durable
-/// together, and replaying the log does not duplicate it.
+/// Stores the conflict log of a replica, so that operators can inspect discarded values: those that
+/// last-writer-wins dropped because a concurrent write had a later timestamp, or the lost writes of
+/// a single-leader partition. A value is retained for a time window. It is written in the batch
+/// that drops it, so both are durable together, and replaying the log does not duplicate it.
 ///
 /// Values are numbered in the order of their loss, and stored newest first. Memory contains only
 /// *stretches* of consecutive values. A stretch is deleted as a whole when its last value is older
@@ -54,11 +54,12 @@ public final class ConflictLedger {
   private static final Limit STRETCHES = new Limit("state.conflict-stretches", 64, 20_000, 500_000);
   private static final String STATE = "conflicts";
 
-  /// Reached only if restarts keep a process from holding any stretch for a window. The wall clock
-  /// alone then decides.
+  /// The number of retention windows' worth of values above which the wall clock alone decides
+  /// their expiry. Reached only if restarts keep every process from running for a whole window.
   private static final int WINDOWS_MAX = 4;
 
-  /// The values examined for one page, so that a search for one key cannot block the loop.
+  /// The maximum number of lost values examined for one page, so that a search for one key cannot
+  /// block the loop.
   private static final Limit EXAMINED_MAX = new Limit("state.conflicts-examined", 2_000, 2, 10);
 
   private final Store store;
@@ -78,7 +79,7 @@ public final class ConflictLedger {
   /// The retention limits of a conflict log.
   ///
   /// @param windowMillis the age after which a value may be deleted
-  /// @param filterBytes the size of each filter of [ConflictWatches]
+  /// @param filterBytes the size of each Bloom filter of watched keys, see [ConflictWatches]
   public record Bounds(long windowMillis, long filterBytes) {
     public static final Bounds DEFAULT = new Bounds(24 * 3_600_000L, 32 << 10);
 
@@ -99,9 +100,9 @@ public final class ConflictLedger {
     }
   }
 
-  /// Consecutive values that expire together.
+  /// Consecutive values of the conflict log that expire together.
   ///
-  /// @param sinceNanos when this process created or loaded it; not stored
+  /// @param sinceNanos when this process created or loaded the stretch; not stored
   private record Stretch(
       long first, long count, long bytes, long firstMillis, long lastMillis, long sinceNanos) {
     Stretch with(long size, long millis) {
@@ -127,7 +128,7 @@ public final class ConflictLedger {
     return witness.monotonicNanos() == null;
   }
 
-  /// Adds the values that a log entry has lost to its batch.
+  /// Adds the values that applying a log entry has discarded to the ledger, in that entry's batch.
   ///
   /// @param isNew whether they were lost on this replica, rather than copied from another ledger
   public void add(List<LostValue> lost, boolean isNew, Store.Batch batch) {
@@ -149,32 +150,36 @@ public final class ConflictLedger {
     changed = true;
   }
 
-  /// Records a change of a leaderless item.
+  /// Records the deletes and expiring writes of a leaderless item whose key has a lost value, so
+  /// that the ledger can show that the key was written again.
   public void changed(Bytes encodedKey, Item before, Item after, Store.Batch batch) {
     if (watches.isWatched(encodedKey)) {
       watches.writes().changed(encodedKey, before, after, writeAhead.batchFor(batch));
-      // A rebuild retains this log, and discards the items without recording their removal.
+      // A rebuild of the replica retains this ledger but discards the items without recording their
+      // removal, so a write that will disappear is recorded in advance.
       watches.writes().addIfTransient(encodedKey, before, after, writeAhead.batchFor(batch));
     }
   }
 
-  /// Records a delete in a single-leader partition.
+  /// Records a delete in a single-leader partition if its key has or may get a lost write, so that
+  /// the ledger can show that the key was deleted afterward.
   ///
   /// @param isIncomplete whether earlier writes of any key may still be reported as lost
   void deleted(Bytes encodedKey, HybridTime time, boolean isIncomplete, Store.Batch batch) {
     if (isIncomplete || watches.isWatched(encodedKey)) {
       watches.writes().add(encodedKey, new Version(time, Dot.NONE), batch);
-      // The watches are loaded only with the state record.
+      // The watched keys are loaded only if the ledger's state record exists, so save one.
       changed |= next == 1;
     }
   }
 
-  /// Deletes the records of later writes that no present entry needs.
+  /// Deletes the records of later writes to lost values' keys, once no value in the ledger needs
+  /// them.
   void trimWatches(Store.Batch batch) {
     watches.dropBelow(isEmpty() ? next : stretches.getFirst().first(), batch);
   }
 
-  /// Returns the number that the next entry will have.
+  /// Returns the number that the next value added to the ledger will have.
   public long nextNumber() {
     return next;
   }
@@ -183,7 +188,8 @@ public final class ConflictLedger {
     return stretches.isEmpty();
   }
 
-  /// Returns how long the present values may still be listed, at most; 0 if there are none.
+  /// Returns the longest time for which the ledger may still list its current values; 0 if it is
+  /// empty.
   public long keepMillis() {
     return isEmpty() ? 0 : bounds.windowMillis();
   }
@@ -215,17 +221,19 @@ public final class ConflictLedger {
     return (nowNanos() - stretch.sinceNanos()) / 1_000_000;
   }
 
-  /// Whether monotonic time shows that a stretch's window may not be over.
+  /// Returns whether this process has held a stretch of values for at most the retention window, by
+  /// monotonic time, so that a wrong wall clock must not expire it.
   private boolean isRecent(Stretch stretch) {
     return !isReplicated() && heldMillis(stretch) <= bounds.windowMillis();
   }
 
-  /// Returns the number from which values are listed whatever the wall clock shows.
+  /// Returns the number of the first value that is too recent by monotonic time to have expired.
+  /// Values from there on are listed whatever the wall clock shows.
   private long firstRecent() {
     return stretches.stream().filter(this::isRecent).mapToLong(Stretch::first).min().orElse(next);
   }
 
-  /// Deletes the oldest stretch.
+  /// Deletes the oldest stretch of values from the ledger.
   private void drop(Store.Batch batch) {
     Stretch oldest = stretches.removeFirst();
     // The newest value has the lowest key.
@@ -274,7 +282,8 @@ public final class ConflictLedger {
         });
   }
 
-  /// Watches the keys of the entries that release 0.5.0 has added.
+  /// Watches for later writes to the keys of the ledger entries that release 0.5.0 has added,
+  /// because that release did not watch them.
   private void watchOlderEntries(Runnable done) {
     if (watches.nextEntry() >= next) {
       done.run();
@@ -383,7 +392,7 @@ public final class ConflictLedger {
             Integer.MAX_VALUE));
   }
 
-  /// Responds with a page of values, newest first. A page that is filtered by key may be empty
+  /// Responds with a page of lost values, newest first. A page that is filtered by key may be empty
   /// although more pages follow.
   public void read(Operation.GetConflicts request, Consumer<Result> answer) {
     boolean isUnfiltered = request.encodedKey() == null;
@@ -457,8 +466,9 @@ public final class ConflictLedger {
     }
   }
 
-  /// Marks the entries whose keys were written later. In a loss report, the delete replaces the
-  /// winner.
+  /// Returns a page in which the lost values whose keys were written later are marked, given each
+  /// key's latest write. For a single-leader partition, that write is a delete and replaces the
+  /// value's `winner`.
   Result withLaterWrites(Result.ConflictsResult page, Map<Bytes, Version> latest) {
     List<Result.ConflictEntry> entries = new ArrayList<>();
     for (Result.ConflictEntry entry : page.conflicts()) {

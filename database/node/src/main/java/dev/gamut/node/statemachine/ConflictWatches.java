@@ -12,27 +12,28 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Records the [RemovedWrites] of the keys in a [ConflictLedger]. Nothing else shows that an absent
-/// key was written after it lost a value. A false positive of the filter costs only a record.
+/// Records the later deletes and expirations ([RemovedWrites]) of the keys that have an entry in a
+/// [ConflictLedger]. Nothing else shows that an absent key was written after it lost a value. A
+/// Bloom filter holds the watched keys, and a false positive costs only an unneeded record.
 ///
-/// Keys and records go to the current one of two generations. The other one is deleted, and becomes
-/// the current one, when all entries from before the last exchange have expired.
+/// Watched keys and records go to the current one of two generations. The other one is deleted, and
+/// becomes the current one, when all ledger entries from before the last exchange have expired.
 ///
-/// All keys start with that of an entry number that is never used or read. Release 0.5.0 therefore
-/// accepts them in a snapshot, and ignores them.
+/// All store keys start with the key of a ledger entry number that is never used or read. Release
+/// 0.5.0 therefore accepts them in a snapshot, and ignores them.
 final class ConflictWatches {
   private final Store store;
   private final Bytes stateKey;
   private final List<Generation> generations;
   private int current;
 
-  /// One bit for each generation that is not empty.
+  /// One bit for each of the two generations of watched keys, set if the generation is not empty.
   private int used;
 
-  /// The number of the first entry of the current generation.
+  /// The number of the first conflict log entry whose key the current generation watches.
   private long firstEntry;
 
-  /// The entries with lower numbers have been added.
+  /// The conflict log entries below this number have been passed to `add`.
   private long nextEntry = 1;
 
   private boolean isChanged;
@@ -57,7 +58,8 @@ final class ConflictWatches {
     return generations.get(current);
   }
 
-  /// Returns whether an entry does not show by itself what the absence of its key implies.
+  /// Returns whether the key of a lost value must be watched. That is so if the value is marked as
+  /// having no later write, which an unrecorded delete would make false.
   static boolean isNeededBy(LostValue value) {
     return LostValue.Absence.of(value.lost()) == LostValue.Absence.UNCHANGED;
   }
@@ -79,19 +81,20 @@ final class ConflictWatches {
         || generations.getLast().keys().mayContain(encodedKey);
   }
 
-  /// Returns the destination of new records.
+  /// Returns the current generation's store of removed writes, which receives all new records.
   RemovedWrites writes() {
     return useCurrent().writes();
   }
 
-  /// See [RemovedWrites#find].
+  /// Reads the version of a key's latest removed write in either generation, or `floor` if that is
+  /// later. See [RemovedWrites#find].
   void find(Bytes encodedKey, Version floor, Consumer<Version> done) {
     RemovedWrites first = generations.getFirst().writes();
     RemovedWrites second = generations.getLast().writes();
     first.find(encodedKey, floor, latest -> second.find(encodedKey, latest, done));
   }
 
-  /// Deletes the generations that only entries with lower numbers need.
+  /// Deletes the generations of watched keys that only conflict log entries below `number` need.
   void dropBelow(long number, Store.Batch batch) {
     while (used != 0 && number >= firstEntry) {
       current = 1 - current;
@@ -126,7 +129,8 @@ final class ConflictWatches {
         });
   }
 
-  /// Empties the filters in memory, and adopts a state record.
+  /// Empties the key filters in memory, and restores the other fields from a stored state record,
+  /// or to their initial values if it is null.
   void reset(@Nullable Bytes state) {
     generations.forEach(each -> each.keys().reset());
     isChanged = false;

@@ -6,9 +6,9 @@ import dev.gamut.storage.Store;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/// Makes the changes to a [ConflictLedger] durable before those to the items, while a rebuild may
-/// discard the journal from which a restart would otherwise recover them. A replay can then add an
-/// entry twice, and readers merge the copies.
+/// Makes the changes to a [ConflictLedger] durable before the changes to the items. This is needed
+/// while a rebuild of the replica may discard the journal, from which a restart would otherwise
+/// recover the ledger. A replay can then add a ledger entry twice, and readers merge the copies.
 public final class ConflictWriteAhead {
   private final Store store;
   private final PartitionDescriptor partition;
@@ -23,24 +23,26 @@ public final class ConflictWriteAhead {
     this.saveState = saveState;
   }
 
-  /// Returns the key of the empty record that lets the next replica inherit the conflict log after
-  /// a restart.
+  /// Returns the key of the empty record which shows that the conflict log was written ahead, so
+  /// that the rebuilt replica can inherit that log after a restart.
   public static Bytes flushedKey(PartitionDescriptor partition) {
     return StoreKeys.state(partition, "rebuild");
   }
 
-  /// Writes ahead whenever a condition holds, until the replica is closed.
+  /// Writes the ledger's changes before the items whenever `condition` holds, until `closed`
+  /// reports that the replica is closed.
   public void enable(BooleanSupplier condition, BooleanSupplier closed) {
     isNeeded = condition;
     isClosed = closed;
   }
 
-  /// Returns the batch for the ledger's changes, given that of the items.
+  /// Returns the batch for the ledger's changes: a separate one while they must be durable first,
+  /// and otherwise the batch of the items.
   public Store.Batch batchFor(Store.Batch items) {
     return isNeeded.getAsBoolean() ? pending : items;
   }
 
-  /// Runs a task once the changes that must be written ahead are durable.
+  /// Writes the ledger changes that must precede the items, and runs `done` once they are durable.
   public void flush(Runnable done) {
     if (pending.isEmpty()) {
       done.run();

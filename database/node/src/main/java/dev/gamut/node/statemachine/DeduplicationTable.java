@@ -51,8 +51,8 @@ public final class DeduplicationTable {
   /// The maximum number of outcomes that a partition retains for one client.
   public static final int PER_CLIENT_MAX = 65_536;
 
-  /// The part of a client's capacity, at most a quarter, that is reserved for writes that release
-  /// earlier outcomes. See [#rejection].
+  /// The number of a client's outcome slots, at most a quarter of them, that are reserved for
+  /// writes which report earlier writes as finished and so free their slots. See [#rejection].
   private static final int RESERVED_MAX = 64;
 
   static final int FORMAT = 2;
@@ -60,7 +60,7 @@ public final class DeduplicationTable {
   /// The approximate size of an outcome that is encoded for another partition.
   private static final int WRITTEN_SIZE = 40;
 
-  /// The chunk number in the key of a client's newest record.
+  /// The chunk number in the key of the record that holds a client's state and newest outcomes.
   private static final long NEWEST = -1;
 
   /// An id that no client has. The expiry field of its record stores [#grantedMillis].
@@ -79,8 +79,8 @@ public final class DeduplicationTable {
   /// The latest grant time of any client id that has written to this partition.
   private long grantedMillis;
 
-  /// The head of the linked list of clients whose newest record must be saved or deleted. The list
-  /// usually has one element.
+  /// The head of the linked list of clients whose record of newest outcomes must be saved or
+  /// deleted. The list usually has one element.
   private @Nullable ClientOutcomes changed;
 
   private Set<Chunk> changedOlder = Set.of();
@@ -88,9 +88,10 @@ public final class DeduplicationTable {
   /// Summarizes the entries that are in the log but not yet applied, to predict the outcome of a
   /// later entry.
   ///
-  /// @param grantedMillis the latest grant time of their client ids
-  /// @param lowestUnfinished the highest such number that the client has sent in them
-  /// @param count the number of the client's writes among them
+  /// @param grantedMillis the latest grant time of the client ids in those entries
+  /// @param lowestUnfinished the highest value that the later entry's client has sent in them as
+  ///   its lowest unfinished write number
+  /// @param count the number of that client's writes among them
   public record Ahead(long grantedMillis, long lowestUnfinished, int count) {
     static final Ahead NOTHING = new Ahead(0, 0, 0);
   }
@@ -113,9 +114,9 @@ public final class DeduplicationTable {
     return find(id, now, Ahead.NOTHING);
   }
 
-  /// Returns the outcome to report instead of applying a command, or null. A retried transaction
-  /// always finds a fingerprint. An outcome without one belongs to a write of an earlier release
-  /// whose id was reused, and is ignored.
+  /// Returns the outcome to report instead of applying a command, or null to apply it. A
+  /// transaction ignores a stored outcome without a fingerprint. Its own outcome would have one, so
+  /// that outcome belongs to a write of an earlier release whose id was reused.
   @Nullable Outcome find(Command command, HybridTime now) {
     Outcome known = find(command.id(), now);
     boolean belongsToOtherWrite =
@@ -153,9 +154,10 @@ public final class DeduplicationTable {
 
   /// Returns the outcome to report instead of appending a write to the log, or null to append it.
   ///
-  /// Once a client has used up its capacity, every applied write of it fails, even one that reports
-  /// all others as finished. That cannot change, because all releases must apply a log identically.
-  /// The leader therefore reserves the last of the capacity for writes that release some.
+  /// Once a client has the maximum number of outcomes, each of its writes fails when it is applied,
+  /// even one that reports all others as finished. That cannot change, because all releases must
+  /// apply a log identically. The leader therefore reserves the last slots for writes that free
+  /// some.
   ///
   /// @param unappliedMax an upper bound of `unapplied`
   /// @param unapplied counts the client's unapplied writes in the log; rarely called
@@ -178,7 +180,8 @@ public final class DeduplicationTable {
     return client == null ? null : client.find(id.sequence());
   }
 
-  /// Returns the fingerprint of that outcome, or [RequestFingerprints#NONE].
+  /// Returns the request fingerprint of the outcome stored under an id, or
+  /// [RequestFingerprints#NONE].
   int fingerprint(OperationId id) {
     return RequestFingerprints.areStored(id.client()) && stored(id) != null
         ? fingerprint(id.client(), id.sequence())
@@ -249,8 +252,8 @@ public final class DeduplicationTable {
     }
   }
 
-  /// Advances the latest grant time, but not beyond the log time. Otherwise an id that a caller has
-  /// made up could expire all other clients.
+  /// Advances the latest grant time of any client id, by which clients expire, but not beyond the
+  /// log time. Otherwise an id that a caller has made up could expire all other clients.
   private void advanceGrantTime(long millis) {
     long capped = Math.min(millis, logMillis);
     if (capped > grantedMillis) {
@@ -353,7 +356,8 @@ public final class DeduplicationTable {
     }
   }
 
-  /// Returns the imported outcome of a write, or null if nothing is known about it.
+  /// Returns the outcome of a write that a migration has imported from a replaced table, or null if
+  /// nothing is known about the write.
   public @Nullable Outcome adopted(WriteName name) {
     ClientOutcomes client = name.isOfCaller() ? clientOrNull(name.client()) : null;
     if (client == null) {

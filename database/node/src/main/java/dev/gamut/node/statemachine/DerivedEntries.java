@@ -17,8 +17,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// One kind of entries that a replica derives from the items of its partition: those of an index,
-/// or the *notes* of when items expire.
+/// Computes and writes one kind of entries that a replica derives from the items of its partition:
+/// those of an index, or the *notes* of when items expire.
 ///
 /// An index entry changes in the same batch as its item, so the two always agree. A note is only a
 /// hint to check an item at a certain time. It remains when the item is overwritten, so a write
@@ -40,7 +40,8 @@ public final class DerivedEntries {
 
   private final @Nullable IndexSpec spec;
 
-  /// The items before this encoded key have their entries; null if all items do.
+  /// The encoded key before which the build has written the entries of all items; null once the
+  /// build is complete.
   private @Nullable Bytes builtTo;
 
   private long itemCount;
@@ -48,15 +49,18 @@ public final class DerivedEntries {
   /// Whether the entries of the last page that was built have yet to reach the store.
   private boolean hasUnwrittenPage;
 
-  /// Whether this process has added a marker of [IndexOverflow], which may not be stored yet.
+  /// Whether this process has marked a document as having too many entries for the index
+  /// ([IndexOverflow]). The marker may not be stored yet.
   private boolean hasAddedMarker;
 
-  /// Increases whenever the stored entries may have been replaced.
+  /// Increases whenever the stored entries may have been replaced, which invalidates an earlier
+  /// search for `IndexOverflow` markers.
   private long generation;
 
   private long generationWithoutMarkers = -1;
 
-  /// Items from this key on may lack their marker, which release 0.5.0 did not write; usually null.
+  /// The encoded key from which items may lack their `IndexOverflow` marker, which release 0.5.0
+  /// did not write; usually null.
   private @Nullable Bytes unmarkedFrom;
 
   private DerivedEntries(@Nullable IndexSpec spec, @Nullable Bytes builtTo) {
@@ -69,7 +73,7 @@ public final class DerivedEntries {
     return new DerivedEntries(spec, Bytes.EMPTY);
   }
 
-  /// Creates the expiry notes.
+  /// Creates the instance that maintains the notes of when items expire.
   static DerivedEntries ofExpiry() {
     return new DerivedEntries(null, null);
   }
@@ -117,12 +121,14 @@ public final class DerivedEntries {
     hasUnwrittenPage = false;
   }
 
-  /// Returns false if a query need not search for the markers of [IndexOverflow].
+  /// Returns false if the index is known to have no document with too many entries, so that a query
+  /// need not search for the markers of [IndexOverflow].
   public boolean mayHaveMarkers() {
     return hasAddedMarker || generationWithoutMarkers != generation;
   }
 
-  /// Starts a search for markers, and returns the action to run if it finds none.
+  /// Returns the action to run if a search for `IndexOverflow` markers that starts now finds none.
+  /// The action lets later queries skip the search.
   public Runnable searchMarkers() {
     long searched = generation;
     return () -> generationWithoutMarkers = searched;
@@ -132,7 +138,8 @@ public final class DerivedEntries {
     return unmarkedFrom;
   }
 
-  /// Adds the markers of the items from [#unmarkedFrom] on. The index remains available meanwhile.
+  /// Adds the missing `IndexOverflow` markers for a page of items from [#unmarkedFrom] on, in an
+  /// index that release 0.5.0 built. The index remains available meanwhile.
   ///
   /// @param next the store key of the next item; null at the end
   void addMarkers(
@@ -175,7 +182,7 @@ public final class DerivedEntries {
     }
   }
 
-  /// The entries of an item, in order.
+  /// The index entries or expiry notes of one item, in order.
   ///
   /// @param earlier maps each entry to its stored value: the item's preceding entry, or no bytes
   public record Entries(Map<Bytes, Bytes> earlier) {
@@ -222,7 +229,8 @@ public final class DerivedEntries {
     }
   }
 
-  /// Returns whether the build has passed a key, so that writes must maintain its entries.
+  /// Returns whether the index build has passed a key, so that writes must maintain the key's
+  /// entries.
   boolean covers(Bytes encodedKey) {
     return builtTo == null || encodedKey.compareTo(builtTo) < 0;
   }
@@ -254,7 +262,8 @@ public final class DerivedEntries {
     return NOTE_DELAY_MILLIS_MAX.isExceededBy(step) ? before : before + step;
   }
 
-  /// Returns precise notes for the values whose first note is due before they have expired.
+  /// Returns new expiry notes, close to the actual expiration, for the values of an item whose
+  /// rounded first note is due although they have not expired yet.
   static Entries preciseNotesOf(Item item, long nowMillis) {
     Set<Bytes> notes = new TreeSet<>();
     for (Item.Sibling sibling : item.siblings()) {
@@ -277,7 +286,7 @@ public final class DerivedEntries {
     return millis;
   }
 
-  /// Encodes a time as a note. Notes sort by time.
+  /// Encodes the time of an expiry note, so that notes sort by time.
   static Bytes noteAt(long millis) {
     return new ByteWriter(Long.BYTES).i64(Long.reverseBytes(millis)).take();
   }

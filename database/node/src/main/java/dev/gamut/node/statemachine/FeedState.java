@@ -8,7 +8,8 @@ import dev.gamut.base.MalformedException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The stored fields of a [ChangeFeed], in the earliest format that has them.
+/// Encodes and decodes the stored state of a [ChangeFeed]. It uses the earliest format that can
+/// represent the state, so that older releases can read it if possible.
 ///
 /// See `docs/internals/formats/store.md`.
 record FeedState(
@@ -25,7 +26,7 @@ record FeedState(
   private static final int FORMAT_KEYS = 3;
   private static final int FORMAT_BACKFILL = 4;
 
-  /// Consecutive records that expire together.
+  /// Consecutive change feed records that expire together.
   record Stretch(long last, long bytes, long firstMillis, long lastMillis) {}
 
   private int format() {
@@ -45,7 +46,8 @@ record FeedState(
       out.varint(sinceMillis);
     }
     if (format >= FORMAT_KEYS) {
-      // A lower value is omitted from the other formats, so replicas may disagree about it.
+      // The earlier formats omit a `valuesFrom` below `from`, so replicas may disagree about such a
+      // value. Writing the maximum gives the same bytes on all of them.
       out.bool(isKeysOnly).varint(Math.max(from, valuesFrom)).varint(trackedMillis);
     }
     if (backfillSince != null) {

@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/// The stored form of [Fences]: a record `fence/` · lock for each lock, and a header under the
-/// empty name. Release 0.5.0 reads only format 1.
+/// Reads and encodes the stored fencing tokens of a partition ([Fences]): a record `fence/` · lock
+/// for each lock, and a header under the empty name. Release 0.5.0 reads only format 1.
 ///
 ///     header   1 u8 · floor LEB128
 ///              2 u8 · floor LEB128 · highest token LEB128
@@ -32,8 +32,10 @@ public final class FenceRecords {
   private final Store store;
   private final Bytes prefix;
 
+  /// The stored state that applies to all locks of a partition.
+  ///
   /// @param floor the lowest token that is accepted for a lock without a record
-  /// @param highest of all locks; 0 unless the partition retains all tokens
+  /// @param highest the highest token of any lock; 0 unless the partition retains all tokens
   record Header(long floor, boolean retainsAll, long highest) {
     static final Header NONE = new Header(0, false, 0);
 
@@ -47,6 +49,8 @@ public final class FenceRecords {
     }
   }
 
+  /// The stored fencing token of one lock.
+  ///
   /// @param at the entry that raised the token; the start of the log in format 1
   record Token(long token, Position at) {
     Bytes encode() {
@@ -106,7 +110,7 @@ public final class FenceRecords {
     store.get(prefix, found -> done.accept(found == null ? Header.NONE : Header.decode(found)));
   }
 
-  /// Reads every token of a partition that still evicts them.
+  /// Reads every fencing token. Only for a partition that still evicts tokens, and so has few.
   void readAll(BiConsumer<String, Long> each, Runnable done) {
     StateLoader.page(
         store,
@@ -125,9 +129,11 @@ public final class FenceRecords {
     }
   }
 
-  /// Reports a page of tokens and the start of the next one, which is empty after the last.
+  /// Passes a page of fencing tokens to `done`, with the lock name at which the next page starts.
+  /// That name is empty after the last page.
   ///
-  /// @param unwritten records that replace the stored ones; empty for a deleted one
+  /// @param unwritten the records of the pending batch, which replace the stored ones; an empty
+  ///   value stands for a deleted record
   void page(
       ReadFences request,
       SortedMap<Bytes, Bytes> unwritten,
@@ -156,7 +162,7 @@ public final class FenceRecords {
         });
   }
 
-  /// Reports the stored tokens, or a [FencingTokens#summary] if they exceed a page.
+  /// Passes the stored tokens to `done`, or a [FencingTokens#summary] if they exceed a page.
   public void summarize(Consumer<FencingTokens> done) {
     header(
         header -> {
@@ -172,7 +178,8 @@ public final class FenceRecords {
         });
   }
 
-  /// Reads the header last, so that it covers evictions during the scan.
+  /// Adds the floor to the tokens that were read, and passes them to `done`. The header is read
+  /// last, so that its floor covers any token that was evicted during the scan.
   private void finish(
       SortedMap<String, Long> tokens, boolean isComplete, Consumer<FencingTokens> done) {
     header(

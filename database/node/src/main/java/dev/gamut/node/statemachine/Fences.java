@@ -30,11 +30,12 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The highest fencing token that a partition has seen of each lock, used to reject the writes of a
-/// holder that was paused while its lock passed to another. This is replicated state.
+/// Tracks the highest fencing token that a partition has seen for each lock, to reject the writes
+/// of a holder that was paused while its lock passed to another. This is replicated state.
 ///
-/// A partition retains the token of every lock in the store ([FenceRecords]), and caches some. An
-/// entry first calls [#fetch], and can then use [#checkToken] and [#adopt] without waiting.
+/// A partition retains the token of every lock in the store ([FenceRecords]), and caches some. The
+/// code that applies a log entry first calls [#fetch], and can then use [#checkToken] and [#adopt]
+/// without waiting.
 ///
 /// Replicas of release 0.5.0 instead have all tokens in memory. Beyond a limit they evict the
 /// lowest, which becomes the *floor* for all locks without a record. A partition does the same
@@ -47,13 +48,13 @@ public final class Fences {
   private final FenceRecords records;
   private final int countMax;
 
-  /// Only looked up, never iterated.
+  /// The cached tokens, by lock name. Never iterated, because the order is not deterministic.
   private final Map<String, Seen> locks = new HashMap<>();
 
   private final TreeSet<Seen> lowestFirst =
       new TreeSet<>(Comparator.comparingLong(Seen::token).thenComparing(Seen::lock));
 
-  /// The records that are not in the store yet.
+  /// The token records of the pending batch, by store key. An empty value stands for an eviction.
   private final TreeMap<Bytes, Bytes> unwritten = new TreeMap<>();
 
   private Header header = Header.NONE;
@@ -61,13 +62,17 @@ public final class Fences {
   /// The position of the entry that is being applied.
   private Position position = Position.START;
 
-  /// The cache has every token that has changed after this entry; null before the first entry.
+  /// The cache has every token that was raised after this log position; null if none is known yet.
   private @Nullable Position cachedAfter;
 
-  /// @param at the entry that raised the token, or the start of the log if it was read instead
+  /// The highest fencing token of one lock.
+  ///
+  /// @param at the log entry that raised the token; the start of the log if the token was read from
+  ///   the store
   private record Seen(String lock, long token, Position at) {}
 
-  /// Creates the tokens of a convergent replica, which only retains them for a later migration.
+  /// Creates the tokens of a leaderless or multi-leader replica, which only retains them for a
+  /// later migration.
   public Fences(Store store, PartitionDescriptor descriptor) {
     this(store, descriptor, COUNT_MAX);
   }
@@ -78,7 +83,7 @@ public final class Fences {
     this.countMax = countMax;
   }
 
-  /// Returns the locks whose tokens an operation uses.
+  /// Returns the names of the locks whose fencing tokens an operation checks or imports.
   public static List<String> locksOf(Operation operation) {
     return switch (operation) {
       case Operation.Write write ->
@@ -121,12 +126,13 @@ public final class Fences {
     }
   }
 
-  /// Returns whether a Redis executor has written. Its token is always in memory.
+  /// Returns whether a Redis executor has written to this partition. The fencing token of the
+  /// executor's lock is always cached, so this needs no read.
   boolean knowsExecutor() {
     return locks.containsKey(RedisItems.EXECUTOR_LOCK);
   }
 
-  /// Permanently stops evicting tokens.
+  /// Permanently stops evicting fencing tokens, so that the store retains one for every lock.
   public void retainAll(Store.Batch batch) {
     if (!header.retainsAll()) {
       long highest = lowestFirst.isEmpty() ? 0 : lowestFirst.last().token();
@@ -134,7 +140,7 @@ public final class Fences {
     }
   }
 
-  /// Returns the store keys that [#fetch] would read now.
+  /// Returns the store keys that [#fetch] would read for the given locks, for prefetching.
   List<Bytes> keysToRead(List<String> wanted) {
     return uncached(wanted).stream().map(records::key).toList();
   }
@@ -148,9 +154,10 @@ public final class Fences {
             .toList();
   }
 
-  /// Prepares for a command of an ordered partition.
+  /// Caches the fencing tokens that a command of an ordered partition uses, and then runs `done`.
   void fetch(Command command, LogEntry entry, Store.Batch batch, Runnable done) {
-    // After a read, every change must have a position.
+    // A migration later asks for the tokens raised since its first read. Only a partition that
+    // retains all tokens records the log position of each change.
     if (command.retainsFences()
         || command.operation()
             instanceof Operation.MigrationOperation(MigrationRequest.ReadFences _)) {
@@ -159,7 +166,7 @@ public final class Fences {
     fetch(locksOf(command.operation()), new Position(entry.term(), entry.index()), done);
   }
 
-  /// Caches the tokens that the entry at a position uses.
+  /// Caches the tokens of the locks that the log entry at a position uses, and then runs `done`.
   public void fetch(List<String> wanted, Position at, Runnable done) {
     position = at;
     if (cachedAfter == null && !at.equals(Position.START)) {
@@ -173,7 +180,8 @@ public final class Fences {
     }
   }
 
-  /// Loops instead of recursing while the store responds immediately.
+  /// Reads the tokens of several locks into the cache, one at a time. It loops while the store
+  /// responds immediately, because recursion could overflow the stack.
   private final class Fetch {
     private final List<String> wanted;
     private final Runnable done;
@@ -204,7 +212,7 @@ public final class Fences {
     }
 
     private void found(@Nullable Bytes record) {
-      // A pending eviction is not in the store yet.
+      // The store still has a token that the pending batch evicts, which must not be cached.
       String lock = wanted.get(next++);
       if (record != null && !unwritten.containsKey(records.key(lock))) {
         cache(lock, FenceRecords.Token.decode(record).token());
@@ -216,7 +224,8 @@ public final class Fences {
     }
   }
 
-  /// Records the token of a write and returns null, or returns why the write is rejected.
+  /// Records the fencing token of a write and returns null or, if the token is stale, returns the
+  /// error message for the write.
   @Nullable String checkToken(String lock, long token, Store.Batch batch) {
     Seen seen = locks.get(lock);
     if (token < (seen == null ? header.floor() : seen.token())) {
@@ -235,8 +244,9 @@ public final class Fences {
     evict(batch);
   }
 
-  /// Returns what a cutover transfers without paging, or no bytes if that is nothing. Once the
-  /// partition retains all tokens, they must be read with [#read].
+  /// Encodes the floor and the fencing tokens for the target table of a cutover, or returns no
+  /// bytes if there are none. Once the partition retains all tokens, only the floor is encoded, and
+  /// the tokens must be read in pages with [#read].
   public Bytes toBytes() {
     SortedMap<String, Long> tokens = new TreeMap<>();
     if (!header.retainsAll()) {
@@ -247,12 +257,12 @@ public final class Fences {
         : new FencingTokens(header.floor(), tokens).encode();
   }
 
-  /// Encodes the part of the memory that is equal on all replicas.
+  /// Encodes the in-memory state that must be equal on all replicas, for a simulation to compare.
   Bytes inMemoryState() {
     return new ByteWriter().bytes(header.encode()).bool(knowsExecutor()).raw(toBytes()).take();
   }
 
-  /// Reads a page of tokens, including those that are not in the store yet.
+  /// Reads a page of fencing tokens for another table, including those in the pending batch.
   ///
   /// @param at the last applied entry
   public void read(MigrationRequest.ReadFences request, Position at, Consumer<FencePage> done) {
@@ -268,8 +278,8 @@ public final class Fences {
         (tokens, next) -> done.accept(new FencePage(new FencingTokens(floor, tokens), next, at)));
   }
 
-  /// Returns all requested changes if the cache has them and they fit a page. A cutover then does
-  /// not scan the tokens while the table is locked.
+  /// Returns the tokens raised after the request's log position, or null unless the cache has them
+  /// all and they fit a page. This spares a cutover a scan of the store while the table is locked.
   private @Nullable SortedMap<String, Long> cachedChanges(MigrationRequest.ReadFences request) {
     if (!header.retainsAll() || cachedAfter == null || cachedAfter.isAfter(request.after())) {
       return null;
@@ -302,7 +312,7 @@ public final class Fences {
 
   private void raise(String lock, long token, Store.Batch batch) {
     Seen seen = locks.get(lock);
-    // The header has the empty name.
+    // A lock with an empty name would have the same store key as the header record.
     if (lock.isEmpty() || (seen != null && token <= seen.token())) {
       return;
     }
@@ -349,7 +359,8 @@ public final class Fences {
     batch.put(records.headerKey(), next.encode());
   }
 
-  /// Empties a full cache, now that the store has all changes.
+  /// Called when the pending batch is in the store. Empties the token cache if it is over its
+  /// limit, which is safe because the store has every token.
   public void written() {
     unwritten.clear();
     if (header.retainsAll() && locks.size() > countMax) {
@@ -367,7 +378,7 @@ public final class Fences {
     return records.range();
   }
 
-  /// Discards what is in memory, and reads it from the store.
+  /// Discards the fencing tokens in memory, and reloads them from the store.
   public void load(Runnable done) {
     locks.clear();
     lowestFirst.clear();

@@ -29,14 +29,17 @@ final class Format1Transactions {
       new TransactionEvaluation.Bounds(
           Limits.TRANSACTION_SIZE_MAX, 8L * Limits.TRANSACTION_SIZE_MAX);
 
-  /// Used when finishing. The transaction was within the limits when it was prepared, and must not
-  /// stop a replica that has since started to read more items.
+  /// The absence of size limits, for the second evaluation when a transaction finishes. It was
+  /// within the limits when it was prepared, and must not stop a replica that has since started to
+  /// read more items.
   private static final TransactionEvaluation.Bounds UNBOUNDED =
       new TransactionEvaluation.Bounds(Long.MAX_VALUE, Long.MAX_VALUE);
 
   private final ItemWriter writer;
   private final TreeMap<TransactionId, Unjudged> prepared = new TreeMap<>();
 
+  /// A prepared transaction's steps, which are evaluated again when it finishes.
+  ///
   /// @param time the time of the prepare entry, at which the expiry of items is evaluated
   private record Unjudged(HybridTime time, List<Step> steps) {}
 
@@ -44,7 +47,8 @@ final class Format1Transactions {
     this.writer = writer;
   }
 
-  /// Returns whether the item of a step is read, and so counts toward the limit.
+  /// Returns whether a step's current item is read, and so counts toward the limit on replaced
+  /// bytes.
   boolean reads(Step step) {
     return TransactionEvaluation.dependsOnItem(step) || (step.write() != null && writer.needsOld());
   }
@@ -53,7 +57,7 @@ final class Format1Transactions {
     return new TransactionEvaluation(steps, version.time().millis(), version, BOUNDS);
   }
 
-  /// Registers a prepared transaction, and returns its record.
+  /// Registers a prepared transaction, and returns the encoded record to store for it.
   Bytes prepare(OperationId operation, HybridTime time, TransactionRequest.Prepare request) {
     prepared.put(
         TransactionId.of(operation, request.request()), new Unjudged(time, request.steps()));
@@ -89,7 +93,7 @@ final class Format1Transactions {
     prepared.clear();
   }
 
-  /// Loads a record whose format byte has already been read.
+  /// Registers a prepared transaction from its stored record, whose format byte has been read.
   Prepared load(ByteReader in) throws MalformedException {
     OperationId operation = OperationId.read(in);
     HybridTime time = new HybridTime(in.i64());

@@ -15,9 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// Tracks the former leaders that have not yet reported the writes they acknowledged beyond their
-/// successor's log. It records the period in which each may have done so, and those that have lost
-/// their disk and can never report. This is replicated state, changed only by applied entries.
+/// Tracks the former leaders of a single-leader partition that may have acknowledged writes which
+/// their successor's log lacks, and have not yet reported them. It records the period in which each
+/// may have done so, and those that have lost their disk and can never report. This is replicated
+/// state, changed only by applied entries.
 final class FormerLeaders {
   private static final int NODES_MAX = 1_000;
   private static final int LOST_DISKS_MAX = 100;
@@ -28,7 +29,7 @@ final class FormerLeaders {
 
   private final PartitionDescriptor descriptor;
 
-  /// The period in which a former leader's writes are in doubt, by node id.
+  /// The period in which each former leader may have acknowledged lost writes, by node id.
   private final LatestRecords open;
 
   /// The periods of former leaders that have lost their disk, by the index of the reporting entry.
@@ -109,13 +110,13 @@ final class FormerLeaders {
     return ranges;
   }
 
-  /// Returns whether any former leader has yet to report.
+  /// Returns whether any former leader has yet to report the writes that this log may lack.
   boolean awaitsReport() {
     return open.all().size() > (open.all().containsKey(LEADER) ? 1 : 0);
   }
 
-  /// Returns whether a former leader that has not reported may have acknowledged a write at a given
-  /// time. One that has left the group may still report.
+  /// Returns whether a former leader that has not reported its lost writes may have acknowledged a
+  /// write at a given time. That includes leaders that have left the group, which may still report.
   boolean mayHaveWritten(HybridTime time) {
     return Stream.concat(
             open.all().entrySet().stream().filter(record -> record.getKey() != LEADER),
@@ -123,7 +124,7 @@ final class FormerLeaders {
         .anyMatch(record -> range(record.getValue()).afterMillis() <= time.millis());
   }
 
-  /// Returns all records of this state.
+  /// Returns the sets of records that store the former leaders, for loading and for snapshots.
   List<LatestRecords> records() {
     return List.of(open, lostDisks);
   }

@@ -3,14 +3,16 @@ package dev.gamut.node.statemachine;
 import dev.gamut.base.Version;
 import dev.gamut.model.Outcome;
 
-/// An outcome and its fingerprint, which a migration transfers to the target table.
+/// The outcome of a write and the fingerprint (checksum) of its request, which a migration
+/// transfers to the target table so that retries are still recognized.
 record InheritedOutcome(Outcome outcome, int fingerprint) {
-  /// Stands for different requests that used one operation id in different partitions. Only one
-  /// fingerprint fits under the id, and "reused, nothing was done" would be false for the other.
+  /// The result of merging different requests that used one operation id in different partitions.
+  /// The outcome is unknown, because only one fingerprint fits under the id, and a retry of the
+  /// other request would wrongly be told that the id was reused and nothing was done.
   private static final InheritedOutcome AMBIGUOUS =
       new InheritedOutcome(new Outcome.Unknown(Outcome.Cause.FORGOTTEN), RequestFingerprints.ANY);
 
-  /// Combines what two partitions or replicas know under one operation id.
+  /// Merges the outcomes that two partitions or replicas have stored under one operation id.
   InheritedOutcome merge(InheritedOutcome other) {
     if (fingerprint != other.fingerprint) {
       return fingerprint == RequestFingerprints.NONE

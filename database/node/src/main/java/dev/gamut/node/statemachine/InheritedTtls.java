@@ -10,16 +10,19 @@ import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Lists the forms that an earlier attempt at a request may have had, if a migration has changed a
-/// table's time to live: a client adds that to every put without one. Each list starts with the
-/// request as it is. See [TableIdentity#ttls].
+/// Lists the forms that an earlier attempt at a request may have had if a migration has changed a
+/// table's default TTL, so that a retry is still recognized. The forms differ because a client adds
+/// the default TTL to every put without one. Each list starts with the request as it is. See
+/// [TableIdentity#ttls].
 final class InheritedTtls {
-  /// Bounds the work for a transaction over many such tables.
+  /// The maximum number of forms of one transaction, which bounds the work if many of its tables
+  /// have changed their TTL.
   private static final int FORMS_MAX = 16;
 
   private InheritedTtls() {}
 
-  /// Returns the forms of an operation of a single partition.
+  /// Returns a single-partition operation, followed by its variants with each TTL that the table
+  /// has had.
   static List<Operation> forms(Operation operation, TableId table, List<Long> ttls) {
     Stream<Operation> earlier =
         switch (operation) {
@@ -32,9 +35,10 @@ final class InheritedTtls {
     return Stream.concat(Stream.of(operation), earlier).toList();
   }
 
-  /// Returns the forms of a transaction.
+  /// Returns a transaction's steps, followed by their variants with the earlier TTLs of their
+  /// tables.
   ///
-  /// @param steps as [Step#translate] returns them
+  /// @param steps the transaction's steps, as [Step#translate] returns them
   static List<List<Step>> forms(List<Step> steps, Collection<TableIdentity> tables) {
     List<List<Step>> all = List.of(steps);
     for (TableIdentity each : tables) {

@@ -24,26 +24,30 @@ import org.jspecify.annotations.Nullable;
 /// A page is `fences bytes · outcomes`. Only the first page of a partition can contain fencing
 /// tokens. Outcomes are encoded by [DeduplicationTable#writeFrom].
 public final class InheritedWrites {
-  /// Exceeds the lifetime of a client id, because leaderless replicas do not know when one expires.
+  /// How long a target table retains the outcomes of a leaderless source. It exceeds the lifetime
+  /// of a client id, because leaderless replicas do not know when one expires.
   private static final long RETENTION_MILLIS = 2 * 86_400_000L;
 
-  /// The client whose write numbers are the expiry times of the IDs that a table may have evicted.
-  /// They are thus stored, exchanged and migrated like any other numbers.
+  /// A reserved client ID that represents the expired clients whose outcomes a table may have
+  /// evicted. Its write numbers are the expiry times of their IDs, so that they are stored,
+  /// exchanged and migrated like any other write numbers.
   public static final long EVICTED_IDS = WriteName.OWN_CLIENT_MIN - 1;
 
-  /// Added to a client ID in a report of numbers whose writes may have been rejected.
+  /// Added to a client ID to list the numbers of all writes that the client has attempted,
+  /// including those that were not applied.
   public static final long ATTEMPTED = 1L << 62;
 
   private InheritedWrites() {}
 
-  /// Returns the write that counts as forgotten if the client of an operation may have been
-  /// evicted.
+  /// Returns the write of the reserved client `EVICTED_IDS` that represents an operation's client.
+  /// If that write counts as forgotten, a replaced table may have evicted the client's outcomes.
   public static WriteName evictionOf(OperationId id) {
     return new WriteName(EVICTED_IDS, id.expires().millis());
   }
 
-  /// Adds the IDs that an ordered partition treats as expired to a page, as a client without
-  /// outcomes. A leaderless target table would otherwise accept their retries as new writes.
+  /// Writes to a page of outcomes the time up to which an ordered partition treats client IDs as
+  /// expired, encoded as the reserved client `EVICTED_IDS`. A leaderless target table would
+  /// otherwise accept the retries of such clients as new writes.
   static void writeEvictions(DeduplicationTable outcomes, HybridTime now, ByteWriter out) {
     if (outcomes.grantedMillis() > 0) {
       ClientOutcomes evicted = new ClientOutcomes(EVICTED_IDS);
@@ -53,16 +57,19 @@ public final class InheritedWrites {
     }
   }
 
-  /// How a target table combines a page with the outcomes that it already has.
+  /// How a target table combines a page of transferred outcomes with those that it already has.
   public enum Rule {
-    /// For a target table with a recorded [dev.gamut.model.TableIdentity].
+    /// Merges the two outcomes of a write, in a target table with a recorded
+    /// [dev.gamut.model.TableIdentity].
     MERGE,
-    /// For a migration that release 0.4.0 started: the last page wins, except over an abort.
+    /// Replaces the known outcome unless it is an abort, in a migration that release 0.4.0 started.
     OVERWRITE,
-    /// Like [#OVERWRITE], but the fingerprints are not valid in the target table.
+    /// Like [#OVERWRITE], but discards the request fingerprints, which the target table's different
+    /// key order makes invalid.
     OVERWRITE_WITHOUT_FINGERPRINTS;
 
-    /// Returns what to store, or null to leave `known` as it is.
+    /// Returns the outcome to store when `sent` arrives for a write, or null to leave `known` as it
+    /// is.
     @Nullable InheritedOutcome combine(@Nullable InheritedOutcome known, InheritedOutcome sent) {
       if (this == MERGE) {
         return known == null ? sent : known.merge(sent);
@@ -85,7 +92,8 @@ public final class InheritedWrites {
     }
   }
 
-  /// Adds a page to the outcomes of a target table.
+  /// Imports a page from a source table: adds its outcomes to those of the target table, and passes
+  /// its fencing tokens to `fences`.
   public static void adopt(
       Bytes page, Rule rule, DeduplicationTable outcomes, Consumer<FencingTokens> fences) {
     try {
@@ -98,10 +106,12 @@ public final class InheritedWrites {
     }
   }
 
-  /// Returns the pages of a leaderless replica.
+  /// Encodes the write outcomes and fencing tokens of a leaderless replica as pages for the target
+  /// table of a migration.
   ///
-  /// @param inherited the outcomes that it has inherited, if its table has replaced another one
-  /// @param fences the fencing tokens that it has inherited
+  /// @param inherited the outcomes that the replica has inherited, if its table has replaced
+  ///   another
+  /// @param fences the fencing tokens that the replica has inherited
   /// @param table the replica's table
   public static List<Bytes> pages(
       DeduplicationTable inherited,
@@ -141,6 +151,8 @@ public final class InheritedWrites {
             : RequestFingerprints.NONE);
   }
 
+  /// The size of the pages of outcomes, and the time from which their retention counts.
+  ///
   /// @param sizeMax the approximate maximum size of a page, in bytes
   public record Paging(int sizeMax, long nowMillis) {}
 }

@@ -7,7 +7,8 @@ import dev.gamut.model.TableId;
 import dev.gamut.storage.Store;
 import org.jspecify.annotations.Nullable;
 
-/// Puts and deletes items for every strategy, and updates the derived data in the same batch.
+/// Puts and deletes items for every strategy, and updates the local indexes, the expiry notes and
+/// the change feed in the same batch.
 public final class ItemWriter {
   private final TableId table;
   private final LocalIndexes indexes;
@@ -31,8 +32,8 @@ public final class ItemWriter {
     return indexes;
   }
 
-  /// Returns whether [#write] needs the old item. This can differ between replicas, so replicated
-  /// state must not depend on it.
+  /// Returns whether [#write] needs the item that it replaces, for an index or the change feed.
+  /// This can differ between replicas, so replicated state must not depend on it.
   boolean needsOld() {
     return indexes.needOld() || hasChangeFeed();
   }
@@ -70,7 +71,8 @@ public final class ItemWriter {
     }
   }
 
-  /// Writes an item and its derived entries, without recording the change in the change feed.
+  /// Writes an item with its index entries and expiry notes, without recording the change in the
+  /// change feed.
   public void store(
       Bytes encodedKey, @Nullable Item before, @Nullable Item after, Store.Batch batch) {
     Bytes key = StoreKeys.item(table, encodedKey);
@@ -82,7 +84,8 @@ public final class ItemWriter {
     indexes.changed(encodedKey, before, after, batch);
   }
 
-  /// Decodes an item from the store, whose checksums were valid.
+  /// Decodes an item from the store. The store has verified its checksums, so a malformed item is a
+  /// fatal error.
   public static Item decode(Bytes bytes) {
     try {
       return Item.decode(bytes);

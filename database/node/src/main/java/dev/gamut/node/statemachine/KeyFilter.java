@@ -9,13 +9,14 @@ import dev.gamut.storage.Store;
 import java.util.BitSet;
 import java.util.List;
 
-/// A stored Bloom filter of keys. The bits of a key are in one word, and each word is one record.
+/// A Bloom filter of keys that is saved in the store. All bits of a key are in one 64-bit word, and
+/// each word is one record, so adding a key rewrites only one record.
 final class KeyFilter {
   private final Bytes prefix;
   private final int wordCount;
   private final BitSet unsaved = new BitSet();
 
-  /// Allocated for the first key.
+  /// The bits of the filter; empty until the first key is added, to save memory.
   private long[] words = {};
 
   KeyFilter(Bytes prefix, long sizeBytes) {

@@ -28,8 +28,9 @@ final class LatestRecords {
   /// The number of records with each value. Never iterated.
   private final Map<Bytes, Integer> values = new HashMap<>();
 
-  /// @param name the key prefix of the records, or `name/x` to use only the keys of that name whose
-  ///   first digit is `x`. The first releases reject a snapshot that contains an unknown name
+  /// @param name the key prefix of the records, or `name/x` to use only those keys under `name`
+  ///   whose first digit is `x`. Two sets can thus share a name, which matters because the first
+  ///   releases reject a snapshot that contains an unknown name
   LatestRecords(PartitionDescriptor descriptor, String name, int countMax) {
     this.descriptor = descriptor;
     this.prefix = name.contains("/") ? name : name + "/";
@@ -48,7 +49,7 @@ final class LatestRecords {
 
   /// Adds a record, and passes the value of each record that it evicts to `evicted`.
   ///
-  /// @param isTooMany an additional limit on the number of records
+  /// @param isTooMany tests the number of records, to evict at a lower limit than the set's own
   void put(
       long number,
       Bytes value,

@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Maintains the local indexes and expiry notes of a replica, and the build progress of each. Runs
-/// on the replica's loop.
+/// Maintains the local indexes and expiry notes of a replica, and the build progress of each. An
+/// expiry note is a stored reminder to check an item at about the time that it expires. Runs on the
+/// replica's loop.
 ///
 /// Replicas learn of an index at different times, so each builds its own: first from the items that
 /// it has at that time, and then with every change.
@@ -25,23 +26,23 @@ public final class LocalIndexes {
   /// The ids of dropped indexes whose entries have yet to be deleted.
   private final List<Long> dropped = new ArrayList<>();
 
-  /// The id up to which all indexes were known when the replica started.
+  /// The catalog version when the replica started, which reflects every index with an id up to it.
   private final long knownId;
 
   /// The highest index id that [#define] has received.
   private long latestId;
 
-  /// The index for which items are being read. It may be dropped concurrently.
+  /// The index whose build is reading a page of items. It may be dropped before the read completes.
   private @Nullable DerivedEntries building;
 
   /// No item expires before this.
   private long nextExpiryMillis;
 
-  /// No note is earlier than this. Scans start here, so that they do not iterate over the
-  /// tombstones of all notes that were deleted before.
+  /// No expiry note is earlier than this time. Scans start here, so that they do not iterate over
+  /// the store's tombstones for all notes that were deleted before.
   private long firstNoteMillis;
 
-  /// Whether the page that is being read starts with the earliest note.
+  /// Whether the page of expiry notes that is being read starts with the earliest one.
   private boolean isReadingFirstNote;
 
   private Runnable onWork = () -> {};
@@ -82,7 +83,7 @@ public final class LocalIndexes {
     return indexes;
   }
 
-  /// Returns whether an id is known not to belong to a current or future index.
+  /// Returns whether an index id is known not to belong to a current or future index.
   public boolean isDropped(long id) {
     return id <= Math.max(knownId, latestId) && find(id) == null;
   }
@@ -101,9 +102,9 @@ public final class LocalIndexes {
     return !indexes.isEmpty();
   }
 
-  /// Updates the derived entries in the batch that changes an item. The same batch deletes the
-  /// entries of dropped indexes, which miss this change. Otherwise a process that starts with an
-  /// older catalog would consider such an index complete.
+  /// Updates the index entries and expiry notes in the batch that changes an item. The same batch
+  /// deletes the entries of dropped indexes, which miss this change. Otherwise a process that
+  /// starts with an older catalog would consider such an index complete.
   ///
   /// @param before the old item; null if there was none, or it was not needed
   void changed(Bytes encodedKey, @Nullable Item before, @Nullable Item after, Store.Batch batch) {
@@ -133,10 +134,10 @@ public final class LocalIndexes {
     index.put(partition, next, old, encodedKey, batch);
   }
 
-  /// Deletes a note that is due although no value of its item has expired. A value that would be
-  /// left without a note gets a later one.
+  /// Deletes an expiry note that is due although no value of its item has expired. A value that
+  /// expires later and would be left without a note gets a new one.
   ///
-  /// @param item null if it no longer exists
+  /// @param item the item that the note refers to; null if it no longer exists
   public void dismissNote(Bytes note, @Nullable Item item, long nowMillis, Store.Batch batch) {
     batch.delete(note);
     if (item != null) {
@@ -173,12 +174,14 @@ public final class LocalIndexes {
         from == null ? first : from, StoreKeys.behind(all), countMax, Integer.MAX_VALUE);
   }
 
-  /// Requests another scan, after notes were skipped because their items cannot be deleted yet.
+  /// Requests another scan of the expiry notes, after some were skipped because their items cannot
+  /// be deleted yet.
   public void requestExpiryScan() {
     nextExpiryMillis = 0;
   }
 
-  /// Returns the notes of a page that are due at a given time.
+  /// Returns the expiry notes of a page that are due at a given time, and updates when the next
+  /// scan is needed.
   public List<Store.Entry> notesUntil(long millis, Store.Page page) {
     if (isReadingFirstNote && !page.entries().isEmpty()) {
       firstNoteMillis = millisOf(page.entries().getFirst());
@@ -202,7 +205,7 @@ public final class LocalIndexes {
     return DerivedEntries.millisOf(StoreKeys.positionOf(note.key()));
   }
 
-  /// Returns the encoded key of the item that a note refers to.
+  /// Returns the encoded key of the item that an expiry note refers to.
   public static Bytes encodedKeyOfNote(Bytes note) {
     Bytes position = StoreKeys.positionOf(note);
     return position.slice(Long.BYTES, position.length());
@@ -315,7 +318,8 @@ public final class LocalIndexes {
     return new Store.Range(all.from(), all.to(), countMax, all.bytesMax());
   }
 
-  /// See [#entries(long, Bytes, Bytes, int)].
+  /// Returns the key range of an index's entries in a partition, like
+  /// [#entries(long, Bytes, Bytes, int)] but without a limit on their number.
   public static Store.Range entries(
       PartitionDescriptor partition, long index, Bytes from, @Nullable Bytes to) {
     Bytes prefix = StoreKeys.index(partition, index);
@@ -335,8 +339,8 @@ public final class LocalIndexes {
     return record != null && record.get(1) != 0;
   }
 
-  /// Deletes all derived data, which may be incomplete or wrong, so that it is rebuilt from the
-  /// items.
+  /// Deletes all index entries and expiry notes of a partition, which may be incomplete or wrong,
+  /// so that they are rebuilt from the items.
   public static void deleteAll(PartitionDescriptor partition, Store.Batch batch) {
     Bytes all = StoreKeys.derived(partition);
     batch.deleteRange(all, StoreKeys.behind(all));

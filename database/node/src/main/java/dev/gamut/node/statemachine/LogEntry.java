@@ -20,10 +20,10 @@ public record LogEntry(long index, long term, HybridTime time, Bytes payload) {
 
   private static final int JOINED = 5;
 
-  /// Records that a replica has adopted the log of this term's leader, and has given up any entries
-  /// that it had beyond it.
+  /// A log payload which records that a single-leader replica has adopted the log of this term's
+  /// leader, and has given up any entries of its own that this log lacks.
   ///
-  /// @param hasLostLog whether the replica can no longer report those entries
+  /// @param hasLostLog whether the replica can no longer report the entries that it gave up
   /// @param known for a new leader: the time before which it has every acknowledged write
   /// @param voters for a new leader: the nodes that may have led before; empty for those in the
   ///   catalog
@@ -48,7 +48,7 @@ public record LogEntry(long index, long term, HybridTime time, Bytes payload) {
     out.raw(payload);
   }
 
-  /// Writes the part that comes before the payload.
+  /// Writes the format, term and time, which precede the payload in the journal record.
   public void writeHead(ByteWriter out) {
     out.u8(FORMAT).varint(term).i64(time.value());
   }

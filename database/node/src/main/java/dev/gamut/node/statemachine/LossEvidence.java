@@ -17,18 +17,20 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The replicated records which show that a reported entry is not a new loss: the log contains it,
-/// it was reported before, or a retry of its write was applied.
+/// Determines whether a log entry that a replica of a single-leader partition reports as lost is a
+/// new loss. It is not if the log contains it, it was reported before, or a retry of its write was
+/// applied. The records that show this are replicated state.
 ///
 /// The latest records are in memory. From the first term that starts at cluster version 0.6.0,
-/// older ones are *spilled*: they remain in the store, where only reports read them. See
-/// `docs/internals/formats/store.md`.
+/// older ones are *spilled*: they remain in the store, and are read only to check a reported entry.
+/// See `docs/internals/formats/store.md`.
 final class LossEvidence {
   private static final Limit TERMS_MAX = new Limit("state.recent-terms", 1_000, 1, 2);
   private static final Limit RETRIES_MAX = new Limit("state.recent-retries", 10_000, 1, 4);
   private static final Limit REPORTS_MAX = new Limit("state.recent-reports", 100_000, 0, 1);
 
-  /// Allows for clock offsets and delayed requests after a change of leader.
+  /// How long after a replica joins a term the ids of applied writes are still retained, to allow
+  /// for clock offsets and delayed requests.
   private static final long MARGIN_MILLIS = 10 * 60_000;
 
   private static final int TERM = 1;
@@ -38,30 +40,32 @@ final class LossEvidence {
   private final Store store;
   private final Bytes stateKey;
 
-  /// Each term, by its first index.
+  /// The number of each leader's term, by the index of the term's first log entry.
   private final LatestRecords terms;
 
   /// The ids of applied writes that a former leader may also have received.
   private final LatestRecords retries;
 
-  /// The index and term of each reported write.
+  /// The log index and term of each write that has been reported as lost.
   private final LatestRecords reports;
 
-  /// The spilled records of the current batch.
+  /// The records that the current batch moves from memory to the store (spills), by store key.
   private final Map<Bytes, Bytes> unwritten = new HashMap<>();
 
   private boolean isEnabled;
 
-  /// One bit for each kind of record that has been spilled.
+  /// The kinds of records (`TERM`, `WRITE`, `REPORT`) that have been spilled to the store, as bits.
   private int spilledKinds;
 
-  /// The log time before which spilled writes are not deleted; 0 while writes are not spilled.
+  /// The log time until which the write ids that were spilled to the store must be retained; 0
+  /// while write ids are not spilled.
   private long retainUntilMillis;
 
-  /// The voters that have not joined the current term. Even a follower may have entries to report.
+  /// The voters that have not joined the current term. Even a former follower may have lost entries
+  /// to report.
   private List<NodeId> awaited = List.of();
 
-  /// Whether the current batch deletes the spilled writes that are in the store.
+  /// Whether the current batch deletes all write ids that were spilled to the store.
   private boolean isTrimming;
 
   private int loads;
@@ -102,9 +106,10 @@ final class LossEvidence {
         position -> spill(REPORT, position, Bytes.EMPTY, batch));
   }
 
-  /// Records an applied write if it may be a retry.
+  /// Records the id of an applied write if it may be a retry, so that an earlier attempt at it is
+  /// not counted as lost.
   ///
-  /// @param isInDoubt whether a former leader has yet to report
+  /// @param isInDoubt whether a former leader has yet to report its lost writes
   void addWrite(long index, Command command, boolean isInDoubt, Store.Batch batch) {
     OperationId id = command.id();
     boolean isCandidate = isInDoubt && id.client() != 0;
@@ -120,14 +125,15 @@ final class LossEvidence {
     }
   }
 
-  /// Applications that manage their own ids need not mark a retry. A former leader cannot have
-  /// received an id that was granted after it stopped leading.
+  /// Returns whether a write may be a retry although it is not marked as one. Applications that
+  /// manage their own ids need not mark a retry, but a former leader cannot have received an id
+  /// that was granted after it stopped leading.
   private boolean mayBeUnmarkedRetry(OperationId id) {
     return id.client() < WriteName.OWN_CLIENT_MIN
         && OperationId.grantedMillis(id.expires()) < retainUntilMillis;
   }
 
-  /// Determines whether a reported entry is in the log or was reported before.
+  /// Determines whether an entry that is reported as lost is in the log or was reported before.
   void isSettled(LogEntry reported, Consumer<Boolean> done) {
     Bytes position = encode(reported.index(), reported.term());
     isInLog(
@@ -151,7 +157,7 @@ final class LossEvidence {
     }
   }
 
-  /// Determines whether [#addWrite] has recorded an id.
+  /// Determines whether [#addWrite] has recorded an applied write with this operation id.
   void hasWrite(OperationId id, Consumer<Boolean> done) {
     Bytes name = encode(id.client(), id.sequence());
     if (retries.contains(name)) {
@@ -161,8 +167,8 @@ final class LossEvidence {
     }
   }
 
-  /// Deletes the spilled writes unless a voter may still report. Requires that no loss range is
-  /// open.
+  /// Deletes the write ids that were spilled to the store, unless a voter may still report lost
+  /// entries. Call it only when there is no period in which a former leader may have lost writes.
   void trim(HybridTime now, Store.Batch batch) {
     if (!spills(WRITE) || !awaited.isEmpty() || now.millis() < retainUntilMillis) {
       return;
@@ -244,7 +250,7 @@ final class LossEvidence {
     isTrimming = false;
   }
 
-  /// Loads everything except the [#records].
+  /// Loads the state that describes the spilled records. The caller loads the in-memory [#records].
   void load(Runnable done) {
     loads++;
     written();
@@ -268,7 +274,7 @@ final class LossEvidence {
     return List.of(terms, retries, reports);
   }
 
-  /// Returns the keys of everything except the [#records].
+  /// Returns the key range of the spilled records and their state, which excludes the [#records].
   Store.Range range() {
     return new Store.Range(stateKey, StoreKeys.behind(stateKey), Integer.MAX_VALUE, 1 << 20);
   }

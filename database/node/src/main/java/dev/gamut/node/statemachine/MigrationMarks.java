@@ -14,8 +14,8 @@ import dev.gamut.wire.Result;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A replica's stored state of an online migration ([dev.gamut.model.TableCopy]), in either the
-/// source or the target table. Every strategy uses it.
+/// Stores how far an online migration ([dev.gamut.model.TableCopy]) has progressed on one replica
+/// of the source or the target table. Every strategy uses it.
 ///
 /// It is one record: `1 u8 · locked for LEB128 · unlocked LEB128 · opened for LEB128 · opened at
 /// LEB128 · token LEB128 · step LEB128 · hash i64 · figures · progress bytes`.
@@ -34,7 +34,7 @@ public final class MigrationMarks {
   /// The cutover attempt for which all keys are locked; 0 if they are not.
   private long lockedFor;
 
-  /// The last cutover attempt that was unlocked.
+  /// The last cutover attempt whose lock on all keys was released. It cannot lock them again.
   private long unlocked;
 
   /// The last cutover attempt for which the target table was complete.
@@ -73,7 +73,7 @@ public final class MigrationMarks {
     return unlocked;
   }
 
-  /// Returns whether the replica has taken any step as the target of a migration or restore.
+  /// Returns whether the replica has applied any step as the target of a migration or restore.
   public boolean hasBeenFilled() {
     return token != 0 || step != 0 || openedFor != 0;
   }
@@ -82,7 +82,8 @@ public final class MigrationMarks {
     return openedFor;
   }
 
-  /// Returns [#openedFor] as of the last batch that the store has accepted.
+  /// Returns the last cutover attempt for which the target table was complete ([#openedFor]), as of
+  /// the last batch that the store has accepted.
   long writtenOpenedFor() {
     return writtenOpenedFor;
   }
@@ -91,7 +92,8 @@ public final class MigrationMarks {
     writtenOpenedFor = openedFor;
   }
 
-  /// Returns the log index after which changes come from clients; 0 if all changes do.
+  /// Returns the log index after which changes come from clients, rather than from the migration
+  /// that filled the table; 0 if all changes do.
   public long openedAt() {
     return openedAt;
   }
@@ -111,8 +113,8 @@ public final class MigrationMarks {
     isChanged = true;
   }
 
-  /// Returns why a step for the target table is rejected, or null if it is admitted. Once a step is
-  /// admitted, earlier steps are rejected.
+  /// Returns why a migration step for the target table is rejected, or null if it is admitted. Once
+  /// a step is admitted, delayed earlier steps and those of a former lease holder are rejected.
   public Result.@Nullable Refused admit(MigrationRequest.ForTarget request) {
     MigrationRequest.Copier copier = request.copier();
     boolean isStale = copier.token() < token || (copier.token() == token && copier.step() < step);
@@ -131,7 +133,8 @@ public final class MigrationMarks {
     return null;
   }
 
-  /// Stores the given progress unless it is empty, and returns the latest progress.
+  /// Stores the migration progress in a request unless it is empty, and returns the stored
+  /// progress.
   public Bytes recordProgress(MigrationRequest.NoteProgress request) {
     if (!request.progress().isEmpty()) {
       figures = request.figures();
@@ -147,7 +150,7 @@ public final class MigrationMarks {
     }
   }
 
-  /// Updates the hash for an item that was added or removed.
+  /// Updates the combined hash of all items for an item that was added or removed.
   public void toggle(long itemHash) {
     hash ^= itemHash;
   }

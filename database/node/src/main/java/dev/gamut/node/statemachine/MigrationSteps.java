@@ -54,8 +54,8 @@ public final class MigrationSteps {
   private final Transactions transactions;
   private final MigrationMarks marks;
 
-  /// See [TableState#completeFromAttempt]. It comes from this node's catalog, and is not
-  /// replicated.
+  /// The cutover attempt from which this table has all its items
+  /// ([TableState#completeFromAttempt]). It comes from this node's catalog, and is not replicated.
   private long completeFromAttempt;
 
   private Function<HybridTime, LossSummary> losses = _ -> LossSummary.NONE;
@@ -82,13 +82,14 @@ public final class MigrationSteps {
     transactions.retries().setTable(table);
   }
 
-  /// Returns whether this is a target table before its cutover. It must not change items on its
-  /// own, because no change feed consumer would see that.
+  /// Returns whether this is a migration's target table before its cutover. Such a table must not
+  /// change items on its own, because no change feed consumer would see the change.
   public boolean isBeingFilled() {
     return completeFromAttempt == Long.MAX_VALUE;
   }
 
-  /// Returns whether clients may see the state. A target table is incomplete while it is filled.
+  /// Returns whether the partition has all its items, so that clients may read them. A migration's
+  /// target table is incomplete while it is filled.
   public boolean isComplete() {
     return marks.writtenOpenedFor() >= completeFromAttempt;
   }
@@ -107,12 +108,13 @@ public final class MigrationSteps {
     return marks.isDropped();
   }
 
-  /// Returns whether a replaced table may have applied a write and evicted its client.
+  /// Returns whether the outcome of a write may be lost, because the table that this one replaced
+  /// had already dropped the outcomes of the write's client as expired.
   public boolean mayBeEvicted(OperationId id) {
     return outcomes.adopted(InheritedWrites.evictionOf(id)) != null && outcomes.stored(id) == null;
   }
 
-  /// Returns whether all keys are locked.
+  /// Returns whether all keys are locked for a cutover.
   public boolean isLocked() {
     return marks.lockedFor() != 0;
   }
@@ -124,7 +126,8 @@ public final class MigrationSteps {
     }
   }
 
-  /// Sets the source of the partition's loss reports at a given log time.
+  /// Sets the function that summarizes, for a given log time, which writes a single-leader
+  /// partition may have lost. A migration requests that summary with `ReadLosses`.
   void reportLosses(Function<HybridTime, LossSummary> source) {
     losses = source;
   }
@@ -219,9 +222,10 @@ public final class MigrationSteps {
     return new Result.MigrationState(out.take(), next, version);
   }
 
-  /// Omits the prepares that can still be released, because the target table would retain their
-  /// outcomes. The reported index precedes them, so that the read under the lock includes those
-  /// that remain.
+  /// Reads a page of write outcomes for the target table, before the cutover locks the keys. It
+  /// omits the prepares that can still be released, because the target table would retain their
+  /// outcomes. The reported log index precedes those prepares, so that the final read under the
+  /// lock includes those that remain.
   private Result read(MigrationRequest.ReadOutcomes step, Version version) {
     Set<Outcome> omitted = new HashSet<>();
     long index = version.dot().sequence();
@@ -244,8 +248,9 @@ public final class MigrationSteps {
     return new Result.MigrationState(out.take(), next, complete);
   }
 
-  /// Whether an outcome may have been stored after an entry. Only an applied write has the index of
-  /// its entry in its version; one with another origin was inherited before the first request.
+  /// Returns whether an outcome may have been stored after the entry at a log index. Only an
+  /// applied write has the index of its entry in its version. One with another origin was inherited
+  /// from an earlier table, before the migration's first read.
   private boolean mayBeAfter(long index, Outcome outcome) {
     Version written = outcome.written();
     return index == 0
@@ -264,11 +269,11 @@ public final class MigrationSteps {
   }
 
   private static TransactionId id(long attempt) {
-    // No client has number 0.
+    // No client has number 0, so the cutover's lock cannot share an id with a transaction.
     return new TransactionId(0, attempt, 0);
   }
 
-  /// Returns the encoded keys of the items that adopting these will read.
+  /// Returns the encoded keys of the old items that storing these copied items will read.
   List<Bytes> itemsToRead(List<Adopted> adopted) {
     return writer.needsOld() ? adopted.stream().map(Adopted::encodedKey).toList() : List.of();
   }
@@ -285,8 +290,8 @@ public final class MigrationSteps {
         then);
   }
 
-  /// Discards the state in memory, and reads it from the store. Call it after loading the
-  /// transactions, which clears all locks.
+  /// Discards the migration state in memory, and reads it from the store. Call it after loading the
+  /// transactions, because that clears all locks, including the cutover's.
   void load(Store store, Runnable done) {
     marks.load(
         store,

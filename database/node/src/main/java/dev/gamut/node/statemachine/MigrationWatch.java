@@ -15,18 +15,20 @@ import java.util.SortedMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Records the [RemovedWrites] of all keys of a migrated table, while a table that it has replaced
-/// can list conflicts or lost writes.
+/// Records the deletes and expirations ([RemovedWrites]) of all keys of a migrated table, for as
+/// long as a table that it has replaced can list conflicts or lost writes. The records show whether
+/// the key of such a lost value has been written since.
 public final class MigrationWatch {
   private final Store store;
   private final TableId table;
   private final Bytes untilKey;
   private final RemovedWrites writes;
 
-  /// Receives the same writes, whether or not they are stored.
+  /// The in-memory history of removed keys, which an ordered partition updates even while no
+  /// removals are being stored.
   final RecentRemovals recent;
 
-  /// The log time at which the records are deleted; 0 if there are none.
+  /// The log time at which the records of removed writes are deleted; 0 if none are being stored.
   private long untilMillis;
 
   public MigrationWatch(Store store, PartitionDescriptor descriptor) {
@@ -38,7 +40,7 @@ public final class MigrationWatch {
     this.writes = new RemovedWrites(store, StoreKeys.state(descriptor, "copy/removed/"));
   }
 
-  /// Starts or extends the recording.
+  /// Starts or extends the recording of removed writes, until the given log time.
   public void recordUntil(long millis, Store.Batch batch) {
     if (millis > untilMillis) {
       untilMillis = millis;
@@ -46,7 +48,8 @@ public final class MigrationWatch {
     }
   }
 
-  /// Ends the recording if a log entry is late enough.
+  /// Stops recording removed writes and deletes their records, if a log entry's time is past the
+  /// end of the recording period.
   public void advance(HybridTime time, Store.Batch batch) {
     if (untilMillis != 0 && time.millis() > untilMillis) {
       untilMillis = 0;
@@ -54,7 +57,7 @@ public final class MigrationWatch {
     }
   }
 
-  /// See [RemovedWrites#add].
+  /// Records the last write of a key that is now absent, see [RemovedWrites#add].
   void removed(Bytes encodedKey, Version write, Store.Batch batch) {
     recent.add(encodedKey, write);
     if (untilMillis != 0) {
@@ -62,25 +65,27 @@ public final class MigrationWatch {
     }
   }
 
-  /// See [RemovedWrites#changed].
+  /// Records the latest write of a leaderless item if a change removes it, see
+  /// [RemovedWrites#changed].
   public void changed(Bytes encodedKey, Item before, Item after, Store.Batch batch) {
     if (untilMillis != 0) {
       writes.changed(encodedKey, before, after, batch);
     }
   }
 
-  /// Records for another replica.
+  /// A page of the removed writes that a replica has recorded, for another replica to copy.
   ///
   /// @param next the position of the next page; null after the last one
   public record Page(long untilMillis, SortedMap<Bytes, Version> writes, @Nullable Bytes next) {}
 
-  /// Reads a page. The position of the first one is empty.
+  /// Reads a page of removed writes for another replica. The position of the first page is empty.
   public void read(Bytes position, int bytesMax, Consumer<Page> done) {
     writes.read(
         position, bytesMax, (found, next) -> done.accept(new Page(untilMillis, found, next)));
   }
 
-  /// Adds the records of another replica, and retains them for as long as it does.
+  /// Adds the removed writes that another replica has recorded, and retains them at least until
+  /// `millis`, when that replica deletes its own.
   public void adopt(long millis, SortedMap<Bytes, Version> removed, Store.Batch batch) {
     recordUntil(millis, batch);
     if (untilMillis != 0) {
@@ -88,7 +93,8 @@ public final class MigrationWatch {
     }
   }
 
-  /// Responds to a [dev.gamut.wire.FindLatestWrite] from the store alone, without [#load].
+  /// Responds to a [dev.gamut.wire.FindLatestWrite] with the version of a key's latest write, even
+  /// if it was removed. It reads only the store, so [#load] need not have been called.
   public void find(Bytes encodedKey, Consumer<Result> answer) {
     RemovedWrites.findStored(
         store,

@@ -19,9 +19,10 @@ import java.util.List;
 /// @param time the time of the prepare entry
 /// @param home the coordinator's partition
 /// @param request the checksum of the commit request
-/// @param replacedBytes the size of the items that its writes replace
-/// @param steps its keys, with the values to write
-/// @param attempt the only attempt that relies on it, and so may release it; otherwise 0
+/// @param replacedBytes the size of the items that the transaction's writes replace
+/// @param steps the transaction's keys in this partition, with the values to write
+/// @param attempt the only commit attempt that relies on this prepare, and so may release it
+///   without a decision; 0 if no attempt may
 public record Prepared(
     OperationId operation,
     HybridTime time,

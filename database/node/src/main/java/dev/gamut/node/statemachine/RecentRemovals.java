@@ -9,9 +9,10 @@ import dev.gamut.model.Token;
 import dev.gamut.wire.RedisItems;
 import java.util.LinkedHashMap;
 
-/// Bounds the last write of each missing key of an ordered replica, so that Redis commands can
-/// detect a key that was created and deleted again. It is exact for watched keys, and approximate
-/// for the others. It is in memory only, and no log entry depends on it.
+/// Remembers an upper bound for the last write of each missing key of an ordered replica, so that
+/// Redis commands can detect a key that was created and deleted again. The bound is exact for keys
+/// that a reader has asked to watch, and shared by a hash bucket for the others. It is in memory
+/// only, and no log entry depends on it.
 public final class RecentRemovals {
   private static final Limit WATCHED_MAX = new Limit("state.watched-count", 16_384, 16, 64);
   private static final int BUCKET_COUNT = 1_024;
@@ -19,10 +20,10 @@ public final class RecentRemovals {
 
   private final long origin;
 
-  /// By the hash of the key, least recently watched first.
+  /// The last write of each watched key, by the hash of the key, least recently watched first.
   private final LinkedHashMap<Long, Version> watched = new LinkedHashMap<>();
 
-  /// The log index of the last removed write in each bucket of keys.
+  /// For each hash bucket of keys, the highest log index of a write whose key is now missing.
   private long[] buckets = NO_BUCKETS;
 
   /// All removals after this log index are recorded; -1 until it is known.
@@ -32,7 +33,7 @@ public final class RecentRemovals {
     this.origin = origin;
   }
 
-  /// Reports the position of the applied state. The first one starts the known history.
+  /// Reports the index of the last applied entry. Removals are known from the first such index on.
   public void reached(long index) {
     floor = floor < 0 ? index : floor;
   }
@@ -53,7 +54,7 @@ public final class RecentRemovals {
 
   /// Returns the last write of a missing key, or an upper bound without a timestamp.
   ///
-  /// @param expired the version of its item if that is still stored, or [Version#NONE]
+  /// @param expired the version of the key's expired item if it is still stored, or [Version#NONE]
   /// @param watches whether to record the key's later removals exactly
   public Version lastWrite(Bytes encodedKey, Version expired, boolean watches) {
     long hash = Token.of(encodedKey);
@@ -73,7 +74,7 @@ public final class RecentRemovals {
     return !write.time().equals(HybridTime.ZERO) && write.dot().sequence() > other.dot().sequence();
   }
 
-  /// Forgets the history, because the state is replaced.
+  /// Forgets all recorded removals, because the replica's state is being reloaded from the store.
   void clear() {
     watched.clear();
     buckets = NO_BUCKETS;

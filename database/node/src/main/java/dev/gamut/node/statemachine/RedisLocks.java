@@ -19,11 +19,12 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Enforces the locks on the keys that a Redis commit of several log entries writes.
+/// Enforces the key locks of a Redis commit that is too large for one log entry, so that writes
+/// through other interfaces do not interleave with it.
 ///
-/// An unconditional put or delete is ordered after the commit: it leaves an item that makes the
-/// commit skip the key. Any other write would miss the commit's value, so its client must retry.
-/// Locks are items, and thus survive failovers, migrations and restores.
+/// An unconditional put or delete of a locked key is ordered after the commit: it leaves a *skip*
+/// item, which makes the commit skip the key. Any other write would miss the commit's value, so its
+/// client must retry. Locks are items, and thus survive failovers, migrations and restores.
 public final class RedisLocks {
   public static final Result.Refused LOCKED =
       Result.Refused.forNow(Result.Reason.RECOVERING, "a large Redis command is writing the key");
@@ -41,15 +42,18 @@ public final class RedisLocks {
     this.fences = fences;
   }
 
-  /// Returns false if no executor has used the table, or the command deletes an expired item.
+  /// Returns whether a Redis lock could block a command. None can if the table has several
+  /// partitions, if no Redis executor has written to it, or if the command deletes an expired item.
   boolean mayBlock(Command command) {
     return isOnlyPartition && fences.knowsExecutor() && command.id().client() != 0;
   }
 
+  /// A Redis commit's lock on a key that an operation accesses.
+  ///
   /// @param skips the encoded keys of the items to create if the locked key is overwritten
   record Lock(List<Bytes> skips) {}
 
-  /// Reports the first lock on the keys of an operation, or null.
+  /// Passes the first Redis lock on the keys of an operation to `done`, or null if none is locked.
   void find(Operation operation, Store.Batch batch, Consumer<@Nullable Lock> done) {
     List<Bytes> keys =
         switch (operation) {
@@ -123,7 +127,7 @@ public final class RedisLocks {
           keys.add(key);
         }
       } catch (MalformedException _) {
-        // An executor cannot have locked such a key.
+        // A Redis executor cannot have locked a key that is malformed.
       }
     }
     return keys;

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// Stores the version of each key's latest write that has left no trace in the items: a delete, or
 /// a value that has expired. It uses no memory, and adding a record needs no read.
 ///
-/// @param prefix of the records' keys in the store
+/// @param prefix the common prefix of the records' keys in the store
 record RemovedWrites(Store store, Bytes prefix) {
   private ByteWriter key(Bytes encodedKey) {
     return new ByteWriter().raw(prefix).bytes(encodedKey);
@@ -40,13 +40,14 @@ record RemovedWrites(Store store, Bytes prefix) {
       if (remaining.equals(Version.NONE)) {
         add(encodedKey, removed, batch);
       } else {
-        // The removal of the older siblings must not overwrite this record.
+        // Older values of the item remain, and their later removal must not overwrite this record.
         addUnordered(encodedKey, removed, batch);
       }
     }
   }
 
-  /// Records the new latest write of an item in advance, if it is a delete or expires.
+  /// Records the new latest write of a leaderless item before it is removed, if it is a delete or
+  /// has a TTL.
   void addIfTransient(Bytes encodedKey, Item before, Item after, Store.Batch batch) {
     Version write = latest(after);
     Item.Sibling sibling = after.sibling(write.dot());
@@ -57,7 +58,8 @@ record RemovedWrites(Store store, Bytes prefix) {
     }
   }
 
-  /// Records a write without replacing the key's other records.
+  /// Records a removed write without replacing the key's other records, which may be of later
+  /// writes.
   void addUnordered(Bytes encodedKey, Version write, Store.Batch batch) {
     put(key(encodedKey).i64(Long.reverseBytes(~write.time().value())), write, batch);
   }

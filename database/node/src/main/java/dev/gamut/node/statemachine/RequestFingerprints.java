@@ -31,8 +31,8 @@ public final class RequestFingerprints {
   /// Stands for a missing fingerprint. A write with the same id is then treated as a retry.
   static final int NONE = 0;
 
-  /// Matches any request. Migrations that release 0.4.0 started store it if the key order changes.
-  /// Later ones store it only with an unknown outcome, see [InheritedOutcome].
+  /// A fingerprint that matches any request. Migrations that release 0.4.0 started store it if the
+  /// key order changes. Later ones store it only with an unknown outcome, see [InheritedOutcome].
   static final int ANY = 2;
 
   private static final int GROUP = 6;
@@ -41,8 +41,8 @@ public final class RequestFingerprints {
   /// negative.
   private static final long FINGERPRINT_CLIENT_BIT = Long.MIN_VALUE;
 
-  /// The fingerprints of ids from here on would sort after all outcomes, see [StoreKeys]. Only a
-  /// caller that makes up its id has such an id.
+  /// The client id from which no fingerprints are stored, because their keys would sort after all
+  /// outcomes, see [StoreKeys]. Only a caller that makes up its id has such an id.
   private static final long CLIENT_END = 0x7fL << 56;
 
   private RequestFingerprints() {}
@@ -50,7 +50,7 @@ public final class RequestFingerprints {
   /// Returns the fingerprints of a transaction over several partitions, see
   /// [TransactionRequest#fingerprints].
   ///
-  /// @param steps all of them, as [Step#translate] returns them
+  /// @param steps all steps of the transaction, as [Step#translate] returns them
   /// @param tables the identities of their tables
   public static List<Integer> ofTransaction(List<Step> steps, Collection<TableIdentity> tables) {
     return InheritedTtls.forms(steps, tables).stream()
@@ -59,7 +59,8 @@ public final class RequestFingerprints {
         .toList();
   }
 
-  /// Returns the fingerprints of exactly these steps.
+  /// Returns the fingerprints that a transaction with exactly these steps may have stored, without
+  /// the variants for earlier TTL settings.
   static List<Integer> ofTransaction(List<Step> steps) {
     TransactionRequest.Commit sent = new TransactionRequest.Commit(steps);
     // An earlier attempt spanned several partitions (the first two) or, before a migration, only
@@ -78,7 +79,8 @@ public final class RequestFingerprints {
     return ofOperation(encoded(operation));
   }
 
-  /// Returns the fingerprint of a write to a leaderless table, which knows only these hashes.
+  /// Returns the fingerprint of a write to a leaderless table, whose replicas retain only the
+  /// hashes of the write's key and value.
   static int ofHashes(int keyHash, int valueHash) {
     return ofOperation(new ByteWriter(8).i32(keyHash).i32(valueHash).take());
   }
@@ -127,21 +129,22 @@ public final class RequestFingerprints {
     return client | FINGERPRINT_CLIENT_BIT;
   }
 
-  /// Returns the sequence number of the group that stores a write's fingerprint.
+  /// Returns the sequence number under which a write's fingerprint is stored, in a group of six.
   static long number(long sequence) {
     return sequence / GROUP * GROUP;
   }
 
   /// Returns the fingerprint of a write, or [#NONE].
   ///
-  /// @param group the outcome stored under its [#number]; null if there is none
+  /// @param group the outcome that packs the six fingerprints under the write's [#number]; null if
+  ///   there is none
   static int find(@Nullable Outcome group, long sequence) {
     long[] words = words(group);
     int slot = (int) (sequence % GROUP);
     return (int) (words[slot / 2] >>> shift(slot));
   }
 
-  /// Returns a group in which the fingerprint of one write is set.
+  /// Returns a copy of an outcome that packs six fingerprints, with that of one write set.
   static Outcome with(@Nullable Outcome group, long sequence, int fingerprint) {
     long[] words = words(group);
     int slot = (int) (sequence % GROUP);

@@ -65,9 +65,10 @@ public final class RetryMatcher {
     return outcomes.fingerprint(id) == fingerprint;
   }
 
-  /// Returns the fingerprints for a participant's request to abort a transaction that it has
-  /// prepared: the one that it stored, unless that is the checksum. The coordinator must store the
-  /// same one, because the checksum does not identify a retry after the next migration.
+  /// Returns the fingerprints that a participant sends when it asks the coordinator to abort a
+  /// transaction that it has prepared: the one that it stored, unless that is just the request's
+  /// checksum. The coordinator must store the same one, because the checksum does not identify a
+  /// retry after the next migration.
   public List<Integer> fingerprintsOf(Prepared prepared) {
     int stored = outcomes.fingerprint(prepared.operation());
     return stored == RequestFingerprints.NONE || stored == prepared.request()
@@ -109,12 +110,13 @@ public final class RetryMatcher {
         || Defect.COMMIT_BY_INHERITED_OUTCOME.isPlanted();
   }
 
-  /// The fingerprints that an earlier attempt at an operation may have stored, in either command
-  /// format: each leader chooses the format by what it knows of the other nodes.
+  /// Returns the fingerprints that an earlier attempt at an operation may have stored. They cover
+  /// command formats 1 and 6, because each leader chooses the format by what it knows of the other
+  /// nodes.
   private List<Integer> candidates(Operation operation) {
     List<Integer> candidates = new ArrayList<>();
     if (operation instanceof Operation.OfTransaction(var request) && request.request() != 0) {
-      // A step without fingerprints stores the checksum.
+      // A transaction step that carries no fingerprints stores the checksum of its request.
       candidates.add(request.request());
       candidates.addAll(request.fingerprints());
       return candidates;
@@ -128,8 +130,8 @@ public final class RetryMatcher {
     return candidates;
   }
 
-  /// Returns the fingerprints that were stored if the table was leaderless, or the transaction
-  /// spanned several partitions.
+  /// Returns the fingerprints that an attempt before a migration would have stored if the table was
+  /// leaderless then, or the transaction spanned several partitions.
   private List<Integer> earlierLayoutFingerprints(Operation operation, Operation translated) {
     if (translated instanceof Operation.OfTransaction(TransactionRequest.Decide alone)) {
       return RequestFingerprints.ofTransaction(alone.steps());

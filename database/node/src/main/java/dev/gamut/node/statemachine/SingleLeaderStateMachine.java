@@ -44,7 +44,8 @@ import org.jspecify.annotations.Nullable;
 public final class SingleLeaderStateMachine implements StateMachine {
   private static final Limit DELETES_MAX = new Limit("state.recent-deletes", 10_000, 1, 4);
 
-  /// The number of log entries between attempts to delete obsolete records of deletes.
+  /// The number of log entries between attempts to delete the records of deletes and applied writes
+  /// that no report of a lost write needs any longer.
   private static final Limit TRIM_INTERVAL = new Limit("state.watch-trim-entries", 1_024, 1, 32);
 
   private final TableStateMachine table;
@@ -54,7 +55,8 @@ public final class SingleLeaderStateMachine implements StateMachine {
   private final ConflictLedger ledger;
   private final LossEvidence evidence;
 
-  /// The time and key of the latest deletes. Release 0.5.0 reads only these records.
+  /// The time and key of the latest deletes, which show that the key of a lost write was deleted
+  /// later. The ledger also records deletes, but release 0.5.0 reads only these records.
   private final LatestRecords deletes;
 
   private final FormerLeaders formerLeaders;
@@ -104,8 +106,8 @@ public final class SingleLeaderStateMachine implements StateMachine {
     return acknowledgement;
   }
 
-  /// Responds with a page of lost writes. If a key was deleted later, the winner is the time of the
-  /// delete without a dot, because the table itself no longer shows the delete.
+  /// Responds with a page of lost writes. If the key of one was deleted later, its `winner` version
+  /// has the time of the delete and no dot, because the table itself no longer shows the delete.
   public void readLosses(Operation.GetConflicts request, Consumer<Result> answer) {
     ledger.read(request, result -> answer.accept(withDeletes(result)));
   }
@@ -146,8 +148,8 @@ public final class SingleLeaderStateMachine implements StateMachine {
     onWritten = listener;
   }
 
-  /// Predicts the outcome of a write that follows unapplied entries. Returns null if the write will
-  /// be applied, provided that its condition is satisfied.
+  /// Predicts whether deduplication will stop a write that follows unapplied entries. Returns the
+  /// outcome to report, or null if the write will be applied provided that its condition holds.
   public @Nullable Outcome predictOutcome(
       OperationId id, HybridTime time, DeduplicationTable.Ahead unapplied) {
     return table.outcomes().find(id, time, unapplied);
@@ -158,7 +160,8 @@ public final class SingleLeaderStateMachine implements StateMachine {
     return logTime;
   }
 
-  /// Returns whether the last applied entry is of a term, so that all earlier terms are applied.
+  /// Returns whether the last applied entry has the given term, which implies that the entries of
+  /// all earlier terms are applied.
   public boolean isInTerm(long term) {
     return lastTerm == term;
   }
@@ -224,7 +227,8 @@ public final class SingleLeaderStateMachine implements StateMachine {
     return table.rejection(id, unappliedMax, unapplied);
   }
 
-  /// Records what later shows that a reported write is not lost, or that its key has been deleted.
+  /// Records an applied write's operation id and deletes. If a former leader later reports a write
+  /// as lost, they show whether a retry of it was applied, or its key has since been deleted.
   private void recordApplied(LogEntry entry, boolean isInDoubt, Store.Batch batch) {
     Command command = Command.of(entry);
     evidence.addWrite(entry.index(), command, isInDoubt, batch);
@@ -270,7 +274,8 @@ public final class SingleLeaderStateMachine implements StateMachine {
         || !(command.operation() instanceof Operation.Write write)
         || write.isConditional()
         || command.isRetry()) {
-      // Such an entry is never acknowledged before it is committed.
+      // Only a first attempt at an unconditional write is acknowledged before it is committed, so
+      // no other entry can be a lost write.
       done.run();
       return;
     }

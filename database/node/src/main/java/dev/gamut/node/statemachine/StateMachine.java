@@ -41,7 +41,8 @@ public interface StateMachine {
     return false;
   }
 
-  /// Adds the state other than items that has changed since the last call to a batch.
+  /// Adds to a batch the in-memory state, such as write outcomes, that has changed since the last
+  /// call.
   void save(Store.Batch batch);
 
   /// Called when all changes so far are in the store.
@@ -56,11 +57,12 @@ public interface StateMachine {
     return Map.of();
   }
 
-  /// Lists the numbers of the writes that were applied under ids of applications, by client id. See
-  /// also [InheritedWrites#ATTEMPTED].
+  /// Lists, by client id, the numbers of the applied writes of applications that manage their own
+  /// operation ids. The numbers of all attempted writes are listed under the client id plus
+  /// [InheritedWrites#ATTEMPTED].
   default void listSequences(BiConsumer<Long, SequenceWindow> each) {}
 
-  /// Returns the data derived from the items, or null if this state machine has no items.
+  /// Returns the local indexes and expiry notes, or null if this state machine has no items.
   default @Nullable LocalIndexes indexes() {
     return null;
   }

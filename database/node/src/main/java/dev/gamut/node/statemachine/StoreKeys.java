@@ -125,7 +125,7 @@ public final class StoreKeys {
     return out.raw(protocol(partition)).u8(0xff).u8(0).raw(encodedKey).take();
   }
 
-  /// Returns the key of the acceptor's promise that applies to all items.
+  /// Returns the key of the Paxos acceptor's promise that applies to all items of a partition.
   public static Bytes floor(PartitionDescriptor partition) {
     return state(partition, "floor");
   }
@@ -186,6 +186,8 @@ public final class StoreKeys {
     return u64(new ByteWriter(DERIVED_PREFIX_SIZE).raw(derived(partition)), index).take();
   }
 
+  /// Returns the key of an index entry or an expiry note.
+  ///
   /// @param position an index entry followed by the encoded key of its item
   static Bytes derivedEntry(PartitionDescriptor partition, long index, Bytes position) {
     ByteWriter out = new ByteWriter(DERIVED_PREFIX_SIZE + position.length());
@@ -221,7 +223,8 @@ public final class StoreKeys {
         : null;
   }
 
-  /// Returns the end of the keys with the same table, key space and [#partitionOf] as a key.
+  /// Returns the exclusive upper bound of the keys that have the same table, key space and
+  /// partition ([#partitionOf]) as the given key.
   public static Bytes sectionEnd(Bytes key) {
     return behind(key.slice(0, partitionOf(key) == null ? ITEM_PREFIX_SIZE : OUTCOMES_PREFIX_SIZE));
   }
@@ -243,8 +246,9 @@ public final class StoreKeys {
     return meta(partition, 6);
   }
 
-  /// Returns the key of a node-wide record that contains an origin. Replicas with a lower origin
-  /// existed on this node before it restarted with an empty disk.
+  /// Returns the key of the node-wide record that identifies the replicas of a lost disk. It
+  /// contains an origin: replicas with a lower one existed on this node before it restarted with an
+  /// empty disk.
   public static Bytes lost() {
     return meta(PartitionId.CATALOG, 4);
   }

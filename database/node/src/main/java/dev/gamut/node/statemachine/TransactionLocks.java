@@ -20,9 +20,9 @@ import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The key locks that transactions hold in a partition. A written key is locked against reads and
-/// writes, and a key that was only read is locked against writes. The locks depend only on the
-/// applied entries.
+/// Tracks the key locks that transactions hold in a partition. A written key is locked against
+/// reads and writes, and a key that was only read is locked against writes. The locks depend only
+/// on the applied entries.
 ///
 /// An item that was only read is also locked against reads once it would expire. A reader that saw
 /// it expire before the decision would contradict the transaction, for which it still exists.
@@ -33,15 +33,18 @@ public final class TransactionLocks {
       Result.Refused.forNow(
           Result.Reason.OVERLOADED, "a transaction has locked the key for a moment");
 
-  /// The result of a step of two-phase commit that meets the lock of a cutover. Nothing is stored.
+  /// The result of a two-phase commit step that arrives while a cutover has locked all keys. No
+  /// outcome is stored, so the step can be retried.
   public static final Result.Refused IN_CUTOVER =
       Result.Refused.forNow(
           Result.Reason.RECOVERING, "the table is locked for the cutover of an online migration");
 
-  /// A margin for readers, which check expiry only later, when the store has responded.
+  /// How long before an item expires a read lock on it starts to block readers. A margin is needed
+  /// because a reader checks expiry only later, when the store has responded.
   private static final long READ_MILLIS_MAX = 10_000;
 
-  /// A margin for writers, whose entries receive their timestamps after the locks are checked.
+  /// How long before an item expires a read lock on it starts to hold back transactions that read
+  /// it. A margin is needed because an entry receives its timestamp after the locks are checked.
   private static final long ENTRY_MILLIS_MAX = 1_000;
 
   private final TreeMap<Bytes, List<Lock>> keys = new TreeMap<>();
@@ -50,7 +53,8 @@ public final class TransactionLocks {
   /// store.
   private final Set<TransactionId> holders = new TreeSet<>();
 
-  /// The holders that replace more data than a change feed allows.
+  /// The lock holders that overwrite more bytes than a table with a change feed allows. A feed
+  /// cannot be enabled until they finish.
   private final Set<TransactionId> replacingMuch = new TreeSet<>();
 
   /// The holder of the lock on all keys, which is also in `holders`; null if there is none.
@@ -62,6 +66,8 @@ public final class TransactionLocks {
   private Runnable onReleased = () -> {};
   private LongSupplier readersMillis = () -> Long.MAX_VALUE / 2;
 
+  /// One transaction's lock on a key.
+  ///
   /// @param isForWriting whether the transaction writes the key
   /// @param endMillis when the item expires, if the transaction only reads it
   private record Lock(TransactionId holder, boolean isForWriting, long endMillis) {
@@ -85,10 +91,13 @@ public final class TransactionLocks {
     readersMillis = millis;
   }
 
-  /// @param replacesMuch whether the transaction replaces more data than a change feed allows
+  /// Locks the keys of a prepared transaction.
+  ///
+  /// @param replacesMuch whether the transaction overwrites more bytes than a table with a change
+  ///   feed allows
   void lock(TransactionId holder, List<EvaluatedStep> steps, boolean replacesMuch) {
     if (gone.remove(holder)) {
-      // It was released earlier in this batch of entries.
+      // The transaction was released earlier in this batch, so its old locks are still listed.
       replacingMuch.remove(holder);
       keys.values().forEach(locks -> locks.removeIf(lock -> lock.holder().equals(holder)));
     }
@@ -126,7 +135,7 @@ public final class TransactionLocks {
     }
   }
 
-  /// Completes the releases, once all applied entries are in the store.
+  /// Removes the released locks for readers too. Called when all applied entries are in the store.
   void written() {
     if (gone.isEmpty()) {
       return;
@@ -165,7 +174,7 @@ public final class TransactionLocks {
 
   /// Returns whether a lock blocks any step of a transaction that is being applied.
   ///
-  /// @param millis the time of its entry
+  /// @param millis the time of the transaction's log entry
   boolean isLocked(List<Step> steps, long millis) {
     for (Step step : steps) {
       if (isLocked(step.encodedKey(), step.write() != null, millis)) {
@@ -190,7 +199,8 @@ public final class TransactionLocks {
     return false;
   }
 
-  /// Returns whether a prepared transaction replaces more data than a change feed allows.
+  /// Returns whether a prepared transaction overwrites more bytes than a table with a change feed
+  /// allows, so that a feed cannot be enabled yet.
   boolean isMuchReplaced() {
     return !gone.containsAll(replacingMuch);
   }
@@ -242,7 +252,7 @@ public final class TransactionLocks {
       // position receives its changes eventually, but one that starts now must start after them.
       case Operation.ReadChanges changes
           when !changes.after().equals(Operation.ReadChanges.FROM_NOW) -> {}
-      // A view reports the coordinators of prepared transactions instead of waiting for them.
+      // A snapshot view reports the coordinators of prepared transactions, and does not wait.
       case Operation.SnapshotOperation _ -> {}
       case Operation.ReadChanges _,
           Operation.Query _,
@@ -254,7 +264,8 @@ public final class TransactionLocks {
     return found;
   }
 
-  /// Covers the scan's whole range, although its page may end earlier, because few keys are locked.
+  /// Adds the transactions whose locks block a scan. It checks the scan's whole range although the
+  /// page may end earlier, which rarely matters because few keys are locked.
   private void find(Operation.Scan scan, Set<TransactionId> into) {
     Bytes to = scan.to();
     Bytes prefix = Key.encodedPrefix(scan.prefix());

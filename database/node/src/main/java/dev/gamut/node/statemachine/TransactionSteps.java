@@ -97,8 +97,9 @@ final class TransactionSteps {
         : List.of();
   }
 
-  /// Returns whether the size of the replaced items is counted. A prepare always counts it, because
-  /// the table may have a change feed by the time the transaction finishes.
+  /// Returns whether the size of the items that a transaction overwrites is counted, which a change
+  /// feed limits. A prepare always counts it, because the table may have a change feed by the time
+  /// the transaction finishes.
   private boolean isReplacedCounted(Command command) {
     return Defect.COUNT_BY_OWN_INDEXES.isPlanted()
         ? writer.needsOld()
@@ -115,6 +116,8 @@ final class TransactionSteps {
         tooMuchReplaced);
   }
 
+  /// Reads the item of each step in turn, and passes it to the evaluation.
+  ///
   /// @param reads whether to read the item of a step; otherwise it is treated as missing
   private void visit(
       List<Step> steps,
@@ -129,7 +132,8 @@ final class TransactionSteps {
     items.visitAll(batch, keys, (_, item) -> judgement.evaluate(item), done);
   }
 
-  /// Evaluates a transaction that was prepared in command format 1 again, and writes it.
+  /// Evaluates a transaction that was prepared in command format 1 a second time and writes its
+  /// items, because that format stores the request rather than the new values.
   void judgeAgain(TransactionId id, Version version, Store.Batch batch, Runnable then) {
     List<Step> steps = format1.steps(id);
     TransactionEvaluation judgement = format1.finish(id, version);
@@ -144,11 +148,11 @@ final class TransactionSteps {
         });
   }
 
-  /// Writes evaluated steps. The old items are read only to maintain derived data, and do not
-  /// affect the result.
+  /// Writes the new items of evaluated transaction steps. The old items are read only to maintain
+  /// indexes and the change feed, and do not affect the result.
   ///
   /// @param judged when the steps were evaluated
-  /// @param ttlStart the timestamp of the values that expire
+  /// @param ttlStart the time from which the TTL of the written values counts
   void write(
       List<EvaluatedStep> steps,
       Version version,

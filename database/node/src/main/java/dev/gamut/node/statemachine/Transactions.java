@@ -39,8 +39,8 @@ public final class Transactions {
   private static final String PREPARED = "transaction/p";
   private static final String DECIDED = "transaction/d";
 
-  /// The record that exists once the log has a command with [Command#hasRevisedRules]. It contains
-  /// [#OPEN] or [#CLOSED].
+  /// The name of the state record that exists once the log has a command with
+  /// [Command#hasRevisedRules]. It contains [#OPEN], or [#CLOSED] once the table is dropped.
   private static final String KNOWN = "transactions";
 
   private static final int OPEN = 1;
@@ -78,7 +78,8 @@ public final class Transactions {
     this.steps = new TransactionSteps(items, writer, limits, format1);
   }
 
-  /// Returns the history by which readers validate missing keys.
+  /// Returns the recently removed keys, by which a reader detects that a missing key was created
+  /// and deleted again.
   public RecentRemovals removals() {
     return removals;
   }
@@ -126,7 +127,8 @@ public final class Transactions {
     }
   }
 
-  /// Prevents the release of a prepare once another attempt has seen its stored outcome.
+  /// Pins a prepared transaction when a command of another commit attempt has the same operation
+  /// id. That attempt relies on the stored outcome, so the first attempt may no longer release it.
   void pinPrepared(Command command, Store.Batch batch) {
     if (prepared.isEmpty() || !(command.operation() instanceof Operation.OfTransaction(var step))) {
       return;
@@ -174,8 +176,9 @@ public final class Transactions {
     }
     switch (request) {
       case TransactionRequest.Close _ -> {
-        // The record implies both, whatever the format of this command. Otherwise noteFormat would
-        // later overwrite it, and a restart would reopen the partition.
+        // The stored record means both that the format is known and that the partition is closed.
+        // Unless both flags are set, recordFormat would later overwrite it, and a restart would
+        // reopen the partition.
         isFormatKnown = true;
         isClosed = true;
         batch.put(StoreKeys.state(descriptor, KNOWN), new ByteWriter(1).u8(CLOSED).take());
@@ -244,7 +247,8 @@ public final class Transactions {
           storePrepared(request, judgement, command, entry, batch);
           Version version = version(entry);
           if (!Defect.FORGET_WHAT_WAS_PREPARED.isPlanted()) {
-            // Without a timestamp it never replaces the decision, see InheritedOutcome.
+            // Without a timestamp, this outcome never replaces the coordinator's decision when a
+            // migration merges them, see InheritedOutcome.
             Version stored =
                 command.isUntimedPrepare() ? new Version(HybridTime.ZERO, version.dot()) : version;
             outcomes.remember(
@@ -334,8 +338,8 @@ public final class Transactions {
   }
 
   /// Aborts a transaction unless it is already decided. A commit stands even if the client's
-  /// outcomes have been dropped. If the transaction is no longer known, its decision can no longer
-  /// take effect either.
+  /// outcomes have been dropped. If the transaction is too old to be known, a late decision to
+  /// commit it cannot take effect either.
   private Result abort(Outcome.Aborted why, Command command, LogEntry entry) {
     CommitRecord record = decided.get(idOf(command));
     if (record != null) {
@@ -431,7 +435,7 @@ public final class Transactions {
     return List.of(range(DECIDED), range(KNOWN), range(PREPARED));
   }
 
-  /// Discards the state in memory, and reads it from the store.
+  /// Discards the transactions and locks in memory, and reads them from the store.
   void load(Store store, Runnable done) {
     locks.clear();
     removals.clear();
