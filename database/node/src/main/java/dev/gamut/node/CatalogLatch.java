@@ -7,8 +7,8 @@ import java.util.function.Supplier;
 
 /// Detects when a node has applied the catalog up to a version that a quorum has confirmed since
 /// the node started. Until then, it may lack changes that were made while it was down. At most one
-/// request to the leader is in flight, and none is sent once a version is confirmed. On the first
-/// loop.
+/// request to the leader is in flight, and none is sent once a version is confirmed. Runs on the
+/// first loop.
 final class CatalogLatch {
   private static final long UNCONFIRMED = Long.MAX_VALUE;
   private static final long PAUSE_NANOS = 50_000_000L;
@@ -26,7 +26,8 @@ final class CatalogLatch {
     this.first = first;
   }
 
-  /// Calls `listener` when the latch opens. There is at most one listener.
+  /// Calls `listener` once this node has applied the catalog version that a quorum has confirmed.
+  /// There is at most one listener.
   void await(Runnable listener) {
     if (confirmedVersion == UNCONFIRMED && proposals.hasLeader()) {
       proposals.readVersion(

@@ -83,7 +83,8 @@ final class CatalogProposals {
     }
   }
 
-  /// Proposes a change that all nodes are known to support. Only the leader calls this.
+  /// Proposes a change to this node's catalog replica, without checking that all nodes support it.
+  /// Only the catalog leader calls this.
   void propose(CatalogChange.OfNodes change) {
     Replica replica = first.replicas().get(PartitionId.CATALOG);
     if (replica != null) {
@@ -99,9 +100,9 @@ final class CatalogProposals {
     }
   }
 
-  /// Waits until this node has applied the version that the catalog's leader confirms. Comparing it
-  /// with the version at the time of the call would always fail while the catalog changes once per
-  /// round trip.
+  /// Checks that this node's catalog is current: reads the leader's catalog version, and waits
+  /// until this node has applied it. Without the wait, the check would always fail while the
+  /// catalog changes once per round trip.
   ///
   /// @param callback receives whether the applied catalog was the newest at some time since this
   ///   call
@@ -161,7 +162,8 @@ final class CatalogProposals {
             (result, _) -> first.run(() -> callback.accept(result))));
   }
 
-  /// The leader omits a catalog of the known version, unless that is version 0.
+  /// Returns the catalog version in the leader's response, or empty if it is malformed. The leader
+  /// sends no catalog if its version equals `known`, the one in the request, unless that is 0.
   private static OptionalLong versionOf(Bytes encoded, long known) {
     try {
       return OptionalLong.of(encoded.isEmpty() ? known : Catalog.decode(encoded).version());

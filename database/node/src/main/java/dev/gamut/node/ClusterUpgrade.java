@@ -12,10 +12,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Raises the [ClusterVersion] on the catalog leader, once every member that is not lost has
-/// announced its support. Runs on the first loop.
+/// announced that it supports the new version. Runs on the first loop.
 ///
 /// A cluster that no client has written to waits only for the members that are running, so that its
-/// first table has the current formats even if a founder has not started.
+/// first table has the current formats even if one of its initial nodes has not started.
 final class ClusterUpgrade {
   private final NodeContext node;
   private final CatalogProposals proposals;
@@ -32,7 +32,8 @@ final class ClusterUpgrade {
   }
 
   void raiseIfSupported() {
-    // An entry that is not applied yet could add a member, or be an earlier proposal.
+    // Wait until the leader has applied its whole log: an unapplied entry could add a member, or be
+    // an earlier proposal to raise the version.
     if (isRaised() || !proposals.isIdleLeader() || !isSupported()) {
       return;
     }
@@ -41,7 +42,8 @@ final class ClusterUpgrade {
     proposals.propose(new CatalogChange.RaiseClusterVersion(instance, target));
   }
 
-  /// Returns a transient rejection while a new cluster determines its version, or else null.
+  /// Returns a retryable rejection of catalog changes while a new cluster has yet to raise its
+  /// cluster version, so that its first table gets the current formats. Otherwise returns null.
   Result.@Nullable Refused check() {
     if (isRaised() || !isUnused() || others().stream().anyMatch(this::isOlder)) {
       return null;

@@ -36,21 +36,22 @@ import java.util.function.Consumer;
 
 /// Supervises the cutovers of online migrations ([dev.gamut.model.TableCopy]) on the catalog
 /// leader. A migration's worker can stop at any time, and must not leave the table's partitions
-/// locked. An attempt that takes too long is first marked as failed in the catalog, and then its
-/// locks are released. Runs on the first loop.
+/// locked. A cutover attempt that takes too long is first marked as failed in the catalog, and then
+/// its locks are released. Runs on the first loop.
 final class CutoverSupervisor {
   private static final long TIMEOUT_NANOS = 1_000_000_000;
   private static final long PAUSE_NANOS = 50_000_000;
 
-  /// The budget of an attempt starts with its catalog entry, which the worker learns of and reads
-  /// before it locks anything.
+  /// The round trips between the catalog entry that starts a cutover attempt and its first lock.
+  /// They count against the attempt's time limit.
   private static final int ROUND_TRIPS_BEFORE_LOCK = 2;
 
-  /// How far the default limit of a cutover may be below the [PauseLimit], so that the catalog does
-  /// not change with every measurement of the round trip.
+  /// How far the default time limit of a cutover may be below the [PauseLimit], so that the catalog
+  /// does not change with every measurement of the round trip.
   private static final long LIMIT_SLACK_MILLIS = 400;
 
-  /// A node that failed this long before an attempt may still have passed its preparation.
+  /// A cutover attempt is aborted if an unreachable node was last reached less than this long
+  /// before the attempt started, because the attempt may have been prepared with that node.
   private static final long RECENT_FAILURE_NANOS = 5_000_000_000L;
 
   private static final RarePath STEP_RETRIED = new RarePath("catalog.cutover-step-retried");
@@ -58,19 +59,20 @@ final class CutoverSupervisor {
   private final Shard first;
   private final CatalogProposals proposals;
 
-  /// The attempts and name locks whose expiry this leader has scheduled.
+  /// The IDs of the cutover attempts, and of the locks for a drop or rename of a table, whose
+  /// expiry this catalog leader has scheduled.
   private final Set<Long> expiring = new HashSet<>();
 
-  /// For each failed attempt, the partitions that have yet to release its locks.
+  /// For each failed cutover attempt, the partitions that have yet to release its locks.
   private final Map<Long, Set<PartitionId>> lockedPartitions = new HashMap<>();
 
-  /// The replaced tables whose items are being deleted or have been deleted.
+  /// The tables that a migration has replaced, and whose items are being or have been deleted.
   private final Set<TableId> emptied = new HashSet<>();
 
   /// When each other node was last reachable.
   private final Map<NodeId, Long> reachedNanos = new HashMap<>();
 
-  /// When this node first saw each attempt, and each lock for a change of a table's name.
+  /// When this node first saw each cutover attempt and each lock for a drop or rename, by its ID.
   private final Map<Long, Long> lockSeenNanos = new HashMap<>();
 
   private Catalog catalog;
@@ -81,8 +83,8 @@ final class CutoverSupervisor {
     this.catalog = catalog;
   }
 
-  /// Takes the steps that are due. Called on the catalog leader after each change, and
-  /// periodically.
+  /// Expires cutover attempts and locks, unlocks the partitions of failed attempts, and cleans up
+  /// replaced tables. Called on the catalog leader after each catalog change, and periodically.
   void advance(Catalog latest) {
     logFailures(latest);
     catalog = latest;
@@ -105,7 +107,7 @@ final class CutoverSupervisor {
         lockedPartitions.put(unlockingAttempt, partitions);
         table.partitions().forEach(partition -> unlock(table, partition, unlockingAttempt));
       } else if (unlockingAttempt != 0 && Set.of().equals(lockedPartitions.get(unlockingAttempt))) {
-        // The proposal may have been lost.
+        // All partitions are unlocked, but the proposal that records this may have been lost.
         proposals.submit(
             new CatalogChange.AdvanceMigration(
                 table.id(), MigrationStep.UNLOCKED, unlockingAttempt));
@@ -126,7 +128,7 @@ final class CutoverSupervisor {
     lockedPartitions.keySet().retainAll(active);
   }
 
-  /// Aborts an attempt when its budget is used up.
+  /// Schedules a cutover attempt to be aborted when it has locked the table for the allowed time.
   private void expireAttempt(Table table, long attempt) {
     Runnable expire =
         () -> {
@@ -144,8 +146,9 @@ final class CutoverSupervisor {
     return lockSeenNanos.getOrDefault(lock, first.monotonicNanos());
   }
 
-  /// Returns whether a node has failed that an attempt may need, as a replica or as its worker.
-  /// Requests would otherwise wait for the whole budget, in addition to the failover.
+  /// Returns whether a node has failed that a cutover attempt may need, as a replica or as its
+  /// worker. The attempt is then aborted early, so that requests do not wait for its time limit in
+  /// addition to the failover.
   private boolean isInterrupted(Table table, long attempt) {
     for (Member member : catalog.members()) {
       Long reached = reachedNanos.get(member.id());
@@ -168,7 +171,8 @@ final class CutoverSupervisor {
     return !first.reachability().isUnreachable(node, Long.MAX_VALUE);
   }
 
-  /// Makes the default limit of a cutover follow the [PauseLimit].
+  /// Updates the default time limit of a table's cutover to match the [PauseLimit], which depends
+  /// on the measured round trip between nodes.
   private void adjustLimit(Table table) {
     Cutover cutover = TableState.of(table).cutover();
     if (cutover == null || !catalog.clusterVersion().isAtLeast(ClusterVersion.V0_6)) {
@@ -185,7 +189,9 @@ final class CutoverSupervisor {
     }
   }
 
-  /// Starts timing new locks. Followers do so too, so that an election does not extend a lock.
+  /// Records when this node first saw each cutover attempt and table lock, and which nodes are
+  /// reachable. Catalog followers do so too, so that a new leader does not restart a lock's
+  /// timeout.
   void timeLocks(Catalog latest) {
     Set<Long> locks = new HashSet<>();
     for (TableHistory.Fence fence : latest.history().fences().values()) {
@@ -201,7 +207,8 @@ final class CutoverSupervisor {
     locks.forEach(lock -> lockSeenNanos.putIfAbsent(lock, first.monotonicNanos()));
   }
 
-  /// Schedules the release of a lock for a change of a table's name, whose client may have stopped.
+  /// Schedules the release of the lock that a client took to drop, rename or replace a table,
+  /// because that client may have stopped.
   private void expireLock(TableHistory.Fence fence) {
     if (fence.lock() != 0 && expiring.add(fence.lock())) {
       long ageNanos = first.monotonicNanos() - startOf(fence.lock());
@@ -224,11 +231,12 @@ final class CutoverSupervisor {
             new CatalogChange.AdvanceMigration(table, MigrationStep.UNLOCK_NAME, lock));
       }
     }
-    // A proposal can be lost.
+    // Repeat until the lock has left the catalog, because a proposal can be lost.
     releaseAfter(TIMEOUT_NANOS, lock);
   }
 
-  /// Logs an aborted attempt, and again when the node that ran it has reported its last step.
+  /// Logs each aborted cutover attempt, and logs it again when its worker has reported the step at
+  /// which it stopped.
   private void logFailures(Catalog latest) {
     for (Table table : latest.tables().values()) {
       Cutover now = TableState.of(table).cutover();
@@ -257,8 +265,9 @@ final class CutoverSupervisor {
     }
   }
 
-  /// Drops the replaced tables that would make the catalog reject a change of a node's state. The
-  /// leader calls this just before it proposes the change, so the drops precede it in the log.
+  /// Drops the tables left behind by migrations that would keep a node from being drained or
+  /// declared lost. The catalog leader calls this just before it proposes `change`, so the drops
+  /// precede it in the log.
   void prepareFor(CatalogChange change, Catalog latest) {
     if (change instanceof CatalogChange.SetMemberState(NodeId node, Member.State state)) {
       for (Table table : ReplacedTables.blocking(latest, node, state)) {
@@ -276,8 +285,9 @@ final class CutoverSupervisor {
     }
   }
 
-  /// Reclaims the space of a replaced table. Its items are deleted immediately, unless its replicas
-  /// need them to compare their contents. The table itself is dropped when its retention ends.
+  /// Reclaims the space of a table that a migration has replaced. Its items are deleted
+  /// immediately, unless its replicas need them to compare their contents. The table itself is
+  /// dropped when its retention ends.
   private void reclaimSpace(Table table) {
     if (table.spec().strategy().ordersWrites() && emptied.add(table.id())) {
       table.partitions().forEach(partition -> dropItems(table.id(), partition));

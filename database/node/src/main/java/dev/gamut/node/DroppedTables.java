@@ -27,17 +27,19 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Completes the removal of dropped tables on the catalog leader. A transaction that was decided in
-/// such a table must be finished in all other tables before its decision is deleted. The leader
-/// therefore has each partition close its transactions, and removes the table from the catalog once
-/// all have done so. Runs on the first loop.
+/// Completes the removal of dropped tables on the catalog leader. Such a table may store the
+/// decision to commit or abort a transaction, which other tables need until they have finished it.
+/// The leader therefore has each partition close its transactions, and removes the table from the
+/// catalog once all have done so. Runs on the first loop.
 final class DroppedTables {
   private static final long TIMEOUT_NANOS = 1_000_000_000;
 
-  /// A group that has a running majority elects a leader well within this time.
+  /// How long a partition may have no leader before it counts as having lost its majority. A Raft
+  /// group with a running majority elects a leader well within this time.
   private static final long NO_LEADER_NANOS = 60_000_000_000L;
 
-  /// After this long without a call, this node has not led the catalog continuously.
+  /// If `advance` was not called for this long, this node has not led the catalog continuously, and
+  /// restarts its timing of the partitions that have no leader.
   private static final long INTERRUPTED_NANOS = 10_000_000_000L;
 
   private static final RarePath CLOSE_RETRIED = new RarePath("catalog.close-retried");
@@ -51,7 +53,8 @@ final class DroppedTables {
 
   private final Set<PartitionId> closing = new HashSet<>();
 
-  /// Since when a partition that may be lost has had all its remaining nodes, but no leader.
+  /// For each partition that may have lost its majority, since when it has had no leader although
+  /// all its remaining nodes are running.
   private final Map<PartitionId, Long> noLeaderSince = new HashMap<>();
 
   private long advancedNanos;
@@ -62,8 +65,8 @@ final class DroppedTables {
     this.proposals = proposals;
   }
 
-  /// Takes the steps that are due. Called on the catalog leader after each change, and
-  /// periodically.
+  /// Asks the partitions of dropped tables to close their transactions, and removes the tables that
+  /// are done. Called on the catalog leader after each catalog change, and periodically.
   void advance(Catalog catalog) {
     if (!catalog.dropped().isEmpty() && Defect.NEVER_FORGET_DROPPED_TABLE.isPlanted()) {
       return;
@@ -155,7 +158,8 @@ final class DroppedTables {
   private void handleResponse(TableId table, PartitionId partition, Result result) {
     closing.remove(partition);
     if (result instanceof Result.Refused refused && refused.reason() == Result.Reason.RECOVERING) {
-      // Either a leader waits for the participants of a transaction, or a replica is starting.
+      // The partition may still have a majority: either its leader waits for the participants of a
+      // transaction, or a replica is starting.
       noLeaderSince.remove(partition);
     }
     Set<PartitionId> partitions = openPartitions.get(table);

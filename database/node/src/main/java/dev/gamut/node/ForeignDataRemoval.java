@@ -21,8 +21,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Deletes from a shard's store the partitions that belong to other shards or to dropped tables.
-/// After the number of loops was increased, the stores are clones of each other. A crash can lose
-/// the deletion of a dropped table, whose replicas never start again.
+/// Such foreign data has two causes. After the number of loops was increased, the stores are clones
+/// of each other. And a crash can lose the deletion of a dropped table, whose replicas never start
+/// again.
 ///
 /// No replica reads this data, so its removal only reclaims space. Foreign partitions are found by
 /// the keys that contain their IDs, which are deleted in one batch with their items. If a crash
@@ -31,7 +32,8 @@ final class ForeignDataRemoval {
   private static final Limit PAGE_ENTRIES = new Limit("shard.foreign-page-entries", 1024, 1, 4);
   private static final int PAGE_BYTES = 256 << 10;
 
-  /// The prefix of all applied positions and markers, which the partition id follows.
+  /// The key prefix of every partition's metadata (its applied log position and durable flags). The
+  /// partition id follows it.
   private static final Bytes METADATA = StoreKeys.position(PartitionId.CATALOG).slice(0, 6);
 
   private final Shards shards;
@@ -51,6 +53,8 @@ final class ForeignDataRemoval {
     known.put(PartitionId.CATALOG, CatalogStateMachine.descriptor(catalog.members()));
   }
 
+  /// Starts the removal of foreign data on every shard.
+  ///
   /// @param catalog at least as new as any that this node knew before it started
   static void start(Shards shards, Catalog catalog) {
     shards.forEach(shard -> new ForeignDataRemoval(shards, shard, catalog).scan(METADATA));
@@ -75,8 +79,9 @@ final class ForeignDataRemoval {
     }
   }
 
-  /// Reads one record per partition and key space. A replica that has applied no entry has no
-  /// metadata, but can have other records, such as the progress of an index build.
+  /// Finds foreign partitions by reading one record per partition and key space, starting at
+  /// `from`. The metadata alone is not enough: a replica that has applied no entry has none, but
+  /// can have other records, such as the progress of an index build.
   private void seek(Bytes from) {
     nextSeek = from;
     if (isSeeking) {
@@ -138,8 +143,8 @@ final class ForeignDataRemoval {
     ReplicaDataRemoval.write(shard.store(), batch, () -> true, () -> shard.event(event));
   }
 
-  /// The catalog no longer has the key ranges of a dropped table. Table ids are never reused, so
-  /// every granted id that it does not list can be deleted.
+  /// Adds the deletion of all dropped tables to the batch. The catalog no longer has their key
+  /// ranges, but table ids are never reused, so every assigned id that it does not list is deleted.
   private void removeForgottenTables() {
     Set<Integer> ends = new TreeSet<>();
     catalog.tablesWithReplicas().stream().map(Table::id).forEach(id -> ends.add(id.value()));
@@ -153,7 +158,7 @@ final class ForeignDataRemoval {
     }
   }
 
-  /// Items sort before all other records of their table.
+  /// Returns the lowest store key of a table. Items sort before all its other records.
   private static Bytes firstKey(int table) {
     return StoreKeys.item(new TableId(table), Bytes.EMPTY);
   }

@@ -25,13 +25,14 @@ public final class GatewayChannel {
   private final Shards shards;
   private final NodeMode mode;
 
-  /// Confined to the first loop.
+  /// Receives the messages of the other nodes' Redis services. Confined to the first loop.
   private Network.Receiver receiver = (_, _) -> {};
 
   /// This node's view of the leader of a partition.
   ///
   /// @param leader null if this node has no replica or knows no leader
-  /// @param needsFullDisk see [Replica#needsFullDisk]
+  /// @param needsFullDisk whether this node leads, but has no quorum without a node whose disk is
+  ///   full
   public record Leadership(@Nullable NodeId leader, boolean needsFullDisk) {}
 
   GatewayChannel(Network network, Shards shards, NodeMode mode) {
@@ -69,7 +70,8 @@ public final class GatewayChannel {
         });
   }
 
-  /// Runs a task if this node leads a table of one partition that has an unfinished Redis commit.
+  /// Runs a task if this node leads the given single-partition table, and the table contains the
+  /// item that marks a Redis commit as unfinished.
   public void ifCommitIsPending(Table table, Runnable task) {
     PartitionId partition = table.partitions().getFirst().id();
     Bytes marker =

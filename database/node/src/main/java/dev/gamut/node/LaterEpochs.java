@@ -13,7 +13,8 @@ import dev.gamut.wire.RequestRules;
 import dev.gamut.wire.RequestShape;
 import java.util.function.Predicate;
 
-/// Admits requests from clients that know of a move or rebuild that this node has missed.
+/// Lets a leaderless replica serve clients that know a later epoch of its partition. The epoch
+/// rises when a replica moves or is rebuilt, and a request with another epoch is normally rejected.
 ///
 /// Replicas that are partitioned from the catalog leader cannot enter the new epoch. They serve
 /// such a client as they serve one with an older catalog, with a quorum of their own epoch. A scan
@@ -43,7 +44,8 @@ final class LaterEpochs {
     };
   }
 
-  /// Without a quorum, a rejection directs the client to the replicas that have the new epoch.
+  /// Returns whether this node reaches enough nodes to serve a request in its own epoch. If not, a
+  /// rejection directs the client to the replicas that have the new epoch.
   private static boolean hasQuorum(
       Request request,
       TableSpec table,

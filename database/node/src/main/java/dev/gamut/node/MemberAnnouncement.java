@@ -46,7 +46,7 @@ final class MemberAnnouncement {
     this.catalogSite = self.site();
   }
 
-  /// Announces this node if a newly applied catalog differs from its configuration.
+  /// Proposes this node's configured addresses and site if a newly applied catalog lists others.
   void follow(Catalog catalog) {
     boolean wasAnnounced = isAnnounced;
     Member admitted = catalog.admitted(self);

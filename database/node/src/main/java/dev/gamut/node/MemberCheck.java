@@ -61,8 +61,9 @@ final class MemberCheck {
     }
   }
 
-  /// Queries the other members if no leader is known. The leader also notifies lost nodes that are
-  /// running, because a learner that was paused still assumes that it has a leader.
+  /// Asks the other members whether this node is still a member, if it knows no catalog leader. The
+  /// leader also notifies running nodes that were declared lost, because a non-voting node that was
+  /// paused still assumes that it has a leader, and would not ask.
   void runMaintenance() {
     if (membershipStatus(self) == DECLARED_LOST) {
       declaredLost();
@@ -113,7 +114,8 @@ final class MemberCheck {
     }
   }
 
-  /// Returns the message to send to a node, or 0 if it is a member that is not lost.
+  /// Returns `NOT_A_MEMBER` or `DECLARED_LOST` for a node according to this node's catalog, or 0 if
+  /// it is a member that is not lost.
   private int membershipStatus(NodeId node) {
     Member member = catalog.get().member(node);
     if (member == null) {
@@ -122,8 +124,8 @@ final class MemberCheck {
     return member.state() == Member.State.LOST ? DECLARED_LOST : 0;
   }
 
-  /// Stops this node, unless it may be about to join: catalog version 0 only reflects its
-  /// configuration.
+  /// Stops this node after a peer has reported that it is not a member. A node with catalog version
+  /// 0 keeps running: it knows only its configuration, and may be about to join.
   private void stopIfRemoved() {
     Catalog known = catalog.get();
     if (known.version() > 0 && known.member(self) != null && !proposals.hasLeader()) {
@@ -136,7 +138,8 @@ final class MemberCheck {
     }
   }
 
-  /// A newer catalog alone proves nothing: it may precede the declaration.
+  /// Stops treating this node as lost if it has applied `newest`, the leader's catalog version, and
+  /// is not lost there. A merely newer catalog could predate the change that declared it lost.
   private void resumeIfCanceled(OptionalLong newest) {
     if (isLost
         && newest.isPresent()

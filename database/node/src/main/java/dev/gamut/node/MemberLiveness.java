@@ -29,7 +29,7 @@ final class MemberLiveness {
   /// A node that is unresponsive for this long receives no new replicas.
   private static final long DOWN_NANOS = 10 * SECOND;
 
-  /// A move is canceled when its destination has been unresponsive for this long.
+  /// A replica move is canceled when its destination node has been unresponsive for this long.
   private static final Limit MOVE_ABORT_NANOS =
       new Limit(
           "catalog.move-abort-delay",
@@ -37,7 +37,8 @@ final class MemberLiveness {
           Duration.ofSeconds(1),
           Duration.ofSeconds(10));
 
-  /// How long a replica stays where an operator has moved it, even if that crowds a site.
+  /// How long a replica stays where an operator has moved it, even if its site then has too many of
+  /// the partition's replicas.
   private static final Limit PINNED_NANOS =
       new Limit(
           "catalog.move-pinned",
@@ -98,7 +99,8 @@ final class MemberLiveness {
   }
 
   /// Returns the rejection of a change that would unsafely declare a node lost, or else null. Also
-  /// records the moves that operators request.
+  /// records the replica moves that operators request, so that rebalancing does not undo them at
+  /// once.
   Result.@Nullable Refused check(CatalogChange change, Catalog catalog) {
     if (change instanceof CatalogChange.MoveReplica move) {
       movedAtNanos.put(move.partition(), shards.first().monotonicNanos());

@@ -18,19 +18,23 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// Delays a drop, rename or restore by a client up to release 0.5.0, which does not probe the nodes
-/// itself. The change proceeds once the nodes that have sent nothing since its arrival could form
-/// no quorum of its tables. Runs on the first loop.
+/// Keeps unreachable nodes from serving a table under a name that it has lost, by delaying a drop,
+/// rename or restore. The change proceeds once the nodes that have sent nothing since its arrival
+/// could form no quorum of its tables. Only clients up to release 0.5.0 need this; later ones probe
+/// the nodes themselves. Runs on the first loop.
 ///
 /// @param proceed passes the request to the catalog's replica
 record NameChangeProbe(
     Shard first, AppliedCatalog catalog, MemberLiveness liveness, Consumer<NodeCall> proceed) {
   private static final long POLL_NANOS = 50_000_000;
 
-  /// Less than the time after which a client sends the request again.
+  /// How long a change waits for silent nodes before it is rejected. This is less than the time
+  /// after which a client sends the request again.
   private static final long WAIT_NANOS = 500_000_000;
 
-  /// Starts a probe, or returns false if the request needs none.
+  /// Takes over an older client's request to drop, rename or restore a table, and delays it until
+  /// enough nodes have proved reachable. Returns false for any other request, which the caller must
+  /// dispatch.
   boolean start(NodeCall call) {
     Envelope envelope = call.request().envelope();
     if (!(call.request().operation() instanceof CatalogChange change)

@@ -128,7 +128,7 @@ public final class Node {
     registry.olderCopyMonitor().reportStartsTo(forwarder::closeIdle);
   }
 
-  /// Handles the callbacks of the shards.
+  /// Connects the shards to the node-wide services: routing, load sharing, rebuilds and the mode.
   private final class ShardCallbacks implements ShardOwner {
     @Override
     public void route(NodeCall call, Shard from) {
@@ -166,7 +166,8 @@ public final class Node {
       onFirst(() -> mode.recoveringChanged(shard, recovering));
     }
 
-    /// Does not use `shards`, because a shard can call back while that field is still unassigned.
+    /// Runs a task on the first loop. Does not use `shards`, because a shard can call back while
+    /// that field is still unassigned.
     private void onFirst(Runnable task) {
       Loop first = world.loops().getFirst();
       if (first.isCurrent()) {
@@ -244,14 +245,15 @@ public final class Node {
     causal.runMaintenance();
     registry.runMaintenance(mode.current() == Mode.NORMAL);
     if (mode.current() == Mode.LOST) {
-      // Its replicas vote until they are replaced, but as leaders they would reject requests.
+      // A lost node's replicas vote until they are replaced, but must not lead: the node rejects
+      // requests.
       shards.forEach(shard -> resignLeadership(shard.index()));
     }
     liveness.admission().runMaintenance();
     registry.rebalance();
   }
 
-  /// Starts recovery, after which the node serves requests; on the first loop.
+  /// Starts recovery, after which the node serves requests. Call on the first loop.
   public void start() {
     causal.start();
     registry.start();
@@ -261,24 +263,26 @@ public final class Node {
     relay.start();
   }
 
-  /// Finds out whether this node can reach a catalog leader that has a quorum; on the first loop.
+  /// Finds out whether this node can reach a catalog leader that has a quorum. Call on the first
+  /// loop.
   public void checkQuorum(Consumer<Boolean> callback) {
     proposals.checkQuorum(callback);
   }
 
   /// Calls `listener` once this node has applied every change of the catalog that was committed
-  /// before it started; on the first loop.
+  /// before it started. Call on the first loop.
   public void whenCatalogIsCurrent(Runnable listener) {
     catalogLatch.await(listener);
   }
 
   /// Notifies `listener` whether the cluster has declared this node lost, whenever that changes.
-  /// The mode does not show it during recovery and shutdown. On the first loop.
+  /// `mode()` does not show this state during recovery and shutdown. Call on the first loop.
   public void addLostListener(Consumer<Boolean> listener) {
     registry.memberCheck().addLostListener(listener);
   }
 
-  /// Asks the other nodes to give this one no leadership; on the first loop.
+  /// Asks the other nodes not to transfer the leadership of any partition to this one, which is
+  /// about to stop. Call on the first loop.
   public void announceShutdown() {
     isStopping = true;
   }
@@ -288,18 +292,18 @@ public final class Node {
     mode.enter(Mode.DRAINING);
   }
 
-  /// Returns whether a loop has requests that a shutdown should wait for; on that loop.
+  /// Returns whether a loop has requests that a shutdown should wait for. Call on that loop.
   public boolean hasRequestsInFlight(int loopIndex) {
     return shards.all().get(loopIndex).chain().hasBriefRequests();
   }
 
-  /// Returns whether a loop has acknowledged writes that a shutdown could lose; on that loop.
+  /// Returns whether a loop has acknowledged writes that a shutdown could lose. Call on that loop.
   public boolean hasWritesAtRisk(int loopIndex) {
     return shards.all().get(loopIndex).replicas().values().stream()
         .anyMatch(Replica::hasWritesAtRisk);
   }
 
-  /// Stops every replica; on the first loop. The other loops must share its thread or still be
+  /// Stops every replica. Call on the first loop. The other loops must share its thread or still be
   /// running.
   public void close() {
     housekeeping.close();
@@ -317,13 +321,13 @@ public final class Node {
         });
   }
 
-  /// Returns the receiver of frames from other nodes; on the first loop.
+  /// Returns the receiver of frames from other nodes. Call on the first loop.
   public Network.Receiver peers() {
     return relay.receiver(
         new PeerMessageDispatcher(shards, detector, clocks, proposals, registry, gateways, causal));
   }
 
-  /// Returns the channel between the Redis services of the nodes; from any thread.
+  /// Returns the channel between the Redis services of the nodes. Thread-safe.
   public GatewayChannel gateways() {
     return gateways;
   }
@@ -347,30 +351,31 @@ public final class Node {
     return registry;
   }
 
-  /// Returns the label of the node's [Mode]; on the first loop.
+  /// Returns the label of the node's [Mode]. Call on the first loop.
   public String mode() {
     return mode.current().label();
   }
 
   /// Returns the [#mode], or `disk stalled` for a serving node whose journal has completed no write
-  /// for five seconds; on the first loop.
+  /// for five seconds. Call on the first loop.
   public String health() {
     boolean isStalled =
         shards.all().stream().anyMatch(shard -> shard.load().monitor().disk().isHanging());
     return isStalled && mode.current() == Mode.NORMAL ? "disk stalled" : mode();
   }
 
-  /// Returns the latest catalog that this node has applied; on the first loop.
+  /// Returns the latest catalog that this node has applied. Call on the first loop.
   public Catalog catalog() {
     return catalog.get();
   }
 
-  /// See [AppliedCatalog#onAccess]; on the first loop.
+  /// Registers a listener for changes of the users and their privileges; see
+  /// [AppliedCatalog#onAccess]. Call on the first loop.
   public void addAccessListener(Consumer<Access> listener) {
     catalog.onAccess(listener);
   }
 
-  /// Passes the current catalog and each later one to `listener`; on the first loop.
+  /// Passes the current catalog and each later one to `listener`. Call on the first loop.
   public void addCatalogListener(Consumer<Catalog> listener) {
     catalog.onCatalog(listener);
   }
@@ -381,7 +386,8 @@ public final class Node {
     shards.first().run(() -> breakers.changed("gateway", status));
   }
 
-  /// Sets the source of additional status figures. Thread-safe.
+  /// Sets the source of the metrics that the hosting process adds to this node's status.
+  /// Thread-safe.
   public void setHostFigures(HostMetrics figures) {
     shards.first().run(() -> hostFigures = figures);
   }
@@ -412,7 +418,7 @@ public final class Node {
 
   /// Transfers leadership away from a node that is about to stop, so that writers need not wait for
   /// an election (Raft §3.10). The node continues to serve. Makes one attempt for each replica of a
-  /// loop; on that loop.
+  /// loop, and must be called on that loop.
   ///
   /// @return whether any of those replicas is still a leader
   public boolean resignLeadership(int loopIndex) {
@@ -438,7 +444,7 @@ public final class Node {
     return weight;
   }
 
-  /// Returns how far this node's clock is ahead of the majority; on the first loop.
+  /// Returns how far this node's clock is ahead of the majority of nodes. Call on the first loop.
   public long clockAheadMillis() {
     return clocks.aheadMillis();
   }

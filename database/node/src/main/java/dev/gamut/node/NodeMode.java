@@ -24,7 +24,8 @@ final class NodeMode {
   private boolean isDiskInDoubt;
   private Mode mode = Mode.RECOVERING;
 
-  /// The mode that the life cycle requests. Other conditions override it only if it is normal.
+  /// The mode that startup or shutdown has requested. Other conditions, such as a full disk,
+  /// override it only if it is `NORMAL`.
   private Mode requested = Mode.RECOVERING;
 
   /// @param changed receives each new mode
@@ -46,6 +47,8 @@ final class NodeMode {
     update();
   }
 
+  /// Records that a shard can no longer write to disk, or can write again.
+  ///
   /// @param reason describes the file that the shard cannot write; empty if it can write again
   /// @param isFault whether the cause is an I/O error other than a full disk
   void diskSpaceChanged(Shard shard, String reason, boolean isFault) {

@@ -20,12 +20,15 @@ import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Result;
 import org.jspecify.annotations.Nullable;
 
-/// Holds an operator's unforced rebuild at the catalog leader while the replica performs its
-/// `RebuildHandover`. The replica then proposes the rebuild itself. Runs on the first loop.
+/// Delays an operator's request to rebuild a leaderless replica until that replica has passed on
+/// the writes that only it has (`RebuildHandover`). The replica then proposes the rebuild itself. A
+/// forced rebuild is not delayed. Runs on the first loop of the catalog leader.
 record RebuildGate(NodeContext node, MemberLiveness liveness) {
   private static final long POLL_NANOS = 100_000_000;
 
-  /// Takes over a request, or returns false if it needs no handover.
+  /// Takes over a request for an unforced rebuild: rejects it if it could lose writes, or else asks
+  /// the replica to hand over its writes. Returns false if the request needs no handover, in which
+  /// case the caller must dispatch it.
   boolean start(NodeCall call) {
     if (!(call.request().operation() instanceof CatalogChange.RebuildReplica rebuild)
         || rebuild.forced()
@@ -57,7 +60,8 @@ record RebuildGate(NodeContext node, MemberLiveness liveness) {
     return true;
   }
 
-  /// Returns the partition, or null if it does not have the replica to be discarded.
+  /// Returns the partition of a rebuild, or null if it does not, or no longer, have the leaderless
+  /// replica that the rebuild discards.
   private @Nullable PartitionDescriptor awaited(CatalogChange.RebuildReplica rebuild) {
     PartitionDescriptor partition = node.catalog().partition(rebuild.partition());
     return partition != null

@@ -26,10 +26,12 @@ final class ReceivedSequences {
 
   private final LinkedHashMap<Writer, Writes> recent = new LinkedHashMap<>(16, 0.75f, true);
 
-  /// Writes that are no longer recent, but may yet be applied.
+  /// The writes of clients that were evicted from `recent` while some had no definite outcome, and
+  /// so may yet be applied.
   private final LinkedHashSet<Writes> inDoubt = new LinkedHashSet<>();
 
-  /// The IDs that did not fit into [#inDoubt]. See [InheritedWrites#EVICTED_IDS].
+  /// For each table, the expiry times of the client IDs that did not fit into [#inDoubt]. See
+  /// [InheritedWrites#EVICTED_IDS].
   private final Map<TableId, SequenceWindow> evicted = new HashMap<>();
 
   private record Writer(long client, long expiresMillis, TableId table) {}
@@ -38,7 +40,8 @@ final class ReceivedSequences {
     final Writer writer;
     SequenceWindow used = SequenceWindow.EMPTY;
 
-    /// The numbers received since all calls last had a definite outcome.
+    /// The write numbers received since `pending` was last 0. They include those of all writes that
+    /// have no definite outcome.
     SequenceWindow unsettled = SequenceWindow.EMPTY;
 
     /// The number of calls without a definite outcome.
@@ -65,7 +68,8 @@ final class ReceivedSequences {
     }
   }
 
-  /// Returns the call to pass to the replica, which must answer it on this loop.
+  /// Records the sequence number of a write. Returns a wrapper that observes the write's outcome,
+  /// to pass to the replica, which must answer it on this loop.
   NodeCall record(NodeCall call, TableId table) {
     OperationId id = call.request().envelope().operation();
     Writer writer = new Writer(id.client(), id.expires().millis(), table);
@@ -94,14 +98,16 @@ final class ReceivedSequences {
     }
   }
 
-  /// Lists numbers that include those of a table's writes without a definite outcome.
+  /// Passes `each` the ID of every client that has writes to a table without a definite outcome,
+  /// and a superset of the sequence numbers of those writes.
   void listPending(TableId table, BiConsumer<Long, SequenceWindow> each) {
     Stream.concat(inDoubt.stream(), recent.values().stream())
         .filter(writes -> writes.pending > 0 && writes.writer.table().equals(table))
         .forEach(writes -> each.accept(writes.writer.client(), writes.unsettled));
   }
 
-  /// Lists the numbers that were used in a table. A client can occur more than once.
+  /// Passes `each` the ID of every client that has written to a table, and the sequence numbers
+  /// that it used. A client can occur more than once.
   void list(TableId table, BiConsumer<Long, SequenceWindow> each) {
     Stream.concat(inDoubt.stream(), recent.values().stream())
         .filter(writes -> writes.writer.table().equals(table))

@@ -11,8 +11,8 @@ import dev.gamut.node.statemachine.StateMachine;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The registry's entry for a replica on this node. A replica that is still starting is
-/// reconfigured or removed only after it has started.
+/// Holds what `ReplicaRegistry` knows about one replica on this node. A replica that is still
+/// starting is reconfigured or removed only after it has started.
 final class RegisteredReplica {
   final StateMachine machine;
   final StrategyKind kind;

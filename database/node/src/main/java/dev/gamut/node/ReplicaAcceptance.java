@@ -7,8 +7,10 @@ import dev.gamut.node.shard.Shard;
 import dev.gamut.wire.CatalogChange;
 import java.util.function.Supplier;
 
-/// Accepts this node's [dev.gamut.model.PendingReplicas], so that it may start them. Repeats the
-/// proposal until the catalog has applied it. On the first loop.
+/// Tells the catalog that this node accepts its newly assigned replicas
+/// ([dev.gamut.model.PendingReplicas]), which it may not start before. A node with an empty disk
+/// can thus tell a new replica from one that it has lost. Repeats the proposal until the catalog
+/// has applied it. Runs on the first loop.
 final class ReplicaAcceptance {
   private static final long RETRY_NANOS = 200_000_000L;
 
@@ -19,7 +21,8 @@ final class ReplicaAcceptance {
   private Loop.Timer retry = () -> {};
   private boolean isClosed;
 
-  /// The lowest pending origin in the catalog that was followed last.
+  /// The lowest origin among this node's unaccepted replicas at the last call of `follow`, or
+  /// `Long.MAX_VALUE` if there were none.
   private long fromOrigin = Long.MAX_VALUE;
 
   ReplicaAcceptance(
@@ -30,8 +33,9 @@ final class ReplicaAcceptance {
     this.first = first;
   }
 
-  /// Follows the current catalog. The node must have recorded which replicas it lost before it
-  /// calls this, because acceptance removes that information from the catalog.
+  /// Proposes to accept the replicas that the current catalog lists as pending on this node. The
+  /// node must first have recorded which replicas it lost with its disk, because after acceptance
+  /// the catalog no longer distinguishes them from new ones.
   void follow() {
     long latest = catalog.get().pending().fromOrigin(self);
     if (latest != fromOrigin) {

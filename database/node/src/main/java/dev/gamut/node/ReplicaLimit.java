@@ -107,7 +107,8 @@ final class ReplicaLimit {
                 isNew ? "create it with fewer partitions" : "add nodes"));
   }
 
-  /// Wraps a request to create a table, so that its replicas count until it completes.
+  /// Wraps a request to create a table, so that its replicas count against the limit while the
+  /// request is in flight. Returns any other call unchanged.
   NodeCall counted(NodeCall call) {
     if (!(call.request().operation() instanceof CatalogChange.CreateTable(TableSpec spec))) {
       return call;

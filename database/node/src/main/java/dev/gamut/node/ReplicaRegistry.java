@@ -54,11 +54,12 @@ final class ReplicaRegistry {
   private static final String REMOVED_MESSAGE =
       " was removed from the cluster: stop its service, and delete its data directory";
 
-  /// A confirmation that arrives within this time is still valid: no Raft group can add a replica
-  /// back and make it a voter so quickly.
+  /// How quickly the leader must confirm that this node's catalog is the newest, for a Raft replica
+  /// to be removed. No Raft group can add the replica back and make it a voter within this time.
   private static final long CONFIRMATION_NANOS = 100_000_000L;
 
-  /// This many consecutive slow confirmations count as a fast one, as needed between distant sites.
+  /// After this many consecutive confirmations of the catalog that took longer than
+  /// `CONFIRMATION_NANOS`, the last is accepted anyway. Between distant sites, none is faster.
   private static final int SLOW_CONFIRMATIONS_MAX = 5;
 
   /// The delay before checking again whether this node has the newest catalog.
@@ -71,7 +72,8 @@ final class ReplicaRegistry {
   /// The replicas that are starting or running, by partition. Confined to the first loop.
   private final SortedMap<PartitionId, RegisteredReplica> registered = new TreeMap<>();
 
-  /// The replicas that are assigned to this node and start once it has accepted them.
+  /// The partitions whose replicas are assigned to this node, but may start only once the catalog
+  /// has recorded the node's acceptance (`ReplicaAcceptance`).
   private final Set<PartitionId> pending = new HashSet<>();
 
   private final RecoveredReplicas recoveredReplicas;
@@ -97,7 +99,7 @@ final class ReplicaRegistry {
 
   private boolean isAsking;
 
-  /// The number of consecutive confirmations that were slow enough to be outdated.
+  /// How many consecutive confirmations of the catalog took longer than `CONFIRMATION_NANOS`.
   private int slowConfirmations;
 
   private int starting;
@@ -195,8 +197,8 @@ final class ReplicaRegistry {
       PartitionId id = entry.descriptor.id();
       if (entry.started && id.equals(PartitionId.CATALOG)) {
         PartitionDescriptor next = CatalogStateMachine.descriptor(catalog.members());
-        // A running node that was declared lost keeps its descriptor, and receives no more
-        // catalogs.
+        // A node that was declared lost is not in `next`. Its catalog replica keeps the old
+        // descriptor, and receives no more catalogs.
         reconfigureOrRemove(entry, next.replicas().contains(self) ? next : entry.descriptor);
       } else if (entry.started) {
         reconfigureOrRemove(entry, partitions.get(id));
@@ -236,8 +238,8 @@ final class ReplicaRegistry {
     registerAndStart(entry);
   }
 
-  /// Returns whether this node was removed. A catalog from before it joined does not list it
-  /// either.
+  /// Returns whether this node was removed from the cluster. A catalog from before it joined does
+  /// not list it either, but has not assigned its ID yet.
   private boolean wasRemoved(Catalog catalog) {
     return catalog.member(self) == null && self.compareTo(catalog.nextNode()) < 0;
   }
@@ -327,7 +329,8 @@ final class ReplicaRegistry {
     return false;
   }
 
-  /// Checks whether the catalog is the newest, and then follows it again.
+  /// Asks the catalog leader whether this node's catalog is the newest, and then calls `follow`
+  /// again, so that the removals of replicas that await this confirmation proceed.
   private void confirmNewest(long version) {
     if (isAsking || version == newestVersion) {
       return;
@@ -420,6 +423,8 @@ final class ReplicaRegistry {
     shards.first().run(() -> restart(shard, partition, state));
   }
 
+  /// Restarts a replica whose log is damaged, so that it recovers from the other replicas.
+  ///
   /// @param state the term and vote, which the replica must retain although it loses its log
   private void restart(Shard shard, PartitionId partition, Bytes state) {
     RegisteredReplica entry = registered.get(partition);

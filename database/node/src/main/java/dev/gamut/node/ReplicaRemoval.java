@@ -39,10 +39,10 @@ final class ReplicaRemoval {
     this.recovered = recovered;
   }
 
-  /// Deletes the remains of replicas that were removed before this process started. The first
-  /// catalog that is followed comes from the store, and no restart finds an older one. A later
-  /// catalog may have added a Raft replica back, so those are deleted only under the newest
-  /// catalog.
+  /// Deletes the leftover data of replicas that were removed before this process started. Most is
+  /// deleted at the first call, whose catalog comes from the store, so that no restart finds an
+  /// older one. A later catalog may have added a Raft replica back, so those are deleted only if
+  /// `isNewest` confirms that the catalog is the newest.
   void sweep(Catalog catalog, Set<PartitionId> wanted, boolean isNewest) {
     if (!swept) {
       swept = true;
@@ -61,7 +61,8 @@ final class ReplicaRemoval {
     }
   }
 
-  /// Returns false while a replica of a forgotten table still uses its store.
+  /// Returns whether the catalog knows the partitions of all these replicas. If not, a replica of a
+  /// dropped table still uses the store, and its data must not be deleted yet.
   private static boolean describesAll(Catalog catalog, Set<PartitionId> replicas) {
     Set<PartitionId> known = catalog.partitionsWithReplicas().keySet();
     return replicas.stream().allMatch(id -> id.equals(PartitionId.CATALOG) || known.contains(id));
@@ -71,8 +72,9 @@ final class ReplicaRemoval {
     return sweptOrdered;
   }
 
-  /// The journal retains a replica's marker while its partition exists. A crash can lose the
-  /// deletion from the store, and only the marker makes the next start repeat it.
+  /// Deletes the leftover data of a removed replica. The journal retains the marker of the removal
+  /// while the partition exists: a crash can lose the deletion from the store, and only the marker
+  /// makes the next start repeat it.
   private void deleteRemains(PartitionId id, Catalog catalog) {
     PartitionDescriptor partition = catalog.partitionsWithReplicas().get(id);
     if (partition != null) {
@@ -88,8 +90,8 @@ final class ReplicaRemoval {
   }
 
   /// Removes a replica, and leaves a marker in the journal. After a crash, the store may have an
-  /// older catalog that still lists the replica. Without the marker, it would start again empty,
-  /// and accept writes for a table that was dropped or replaced.
+  /// older catalog that still lists the replica. Without the marker, the replica would start again
+  /// empty, and accept writes for a table that was dropped or replaced.
   ///
   /// @param next the partition's descriptor without this replica, or null if its table was dropped
   void remove(PartitionDescriptor descriptor, @Nullable PartitionDescriptor next) {

@@ -54,7 +54,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Routes an admitted request to the replica of its partition, forwards it, or rejects it.
 final class Router {
-  /// Followers accept every entry, so their leader protects the space they reserve for deletes.
+  /// The leader's rejection of a write that could commit only with a replica whose disk is full.
+  /// Followers accept every entry, so the leader must protect the space they reserve for deletes.
   private static final Result.Refused NO_QUORUM_WITH_SPACE =
       Result.Refused.forNow(
           Result.Reason.READ_ONLY,
@@ -117,7 +118,8 @@ final class Router {
     }
   }
 
-  /// Applies backpressure at the replica that executes a write, not at one that redirects it. The
+  /// Delays or rejects a write while the replicas' stores are under pressure, and then dispatches
+  /// the request. Only the replica that executes a write delays it, not one that redirects it. The
   /// checks of [#dispatch] come later, because the catalog can change while the write waits.
   private void pace(NodeCall call, Shard shard) {
     Request request = call.request();
@@ -234,8 +236,9 @@ final class Router {
             || !replica.coordinatesWrites());
   }
 
-  /// The catalog does not advance the moves of a dropped table. A replica that such a move removes
-  /// from its Raft group keeps running, but never learns who leads the group.
+  /// Returns whether a replica of a dropped table may have been moved out of its Raft group. The
+  /// catalog does not advance the moves of a dropped table, so such a replica keeps running, but
+  /// never learns who leads the group.
   private static boolean mayHaveLeftGroup(Replica replica, Shard shard) {
     PartitionDescriptor descriptor = replica.descriptor();
     return descriptor.peers().move() != null
@@ -294,8 +297,8 @@ final class Router {
   private Result.@Nullable Refused check(NodeCall call, Replica replica, Shard shard) {
     Envelope envelope = call.request().envelope();
     PartitionDescriptor descriptor = replica.descriptor();
-    // A caller that may not read a range table does not know its epochs, and a snapshot has no
-    // keys.
+    // A snapshot request with a scope is exempt from the epoch check: it has no keys to misroute,
+    // and a caller that may not read a range table does not know its epochs.
     boolean needsEpoch =
         !(call.request().operation() instanceof Operation.SnapshotOperation query
             && query.isScoped());
@@ -381,9 +384,9 @@ final class Router {
     };
   }
 
-  /// Returns whether a replaced table still serves a request. It retains only its change feed, the
-  /// transactions that other tables have yet to finish, and the outcomes with which leaderless
-  /// replicas deduplicate retried writes.
+  /// Returns whether a table that a migration has replaced still serves a request. It retains only
+  /// its change feed, the transactions that other tables have yet to finish, and the outcomes with
+  /// which leaderless replicas deduplicate retried writes.
   private static boolean isForReplaced(NodeCall call, PartitionDescriptor descriptor) {
     Operation operation = call.request().operation();
     return (operation instanceof Operation.ReadChanges && !operation.equals(FeedEnd.REQUEST))
@@ -393,7 +396,8 @@ final class Router {
         || operation.kind() == OperationKind.END_TRANSACTION;
   }
 
-  /// Validates a catalog change on the leader. Followers do not check it.
+  /// Returns the catalog leader's rejection of a change, or null if it may be proposed. Always
+  /// returns null on a follower.
   private Result.@Nullable Refused checkChange(
       CatalogChange change, NodeCall call, Replica catalog) {
     if (!catalog.status().role().equals("leader")) {
@@ -419,9 +423,9 @@ final class Router {
     return refused == null ? replicaLimit.check(change) : refused;
   }
 
-  /// Delays a removal until the catalog's voters can do without the node. A node exits when it
-  /// learns of its removal. If it were one of two voters, the other could not remove it from the
-  /// group.
+  /// Returns a retryable rejection of a node's removal until the catalog's Raft group can do
+  /// without its vote, or else null. A node exits when it learns of its removal. If it were one of
+  /// two voters, the other could not remove it from the group.
   private Result.@Nullable Refused checkLeaving(NodeId leaving, Replica catalogReplica) {
     boolean isInUse =
         catalog.get().partitionsWithReplicas().values().stream()
@@ -445,8 +449,8 @@ final class Router {
     return checkKey(write.encodedKey(), descriptor, shard);
   }
 
-  /// Validates the steps for this table. Those for other tables are validated when their partitions
-  /// are looked up.
+  /// Returns the rejection of a transaction request, or null. Only the steps for this replica's
+  /// table are validated here, and those for other tables when their partitions are looked up.
   private static Result.@Nullable Refused checkTransaction(
       TransactionRequest request, Replica replica, Shard shard) {
     Operation operation = new Operation.OfTransaction(request);
@@ -490,7 +494,8 @@ final class Router {
     return fault == null ? null : Result.Refused.of(Result.Reason.BAD_REQUEST, fault);
   }
 
-  /// Serves this node's copy of the catalog, with a [RoundTripReport].
+  /// Responds to a client's request for the catalog with this node's copy, and with the round trip
+  /// to the most distant node ([RoundTripReport]).
   private record CatalogResponder(NodeContext node, CatalogRecovery recovery) {
     void answer(NodeCall call, long knownVersion) {
       if (!recovery.isCurrent()) {

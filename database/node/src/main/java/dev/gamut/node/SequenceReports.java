@@ -32,8 +32,10 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Reports this node's sequence numbers to [FormerWrites] when a table loses its name, and responds
-/// to lookups. Runs on the first loop, except for [#record].
+/// Keeps a retried write from being applied twice after its table is dropped, renamed or replaced.
+/// Reports the write numbers that this node has seen in such a table to [FormerWrites], and tells
+/// clients whether the former table may have applied a write. Runs on the first loop, except for
+/// [#record].
 final class SequenceReports {
   private static final int PAGE_BYTES = 64 << 10;
   private static final long RESEND_NANOS = 500_000_000;
@@ -56,11 +58,13 @@ final class SequenceReports {
     final SortedMap<Long, SequenceWindow> clients = new TreeMap<>();
     int waitingLoops;
 
-    /// Whether all replicas had applied the logs of the previous process when they were read.
+    /// Whether every replica had reapplied the log that it recovered at startup when its write
+    /// numbers were read. Otherwise, some numbers may be missing.
     boolean isComplete;
 
-    /// The writes that were in flight. A table that was not locked can still apply them, so its
-    /// replicas are read once more before the last page. Those still in flight count as applied.
+    /// The numbers of the writes that were in flight, by client. A table that was not locked can
+    /// still apply them, so its replicas are read once more before the report's last page is sent.
+    /// Writes that are still in flight then count as applied.
     final SortedMap<Long, SequenceWindow> pending = new TreeMap<>();
 
     boolean isRepeated;
@@ -84,12 +88,14 @@ final class SequenceReports {
     former = state;
   }
 
-  /// Records that the replicas of the previous process have started.
+  /// Records that all replicas have started after this node's startup. Reports that were collected
+  /// earlier count as incomplete.
   void serve() {
     isServing = true;
   }
 
-  /// Records a request that is passed to a replica, on that replica's loop.
+  /// Records the write number of a client's request that is passed to a replica. Call on that
+  /// replica's loop.
   ///
   /// @return the call to pass to the replica
   NodeCall record(NodeCall call, Replica replica, Shard shard) {
@@ -115,8 +121,10 @@ final class SequenceReports {
     }
   }
 
-  /// A request can time out before a node counts as down. Its client must then learn that it needs
-  /// a new ID, and that the former table may have applied the write.
+  /// Returns whether a client's query about a former write should stop waiting for a peer's report:
+  /// the peer is down, or is unreachable and the query is about to time out. The client must learn
+  /// before its deadline that it needs a new ID, and that the former table may have applied the
+  /// write.
   private boolean cannotReport(NodeId peer, NodeCall call) {
     long leftNanos = call.deadlineNanos() - first.monotonicNanos();
     return liveness.isDown(peer)
@@ -125,7 +133,8 @@ final class SequenceReports {
             && first.reachability().isUnreachable(peer, Long.MAX_VALUE));
   }
 
-  /// Starts the reports that a new catalog requires. Must precede the removal of replicas.
+  /// Starts a report of write numbers for each table that has lost its name and awaits one from
+  /// this node. Must be called before the table's replicas are removed, because it reads them.
   void follow() {
     for (NameDeparture departure : awaited()) {
       if (!reports.containsKey(departure.number())) {
@@ -203,7 +212,7 @@ final class SequenceReports {
     }
   }
 
-  /// Runs on the loop of the replicas.
+  /// Collects one shard's part of the report of a table's write numbers. Runs on that shard's loop.
   private Report read(Shard shard, TableId table, Map<PartitionId, RegisteredReplica> ofLoop) {
     Report part = new Report();
     part.isComplete = true;

@@ -11,7 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Admission control for one event loop: sheds load before any work is done for a request.
+/// Protects one event loop from overload, by rejecting or queueing excess requests before any work
+/// is done for a request.
 ///
 ///     adjust   at each load sample, derive the total request rate from the queueing delay, so that
 ///              the loop stays busy and no request waits long
@@ -31,30 +32,32 @@ import org.jspecify.annotations.Nullable;
 public final class Admission {
   private static final double NANOS = 1e9;
 
-  /// A request with less time remaining is queued only as part of a burst.
+  /// An excess request with less time than this until its deadline is rejected instead of queued,
+  /// unless it is part of a burst (see `BURST_MAX`).
   private static final long QUEUE_REMAINING_NANOS = 4_000_000_000L;
 
   /// A request is queued only if its remaining time is at least this multiple of the estimated
   /// wait.
   private static final int WAIT_FACTOR = 4;
 
-  /// The size of a burst that is queued regardless of the estimated wait. A loop that has been idle
-  /// or has just started overestimates the cost of a request many times. This covers the largest
-  /// batch, and its retransmission after a pause.
+  /// How many excess interactive requests (a burst) are queued regardless of the estimated wait. A
+  /// loop that has been idle or has just started overestimates the cost of a request many times.
+  /// This covers the largest batch, and its retransmission after a pause.
   private static final int BURST_MAX = 2 * Limits.BATCH_COUNT_MAX;
 
-  /// A request must have more time than this to be queued as part of a burst.
+  /// A request with no more time than this until its deadline is never queued, even in a burst.
   private static final long BURST_REMAINING_NANOS = 1_000_000_000L;
 
-  /// A load that exceeds [#BURST_MAX] is no burst, until nothing has been rejected for this long.
+  /// After the queue has overflowed [#BURST_MAX], the load counts as sustained: bursts are not
+  /// queued again until no interactive request has failed to be queued for this long.
   private static final double BURST_RECOVERY_SECONDS = 1;
 
-  /// Caps the work admitted between two samples at this multiple of the maximum queueing delay,
-  /// because the load may have multiplied since the last sample.
+  /// Caps the work admitted between two load samples at this multiple of the maximum queueing
+  /// delay, because the load may have multiplied since the last sample.
   private static final int SAMPLE_CAP_DELAYS = 5;
 
-  /// A table that has used less than this fraction (1/n) of the cap is exempt: it did not cause the
-  /// spike.
+  /// A table that has used less than this fraction (1/n) of `sampleCap` may exceed that cap,
+  /// because it did not cause the spike in load.
   private static final int EXEMPT_DIVISOR = 8;
 
   private static final RarePath SHARE_EXCEEDED = new RarePath("admission.share-exceeded");
@@ -72,7 +75,7 @@ public final class Admission {
   private final RefusalCounters refused = new RefusalCounters();
   private long adjustedNanos;
 
-  /// The requests admitted and served since the last sample, and the cap on those admitted.
+  /// The requests admitted and served since the last load sample, and the cap on those admitted.
   private long passed;
 
   private long served;
@@ -86,7 +89,7 @@ public final class Admission {
 
   private boolean isReleasing;
 
-  /// Time until bursts are absorbed again; 0 while they are.
+  /// The time until bursts of interactive requests are queued again after an overflow, or 0.
   private double recoverySeconds;
 
   public Admission(AdmissionConfig config) {
@@ -98,6 +101,8 @@ public final class Admission {
     return throughput.requestsIn(SAMPLE_CAP_DELAYS * config.delayNanosMax() / NANOS);
   }
 
+  /// Updates the mapping from partitions to tables, by which requests are charged to a table.
+  ///
   /// @param tablesByPartition the table of each partition, indexed by partition id
   public void apply(List<@Nullable TableId> tablesByPartition) {
     tables.apply(tablesByPartition);
@@ -170,14 +175,14 @@ public final class Admission {
         interactive.release(seconds, capacity)
             + batch.release(seconds, capacity)
             + background.release(seconds, capacity);
-    // As in check(): however low the rate is, requests do not wait for a loop that has few.
+    // As in check(), a loop with few requests in flight takes more, however low the rate limit is.
     released += interactive.releaseNow(config.underWayMin() - inFlight);
     isReleasing = false;
     held -= released;
     passed += released;
   }
 
-  /// Returns whether enough requests are in flight to be the cause of a delay.
+  /// Returns whether enough requests are in flight that a delay of the loop can be blamed on them.
   boolean hasManyInFlight() {
     return inFlight >= config.underWayMin();
   }
@@ -206,7 +211,7 @@ public final class Admission {
     };
   }
 
-  /// Adjusts the limits to the node's current load. Called at every sample.
+  /// Adjusts the rate limits to the node's current load. Called at every load sample.
   void adjust(long nowNanos, LoopLoad load) {
     double seconds = Math.max(1, nowNanos - adjustedNanos) / NANOS;
     adjustedNanos = nowNanos;
@@ -220,7 +225,8 @@ public final class Admission {
       throughput.overestimated();
     }
     double demand = held > 0 ? RateLimit.NONE : arrivalRate;
-    // Before a limit exists, throughput may reflect the demand and not the capacity.
+    // Until a rate limit exists, the measured throughput may reflect the demand and not the loop's
+    // capacity, so the estimated capacity is used if it is higher.
     boolean isFirst = allLimit.perSecond() == RateLimit.NONE;
     double possible = isFirst ? throughput.requestsIn(1) : 0;
     allLimit.adjust(load.queue(), seconds, demand, Math.max(possible, throughput.perSecond()));
@@ -246,7 +252,8 @@ public final class Admission {
     background.limit(Math.min(left, backgroundLimit.perSecond()), sampleSeconds);
   }
 
-  /// Returns the counts of rejections since the start, to which other stages add theirs.
+  /// Returns this loop's rejection counters. The memory budget and backpressure count their
+  /// rejections there too.
   public RefusalCounters refused() {
     return refused;
   }
@@ -292,8 +299,8 @@ public final class Admission {
 
   /// Measures the throughput of a loop, and the working time that one request costs.
   private static final class Throughput {
-    /// The smoothing period. Loop iterations vary, and a long one completes no request until it
-    /// ends.
+    /// The period over which the throughput is averaged. Loop iterations vary in length, and a long
+    /// one completes no request until it ends.
     private static final double SMOOTHING_SECONDS = 0.1;
 
     /// The decay period of the peak rate. A recent peak estimates the capacity better than the
@@ -321,7 +328,8 @@ public final class Admission {
       }
     }
 
-    /// Lowers the estimated cost of a request.
+    /// Lowers the estimated cost of a request. Called when requests were limited although the loop
+    /// had little queueing delay.
     void overestimated() {
       workSeconds *= 1 - SMOOTHING;
     }

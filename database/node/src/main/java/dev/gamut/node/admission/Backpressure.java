@@ -34,13 +34,16 @@ import org.jspecify.annotations.Nullable;
 ///
 /// See `docs/internals/decisions/0011-rocksdb.md`.
 public final class Backpressure {
-  /// What a write costs in addition to its key and value: its version, outcome and index entries.
+  /// The bytes that a write stores in addition to its key and value: its version, outcome and index
+  /// entries.
   private static final int WRITE_OVERHEAD_BYTES = 64;
 
-  /// The part of the backlog limit at which pressure starts.
+  /// The fraction of its limit at which the backlog (the bytes of log entries that are not applied
+  /// yet) starts to slow writes down.
   private static final double BACKLOG_ONSET = 0.25;
 
-  /// A backlog slows writes down, but a burst of large values must not count as a stall.
+  /// The highest pressure that unapplied log entries can cause. They slow writes down, but a burst
+  /// of large values must not count as a stalled store (pressure 1).
   private static final double BACKLOG_PRESSURE_MAX = 0.6;
 
   private static final long BACKLOG_BYTES_MIN = 4 << 20;
@@ -56,7 +59,8 @@ public final class Backpressure {
           RETRY_MILLIS,
           null);
 
-  /// Uses `RECOVERING`, which makes a client try another replica, unlike `OVERLOADED`.
+  /// The rejection of a leaderless write when only this node's store lags. Its reason is
+  /// `RECOVERING`, which makes a client try another replica, unlike `OVERLOADED`.
   private static final Result.Refused USE_OTHER_REPLICA =
       Result.Refused.of(
           Result.Reason.RECOVERING, "this node's store is catching up: retry on another replica");
@@ -85,7 +89,7 @@ public final class Backpressure {
   /// The counters of one loop since the start.
   ///
   /// @param delayedWrites how many writes were delayed
-  /// @param stalls how often the pressure of the loop's store has reached 1
+  /// @param stalls how often the loop's store has stalled, that is, stopped accepting writes
   public record Metrics(long delayedWrites, long stalls) {}
 
   /// @param store returns the pressure of the loop's store
@@ -110,18 +114,21 @@ public final class Backpressure {
     return pressure;
   }
 
-  /// Counts log entries that stay in memory until they are applied; negative once they are.
-  /// Leaderless replicas have such a backlog, because a quorum does not wait for the slowest one.
+  /// Adds to the backlog, the bytes of log entries that stay in memory until they are applied.
+  /// `bytes` is negative once they are. Leaderless replicas have such a backlog, because a quorum
+  /// does not wait for the slowest one.
   public void addBacklog(long bytes) {
     backlogBytes += bytes;
   }
 
-  /// Counts replicas that may request transfer pages; `count` is negative when they close.
+  /// Counts the replicas that may request pages of data from other replicas, and thus share the
+  /// backlog limit. `count` is negative when they close.
   public void addPageReceivers(int count) {
     pageReceivers += count;
   }
 
-  /// Returns the size of a page at which all receivers together cause no backlog pressure.
+  /// Returns the largest page of data that a replica should request from another, so that one page
+  /// for each such replica on this loop does not slow writes down.
   public int pageBytesMax() {
     long share = (long) (BACKLOG_ONSET * backlogBytesMax) / Math.max(1, pageReceivers);
     return Math.clamp(share, PAGE_BYTES_MIN, Integer.MAX_VALUE);
@@ -131,14 +138,16 @@ public final class Backpressure {
     return backlogBytes >= backlogBytesMax;
   }
 
-  /// Returns the current pressure of this loop.
+  /// Returns this loop's write pressure, from 0 (none) to 1 (stalled): that of its store or that of
+  /// its unapplied log entries, whichever is higher.
   double measure() {
     double filled = BACKLOG_SPIKE.isTaken() ? 1 : (double) backlogBytes / backlogBytesMax;
     double backlog = Math.min(BACKLOG_PRESSURE_MAX, filled - BACKLOG_ONSET);
     return Math.clamp(Math.max(store.getAsDouble(), backlog), 0, StorePressure.STALLED);
   }
 
-  /// Takes a load sample.
+  /// Records the write pressure of the latest load sample, and logs when a stall or a period of
+  /// delayed writes begins or ends.
   ///
   /// @param ofNode the highest pressure of all loops
   void update(double ofLoop, double ofNode) {
@@ -185,7 +194,8 @@ public final class Backpressure {
     return requestCount;
   }
 
-  /// Returns whether a request must pass [#pace]. It is cheap while there is no pressure.
+  /// Returns whether a request must pass [#pace]: it writes items, and a store is under pressure or
+  /// earlier writes are delayed. The check is cheap while there is no pressure.
   public boolean appliesTo(Request request) {
     return !(pressure.isAbsent() && pacer.isIdle()) && writesItems(request.operation());
   }
@@ -204,9 +214,10 @@ public final class Backpressure {
     return steps.stream().anyMatch(step -> step.write() != null);
   }
 
-  /// Calls `done` now or within [WritePacer#DELAY_NANOS_MAX]: with null when the write may proceed,
-  /// or with its rejection. That includes the prepare requests of transactions, although they have
-  /// priority `CONTROL`: in an unbounded queue, each would wait until its coordinator had given up.
+  /// Delays a write according to the pressure of its replicas' stores. Calls `done` now or within
+  /// [WritePacer#DELAY_NANOS_MAX]: with null when the write may proceed, or with its rejection. The
+  /// prepare requests of transactions can be rejected too, although they have priority `CONTROL`:
+  /// in an unbounded queue, each would wait until its coordinator had given up.
   public void pace(
       Request write,
       long deadlineNanos,
@@ -214,7 +225,7 @@ public final class Backpressure {
       TableSpec table,
       Consumer<Result.@Nullable Refused> done) {
     Traffic traffic = Traffic.of(write.envelope().priority());
-    // A site of a multi-site table does not depend on the others.
+    // In a multi-leader table only this site's replicas count: a write waits for no other site.
     double ofReplicas = pressure.ofReplicas(partition.siteOf(self, table));
     double highest = Math.max(pressure.local(), ofReplicas);
     long bytes = WRITE_OVERHEAD_BYTES + (long) write.operation().size();

@@ -11,8 +11,9 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/// Determines which services each table currently suspends, as its settings declare: while the node
-/// is overloaded, or while the table's flag is on. Confined to one loop.
+/// Determines which services, such as scans, each table currently suspends to reduce load. A
+/// table's settings declare these degradations, which apply while the node is overloaded, or while
+/// the feature flag that the settings name is on. Confined to one loop.
 ///
 /// An overload starts only after it has persisted, and ends only after a much longer quiet period.
 /// Otherwise, the degradation would end the overload, and the state would oscillate.
@@ -20,7 +21,8 @@ public final class Degradations {
   private static final long ONSET_NANOS = 1_000_000_000;
   private static final long END_NANOS = 10 * ONSET_NANOS;
 
-  /// Signs of overload that are further apart than this belong to different episodes.
+  /// Load samples that show overload and are further apart than this do not count as one persistent
+  /// overload.
   private static final long GAP_NANOS = ONSET_NANOS / 2;
 
   private static final Degradation SCANS_OFF = Degradation.NONE.withoutScans();
@@ -59,7 +61,7 @@ public final class Degradations {
     }
   }
 
-  /// Takes a load sample.
+  /// Updates from a load sample whether the node counts as overloaded.
   ///
   /// @param allRefused the number of requests rejected for overload since the start
   /// @return whether an overload has started or ended, and some table declares a degradation

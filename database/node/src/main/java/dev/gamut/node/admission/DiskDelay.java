@@ -4,16 +4,16 @@ package dev.gamut.node.admission;
 /// One batch is timed between two samples. Whether a sync is in progress is not a useful signal,
 /// because under any load there always is one.
 public final class DiskDelay {
-  /// The tolerated multiple of the usual latency. A batch may wait for the previous sync, and syncs
-  /// vary.
+  /// The disk is overloaded when a journal batch takes this multiple of its usual latency. A batch
+  /// may wait for the previous sync, and syncs vary.
   private static final double TIMES_USUAL = 8;
 
-  /// Caps the tolerated latency at this multiple of the maximum delay, however slow the disk
-  /// usually is.
+  /// Caps the tolerated latency at this multiple of the configured maximum queueing delay, however
+  /// slow the disk usually is.
   private static final double TIMES_MAX = 10;
 
-  /// The usual latency falls quickly but takes minutes to double, so that a long overload does not
-  /// become the baseline.
+  /// How the estimate of the disk's usual latency follows measurements. It falls quickly but takes
+  /// minutes to double, so that a long overload does not become the baseline.
   private static final double FALL = 0.2;
 
   private static final double RISE = 1.0001;
@@ -35,7 +35,7 @@ public final class DiskDelay {
   private long latencyNanos;
   private double usualNanos;
 
-  /// Returns whether the next batch should be timed.
+  /// Returns whether the next journal batch should be timed. One is timed per load sample.
   public boolean isDue() {
     return !isWaiting && !isMeasured;
   }
@@ -62,8 +62,9 @@ public final class DiskDelay {
     hasProgressed = true;
   }
 
-  /// Starts to watch a point read, unless another is being watched. Completed reads do not show
-  /// that the disk responds, because they may come from a cache.
+  /// Starts to time a point read of the store in order to detect a hanging disk, unless another is
+  /// being timed. Completed reads do not show that the disk responds, because they may come from a
+  /// cache.
   ///
   /// @return whether the caller must call [#endRead]
   public boolean watchRead() {
@@ -79,8 +80,8 @@ public final class DiskDelay {
     isReadWatched = false;
   }
 
-  /// Returns whether a read, or all pending batches, have been waiting for seconds. To be called at
-  /// every sample.
+  /// Returns whether the disk hangs: the timed read, or all pending journal batches, have been
+  /// waiting for `HANG_NANOS`. Must be called at every load sample.
   boolean checkHanging(long nowNanos) {
     if (hasProgressed || pendingBatches == 0) {
       progressNanos = nowNanos;

@@ -9,7 +9,8 @@ import java.util.List;
 final class FairShares {
   private static final int ROUNDS_MAX = 20;
 
-  /// The headroom over the average rate between two samples, because requests arrive unevenly.
+  /// Between two load samples, a table may use this multiple of its rate limit, because requests
+  /// arrive unevenly.
   private static final double BURST = 2;
 
   /// A table with fewer requests per second is no longer tracked.
@@ -35,7 +36,8 @@ final class FairShares {
     return table.tryAdmit();
   }
 
-  /// Returns the cause under which rejections are counted.
+  /// Returns the cause under which rejections are counted: `TABLE_SHARE` if only some tables are
+  /// throttled, and `BUSY` if all are.
   RefusalCounters.Cause cause() {
     return hasTableBelowShare ? RefusalCounters.Cause.TABLE_SHARE : RefusalCounters.Cause.BUSY;
   }
@@ -44,7 +46,8 @@ final class FairShares {
     return active.isEmpty();
   }
 
-  /// Computes the rates since the last sample, and resets the counts.
+  /// Computes the rates of arriving and admitted requests since the last load sample, and resets
+  /// the counts.
   void measure(double seconds) {
     double totalRate = 0;
     double totalAdmitted = 0;
@@ -101,6 +104,8 @@ final class FairShares {
     return released;
   }
 
+  /// Divides a rate limit among the tables, and applies each table's share until the next sample.
+  ///
   /// @param perSecond the rate limit for all tables together
   /// @param sampleSeconds the time until the next sample
   void limit(double perSecond, double sampleSeconds) {
@@ -115,7 +120,8 @@ final class FairShares {
     }
   }
 
-  /// Returns the rate c for which the sum of min(table's rate, c) over all tables is `perSecond`.
+  /// Returns the rate limit per table at which all tables together use `perSecond`: the rate c for
+  /// which the sum of min(table's rate, c) is `perSecond`.
   private double fairRate(double perSecond) {
     double each = perSecond / Math.max(1, active.size());
     for (int round = 0; round < ROUNDS_MAX; round++) {

@@ -7,8 +7,8 @@ package dev.gamut.node.admission;
 public final class LoadMonitor {
   private static final double SMOOTHING = 0.3;
 
-  /// At most this multiple of the loop's own work counts as queueing. If a loop gets less than half
-  /// a CPU, the rest of its delay is not caused by its requests.
+  /// A loop's delay is blamed on its requests only up to this multiple of the time that it worked
+  /// meanwhile. If a loop gets less than half a CPU, the rest of its delay has other causes.
   private static final int TIMES_WORK = 2;
 
   private final long delayNanosMax;
@@ -22,7 +22,7 @@ public final class LoadMonitor {
     this.delayNanosMax = delayNanosMax;
   }
 
-  /// The measurements of one sample.
+  /// The measurements of one load sample, in which a timer fires and posts a task to the loop.
   ///
   /// @param nowNanos when the task ran
   /// @param workedNanos the loop's total working time

@@ -12,13 +12,13 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Samples a loop's load for its [Admission]: frequently while the loop has requests or other work,
-/// and otherwise once a second. Runs on that loop.
+/// Samples a loop's load for admission control ([Admission]): frequently while the loop has
+/// requests or other work, and otherwise once a second. Runs on that loop.
 public final class LoadSampler {
   private static final long IDLE_NANOS = 1_000_000_000L;
 
-  /// The interval at which queued requests are released, and the most time that one release
-  /// credits.
+  /// The interval at which queued requests are released, and the most elapsed time that counts
+  /// toward one release, so that a late timer does not release a flood.
   private static final long RELEASE_NANOS = 2_000_000;
 
   private static final long RELEASE_NANOS_MAX = 20_000_000;
@@ -118,7 +118,7 @@ public final class LoadSampler {
     }
   }
 
-  /// Resumes frequent sampling, because requests have arrived.
+  /// Resumes frequent load sampling on a loop that was idle. Called when requests arrive.
   public void wake() {
     if (isIdle && next != null) {
       next.cancel();
@@ -238,6 +238,8 @@ public final class LoadSampler {
       ENDS
     }
 
+    /// Starts, extends or ends the period of rejections, and returns whether it has begun or ended.
+    ///
     /// @param allRefused the number of rejections since the node started
     Change update(long nowNanos, long allRefused) {
       boolean more = allRefused > refused;

@@ -1,7 +1,7 @@
 package dev.gamut.node.admission;
 
-/// An adaptive limit on requests per second. Under excessive pressure, the limit drops slightly
-/// below the throughput. Otherwise it rises, and accelerates the longer the pressure stays low.
+/// Adapts a limit on requests per second to the load. Under overload, the limit drops slightly
+/// below the throughput. Otherwise it rises, and accelerates the longer the load stays low.
 ///
 /// A limit that is not reached remains for some seconds, so that an intermittent load need not be
 /// measured again each time.
@@ -24,13 +24,16 @@ final class RateLimit {
   private double growth = GROWTH;
   private double unusedSeconds;
 
-  /// Whether the last sample had excessive pressure. A single one may be caused by a past pause.
+  /// Whether the last load sample showed overload. A limit is first imposed only after two in a
+  /// row, because a single one may be caused by a past pause.
   private boolean wasOverloaded;
 
   double perSecond() {
     return perSecond;
   }
 
+  /// Lowers, raises or removes the limit after a load sample.
+  ///
   /// @param pressure above 1 if too many requests are admitted
   /// @param demand the arriving requests per second
   /// @param served the served requests per second

@@ -10,27 +10,27 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The store pressure of this node and of its peers, as one event loop knows it. See
-/// [dev.gamut.storage.Store#pressure] for the scale.
+/// Tracks, for one event loop, how close the stores of this node and its peers are to stalling
+/// writes. See [dev.gamut.storage.Store#pressure] for the scale of this pressure.
 ///
 /// A node with pressure reports it to all peers, as one byte with each liveness message. Releases
 /// before 0.5.0 ignore these reports and send none, so they count as having no pressure. A node
 /// that is shutting down or read-only appends a byte of flags, so that it is given no leadership.
 public final class StorePressure {
-  /// The partition id under which reports are sent.
+  /// The reserved partition id under which nodes send each other their store pressure.
   public static final PartitionId CHANNEL = new PartitionId(Long.MAX_VALUE - 8);
 
-  /// The flag of a node that is shutting down or was declared lost.
+  /// The flag in a pressure report that marks a node as shutting down or declared lost.
   public static final int STOPPING = 1;
 
-  /// The flag of a node whose disk is full or unwritable.
+  /// The flag in a pressure report that marks a node's disk as full or unwritable.
   public static final int READ_ONLY = 2;
 
   /// The pressure at which a store accepts no writes.
   static final double STALLED = 1;
 
-  /// From this pressure on, pacing has failed to relieve a store. Its node transfers leadership,
-  /// and the other replicas no longer slow down for it.
+  /// From this pressure on, delaying writes has failed to relieve a store. Its node transfers
+  /// leadership, and the other replicas no longer slow down for it.
   static final double LAGGING = 0.75;
 
   /// Below this pressure, a node may be given leadership. The gap to [#LAGGING] keeps leadership
@@ -65,12 +65,12 @@ public final class StorePressure {
     return clock.monotonicNanos() - report.receivedNanos() > REPORT_LIFETIME_NANOS;
   }
 
-  /// Returns this node's pressure in the form in which it is reported.
+  /// Returns this node's store pressure as a percentage, the form in which it is sent to peers.
   public int percent() {
     return (int) (100 * local);
   }
 
-  /// Records a peer's report.
+  /// Records the store pressure that a peer has reported.
   public void reported(NodeId peer, int percent) {
     if (percent == 0) {
       reports.remove(peer);
@@ -129,7 +129,7 @@ public final class StorePressure {
     return local;
   }
 
-  /// Returns whether this node should transfer leadership.
+  /// Returns whether this node's stores are so far behind that it should transfer leadership.
   public boolean isLagging() {
     return local >= LAGGING;
   }

@@ -18,7 +18,8 @@ final class TableRequests {
   /// The smoothed number of arriving requests per second.
   double rate;
 
-  /// The fraction of requests that is admitted, spread evenly over them.
+  /// The fraction of arriving requests that is admitted. `credit` accumulates it, so that
+  /// admissions are spread evenly over the arrivals.
   private double admittedFraction = 1;
 
   private double credit;
@@ -30,7 +31,7 @@ final class TableRequests {
 
   private Result.@Nullable Refused refusal;
 
-  /// The requests that wait for the table's share, in order of arrival.
+  /// The queued requests that wait until the table's rate limit allows them, in order of arrival.
   private final ArrayDeque<Runnable> held = new ArrayDeque<>(0);
 
   private double releases;
@@ -54,7 +55,7 @@ final class TableRequests {
     return true;
   }
 
-  /// Updates the rate, and resets the counts.
+  /// Updates the smoothed arrival rate at a load sample, and resets the counts of requests.
   void measure(double seconds) {
     rate += seconds / (seconds + SMOOTHING_SECONDS) * (arrived / seconds - rate);
     arrived = 0;
@@ -102,7 +103,8 @@ final class TableRequests {
     held.remove().run();
   }
 
-  /// Returns the rejection, which is cached until the next sample because rejecting must be cheap.
+  /// Returns the response for a request that exceeds the table's rate limit. It is cached until the
+  /// next load sample, because rejecting must be cheap.
   Result.Refused refusal() {
     Result.Refused cached = refusal;
     if (cached == null) {

@@ -22,13 +22,14 @@ final class WritePacer {
   /// The longest delay of a write. After a second, a client would send it again.
   static final long DELAY_NANOS_MAX = 700_000_000;
 
-  /// One large write must not block its queue for longer than the pressure is likely to last.
+  /// The most that one write can delay later ones in its queue. A large write must not block the
+  /// queue for longer than the store's pressure is likely to last.
   private static final long COST_NANOS_MAX = 2_000_000_000L;
 
-  /// The rate of interactive writes when pressure starts.
+  /// The rate allowed for interactive writes when a store first comes under pressure.
   private static final double BYTES_PER_SECOND_MAX = 96 << 20;
 
-  /// How often the rate halves until the store stalls.
+  /// How many times the allowed write rate halves as the pressure rises from 0 to 1 (a stall).
   private static final int HALVINGS = 12;
 
   /// Writes that are due within this time are released together, so that they share a journal sync.
@@ -42,9 +43,10 @@ final class WritePacer {
   private long delayedWrites;
   private boolean isClosed;
 
-  /// The writes of one priority, or the steps of a transfer.
+  /// A class of writes with its own queue and relative rate: the writes of one priority, or the
+  /// steps of a data transfer between replicas.
   enum Traffic {
-    /// A snapshot must be faster than the writes that it catches up with.
+    /// Has a high rate, because a snapshot must be faster than the writes that it catches up with.
     TRANSFER(4),
     CONTROL(4),
     INTERACTIVE(1),
@@ -120,7 +122,8 @@ final class WritePacer {
   private final class Queue {
     private final ArrayDeque<Delayed> waiting = new ArrayDeque<>();
 
-    /// When the writes so far have used up their time.
+    /// The earliest time for the queue's next write, at which the earlier ones have been paid for
+    /// at the allowed rate.
     private long nextNanos = clock.monotonicNanos();
 
     private boolean isScheduled;

@@ -47,6 +47,8 @@ import org.jspecify.annotations.Nullable;
 record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
   private static final Alteration UNCHANGED = new Alteration(null, null);
 
+  /// Computes the effect of a change on the catalog, without modifying `catalog`.
+  ///
   /// @param entry the log entry that contains the change
   static Alteration of(Catalog catalog, LogEntry entry, CatalogChange change) {
     long version = entry.index();
@@ -267,7 +269,8 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
         : applied(TableMigrations.withoutRelated(catalog, version, table).without(version, name));
   }
 
-  /// Splits a table that has no partitions yet. The first split wins, so a retry is harmless.
+  /// Splits a table that has no partitions yet at the given keys. The first split wins, so a retry
+  /// is harmless. A table with a planned split (`PlannedSplit`) is split by a migration instead.
   private static Alteration preSplit(
       Catalog catalog, LogEntry entry, TableId id, @Nullable List<Bytes> splitAt) {
     Table table = catalog.table(id);
@@ -342,6 +345,8 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
     };
   }
 
+  /// Applies `change` to the named table, unless it is missing or part of a migration or restore.
+  ///
   /// @param change throws an [IllegalArgumentException] if the resulting table would be invalid
   private static Alteration alter(
       Catalog catalog, long version, String name, UnaryOperator<Table> change) {
@@ -433,8 +438,9 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
                     found.indexes().stream().filter(each -> !each.name().equals(index)).toList()));
   }
 
-  /// Returns whether a table is the target of a restore or a migration. A migration that release
-  /// 0.4.0 started is exempt: nodes of that release apply the drop, and all catalogs must agree.
+  /// Returns whether a table's global indexes cannot be dropped, because it is the target of a
+  /// restore or a migration. A migration that release 0.4.0 started is exempt: nodes of that
+  /// release apply the drop, and all catalogs must agree.
   private static boolean hasFixedIndexes(Catalog catalog, Table table) {
     TableId original = TableState.of(table).source();
     Table source = original == null ? null : catalog.table(original);

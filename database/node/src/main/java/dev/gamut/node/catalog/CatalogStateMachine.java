@@ -77,7 +77,7 @@ public final class CatalogStateMachine implements StateMachine {
   }
 
   /// Returns the descriptor of the catalog's own Raft group. The first few members vote, and the
-  /// others are learners. Draining nodes come last, and lost nodes are omitted.
+  /// others only receive the log. Draining nodes come last, and lost nodes are omitted.
   public static PartitionDescriptor descriptor(List<Member> members) {
     List<NodeId> all = new ArrayList<>();
     members.stream().filter(Member::takesReplicas).forEach(member -> all.add(member.id()));
@@ -145,8 +145,9 @@ public final class CatalogStateMachine implements StateMachine {
     return resultOf(change, outcome);
   }
 
-  /// Returns the table that a change drops if it may have decided transactions that other tables
-  /// have yet to finish, or else null. Earlier releases remove such a table immediately.
+  /// Returns the table that a change drops if it must be retained for now, or else null. It may
+  /// store the decisions of transactions that other tables have yet to finish. For log entries of
+  /// earlier releases, such a table is removed immediately.
   private @Nullable Table dropped(CatalogChange change, Command command) {
     Table table = change instanceof CatalogChange.DropTable(var name) ? catalog.table(name) : null;
     return table != null

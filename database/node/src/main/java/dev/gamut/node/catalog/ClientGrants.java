@@ -12,32 +12,37 @@ import dev.gamut.wire.Result;
 /// knows no leader issues a random id by its own clock, so that tables which need no catalog
 /// majority stay writable for new clients.
 ///
-/// Partitions expire ids by the latest grant that they have seen. They distrust grants by nodes
+/// Partitions use the time of the latest grant that they have seen to decide which ids have
+/// expired. They distrust the time of an id that a single node issued
 /// ([OperationId#trustedMillis]), because no majority has checked the clock of an isolated node.
 public final class ClientGrants {
   private static final long LIFETIME_MILLIS_MIN = 10_000;
   private static final long LIFETIME_MILLIS_MAX = 24 * 3_600_000L;
 
-  /// The catalog's ids stay below 2^53, so that they are exact in every language.
+  /// Caps the time that is part of a client id, so that the ids that the catalog grants stay below
+  /// 2^53, and are exact in every language.
   private static final long CLIENT_MILLIS_MAX = 1L << 42;
 
   private static final long CLIENTS_PER_MILLI = 1_024;
 
-  /// How much earlier than the grant [OperationId#grantedMillis] can be.
+  /// How much earlier than the actual grant of a client id [OperationId#grantedMillis] can be,
+  /// because of rounding.
   private static final long ROUNDING_MILLIS = 2_000;
 
   private ClientGrants() {}
 
-  /// Returns the id of the catalog's client with the given number. Every cluster counts from 1, so
-  /// the id includes the time and the instance id: a client that outlives its cluster must not
-  /// share its id with a client of the next one. Ids increase, and are never stored in the catalog.
+  /// Returns the client id for the catalog's grant with the given number. Every cluster counts
+  /// grants from 1, so the id includes the time and the cluster's random instance id: a client that
+  /// outlives its cluster must not share its id with a client of the next one. Ids increase, and
+  /// are never stored in the catalog.
   static long clientId(long instance, long number, long grantedMillis) {
     return (instance >>> 13)
         + Math.min(grantedMillis, CLIENT_MILLIS_MAX) * CLIENTS_PER_MILLI
         + number;
   }
 
-  /// Returns whether the catalog of a cluster, with `count` grants so far, has issued an id.
+  /// Returns whether the client id in `id` could have been issued by the cluster with this instance
+  /// id, whose catalog has granted `count` ids so far.
   static boolean isOf(OperationId id, long instance, long count) {
     long millis = OperationId.grantedMillis(id.expires());
     return id.client() >= clientId(instance, 0, millis)

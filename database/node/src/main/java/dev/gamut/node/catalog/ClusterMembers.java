@@ -197,7 +197,8 @@ final class ClusterMembers {
                 node, replicas, node));
   }
 
-  /// Removes a member. The id counter is raised past it, even in a cluster that no node has joined.
+  /// Returns the catalog without a member. The counter of node ids is raised past the member's id,
+  /// even in a cluster that still has only its initial nodes, so that the id is never reused.
   static Catalog remove(Catalog catalog, long version, NodeId node) {
     List<Member> members = new ArrayList<>(catalog.members());
     return members.removeIf(member -> member.id().equals(node))

@@ -33,17 +33,21 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Retains the sequence numbers that clients had used in a table when it was dropped, renamed or
-/// replaced. They distinguish a new write from a retry that does not state its age.
+/// replaced. They show whether a write to the table's name is new, or retries one that the former
+/// table may have applied.
 ///
-/// The change of the name starts a [NameDeparture], and each node with a replica of the table then
-/// adds its numbers. This is replicated state of the catalog's group, so it survives restarts and
-/// membership changes, and any node can respond alone. It is not part of the [Catalog], which every
-/// client downloads. A departure is retained for as long as a client id can be valid.
+/// The change of the name creates a record, the departure ([NameDeparture]), and each node with a
+/// replica of the table then adds its numbers. This is replicated state of the catalog's group, so
+/// it survives restarts and membership changes, and any node can respond alone. It is not part of
+/// the [Catalog], which every client downloads. A departure is retained for as long as a client id
+/// can be valid.
 public final class FormerWrites {
-  /// Beyond this size of all departures, the oldest summarize the numbers of earlier IDs.
+  /// The size limit for the write numbers of all departures (tables that lost their names). Beyond
+  /// it, the oldest keep only the highest number of each client ID that predates them.
   private static final Limit BYTES_MAX = new Limit("catalog.departure-bytes", 2 << 20, 20, 200);
 
-  /// Beyond this size of the numbers that then remain, the oldest departures lose those too.
+  /// The size limit for the departures whose write numbers are already incomplete or summarized.
+  /// Beyond it, the oldest of them discard all their numbers.
   private static final int REMAINING_BYTES_MAX = 2 << 20;
 
   private static final String PREFIX = "departure/";
@@ -59,7 +63,8 @@ public final class FormerWrites {
   private boolean isHeaderChanged;
   private boolean isLoading;
 
-  /// Whether the cluster granted client ids before it had an instance id.
+  /// Whether the cluster granted client ids before it had the random instance id that later client
+  /// ids include.
   private boolean hasUnmarkedIds;
 
   FormerWrites(Store store, PartitionDescriptor descriptor) {
@@ -68,17 +73,20 @@ public final class FormerWrites {
     this.headerKey = StoreKeys.state(descriptor, "departures");
   }
 
-  /// Returns the departures for which a node has yet to report.
+  /// Returns the records of dropped, renamed or replaced tables for which a node has yet to report
+  /// its write numbers.
   public List<NameDeparture> awaiting(NodeId node) {
     return departures.values().stream().filter(each -> each.pending().contains(node)).toList();
   }
 
-  /// Returns whether a snapshot or the stored state is being read.
+  /// Returns whether this state is being loaded from the store, at startup or after a Raft
+  /// snapshot, and is therefore incomplete.
   public boolean isLoading() {
     return isLoading;
   }
 
-  /// Returns the verdict, or null while a running node has yet to report.
+  /// Returns whether a table that formerly had the name in `write` may have applied that write, or
+  /// null while a running node has yet to report its write numbers.
   public @Nullable Verdict find(FindFormerWrite write, Catalog catalog, Predicate<NodeId> isDown) {
     OperationId id = write.id();
     long grantedMillis = OperationId.grantedMillis(id.expires());
@@ -89,7 +97,8 @@ public final class FormerWrites {
       // The cluster that made the backup may have applied the write.
       return Verdict.UNKNOWN;
     }
-    // A table can accept writes after the time of its departure, which precedes the commit.
+    // Check even the tables that lost the name before the client id was granted: the recorded time
+    // precedes the commit of the change, and a table can accept writes in between.
     List<NameDeparture> former =
         departures.values().stream()
             .filter(
@@ -126,7 +135,8 @@ public final class FormerWrites {
         || (hasUnmarkedIds && ClientGrants.isOf(id, 0, granted));
   }
 
-  /// Applies a change that the catalog has accepted.
+  /// Updates the departures after a change that the catalog has accepted: starts one for each table
+  /// that loses its name, or adds the write numbers that a node has reported.
   void track(Catalog before, Catalog after, CatalogChange change, long millis) {
     if (!after.clusterVersion().isAtLeast(ClusterVersion.V0_6)) {
       return;
@@ -223,7 +233,9 @@ public final class FormerWrites {
     }
   }
 
-  /// Shrinks a departure if it exceeds the remaining space, so that one client expires no other.
+  /// Returns a departure that is shrunk, if necessary, toward the remaining space. Its largest sets
+  /// of write numbers are summarized first, so that one busy client does not cost the others
+  /// theirs.
   private NameDeparture fitted(NameDeparture departure, int usedBytes, long bytesMax) {
     long excessBytes = usedBytes + departure.sizeBytes() - bytesMax;
     if (excessBytes <= 0) {
@@ -258,7 +270,7 @@ public final class FormerWrites {
     hasUnmarkedIds = false;
     isHeaderChanged = false;
     isLoading = true;
-    // The header follows the departures.
+    // The header's key sorts after those of the departures, so one range covers both.
     Bytes from = StoreKeys.state(descriptor, PREFIX);
     Store.Range range =
         new Store.Range(from, StoreKeys.behind(headerKey), LOAD_COUNT.getInt(), 1 << 20);

@@ -16,11 +16,13 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The loss of a name by a table, with the sequence numbers that clients had used in it. Only
-/// [FormerWrites] modifies the collections.
+/// Records that a table was dropped, renamed or replaced, with the sequence numbers that clients
+/// had used for writes to it, so that their retries can be recognized. Only [FormerWrites] modifies
+/// the collections.
 ///
 /// @param version the catalog version in which the table lost the name
-/// @param isLost whether the numbers of IDs granted before `millis` will never be complete
+/// @param isLost whether the write numbers of client IDs granted before `millis` will never be
+///   complete
 /// @param copies how many nodes have the number of each applied write, less the lost reports
 /// @param pending the nodes that have yet to report their numbers
 public record NameDeparture(
@@ -35,20 +37,22 @@ public record NameDeparture(
     SortedMap<Long, SequenceWindow> clients) {
   private static final int FORMAT = 1;
 
-  /// Returns whether a write may have been reported, even as rejected.
+  /// Returns whether the nodes' reports show that the table may have received a write, whether it
+  /// applied or rejected it.
   boolean mayHaveReceived(WriteName write) {
     return window(clients, write.client()).contains(write.sequence())
         || window(clients, InheritedWrites.ATTEMPTED + write.client()).contains(write.sequence());
   }
 
-  /// Returns the highest number that has been reported for a client.
+  /// Returns the highest write number that any node has reported for a client.
   long highestOf(long client) {
     return Math.max(
         window(clients, client).highest(),
         window(clients, InheritedWrites.ATTEMPTED + client).highest());
   }
 
-  /// Returns whether a replica has reported a write as applied, or as a recent finished one.
+  /// Returns whether the reported numbers show that the table applied a write. A summarized range
+  /// of numbers counts only if the write is among the client's most recent ones.
   boolean hasApplied(OperationId id) {
     SequenceWindow applied = window(clients, id.client());
     return applied.containsExactly(id.sequence())
@@ -56,13 +60,15 @@ public record NameDeparture(
             && applied.contains(id.sequence()));
   }
 
-  /// Like [#hasApplied], but includes the numbers that were summarized or discarded.
+  /// Returns whether the table may have applied a write. Unlike [#hasApplied], this is also true if
+  /// the write's number may be among those that were summarized or discarded.
   boolean mayHaveApplied(OperationId id) {
     return window(clients, id.client()).contains(id.sequence())
         || (follows(id) && (copies == 0 || isEvicted(id)));
   }
 
-  /// Returns whether only the highest applied number of a client ID may remain.
+  /// Returns whether the write numbers of the client of `id` may have been reduced to its highest
+  /// applied one.
   boolean isSummarized(OperationId id) {
     return isLost && follows(id);
   }
@@ -83,7 +89,7 @@ public record NameDeparture(
     return key % InheritedWrites.ATTEMPTED;
   }
 
-  /// Returns whether the numbers of a client ID may be incomplete.
+  /// Returns whether this record may lack some write numbers that the client of `id` has used.
   boolean mayLack(OperationId id) {
     return isSummarized(id) || isEvicted(id);
   }
@@ -92,7 +98,8 @@ public record NameDeparture(
     return clients.values().stream().mapToInt(SequenceWindow::sizeBytes).sum();
   }
 
-  /// Removes the numbers of a report that would add nothing, or would not be retained.
+  /// Removes from a node's report the write numbers that this record already has or would discard,
+  /// so that they are not sent to the catalog.
   public void retainNew(SortedMap<Long, SequenceWindow> report, long instance) {
     long firstClient = isLost ? ClientGrants.clientId(instance, 0, millis) : 0;
     report.keySet().removeIf(key -> isDiscarded(key, firstClient));
@@ -110,7 +117,8 @@ public record NameDeparture(
     return key >= InheritedWrites.ATTEMPTED && clientOf(key) < firstClient;
   }
 
-  /// Summarizes the largest windows, except for their recent numbers, to free the given space.
+  /// Returns a copy that is smaller by about `excessBytes`, if possible. The clients whose write
+  /// numbers use the most space keep only their recent ones exactly, and a summary of the rest.
   NameDeparture shrunkBy(long excessBytes) {
     SortedMap<Long, SequenceWindow> retained = new TreeMap<>(clients);
     Map<Long, Integer> sizes = new TreeMap<>();
@@ -127,8 +135,9 @@ public record NameDeparture(
         number, version, millis, name, table, isLost, copies, pending, retained);
   }
 
-  /// Retains only the highest applied number of each ID that the catalog granted before the change.
-  /// Later IDs retain all their numbers. The random IDs of nodes sort after them.
+  /// Returns a copy that saves space by retaining only the highest applied write number of each
+  /// client ID that the catalog granted before the table lost its name. Later IDs retain all their
+  /// numbers, as do the random IDs that single nodes issue, which sort after them.
   NameDeparture lost(long instance) {
     long firstClient = ClientGrants.clientId(instance, 0, millis);
     SortedMap<Long, SequenceWindow> retained = new TreeMap<>(clients);
@@ -142,7 +151,8 @@ public record NameDeparture(
         number, version, millis, name, table, true, Math.max(0, copies - 1), pending, clients);
   }
 
-  /// Discards all numbers, which expires the IDs that were granted before the given time.
+  /// Returns a copy without any write numbers. For every client ID granted before `nowMillis`, the
+  /// table may then have applied any write.
   NameDeparture clearedAt(long nowMillis) {
     return new NameDeparture(
         number, version, nowMillis, name, table, true, 0, List.of(), new TreeMap<>());

@@ -73,6 +73,8 @@ final class Placement {
     return areEnough ? active : all;
   }
 
+  /// Adds a partition's replicas and its preferred leader to the counts per node.
+  ///
   /// @param placed the replicas of one group, preferred leader first
   private void count(List<NodeId> placed) {
     placed.forEach(node -> replicas.merge(node, 1, Integer::sum));
@@ -157,7 +159,7 @@ final class Placement {
         chosen.add(node);
       }
     }
-    // The bound provides enough capacity in total, but possibly not on enough distinct nodes.
+    // If too few distinct nodes are below the load bound, use nodes that have reached it.
     for (NodeId node : order) {
       if (chosen.size() < replicaCount && !chosen.contains(node)) {
         chosen.add(node);

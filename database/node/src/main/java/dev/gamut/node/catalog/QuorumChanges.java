@@ -9,11 +9,13 @@ import dev.gamut.model.TableAlteration;
 import dev.gamut.model.internal.GuaranteedCopies;
 import dev.gamut.wire.CatalogChange;
 
-/// Applies the catalog changes that maintain a table's [GuaranteedCopies].
+/// Applies the catalog changes that track in which partitions of a leaderless table a write may
+/// have fewer copies than the write quorum W ([GuaranteedCopies]).
 final class QuorumChanges {
   private QuorumChanges() {}
 
-  /// Returns a table after an alteration, which may change W.
+  /// Returns a table after an alteration. If that changes the quorums, the table also records that
+  /// earlier writes may have too few copies.
   static Table alter(Catalog catalog, long version, Table table, TableAlteration change) {
     Table altered = AlterationRules.apply(catalog, table, change);
     return catalog.clusterVersion().isAtLeast(ClusterVersion.V0_6)
@@ -21,7 +23,8 @@ final class QuorumChanges {
         : altered;
   }
 
-  /// Returns the new catalog, or the same one if the change is outdated.
+  /// Records that a partition's replicas have all earlier writes, or that a lower write quorum is
+  /// forced. Returns the same catalog if the step is outdated.
   static Catalog apply(Catalog catalog, long version, CatalogChange.QuorumStep step) {
     return switch (step) {
       case CatalogChange.Synchronized report -> synchronize(catalog, version, report);

@@ -51,7 +51,8 @@ public final class Rebalancing {
   private final Map<TableId, Map<NodeId, Integer>> replicasByTable = new HashMap<>();
   private final Map<NodeId, Integer> leaders = new TreeMap<>();
 
-  /// The nodes that cannot receive another replica of a kind at present.
+  /// The nodes that cannot receive another leaderless or Raft replica at present, because they are
+  /// receiving one or are unresponsive.
   private final Set<Receiver> receiving = new HashSet<>();
 
   private final Set<PartitionId> moving = new HashSet<>();
@@ -67,7 +68,8 @@ public final class Rebalancing {
   /// @param silent the nodes that receive no replicas, because they may not be running: a partition
   ///   that relied on one would tolerate one failure fewer
   /// @param away the nodes whose incoming moves are canceled
-  /// @param pinned the partitions that an operator is moving, which are not spread over the sites
+  /// @param pinned the partitions that an operator is moving, which the plan does not move to even
+  ///   out the sites
   public record Silence(Set<NodeId> silent, Set<NodeId> away, Set<PartitionId> pinned) {
     /// All nodes are running.
     public static final Silence NONE = new Silence(Set.of(), Set.of());
@@ -86,7 +88,8 @@ public final class Rebalancing {
     }
   }
 
-  /// Returns the changes that are due if all nodes are running. Moves in progress may defer them.
+  /// Returns the catalog changes that rebalancing should propose next, assuming that all nodes are
+  /// running. Moves in progress may defer further changes.
   public static List<CatalogChange.OfNodes> next(Catalog catalog) {
     return next(catalog, Silence.NONE);
   }
@@ -176,7 +179,7 @@ public final class Rebalancing {
     return replicasByTable.getOrDefault(table.id(), Map.of()).getOrDefault(node, 0);
   }
 
-  // Tables whose replica count has changed.
+  // Resizing: adds or removes replicas of tables whose replica count has changed.
 
   private void resize(Table table, PartitionDescriptor partition) {
     int shortfall = missing(table, partition);
@@ -203,8 +206,9 @@ public final class Rebalancing {
     changes.add(new CatalogChange.ResizePartition(partition.id(), node));
   }
 
-  /// Chooses the node for an additional replica. Returns null while the best candidates are busy,
-  /// or while a replica is on a leaving node, because that one moves first.
+  /// Chooses the node for an additional replica. Returns null while the best candidates are
+  /// receiving other replicas, or while a replica is on a leaving node, because that one moves
+  /// first.
   private @Nullable NodeId chooseNodeToAdd(PartitionDescriptor partition) {
     if (partition.replicas().stream().anyMatch(this::isLeaving)) {
       return null;
@@ -230,8 +234,8 @@ public final class Rebalancing {
     }
   }
 
-  /// Cancels the removal of a running replica while a remaining one is down: the group refuses to
-  /// lose its live majority, and the replica that is down can be removed instead.
+  /// Cancels the removal of a running replica while a remaining one is down: the Raft group refuses
+  /// to lose its live majority, and the replica that is down can be removed instead.
   private void reconsiderRemoval(Table table, PartitionDescriptor partition) {
     Move move = partition.peers().move();
     if (move != null
@@ -283,7 +287,7 @@ public final class Rebalancing {
     return member == null || !member.takesReplicas();
   }
 
-  // Nodes that are leaving.
+  // Leaving: moves replicas off nodes that are draining or lost.
 
   private void leave(Member member) {
     for (Table table : catalog.tables().values()) {
@@ -325,8 +329,8 @@ public final class Rebalancing {
     }
   }
 
-  /// Keeps a resize from waiting for a lost node. A lost replica is removed instead of a running
-  /// one.
+  /// Keeps the addition or removal of a replica from waiting for a lost node. If a running replica
+  /// is being removed, that is canceled so that the lost one can be removed instead.
   private void unblockResize(PartitionDescriptor partition, Move move, NodeId lost) {
     if (!move.guest().equals(lost)) {
       if (!move.isArriving() && partition.replicas().contains(lost)) {
@@ -345,8 +349,8 @@ public final class Rebalancing {
         && !partition.isRebuilding(lost);
   }
 
-  /// Returns whether a move to a lost node is canceled. Canceling a withdrawal stops waiting for
-  /// it.
+  /// Returns whether a move whose destination is lost can be canceled at its current stage. If it
+  /// is already being undone (`WITHDRAWING`), canceling again stops waiting for the destination.
   private static boolean isCancelable(Move move) {
     return switch (move.stage()) {
       case RETIRING, JOINING, WITHDRAWING, ADDING -> true;
@@ -363,7 +367,7 @@ public final class Rebalancing {
   }
 
   /// Chooses the destination of a replica: the least loaded of the nodes that spread the partition
-  /// best over the sites. Returns null while all of those are busy.
+  /// best over the sites. Returns null while all of those are receiving other replicas.
   private @Nullable NodeId chooseDestination(
       Table table, PartitionDescriptor partition, Member from) {
     return best(
@@ -372,7 +376,9 @@ public final class Rebalancing {
         to -> crowding(partition, from, to));
   }
 
-  /// Waits for a busy node in the best site instead of choosing a worse site.
+  /// Returns the eligible node that spreads the partition best over the sites and has the fewest
+  /// replicas. Returns null if there is none, or if it is receiving another replica: waiting is
+  /// better than choosing a worse site.
   private @Nullable NodeId best(
       PartitionDescriptor partition, Predicate<Member> isEligible, ToIntFunction<Member> crowding) {
     return catalog.replicaNodes().stream()
@@ -444,7 +450,7 @@ public final class Rebalancing {
     }
   }
 
-  // Nodes that are joining.
+  // Joining: moves replicas to new nodes until they have their share.
 
   /// A replica that could move to a joining node, and its current node.
   private record Candidate(Table table, PartitionDescriptor partition, Member from) {}
@@ -499,13 +505,14 @@ public final class Rebalancing {
     return leaders.getOrDefault(from, 0) - leaders.getOrDefault(to, 0) >= 2;
   }
 
-  /// A partition that would lose its majority with one site, although the cluster has the nodes to
-  /// avoid that. This affects tables from before release 0.6.0, or before the third site joined.
+  /// A partition that would lose its majority if one site failed, although the cluster has the
+  /// nodes to avoid that. This affects tables from before release 0.6.0, or before the third site
+  /// joined.
   ///
   /// @param replicas the replicas in that site
   private record CrowdedPartition(
       Table table, PartitionDescriptor partition, List<Member> replicas) {
-    /// Returns the crowded partitions that can be repaired now.
+    /// Returns the partitions that have too many replicas in one site, and can move one now.
     static List<CrowdedPartition> find(Catalog catalog, Silence silence) {
       List<CrowdedPartition> found = new ArrayList<>();
       for (Table table : catalog.tables().values()) {

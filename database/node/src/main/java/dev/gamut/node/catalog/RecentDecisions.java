@@ -11,11 +11,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Records when this node last saw each member's state and each partition's replicas change. A
-/// change whose response was lost is retried, and the retry must not undo a later decision, for
-/// example by draining a node whose drain was canceled. Runs on the first loop.
+/// Keeps a retried catalog change from undoing a later decision, for example by draining a node
+/// whose drain was canceled. For this it records when this node last saw each member's state and
+/// each partition's replicas change. Runs on the first loop.
 public final class RecentDecisions {
-  /// Longer than a client retries any change.
+  /// How long the time of a change is remembered, which is longer than a client retries a request.
   private static final long REMEMBERED_NANOS = 120_000_000_000L;
 
   private final Map<NodeId, Long> memberChangedNanos = new TreeMap<>();

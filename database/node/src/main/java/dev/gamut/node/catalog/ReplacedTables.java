@@ -16,20 +16,21 @@ import dev.gamut.model.internal.TableState;
 import java.util.List;
 import java.util.TreeMap;
 
-/// Lets a node leave although it stores replaced tables. They hold only a change feed and loss
-/// reports, which no client writes, so their replicas can be fewer and on any nodes.
+/// Lets a node leave although it stores tables that migrations have replaced. They hold only a
+/// change feed and reports of lost writes, which no client writes, so their replicas can be fewer
+/// and on any nodes.
 public final class ReplacedTables {
   private ReplacedTables() {}
 
-  /// Returns whether a table is replaced, and adapts to the remaining nodes. Release 0.5.0 drops it
-  /// instead.
+  /// Returns whether a migration has replaced a table, and its replicas may shrink or move to fit
+  /// the remaining nodes. A cluster at version 0.5 drops such a table instead.
   static boolean isAdaptable(Catalog catalog, Table table) {
     return TableState.of(table).isReplaced()
         && catalog.clusterVersion().isAtLeast(ClusterVersion.V0_6);
   }
 
-  /// Lowers the replica counts that the nodes can no longer provide. [Rebalancing] then removes the
-  /// surplus replicas.
+  /// Lowers the replica counts of replaced tables for which too few nodes remain. [Rebalancing]
+  /// then removes the surplus replicas.
   static Catalog shrink(Catalog catalog, long version) {
     Catalog next = catalog;
     int nodes = Math.clamp(catalog.replicaNodes().size(), 1, Limits.REPLICA_COUNT_MAX);
@@ -50,7 +51,8 @@ public final class ReplacedTables {
                     == null);
   }
 
-  /// A multi-leader table becomes leaderless, which frees its replicas from their sites.
+  /// Returns a table's specification with its replica count and quorums lowered to fit `nodes`
+  /// nodes. A multi-leader table becomes leaderless, so that its replicas can be in any site.
   private static TableSpec shrunk(Table table, int nodes) {
     TableSpec spec = table.spec();
     boolean hasSites = spec.strategy().isOfSites();
@@ -86,8 +88,9 @@ public final class ReplacedTables {
         .anyMatch(member -> member != null && member.state() != Member.State.LOST);
   }
 
-  /// Returns the replaced tables that cannot do without a node, and their predecessors, which are
-  /// reachable only through them. Returns none if another table prevents the change anyway.
+  /// Returns the replaced tables that must be dropped before a node can be drained or declared
+  /// lost, including the tables that they replaced, which are reachable only through them. Returns
+  /// none if an ordinary table prevents the change anyway.
   ///
   /// @param state the node's requested state
   public static List<Table> blocking(Catalog catalog, NodeId node, Member.State state) {

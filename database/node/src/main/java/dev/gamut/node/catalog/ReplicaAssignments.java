@@ -10,8 +10,9 @@ import dev.gamut.wire.CatalogChange;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Maintains the [PendingReplicas] of the catalog. A function of the catalog and the log entry, so
-/// that all nodes compute the same.
+/// Tracks in the catalog which new replicas their nodes must accept before they start them
+/// ([PendingReplicas]). The result depends only on the catalog and the log entry, so all nodes
+/// compute the same.
 ///
 /// Accepting replicas costs a node one more catalog change before it can start them. It is
 /// therefore required only of a node that joins, and for partitions that could not recover if a
@@ -47,8 +48,9 @@ final class ReplicaAssignments {
     return with(next, fromOrigins);
   }
 
-  /// Replicas that were assigned after the node proposed the change remain pending, because it may
-  /// have lost its disk in between. The version does not change, since clients see no difference.
+  /// Returns the catalog after a node has accepted its pending replicas. Those assigned after it
+  /// proposed the change remain pending, because it may have lost its disk in between. The catalog
+  /// version does not change, since clients see no difference.
   static Catalog accept(Catalog catalog, CatalogChange.AcceptReplicas change) {
     if (change.belowOrigin() < catalog.pending().fromOrigin(change.node())) {
       return catalog;

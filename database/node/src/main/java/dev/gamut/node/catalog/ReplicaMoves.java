@@ -170,7 +170,8 @@ final class ReplicaMoves {
     return with(new Move(from, to, origin, lost, Move.Stage.RETIRING));
   }
 
-  /// Removes a handoff node in the same way as the destination of a canceled move.
+  /// Starts to remove a handoff node, which first hands its writes to `replica`, like the
+  /// destination of a canceled move. A lost node is removed immediately.
   private Catalog retire(NodeId node, NodeId replica, boolean lost) {
     int fallback = fallbacks.indexOf(node);
     fallbacks.remove(fallback);
@@ -237,9 +238,9 @@ final class ReplicaMoves {
     return with(null);
   }
 
-  /// Completes a resize, and lists the node in `former`, so that it does not mistake the partition
-  /// for a new one if it receives a replica again. If a removal is canceled after the replica has
-  /// left the group, the group adds it again.
+  /// Completes or cancels the addition or removal of a Raft replica. Lists the node in `former`, so
+  /// that it does not mistake the partition for a new one if it receives a replica again. If a
+  /// removal is canceled after the replica has left the group, the group adds it again.
   private Catalog resized(Move current, boolean isCanceled) {
     NodeId node = current.guest();
     if (current.isArriving() || isCanceled) {
@@ -301,8 +302,8 @@ final class ReplicaMoves {
     return with(new Move(node, replicas.getFirst(), nextOrigin++, lost, Move.Stage.REMOVING));
   }
 
-  /// Removes a replica of a replaced leaderless table. It leaves as in the last stage of a move, so
-  /// it hands over its conflict log.
+  /// Starts to remove a surplus replica of a leaderless table that a migration has replaced. The
+  /// replica leaves like the source of a move, so it hands over its log of conflicts.
   private Catalog removeSurplus(NodeId node) {
     int position = replicas.indexOf(node);
     if (position < 0
@@ -459,7 +460,8 @@ final class ReplicaMoves {
             : partition.movedTo(replicas, peers);
     List<PartitionDescriptor> partitions = new ArrayList<>(table.partitions());
     partitions.set(partitions.indexOf(partition), next);
-    // Abort a cutover: it locks each leaderless replica individually, and a new one is not locked.
+    // Abort any cutover in progress: it locks each leaderless replica individually, and a new
+    // replica would not be locked.
     TableSpec spec = partition.isLeaderless() ? TableCopy.givenUp(table.spec()) : table.spec();
     return catalog.with(
         version, table.with(spec, partitions), catalog.counters().withOrigin(nextOrigin));

@@ -11,8 +11,8 @@ import dev.gamut.model.internal.TableState;
 import dev.gamut.model.lock.LocksTable;
 import java.util.function.IntUnaryOperator;
 
-/// Adjusts the replica counts of the tables of locks, consumers and global indexes to the size of
-/// the cluster. [Rebalancing] then adds or removes the replicas.
+/// Adjusts the replica counts of the system tables (locks, change feed consumers and global
+/// indexes) to the size of the cluster. [Rebalancing] then adds or removes the replicas.
 final class SystemReplicas {
   private static final int FAULT_TOLERANT_COUNT = 3;
 
@@ -30,7 +30,8 @@ final class SystemReplicas {
             || FollowedTables.isOfConsumers(TableCopy.forNew(spec)));
   }
 
-  /// Raises the counts once enough nodes are active to tolerate a failure.
+  /// Raises the replica counts of the system tables to three once that many nodes are active, so
+  /// that they tolerate a failure.
   static Catalog raise(Catalog catalog, long version) {
     long active =
         catalog.members().stream().filter(member -> member.state() == Member.State.ACTIVE).count();
@@ -39,7 +40,7 @@ final class SystemReplicas {
         : adjust(catalog, version, count -> Math.max(count, FAULT_TOLERANT_COUNT));
   }
 
-  /// Lowers the counts to the number of nodes that are not leaving.
+  /// Lowers the replica counts of the system tables to the number of nodes that are not leaving.
   static Catalog lower(Catalog catalog, long version) {
     return adjust(catalog, version, count -> Math.clamp(catalog.replicaNodes().size(), 1, count));
   }

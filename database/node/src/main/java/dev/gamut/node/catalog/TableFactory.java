@@ -29,7 +29,8 @@ final class TableFactory {
         catalog.withCounters(next), version, id, PlannedSplit.initial(catalog, spec), null);
   }
 
-  /// Applies [PlannedSplit] to the tables that release 0.5.0 created without partitions.
+  /// Gives an initial partition to the range tables that release 0.5.0 created without any, if they
+  /// must be writable without a catalog majority ([PlannedSplit]).
   static Catalog placeUnsplit(Catalog catalog, long version) {
     Catalog next = catalog;
     for (Table table : catalog.userTables()) {

@@ -15,7 +15,8 @@ import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.wire.CatalogChange;
 import java.util.List;
 
-/// Maintains the catalog's [TableHistory].
+/// Records alterations, drops and renames of tables in the catalog's [TableHistory], by which nodes
+/// reject requests that were planned before such a change.
 final class TableHistories {
   private TableHistories() {}
 
@@ -40,7 +41,9 @@ final class TableHistories {
     return after.with(after.version(), history);
   }
 
-  /// Makes every client fetch the new cluster version, on which its sessions and retries depend.
+  /// Starts a new generation (see `NameGeneration`) for every user table after a cluster upgrade.
+  /// Nodes then reject requests made with an older catalog, so every client fetches the new cluster
+  /// version, on which its sessions and retries depend.
   private static Catalog upgraded(Catalog catalog) {
     if (catalog.userTables().isEmpty()) {
       return catalog;
@@ -88,7 +91,8 @@ final class TableHistories {
         .toList();
   }
 
-  /// Validates a change without applying it, and locks the tables that would lose their names.
+  /// Validates a drop, rename or restore without applying it, and locks the tables that would lose
+  /// their names.
   static Alteration prepare(Catalog catalog, LogEntry entry, CatalogChange.PrepareNameChange step) {
     Alteration trial = Alteration.of(catalog, entry, step.change());
     Catalog after = trial.catalog();
@@ -99,7 +103,8 @@ final class TableHistories {
     for (Table table : losingNames(catalog, after)) {
       if (step.lockMillis() > 0 && NameSafety.isLockable(table.spec())) {
         Fence fence = history.fence(table.id());
-        // A concurrent command relies on the duration of the lock that this one replaces.
+        // Never shorten the lock: a concurrent client relies on the duration of the one it
+        // replaces.
         long millis = Math.max(fence.lockMillis(), step.lockMillis());
         history = history.with(table.id(), new Fence(fence.generation(), entry.index(), millis));
       }
@@ -107,7 +112,8 @@ final class TableHistories {
     return Alteration.applied(catalog.with(entry.index(), history));
   }
 
-  /// Releases a lock, unless a later one has replaced it.
+  /// Releases the lock that was taken to drop, rename or replace a table, unless a later lock has
+  /// replaced it.
   static Catalog unlock(Catalog catalog, long version, TableId table, long lock) {
     Fence fence = catalog.history().fence(table);
     return lock != 0 && fence.lock() == lock

@@ -190,19 +190,20 @@ final class TableMigrations {
   }
 
   /// Returns whether a table is loaded again from scratch instead of having a replica moved or
-  /// rebuilt. The replicas of a leaderless target are filled individually, and do not replicate to
-  /// each other.
+  /// rebuilt. The replicas of a leaderless migration or restore target are filled individually, and
+  /// do not replicate to each other.
   static boolean restartsOnReplicaLoss(Table table) {
     return TableState.of(table).isTarget() && table.spec().strategy().hasQuorums();
   }
 
-  /// Returns the catalog after such a target has lost a replica of a partition, or is about to.
-  /// Returns null for a partition of any other table.
+  /// Returns the catalog after a leaderless migration or restore target has lost a replica of a
+  /// partition, or is about to: the migration restarts, or the restore's table is dropped. Returns
+  /// null for a partition of any other table.
   static @Nullable Catalog withoutReplica(Catalog catalog, long version, PartitionId id) {
     PartitionDescriptor partition = catalog.partitions().get(id);
     Table target = partition == null ? null : catalog.table(partition.table());
     if (target != null && restartsOnReplicaLoss(target) && TableState.of(target).isStaged()) {
-      // Only the restore can load it again.
+      // Only the restore can load the table again, so it is dropped.
       return catalog.without(version, target.name());
     }
     TableId source =
@@ -211,8 +212,8 @@ final class TableMigrations {
     return table == null ? null : restart(catalog, version, table);
   }
 
-  /// Replaces the target by an empty one on the nodes that currently accept replicas. Cancels the
-  /// migration if there are too few.
+  /// Restarts a migration with an empty target table on the nodes that currently accept replicas.
+  /// Cancels the migration if there are too few.
   private static Catalog restart(Catalog catalog, long version, Table table) {
     Table target = catalog.copyOf(table);
     if (target == null || PlacementRules.fault(catalog, target.spec()) != null) {
@@ -227,7 +228,8 @@ final class TableMigrations {
         TableState.of(table).cutover());
   }
 
-  /// Drops the table of the values that the target cannot store, or makes it an ordinary table.
+  /// At a cutover, disposes of the side table that holds the values that the migration's target
+  /// cannot store: `REPLACE` drops it, and `REPLACE_AND_KEEP` makes it an ordinary table.
   private static Catalog settleLeftOver(
       Catalog catalog, long version, Table table, CatalogChange.MigrationStep step) {
     Table target = catalog.copyOf(table);
@@ -248,7 +250,7 @@ final class TableMigrations {
   }
 
   /// Replaces the source table by the target. The source is dropped, unless it is still needed for
-  /// its change feed, its loss reports or retried writes.
+  /// its change feed, its reports of lost writes or retried writes.
   private static Catalog replace(Catalog catalog, LogEntry entry, Table table) {
     long version = entry.index();
     Table target = catalog.copyOf(table);
@@ -291,7 +293,7 @@ final class TableMigrations {
     if (cutover == null) {
       return retentionMillis;
     }
-    // The loss reports of earlier tables are found only through this one.
+    // The reports of lost writes in tables that this one replaced are found only through it.
     Table earlier = catalog.replacedBy(table.id());
     if (earlier != null && !LossReports.ofNewestKind(catalog, earlier).isEmpty()) {
       retentionMillis =
@@ -300,8 +302,8 @@ final class TableMigrations {
     return Math.max(retentionMillis, cutover.keepReportsMillis());
   }
 
-  /// Treats a removed table as dropped, so that the transactions that it has decided are finished
-  /// first.
+  /// Adds a removed table to the catalog's dropped tables if it supports transactions. Its replicas
+  /// then remain until other tables have finished the transactions that it decided.
   private static Catalog asDropped(Catalog without, Table table) {
     return TransactionTables.fault(table.spec()) == null ? without.keeping(table) : without;
   }

@@ -57,7 +57,8 @@ final class TableRenames {
     return TableState.of(table).isMigrating() ? CopyRules.isBeingCopied(table.name()) : null;
   }
 
-  /// Returns the catalog in which a table has an unused name, and a new generation.
+  /// Returns the catalog in which a table has the given unused name. The table starts a new
+  /// generation (`NameGeneration`), so that requests routed by its old name are rejected.
   static Catalog renamed(Catalog catalog, LogEntry entry, Table table, String name) {
     // The marker of an unfinished restore refers to the previous name.
     TableSpec left =
@@ -65,16 +66,17 @@ final class TableRenames {
     return reassigned(catalog, entry.index(), table, left.named(name));
   }
 
-  /// As [#moved], with a new generation.
+  /// Like [#moved], but also starts a new generation (`NameGeneration`), so that nodes reject
+  /// requests that were routed by an older catalog.
   static Catalog reassigned(Catalog catalog, long version, Table table, TableSpec spec) {
-    // Table ids increase and are never reused, which is all that generations need.
+    // Generations are drawn from the table id counter, because they only need to increase.
     Catalog.Counters counters = catalog.counters();
     Catalog next = catalog.withCounters(counters.withTable(counters.table() + 1));
     return moved(next, version, table, NameGeneration.with(spec, counters.table()));
   }
 
-  /// Returns the catalog in which a table has a specification with an unused name. The tables of
-  /// its global indexes follow it.
+  /// Returns the catalog in which a table has the specification `spec`, whose name must be unused.
+  /// The tables of its global indexes are renamed to match.
   static Catalog moved(Catalog catalog, long version, Table table, TableSpec spec) {
     Catalog next = catalog.without(version, table.name());
     next = next.with(version, table.with(spec), next.counters());

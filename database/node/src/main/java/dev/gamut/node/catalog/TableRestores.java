@@ -26,7 +26,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Computes the catalog after a step of a restore, see [TableRestore].
+/// Computes the catalog after a step of a restore, which loads hidden (staged) tables and then
+/// publishes them under their names; see [TableRestore].
 final class TableRestores {
   private static final Alteration TABLE_MISSING =
       Alteration.refused(
@@ -38,7 +39,7 @@ final class TableRestores {
 
   static Alteration apply(Catalog before, LogEntry entry, RestoreStep step) {
     long version = entry.index();
-    // The caller waits for this version, even if the step has no effect.
+    // Advance the catalog version even if the step has no effect, because the caller waits for it.
     Catalog catalog = before.withMembers(version, before.members());
     try {
       return switch (step) {
@@ -121,7 +122,9 @@ final class TableRestores {
     return Alteration.applied(catalog.with(version, table.with(indexes), catalog.counters()));
   }
 
-  /// Leaves a majority of each partition's replicas in each site, from which the rest is rebuilt.
+  /// Lets a leaderless table be restored without a node, by marking that node's replicas for a
+  /// rebuild. Rejects the step unless a majority of each partition's replicas in the site remains
+  /// to rebuild them from.
   private static Alteration exclude(
       Catalog catalog, long version, @Nullable Table table, NodeId node) {
     if (table == null) {
@@ -203,8 +206,9 @@ final class TableRestores {
     return Alteration.applied(next);
   }
 
-  /// Returns why tables cannot be part of one swap, or null. Restores from the same backup share
-  /// their staged tables, and an undo would reverse only those that were swapped together.
+  /// Returns why restored tables cannot replace the existing ones in one step (a swap), or null.
+  /// Restores from the same backup share their hidden tables, so another may have published some,
+  /// and an undo would reverse only those that were swapped together.
   private static @Nullable String overlapFault(List<Table> tables) {
     if (tables.stream().map(TableRestores::swapNumber).distinct().count() <= 1) {
       return null;
@@ -220,7 +224,8 @@ final class TableRestores {
         String.join(", ", taken));
   }
 
-  /// Returns -1 for a staged table, and 0 for one that was published without a swap.
+  /// Returns the number of the `restore --replace` step that published a table: -1 if the table is
+  /// still hidden, and 0 if it was published by an ordinary restore.
   private static long swapNumber(Table table) {
     TableSwap swap = TableSwap.thatPublished(table);
     return TableRestore.isStaged(table.spec()) ? -1 : swap == null ? 0 : swap.number();

@@ -48,7 +48,8 @@ final class UnstartedReplicas {
     return moves;
   }
 
-  /// Returns the catalog after the move, or null if it does not reassign an unstarted replica.
+  /// Returns the catalog after a replica that has never started is reassigned to another node, or
+  /// null if the move is not of that kind.
   static @Nullable Catalog reassign(Catalog catalog, long version, CatalogChange.MoveReplica move) {
     PartitionDescriptor old = catalog.partitions().get(move.partition());
     Table table = old == null ? null : catalog.table(old.table());
@@ -61,7 +62,8 @@ final class UnstartedReplicas {
         || !isUnstarted(catalog, table, old)) {
       return null;
     }
-    // With its old origin, a node that has lost a disk since would take the replica for lost.
+    // Assign a new origin. With the old one, a destination that has replaced its disk since would
+    // mistake the replica for one that it lost.
     long origin = catalog.counters().origin();
     List<PartitionDescriptor> partitions = new ArrayList<>(table.partitions());
     partitions.set(

@@ -28,7 +28,7 @@ public final class CachedClock {
     return now().monotonicNanos();
   }
 
-  /// Returns the upper bound of the wall-clock time.
+  /// Returns the latest that the wall-clock time can be, given the clock's error interval.
   public long wallMillis() {
     return now().wallMillis();
   }
@@ -52,7 +52,7 @@ public final class CachedClock {
     return now;
   }
 
-  /// Corrects the wall-clock time to the cluster's agreed time.
+  /// Corrects this loop's wall-clock time to `agreed`, the median of the nodes' clocks.
   ///
   /// @param isCertain whether a majority of the clocks show that time
   public void follow(ClockReading agreed, boolean isCertain) {
@@ -61,7 +61,7 @@ public final class CachedClock {
     isVerified = isCertain;
   }
 
-  /// Returns whether most nodes agreed on the time at the last comparison.
+  /// Returns whether a majority of the nodes' clocks agreed when they were last compared.
   public boolean isVerified() {
     return isVerified;
   }
@@ -80,12 +80,13 @@ public final class CachedClock {
   }
 
   /// The wall-clock time that one loop's replicas use: this machine's clock, corrected if the
-  /// majority of nodes disagree. Between two comparisons, a clock step is detected against the
-  /// monotonic clock.
+  /// majority of nodes disagree. If the clock is set between two comparisons with other nodes, the
+  /// jump is detected against the monotonic clock and canceled out.
   static final class CorrectedTime {
     private static final long MILLI = 1_000_000;
 
-    /// The monotonic clock is assumed to drift by at most one eighth.
+    /// The wall clock is assumed to drift from the monotonic clock by at most 1/n of the elapsed
+    /// time. A larger difference means that it was set.
     private static final int DRIFT = 8;
 
     private long correctionMillis;

@@ -42,12 +42,13 @@ public final class Clocks {
     }
   }
 
-  /// Returns the [RoundTripEstimate] of the most distant member.
+  /// Returns the estimated round trip to the most distant member ([RoundTripEstimate]).
   public long roundTripNanos() {
     return roundTrips.values().stream().mapToLong(RoundTripEstimate::nanos).max().orElse(0);
   }
 
-  /// Records a reading of another node's clock, unless the previous one is better.
+  /// Records a reading of another node's clock, unless the previous one is more precise and still
+  /// valid.
   void read(NodeId node, ClockReading reading) {
     ClockReading older = readings.get(node);
     if (older == null || reading.replaces(older)) {

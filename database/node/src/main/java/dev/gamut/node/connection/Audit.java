@@ -53,7 +53,7 @@ final class Audit {
   /// Audits a request that has completed or was rejected.
   void completed(Connection connection, Access access, Request request, Result result) {
     if (request.operation() instanceof CatalogChange.PrepareNameChange(var change, _)) {
-      // A preparation that succeeds is followed by the change itself.
+      // Only a rejected preparation is audited: a successful one is followed by the change itself.
       if (result instanceof Result.Refused) {
         completed(connection, access, request.with(change), result);
       }

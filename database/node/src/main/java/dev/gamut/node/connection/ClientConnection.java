@@ -35,7 +35,7 @@ public final class ClientConnection {
   /// The size at which a frame of responses is sent. It can be exceeded by one response.
   private static final Limit FRAME_SIZE_MAX = new Limit("connection.frame-bytes", 1 << 20, 1, 500);
 
-  /// A shorter delay in transit is ignored.
+  /// A request that was in transit for less than this is treated as having arrived without delay.
   private static final long LATE_NANOS_MIN = 1_000_000;
 
   /// Beyond this many unsent bytes, reads wait for the client to receive its responses. If more
@@ -58,7 +58,7 @@ public final class ClientConnection {
   private final DeferredReads deferred;
   private boolean closed;
 
-  /// Whether the client sends a [SendTime].
+  /// Whether the client stamps its frames with a [SendTime], in which case responses get one too.
   private boolean usesSendTime;
 
   /// Whether the unsent bytes exceeded [#UNREAD_BYTES_MAX] at the last check.
@@ -166,7 +166,8 @@ public final class ClientConnection {
     if (closed) {
       return;
     }
-    // The client may have retried a write elsewhere in the meantime, as after a delay in transit.
+    // Count the time in the queue like a delay in transit, because the client may have retried the
+    // write elsewhere in the meantime.
     Request request =
         held.operation() instanceof Operation.Write
             ? held.late(host.monotonicNanos() - arrivedNanos, transitNanos)
@@ -223,7 +224,7 @@ public final class ClientConnection {
 
   /// An admitted request of this connection. Its response may come from another loop.
   private final class ConnectionCall implements NodeCall {
-    /// The request as it arrived, before its principal was resolved.
+    /// The request as it arrived, before its principal (the user it runs as) was resolved.
     private final Request received;
 
     private final Request request;
@@ -287,7 +288,8 @@ public final class ClientConnection {
       }
     }
 
-    /// Executes a read again whose result was discarded.
+    /// Queues a read to be executed again. Its result was discarded because too many bytes of
+    /// responses were waiting for this loop.
     private void retryRead() {
       release();
       if (!closed && !deferred.add(received, startNanos)) {
@@ -354,8 +356,8 @@ public final class ClientConnection {
       }
     }
 
-    /// A read of changes waits for the next write, which may come after the caller has lost its
-    /// token or privilege. Returns null if the result may be sent.
+    /// Returns a rejection if the caller of a change feed read has lost its token or privilege
+    /// while the read waited for the next write. Returns null if the result may be sent.
     private Result.@Nullable Refused revokedSinceAdmission(Result result) {
       if (!(result instanceof Result.ChangesResult)) {
         return null;
@@ -367,8 +369,8 @@ public final class ClientConnection {
           : null;
     }
 
-    /// Adapts a result to its caller. A status contains keys, which a caller with the privilege to
-    /// see it may not be allowed to read.
+    /// Returns a result in the form that its caller may receive. In particular, a node status
+    /// contains item keys, which a caller that may see the status may not be allowed to read.
     private Result visible(Result result) {
       if (!(result instanceof Result.StatusResult(NodeStatus status))) {
         return LongTtls.readable(result, request);

@@ -20,7 +20,7 @@ public final class ClientConnections implements Connection.Handler {
   private final ResponsesInTransit inTransit = new ResponsesInTransit(IN_TRANSIT_BYTES_MAX.get());
   private final IdentityHashMap<Connection, ClientConnection> clients = new IdentityHashMap<>();
 
-  /// The services of a shard that the connections of its clients need; on its loop.
+  /// Provides the services of a shard that its client connections need. Used on the shard's loop.
   public interface ConnectionHost {
     Loop loop();
 

@@ -14,14 +14,15 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 
-/// The reads of one connection that wait until its client has received earlier responses.
+/// Queues the reads of one connection until its client has received earlier responses.
 ///
 /// A node can produce the values of a batch faster than any network carries them. It keeps the
 /// requests, which are small, instead of the responses, and executes them when there is space.
 final class DeferredReads {
   private static final long REQUEST_BYTES_MAX = 4 << 20;
 
-  /// Limits the work that is wasted if the connection fills up again.
+  /// The most deferred reads that execute at once. This limits the work that is wasted if the
+  /// connection fills up again.
   private static final int RESUMED_MAX = 16;
 
   private static final Limit POLL_NANOS =

@@ -5,11 +5,12 @@ import dev.gamut.model.Item;
 import dev.gamut.wire.Result;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Bounds the values that other loops have read for a loop's connections and not yet delivered. The
-/// size of these responses is unknown at admission, and they accumulate while that loop is busy.
-/// Thread-safe.
+/// Bounds the memory of read results that other loops have produced for one loop's connections, and
+/// that this loop has not sent yet. Their size is unknown at admission, and they accumulate while
+/// the loop is busy. Thread-safe.
 final class ResponsesInTransit {
-  /// The number of requests in flight bounds smaller responses.
+  /// Responses smaller than this are not counted, because the limit on requests in flight already
+  /// bounds their memory.
   private static final Limit COUNTED_BYTES_MIN =
       new Limit("connection.counted-bytes", 4 << 10, 1, 8);
 
@@ -20,7 +21,8 @@ final class ResponsesInTransit {
     this.bytesMax = bytesMax;
   }
 
-  /// Returns the bytes that count for a result. Scans are charged their page at admission.
+  /// Returns the bytes of a result that count against the limit. Scans count as 0, because
+  /// admission has already reserved memory for their page.
   static long weigh(Result result) {
     long size =
         switch (result) {
@@ -40,7 +42,8 @@ final class ResponsesInTransit {
     return size;
   }
 
-  /// Returns false if the limit is reached. It can be exceeded by one response.
+  /// Reserves memory for a response, or returns false if the limit is reached. The limit can be
+  /// exceeded by one response.
   boolean tryAcquire(long size) {
     if (size == 0 || bytes.getAndAdd(size) < bytesMax) {
       return true;

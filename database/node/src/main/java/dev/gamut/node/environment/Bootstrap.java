@@ -1,6 +1,6 @@
 package dev.gamut.node.environment;
 
-/// What a node with an empty disk knows about whether its cluster is new. Three or more empty nodes
+/// Tells a node with an empty disk whether it may create a new cluster. Three or more empty nodes
 /// are a majority of the catalog's voters, so if they lost their disks, the catalog is lost anyway.
 /// But one or two nodes may have founded a cluster that has grown since, and the other nodes may be
 /// down. So they do not create a cluster merely because their disks are empty.

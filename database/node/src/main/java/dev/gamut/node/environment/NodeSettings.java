@@ -63,11 +63,13 @@ public record NodeSettings(
     boolean isOpen,
     Bootstrap bootstrap,
     ClusterVersion supported) {
-  /// The maximum number of catalog voters. The other nodes are learners.
+  /// The maximum number of nodes that vote in the catalog's Raft group. The others only receive its
+  /// log.
   public static final int CATALOG_VOTERS_MAX = SiteTolerance.CATALOG_VOTERS_MAX;
 
-  /// The default limit. Three nodes with two cores and the default memory stay responsive with more
-  /// replicas than this, but lose their leaders with twice as many.
+  /// The default for `replicasMax`, the average number of replicas per node. Three nodes with two
+  /// cores and the default memory stay responsive with more replicas than this, but lose their
+  /// leaders with twice as many.
   public static final int REPLICAS_MAX = 5_000;
 
   public NodeSettings {

@@ -20,6 +20,8 @@ public final class FollowerRead implements NodeCall {
 
   /// Receives the log positions that the leader confirms.
   public interface Learner {
+    /// Reports that the leader has confirmed a log position for a read that began at `startNanos`.
+    ///
     /// @param position the log up to here contains every write acknowledged before the read started
     void confirmed(long position, long startNanos);
   }

@@ -24,8 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// A request whose caller allows forwarding. A local replica may serve it. If a replica redirects
 /// it to the leader, the call is forwarded there instead of being rejected.
 public final class ForwardedCall implements NodeCall {
-  /// How many nodes this node forwards a request to: a replica, and the leader that it redirects
-  /// to.
+  /// To how many nodes in turn a request is forwarded: a replica, and the leader that it names.
   private static final int HOPS_MAX = 2;
 
   private static final RarePath RESPONSE_LOST = new RarePath("forwarding.response-lost");
@@ -40,15 +39,17 @@ public final class ForwardedCall implements NodeCall {
   private boolean isAnsweredElsewhere;
   private boolean isCompleted;
 
-  /// What a hop sends. If a replica denies a request that this node has permitted, one of them has
-  /// missed a change of privileges, and the one with the newer catalog decides.
+  /// The kind of request that is sent to another node for this call. Usually `FIRST`, the client's
+  /// request, is the only one. If the replica denies access although this node has permitted it,
+  /// one of them has missed a change of privileges. The other steps let the newer catalog decide.
   enum Step {
     FIRST,
-    /// A request for the catalog of the replica that has denied the first step.
+    /// A request for the catalog of the replica that has denied access, to compare the versions.
     GET_CATALOG,
-    /// The request with its principal, which the replica checks again.
+    /// The client's request again, with its user (principal), so that the replica rechecks access.
     RECHECK,
-    /// The request without its principal.
+    /// The client's request without its user, which skips the replica's access check. Sent if this
+    /// node permits the request and its catalog is at least as new as the replica's.
     AUTHORIZED
   }
 
@@ -81,7 +82,7 @@ public final class ForwardedCall implements NodeCall {
   public void answer(Result result, @Nullable Receipt receipt) {
     NodeId leader = result instanceof Result.Refused refused ? leader(refused) : null;
     if (leader != null) {
-      // A node that only redirects does not count the request.
+      // A node that only redirects does not count the request in its metrics, so this node does.
       isAnsweredElsewhere = false;
     }
     if (result instanceof Result.Refused refused && leader != null && hops < HOPS_MAX) {
@@ -112,7 +113,9 @@ public final class ForwardedCall implements NodeCall {
     return refusal != null;
   }
 
-  /// Returns whether a replica has denied a request whose principal serves only for authorization.
+  /// Returns whether a replica has denied access, possibly because it has missed a grant of
+  /// privileges. Only requests that need their user for nothing but the access check qualify,
+  /// because they may be sent again without it.
   private boolean mayHaveMissedGrant(Result result) {
     return result instanceof Result.Refused refused
         && refused.reason() == Result.Reason.FORBIDDEN
@@ -125,20 +128,21 @@ public final class ForwardedCall implements NodeCall {
     return held;
   }
 
-  /// Marks the call as counting against the forwarding budget until it completes.
+  /// Marks the call as counting against the memory budget for forwarded requests until it
+  /// completes.
   void hold() {
     held = true;
   }
 
-  /// Creates the next hop. Each hop is a separate request, because an abandoned one may still be in
-  /// its channel's queue.
+  /// Creates the next request to another node (a hop) for this call. Each hop is a separate object,
+  /// because an abandoned one may still be in its channel's queue.
   Hop sendTo(NodeId to, TableId table, Step step) {
     Hop next = new Hop(to, table, step);
     hop = next;
     return next;
   }
 
-  /// Returns the latest hop.
+  /// Returns the latest request that was created to forward this call to another node.
   Hop hop() {
     Invariant.check(hop != null, "not passed on to anybody yet");
     return Objects.requireNonNull(hop);

@@ -11,7 +11,8 @@ import dev.gamut.wire.Request;
 import dev.gamut.wire.Response;
 
 /// A request that a node answers immediately. It keeps a connection open while the node delays all
-/// other responses, as during a cutover. Closing it would make the outcomes of writes unknown.
+/// other responses, as during a cutover. Closing the connection would make the outcomes of writes
+/// unknown.
 final class KeepAlive extends ChannelRequest {
   private static final long TIMEOUT_NANOS = 5_000_000_000L;
 

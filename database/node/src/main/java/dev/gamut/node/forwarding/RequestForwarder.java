@@ -41,9 +41,9 @@ import org.jspecify.annotations.Nullable;
 /// leader that a replica redirects to. This node acts as a client of that node, over a
 /// [RequestChannel]. A forwarded request is never forwarded again.
 ///
-/// The response holds for the whole path: a request is rejected only if no node can still execute
-/// it, and its outcome is unknown if that is in doubt. Such a request is never resent, because only
-/// its caller knows whether that is safe.
+/// The response accounts for every node that the request was sent to: a request is rejected only if
+/// no node can still execute it, and its outcome is unknown if that is in doubt. A request in doubt
+/// is never resent, because only its caller knows whether that is safe.
 ///
 /// Runs on the first loop, and accepts requests from all loops.
 public final class RequestForwarder {
@@ -90,7 +90,8 @@ public final class RequestForwarder {
   /// The replica to try first for each partition, usually the last to respond. Never iterated.
   private final Map<PartitionId, NodeId> preferred = new HashMap<>();
 
-  /// Until when slow replicas are used too, because another one could not serve a request.
+  /// For each partition, until when requests may also go to replicas whose channels are slow,
+  /// because another replica could not serve a request.
   private final Map<PartitionId, Long> fallbackUntilNanos = new HashMap<>();
 
   private final Map<NodeId, KeepAlive> keepAlives = new HashMap<>();
@@ -131,17 +132,20 @@ public final class RequestForwarder {
     return dependencies.self();
   }
 
-  /// See [RequestChannels#expectRoundTrip].
+  /// Sets the source of the round-trip time that the channels allow for; see
+  /// [RequestChannels#expectRoundTrip].
   public void expectRoundTrip(LongSupplier nanos) {
     channels.expectRoundTrip(nanos);
   }
 
-  /// Sets the test for the nodes that the failure detector does not reach.
+  /// Sets the predicate for the nodes that the failure detector considers unreachable. Requests are
+  /// forwarded to other replicas if possible.
   public void avoid(Predicate<NodeId> unreachable) {
     isUnreachable = unreachable;
   }
 
-  /// Sets the test of a request's principal against this node's current catalog.
+  /// Sets the predicate that tells whether this node's current catalog permits a request's user to
+  /// make it.
   public void authorizeWith(Predicate<Request> permitted) {
     isPermitted = permitted;
   }
@@ -168,7 +172,8 @@ public final class RequestForwarder {
     }
   }
 
-  /// Checks whether a node that has not responded is only waiting.
+  /// Sends a `KeepAlive` to a node that has not responded, unless one is in flight. A response
+  /// shows that the node is only delaying requests, so that its connection stays open.
   void keepAlive(NodeId peer) {
     RequestChannel channel = channel(peer);
     KeepAlive last = keepAlives.get(peer);
@@ -281,8 +286,9 @@ public final class RequestForwarder {
     }
   }
 
-  /// Omits unreachable replicas, unless all are. A connection to a frozen node can stay open, and a
-  /// write that is sent on it has an unknown outcome.
+  /// Returns the other nodes to which a partition's requests may be forwarded. Omits unreachable
+  /// ones, unless all are: a connection to a frozen node can stay open, and a write that is sent on
+  /// it has an unknown outcome.
   private List<NodeId> candidates(PartitionId partition) {
     List<NodeId> others = new ArrayList<>(replicas(partition));
     others.remove(self());
@@ -338,7 +344,8 @@ public final class RequestForwarder {
     return dependencies.catalog().get().version();
   }
 
-  /// Returns whether this node permits a request by a catalog at least as new as another node's.
+  /// Returns whether this node overrides another node's denial of access: it permits the request,
+  /// and its catalog is at least as new as that node's.
   ///
   /// @param other that node's response to a request for its catalog
   boolean overrules(Result other, Request request) {
@@ -351,7 +358,7 @@ public final class RequestForwarder {
     }
   }
 
-  /// Sends the next step of a call to the node that has responded to the previous one.
+  /// Continues a call that a replica has denied access to, by sending `step` to the same node.
   void proceed(ForwardedCall call, ForwardedCall.Step step) {
     forward(call, call.hop().to, step);
   }

@@ -2,7 +2,7 @@ package dev.gamut.node.metrics;
 
 import java.util.Map;
 
-/// Supplies status figures about work that runs outside the node's event loops.
+/// Supplies named metrics for the node's status about work that runs outside its event loops.
 public interface HostMetrics {
   /// Returns the figures by name. Runs on an event loop, so it must not block.
   ///

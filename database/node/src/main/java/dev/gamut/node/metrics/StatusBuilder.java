@@ -92,7 +92,8 @@ public final class StatusBuilder {
     return isTotal ? one + other : Math.min(one, other);
   }
 
-  /// Adds the slowest request of each kind, where requests with the same metric name are one kind.
+  /// Adds the slowest request of each kind to the status metrics in `named`. Requests with the same
+  /// metric name are one kind.
   private static void putSlowest(List<ShardMetrics> shards, Map<String, Long> named) {
     Map<String, TableLatencies.Slow> slowest = new TreeMap<>();
     for (ShardMetrics shard : shards) {

@@ -28,7 +28,8 @@ public final class FailureDetector {
   private static final int CHECKS_PER_HEARTBEAT = 4;
   private static final int CHECKS_PER_MESSAGE = 2;
 
-  /// A pause is remembered for this many checks, or up to twice as many: 30 s with the defaults.
+  /// How many periodic checks a peer's pause extends the silence that is tolerated from it: this
+  /// many or up to twice as many, which is at least 30 s with the defaults.
   private static final Limit CHECKS_REMEMBERED = new Limit("peer.pause-memory", 600, 20, 200);
 
   private final Loop loop;
@@ -67,7 +68,8 @@ public final class FailureDetector {
     /// Whether the peer's process has exited. Replicas are notified of that separately.
     boolean hasEnded;
 
-    /// The longest pause from which the peer recovered, in the current and in the previous period.
+    /// The longest silence from which the peer recovered, in the current and in the previous period
+    /// of `CHECKS_REMEMBERED` checks.
     long pausedNanos;
 
     long pausedEarlierNanos;

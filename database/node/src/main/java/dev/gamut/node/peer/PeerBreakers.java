@@ -24,7 +24,7 @@ public final class PeerBreakers {
   private final Supplier<Catalog> catalog;
   private final Consumer<String> events;
 
-  /// Keyed by the breaker's owner and the peer's address.
+  /// The circuit breakers that are not closed, keyed by their owner and the peer's address.
   private final Map<String, Open> notClosed = new TreeMap<>();
 
   private final Map<NodeId, Long> openings = new TreeMap<>();

@@ -6,10 +6,12 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/// One event loop's copy of the verdicts of the [FailureDetector] and of
+/// Tells one event loop which peers are reachable, and which its replicas may exchange messages
+/// with. It is a copy of the verdicts of the [FailureDetector] and of
 /// [dev.gamut.node.recovery.PeerAdmission].
 public final class PeerReachability {
-  /// The time that a starting node gives distant peers to connect.
+  /// For this long after startup, a peer that has not made contact yet counts as reachable, so that
+  /// distant peers have time to connect.
   private static final long FIRST_CONTACT_NANOS = 5_000_000_000L;
 
   private final Map<NodeId, Boolean> alive = new HashMap<>();

@@ -55,7 +55,8 @@ public final class PeerRelay implements Network {
   private final Consumer<NodeId> onDetour;
   private final Map<NodeId, Link> links = new TreeMap<>();
 
-  /// The relay of each peer that has one. Replaced as a whole.
+  /// For each peer whose direct link has failed, the node that relays frames to it. The map is
+  /// replaced as a whole, because other threads read it.
   private volatile Map<NodeId, NodeId> detours = Map.of();
 
   private Loop.Timer timer = () -> {};
@@ -106,7 +107,8 @@ public final class PeerRelay implements Network {
     return others().stream().filter(this::isSilent).toList();
   }
 
-  /// Returns a receiver that handles relay messages, and passes all frames for this node on.
+  /// Returns a receiver that handles relay messages, and passes the frames that are addressed to
+  /// this node, directly or through a relay, to `node`.
   public Receiver receiver(Receiver node) {
     return new Receiver() {
       @Override
@@ -119,7 +121,8 @@ public final class PeerRelay implements Network {
 
       @Override
       public void ended(NodeId peer) {
-        // A firewall that refuses connections looks like a process that has exited.
+        // Ignore the exit of a peer that is reached through a relay: a firewall that refuses
+        // connections looks like a process that has exited.
         if (!detours.containsKey(peer)) {
           node.ended(peer);
         }
@@ -157,7 +160,7 @@ public final class PeerRelay implements Network {
     start();
   }
 
-  /// Returns false if the frame is not a well-formed relay message.
+  /// Handles a frame that is a relay message. Returns false if it is not a well-formed one.
   private boolean receiveMessage(NodeId from, Bytes frame, Receiver node) {
     try {
       ByteReader in = new ByteReader(MessageBatch.next(new ByteReader(frame)));
@@ -183,7 +186,7 @@ public final class PeerRelay implements Network {
 
   private void deliver(NodeId origin, NodeId via, Bytes frame, Receiver node) {
     if (catalog.get().member(origin) == null && origin.compareTo(catalog.get().nextNode()) < 0) {
-      // It was removed from the cluster, and a direct connection would be refused.
+      // The sender was removed from the cluster, and its direct connection would be refused too.
       return;
     }
     if ((frame.isEmpty() || isSilent(origin)) && detours.getOrDefault(origin, via).equals(via)) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class PeerReleases {
   private ClusterVersion clusterVersion = ClusterVersion.V0_5;
 
-  /// Records a catalog that this node has applied.
+  /// Takes the cluster version from a catalog that this node has applied.
   public void follow(Catalog latest) {
     clusterVersion = latest.clusterVersion();
   }

@@ -47,14 +47,16 @@ import org.jspecify.annotations.Nullable;
 public final class CatalogRecovery {
   private static final long POLL_NANOS = 20_000_000L;
 
-  /// The number of polls, ten seconds in total, after which the reason for the wait is logged.
+  /// After this many polls for a current catalog, ten seconds in total, the reason for the wait is
+  /// logged.
   private static final int POLLS_UNTIL_LOGGED = 500;
 
-  /// Stored instead of an origin while the disk is known to be empty, but not which replicas it
-  /// had.
+  /// The record of a disk loss stores the origin below which this node's replicas were lost. This
+  /// value stands in until the node has the catalog, and thus knows which replicas it had.
   private static final long UNKNOWN_ORIGIN = 0;
 
-  /// More founding nodes than this are a majority of the catalog's voters. See [Bootstrap].
+  /// With at most this many initial nodes, empty disks do not prove that the cluster is new. More
+  /// are a majority of the catalog's voters. See [Bootstrap].
   private static final int FEW_FOUNDERS = 2;
 
   /// How long a node on a new host waits to be contacted by an existing cluster. Peers dial an
@@ -85,7 +87,8 @@ public final class CatalogRecovery {
   /// Whether the disk has this node's data, possibly as an older copy, and did not start empty.
   private boolean isDiskIntact;
 
-  /// Whether no node had data when this one started. It may know tables by now, but has lost none.
+  /// Whether no node had data when this one started. If so, this node has lost no replica, even if
+  /// its catalog lists tables by now.
   private boolean newCluster;
 
   /// Whether the disk is empty and the cluster is not new: only the other nodes have the catalog.
@@ -110,7 +113,8 @@ public final class CatalogRecovery {
     this.replicas = replicas;
   }
 
-  /// Reads the record of an earlier disk loss, and records an empty disk. Then calls `done`.
+  /// Reads from the store whether this node has lost a disk before, and durably records it if the
+  /// disk is empty now. Then calls `done`.
   public void load(Runnable done) {
     first.store().get(StoreKeys.lost(), lost -> first.run(() -> loaded(lost, done)));
   }
@@ -231,12 +235,13 @@ public final class CatalogRecovery {
     newCluster = true;
   }
 
-  /// Returns whether it is known which replicas this node had.
+  /// Returns whether recovery has determined which replicas this node had before it stopped. No
+  /// replica of a table starts until then.
   public boolean areReplicasKnown() {
     return replicasKnown;
   }
 
-  /// Polls until the catalog is current.
+  /// Polls until this node's catalog is at least as new as it was when the node stopped.
   ///
   /// @param recovered called when [#areReplicasKnown] or [#isCurrent] becomes true
   public void await(Runnable recovered) {
@@ -272,8 +277,9 @@ public final class CatalogRecovery {
     timer = first.loop().schedule(due, () -> await(recovered));
   }
 
-  /// Waits until an entry of the current leader's term is applied. A node with an older copy of its
-  /// disk does not know how far its log had reached, but has all those entries by then.
+  /// Completes recovery once the catalog replica has applied an entry of the current leader's term.
+  /// A node with an older copy of its disk does not know how far its log had reached, but has all
+  /// those entries by then.
   private void awaitTerm(AppliedPosition applied, Runnable recovered) {
     Replica replica = first.replicas().get(PartitionId.CATALOG);
     if (replica != null
@@ -321,7 +327,8 @@ public final class CatalogRecovery {
     }
   }
 
-  /// Returns whether the entries that were known to be committed at the start are applied.
+  /// Returns whether the catalog replica has applied all entries that it knew to be committed when
+  /// it started.
   private boolean hasReapplied() {
     Replica replica = first.replicas().get(PartitionId.CATALOG);
     if (replica == null) {
@@ -348,7 +355,8 @@ public final class CatalogRecovery {
       if (!isDiskIntact || replicas.isOlder()) {
         current = hasAppliedLog;
       } else if (hasReapplied() && first.monotonicNanos() - startedNanos >= LEADER_WAIT_NANOS) {
-        // Release 0.5.0 applied entries beyond its durable commit index.
+        // Release 0.5.0 applied entries beyond its durable commit index, so a cluster of that
+        // version must wait for the whole log.
         current = hasAppliedLog || catalog.get().clusterVersion().isAtLeast(ClusterVersion.V0_6);
       } else {
         current = hasAppliedLog && (status.leader() != null || replica instanceof SilentReplica);

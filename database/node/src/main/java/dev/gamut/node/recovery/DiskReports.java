@@ -15,10 +15,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The generation of this node's disk, and the latest [JournalPosition] that each other node has
-/// reported. Runs on the first loop.
+/// Stores how far each other node has reported its journal to reach ([JournalPosition]), so that
+/// this node can tell a peer that restarts from an outdated disk. Also stores the generation of
+/// this node's own disk. Runs on the first loop.
 ///
-/// They are stored in the journal, as the state of a group without entries:
+/// Both are stored in the journal, as the state of a group without entries:
 ///
 ///     format u8 = 1 · generation varint · count varint · (node varint · position)…
 final class DiskReports {
@@ -32,7 +33,7 @@ final class DiskReports {
   /// The nodes whose report was received by this process, rather than read from the journal.
   private final Set<NodeId> live = new TreeSet<>();
 
-  /// The nodes whose new disk is not durably recorded yet.
+  /// The nodes that have reported a new disk, which this node has not durably recorded yet.
   private final Set<NodeId> unsaved = new TreeSet<>();
 
   private long generation;
@@ -52,7 +53,8 @@ final class DiskReports {
     }
   }
 
-  /// Adds the stored reports to a map, and returns the generation.
+  /// Decodes the journal's record: adds each node's reported position to `reports`, and returns the
+  /// generation of this node's disk.
   static long decode(Bytes state, Map<NodeId, JournalPosition> reports) throws MalformedException {
     ByteReader in = new ByteReader(state);
     int format = in.u8();
@@ -99,7 +101,8 @@ final class DiskReports {
     save(durable);
   }
 
-  /// Replaces a node's report. A new disk is saved immediately, and progress by [#runMaintenance].
+  /// Records the journal position that a node has reported. A position on a new disk is saved
+  /// immediately, and progress on the same disk later, by [#runMaintenance].
   ///
   /// @param saved runs once a new disk is durably recorded
   void put(NodeId node, JournalPosition position, Runnable saved) {

@@ -4,7 +4,8 @@ import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.MalformedException;
 
-/// A state of a node's disk: `journal i64 · generation varint · durable i64`.
+/// Identifies a node's disk and how far its journal reaches, so that an outdated copy of the disk
+/// can be detected. Encoded as `journal i64 · generation varint · durable i64`.
 ///
 /// @param journal the journal's id, which a copy shares
 /// @param generation rises whenever the node continues from an empty disk or an older copy

@@ -1,7 +1,7 @@
 package dev.gamut.node.recovery;
 
-/// The node learned that its disk is outdated after its replicas had started. It recovers when it
-/// starts again.
+/// Stops a node that learns that its disk is an outdated copy after its replicas have started. The
+/// node recovers when it starts again.
 public final class OlderCopyException extends IllegalStateException {
   private static final long serialVersionUID = 1;
 

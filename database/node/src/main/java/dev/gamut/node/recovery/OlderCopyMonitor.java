@@ -48,11 +48,13 @@ public final class OlderCopyMonitor {
   /// The reserved partition id under which journal positions are exchanged.
   public static final PartitionId CHANNEL = new PartitionId(Long.MAX_VALUE - 2);
 
-  /// How long replicas wait for responses before they start. It only avoids a restart.
+  /// How long a starting node waits for its peers to confirm its disk before it starts its
+  /// replicas. The wait is not needed for safety: it avoids a restart if the disk proves outdated.
   private static final Limit PEER_WAIT_NANOS =
       new Limit("recovery.peer-wait", Duration.ofMillis(300), Duration.ZERO, Duration.ofMillis(20));
 
-  /// How long a node without any response rejects requests, so that distant peers can connect.
+  /// For how long after startup a node rejects requests if no peer has confirmed that its disk is
+  /// current. This gives distant peers time to connect.
   private static final long ISOLATION_NANOS = 4_000_000_000L;
 
   private static final int REPORT = 0;
@@ -73,7 +75,7 @@ public final class OlderCopyMonitor {
   private final long nonce;
   private final boolean startedEmpty;
 
-  /// The peers that know of no later state.
+  /// The peers that have confirmed that they know of no later state of this node's disk.
   private final Set<NodeId> confirmed = new TreeSet<>();
 
   /// The peers that were queried in response to a message since the last [#queryPeers].
@@ -82,12 +84,13 @@ public final class OlderCopyMonitor {
   /// Where the journal ended when this node started.
   private JournalPosition startPosition;
 
-  /// False until the generation is loaded, and while a new one is being saved.
+  /// Whether this node knows the generation of its disk (see `JournalPosition`), and may query its
+  /// peers. False until the generation is loaded, and while a new one is being saved.
   private boolean isIdentified;
 
   private @Nullable RollbackSurvey survey;
 
-  /// The highest generation of this node that a peer has reported.
+  /// The highest generation of this node's disk that a peer has reported.
   private long reportedGeneration;
 
   /// Whether this node's disk was outdated, and its replicas have not all recovered.
@@ -100,7 +103,8 @@ public final class OlderCopyMonitor {
   private long reportedRecords = -1;
   private long reportedPosition;
 
-  /// Whether the last report may have preceded the sync of the records that caused it.
+  /// Whether the journal position that was last reported may predate the sync of the latest
+  /// records, so that it must be read again.
   private boolean isSyncPending;
 
   private @Nullable Runnable pendingStart;
@@ -190,7 +194,8 @@ public final class OlderCopyMonitor {
     queryPeers();
   }
 
-  /// Repeats the query to the members whose response is needed. Called with every heartbeat.
+  /// Asks the members that have not confirmed this node's disk, or all of them during a
+  /// `RollbackSurvey`, for the latest state of it that they know. Called with every heartbeat.
   public void queryPeers() {
     if (survey != null && survey.isComplete(others(), first.monotonicNanos())) {
       recoverFromOlderCopy(survey.result());
@@ -200,7 +205,8 @@ public final class OlderCopyMonitor {
     reportDoubt();
   }
 
-  /// Queries a node that has sent a message, which this node's catalog may not list yet.
+  /// Asks a node that has sent a message to confirm this node's disk, if necessary. `queryPeers`
+  /// would miss a node that this node's catalog does not list yet.
   public void contacted(NodeId from) {
     if (needsResponse(from) && prompted.add(from)) {
       query(from);
@@ -216,7 +222,8 @@ public final class OlderCopyMonitor {
     first.send(peer, CHANNEL, 0, out -> startPosition.at(0).write(out.u8(QUERY).i64(nonce)));
   }
 
-  /// Reports the journal's position, but not to a peer whose response could then reflect it.
+  /// Reports the journal's position to the peers that have confirmed this node's disk. Any other
+  /// peer could return the new position in its response, and make the disk appear outdated.
   ///
   /// @param isCaughtUp whether all replicas have started and recovered
   public void runMaintenance(boolean isCaughtUp) {
@@ -225,7 +232,8 @@ public final class OlderCopyMonitor {
     }
     reports.runMaintenance();
     JournalMetrics journal = world.recovered().journal().stats();
-    // Saved reports are no progress, or idle nodes would keep each other writing.
+    // Do not count the records that store peers' reports, or idle nodes would keep each other
+    // writing.
     long records = journal.records() - reports.records();
     if (records > reportedRecords || isSyncPending) {
       isSyncPending = records > reportedRecords;
@@ -271,6 +279,9 @@ public final class OlderCopyMonitor {
     }
   }
 
+  /// Records a peer's journal position, unless a later one is known. A peer that reports from a
+  /// superseded disk is told so.
+  ///
   /// @param ordersDisks false for release 0.5.0, whose empty disks all start at generation 0
   private void handleReport(NodeId from, JournalPosition now, boolean ordersDisks) {
     JournalPosition last = reports.of(from);
@@ -281,7 +292,10 @@ public final class OlderCopyMonitor {
     }
   }
 
-  /// @param disk null from release 0.5.0
+  /// Responds to a starting peer with the latest known state of its disk, once the disk that it
+  /// identifies is durably recorded.
+  ///
+  /// @param disk the peer's disk; null from release 0.5.0
   private void handleQuery(NodeId from, long queryId, @Nullable JournalPosition disk) {
     startListener.accept(from);
     JournalPosition last = reports.of(from);
@@ -353,7 +367,8 @@ public final class OlderCopyMonitor {
     reports.saveGeneration(startPosition.generation(), this::identified);
   }
 
-  /// The time of day orders this generation after those that only unreachable peers know.
+  /// Starts a new generation of this node's disk, which every peer must confirm again. Its number
+  /// is at least the time of day, so that it exceeds generations that only unreachable peers know.
   private void startGeneration() {
     long next = Math.max(startPosition.generation(), reportedGeneration) + 1;
     startPosition =
@@ -393,7 +408,7 @@ public final class OlderCopyMonitor {
     isRecovering = true;
     startGeneration();
     isRestarting = pendingStart == null;
-    // No replica may start before the note is durable.
+    // No replica may start before the record that the disk is outdated is durable.
     write(
         new OlderCopyRecord(startPosition.generation(), OlderCopyRecord.RECOVERING, rollback),
         () -> {
@@ -435,7 +450,7 @@ public final class OlderCopyMonitor {
     }
   }
 
-  /// The note in the store that the node's disk was an older copy: `generation varint · olderBelow
+  /// Records in the store that the node's disk was an older copy: `generation varint · olderBelow
   /// varint · rollback`. Release 0.5.0 omits and ignores the last field.
   ///
   /// @param generation see [JournalPosition#generation]

@@ -29,6 +29,7 @@ public final class PeerAdmission {
   private static final int VERSION_OFFSET = 4;
   private static final int BEFORE_0_5 = -1;
 
+  /// How long a peer that has not announced its release is excluded from a cluster at version 0.5.
   /// Release 0.5.0 announces itself only to the members in its catalog, which may be outdated.
   private static final long UNANNOUNCED_NANOS = 5_000_000_000L;
 
@@ -57,7 +58,8 @@ public final class PeerAdmission {
         });
   }
 
-  /// Records a peer's announcement.
+  /// Records the cluster version that a peer's heartbeat announces, and rejects the peer if its
+  /// release is too old for this cluster.
   public void announced(NodeId peer, Bytes body) {
     int version = versionOf(body);
     versions.put(peer, version);
@@ -90,7 +92,7 @@ public final class PeerAdmission {
     update(peer);
   }
 
-  /// Returns the status figures of the peers whose release is too old.
+  /// Returns a status metric for each member that is rejected because its release is too old.
   public Map<String, Long> figures() {
     Map<String, Long> figures = new TreeMap<>();
     rejected.stream()
@@ -113,7 +115,7 @@ public final class PeerAdmission {
     update(peer);
   }
 
-  /// Withdraws all confirmations.
+  /// Stops the replicas' messages with all peers, until each confirms this node's disk again.
   void suspend() {
     Set<NodeId> peers = new TreeSet<>(confirmedAtNanos.keySet());
     confirmedAtNanos.clear();

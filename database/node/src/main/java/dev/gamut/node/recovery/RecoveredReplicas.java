@@ -31,7 +31,8 @@ public final class RecoveredReplicas {
   /// Replicas with an origin below this were here before the disk was replaced by an empty one.
   private long lostBelow;
 
-  /// Replicas with an origin below this may be among those whose records were lost.
+  /// Replicas with an origin below this may be damaged, because the journal has lost records that
+  /// cannot be attributed to a replica.
   private long doubtedBelow;
 
   /// Whether the disk is an older copy from which the node had not recovered when this process
@@ -43,7 +44,8 @@ public final class RecoveredReplicas {
 
   private Rollback rollback = Rollback.NONE;
 
-  /// The leaderless replicas that this process has found to be outdated.
+  /// The origins of the leaderless replicas that this process has found to come from an older copy
+  /// of the disk.
   private final Set<Long> outdatedOrigins = new HashSet<>();
 
   /// @param unexplained whether the journal has lost records that cannot be attributed to a replica
@@ -66,7 +68,8 @@ public final class RecoveredReplicas {
     groups.putIfAbsent(id, new RecoveredGroup(id, state, 1, 0, false, false, List.of()));
   }
 
-  /// The node started with an empty disk, and its previous disk may have had any origin below this.
+  /// Records that the node started with an empty disk, so that its replicas with an origin below
+  /// `origin` count as lost instead of new.
   void lostBelow(long origin) {
     lostBelow = origin;
   }
@@ -136,8 +139,9 @@ public final class RecoveredReplicas {
     return isDoubted ? RecoveredGroup.damaged(id, Bytes.EMPTY) : null;
   }
 
-  /// Returns whether an outdated replica votes nevertheless. The voters that are not recovering
-  /// then form exactly one majority, so every leader has the log of each intact replica.
+  /// Returns whether a Raft replica from an older copy of the disk must vote anyway, because too
+  /// many other voters are recovering from older copies. The voters that are not recovering then
+  /// form exactly one majority, so every leader has the log of each intact replica.
   private boolean mustVote(
       PartitionDescriptor partition, @Nullable RecoveredGroup group, NodeId self) {
     if (rollback.recovering().isEmpty()) {
@@ -147,8 +151,9 @@ public final class RecoveredReplicas {
     return voters.contains(self) && rollback.needsThisNode(voters);
   }
 
-  /// Returns the rebuilds of the outdated leaderless replicas that block another rebuild, and whose
-  /// later state a remaining replica has seen. They cannot serve, because they would reuse dots.
+  /// Returns forced rebuilds for this node's leaderless replicas from an older copy of the disk
+  /// that block the rebuild of another replica, provided that a remaining replica has seen a later
+  /// state of this node. Outdated replicas cannot serve, because they would reuse dots.
   public List<CatalogChange.RebuildReplica> forcedRebuilds(Catalog catalog, NodeId self) {
     if (outdatedOrigins.isEmpty()) {
       return List.of();
@@ -173,7 +178,8 @@ public final class RecoveredReplicas {
     return remaining.size() < partition.replicas().size() && rollback.hasWitnessIn(remaining);
   }
 
-  /// Returns the origin that determines the age of a node's replica.
+  /// Returns the origin of a node's replica, or of its partition if one log orders the writes.
+  /// Origins are assigned in increasing order, so this shows when the replica was created.
   public static long originOf(PartitionDescriptor partition, StrategyKind kind, NodeId node) {
     return kind.ordersWrites() ? partition.origin() : partition.originOf(node);
   }

@@ -6,14 +6,16 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import java.util.List;
 
-/// What a node with an outdated disk found out about its peers before it started to recover.
+/// Describes which peers a node with an outdated disk can recover from, as it found out before it
+/// started to recover. It determines whether the node's outdated replicas must be used anyway.
 ///
 /// @param recovering the nodes that were already recovering from outdated disks
 /// @param witnesses the other nodes that knew of a later state of this node
 record Rollback(List<NodeId> recovering, List<NodeId> witnesses) {
   static final Rollback NONE = new Rollback(List.of(), List.of());
 
-  /// Returns whether the recovering nodes leave a group no majority without this node.
+  /// Returns whether some of a partition's nodes are recovering from outdated disks, and the rest
+  /// have no majority without this node.
   boolean needsThisNode(List<NodeId> group) {
     long absent = group.stream().filter(recovering::contains).count();
     return absent > 0 && group.size() - absent - 1 <= group.size() / 2;

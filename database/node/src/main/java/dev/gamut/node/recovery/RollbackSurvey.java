@@ -5,10 +5,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Collects the responses from which a node with an outdated disk determines its [Rollback].
-/// Concurrent surveys end in the order of their nodes, so that each sees the earlier results.
+/// Finds out which peers of a node with an outdated disk have outdated disks too ([Rollback]), as
+/// after a whole cluster is reverted to snapshots. Concurrent surveys end in the order of their
+/// node IDs, so that each sees the earlier results.
 final class RollbackSurvey {
-  /// Long enough for two surveys that start together to notice each other.
+  /// The minimum duration of a survey, so that two nodes that start one together notice each other.
   private static final long DURATION_NANOS = 3_000_000_000L;
 
   /// How long to wait for an unresponsive member, which may be restarting in order to recover.
