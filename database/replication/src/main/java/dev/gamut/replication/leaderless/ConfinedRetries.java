@@ -26,7 +26,7 @@ final class ConfinedRetries {
   private final RecentWrites recentWrites;
   private final @Nullable RetryPromises promises;
 
-  /// The nodes that have recently looked up applications' writes here.
+  /// For each application-supplied operation ID, the nodes that have recently looked it up here.
   private final LinkedHashMap<WriteName, Set<NodeId>> lookups = new LinkedHashMap<>();
 
   /// The size of [#lookups] after the last eviction. The next one considers only those entries.

@@ -30,22 +30,24 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Two dots of one operation: its caller sent it again, and no replica that could be asked knew of
-/// the first attempt. While both live, readers are shown one. Once one is superseded the operation
-/// is, and the other must not come back: the replica that gave one of the dots deletes the other.
+/// Removes the duplicate of a write that was executed twice under different dots, because no
+/// reachable replica knew of the first attempt when the client retried. While both copies are live,
+/// readers see one. Once either is superseded, the other must not reappear, so the replica that
+/// assigned one of the dots deletes the other.
 ///
-/// A replica is in *doubt* of a dot that it gave when it does not know that enough others have it:
-/// its caller may have gone elsewhere. It asks them, until all have answered.
+/// A replica is in *doubt* about a dot that it assigned if too few others are known to have it,
+/// because the client may have retried elsewhere. It queries the others until all have responded.
 ///
 /// With item format 3, the replica stores what it knows as [Marker.Attempt]s instead, and merging
 /// removes the duplicate whenever it appears. The deletion remains for clusters on release 0.5.0.
 ///
-/// Where the last writer wins nothing comes back: the later stamp has won everywhere. What is added
-/// up is not carried out twice in the first place: a sum cannot be mended like that.
+/// Last-writer-wins tables need none of this, because the later timestamp wins everywhere. Counter
+/// writes are never executed twice, because a sum cannot be corrected this way.
 final class DuplicateWrites {
   private static final Limit DOUBTS_MAX = new Limit("leaderless.duplicate-checks", 1_024, 1, 3);
 
-  /// Rounds of questions, one with each idle exchange, after which nobody remembers anyway.
+  /// The number of query rounds, one per idle exchange period, after which a check is abandoned
+  /// because no replica would remember the write.
   private static final Limit ROUNDS_MAX = new Limit("leaderless.duplicate-rounds", 12, 1, 1);
 
   private final LeaderlessState state;
@@ -62,13 +64,13 @@ final class DuplicateWrites {
     final Dot dot;
     final Version version;
 
-    /// The fingerprint of what was written, if that is known: another value with that name is
-    /// another write.
+    /// The hash of the written value, if known. Another value with the same ID is a different
+    /// write.
     final int value;
 
     final Set<NodeId> answered = new HashSet<>();
 
-    /// The other dot, once it is known.
+    /// The version of the write's other execution, once it is known.
     @Nullable Version twin;
 
     /// The number of other replicas that have reported this dot.
@@ -101,7 +103,7 @@ final class DuplicateWrites {
     this.recentWrites = recentWrites;
   }
 
-  /// A write of another replica is about to be applied, or was handed over.
+  /// Checks whether a write that arrives from another replica duplicates one coordinated here.
   void arrived(Bytes encodedKey, Item.Sibling sibling) {
     WriteName name = sibling.name();
     if (!siblings || name.isNone()) {
@@ -120,7 +122,8 @@ final class DuplicateWrites {
     }
   }
 
-  /// A write of this replica's reached too few in time, or the last process left it behind.
+  /// Starts to search for duplicates of a write coordinated here that did not reach its quorum in
+  /// time, or that the previous process left in the log.
   ///
   /// @param value the fingerprint of what was written, or [RecentWrites#ANY_VALUE]
   void doubt(Bytes encodedKey, Item.Sibling sibling, int value) {
@@ -129,7 +132,8 @@ final class DuplicateWrites {
     }
   }
 
-  /// A dot that this replica gave came to nothing: that supersedes no other.
+  /// Stops checking a dot whose write was rejected, so that it is not mistaken for a superseded
+  /// copy.
   void forget(Dot dot) {
     doubts.removeIf(doubt -> doubt.dot.equals(dot));
   }
@@ -152,8 +156,8 @@ final class DuplicateWrites {
     return !doubts.isEmpty();
   }
 
-  /// A while has passed: asks those that have not answered, and looks again at what waits for a
-  /// twin to be seen.
+  /// Runs one round of checks: queries the nodes that have not responded, and rereads the items
+  /// whose duplicate is known or that need a marker.
   void proceed() {
     doubts.removeIf(doubt -> ROUNDS_MAX.isReachedBy(doubt.rounds++));
     for (Doubt doubt : doubts) {
@@ -241,7 +245,7 @@ final class DuplicateWrites {
     state.add(new LeaderlessEffect.ReadItem(doubt.encodedKey, new Continuation.Twins(doubt.id)));
   }
 
-  /// The item that two dots were written to, as it is here now.
+  /// Continues a check with the current local item, and marks or deletes a duplicate if necessary.
   void itemRead(long id, Item item) {
     Doubt doubt = find(id);
     if (doubt == null) {

@@ -10,14 +10,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// How quick the other replicas were of late, and how many reads may be asked of one more for that.
+/// Tracks the other replicas' recent read latencies, to choose which ones to query, and limits the
+/// rate of speculative requests to additional replicas.
 final class LatencyTracker {
-  /// A further replica for one read in ten, and a few at once.
+  /// The budget of speculative requests: one per ten reads, in bursts of at most `BUDGET_MAX`.
   private static final double BUDGET_A_READ = 0.1;
 
   private static final double BUDGET_MAX = 10;
 
-  /// Patience is so many times what the slowest of the asked usually takes.
+  /// A read queries another replica after this multiple of the fastest replica's usual latency.
   private static final int PATIENCE = 4;
 
   /// Limits the effect of a past outage on the estimates. A retry only adds requests, so a more
@@ -35,14 +36,14 @@ final class LatencyTracker {
     reconfigure(others);
   }
 
-  /// These are the others now.
+  /// Replaces the set of tracked replicas, and retains the estimates of those that remain.
   void reconfigure(List<NodeId> others) {
     nanos.keySet().retainAll(others);
     others.forEach(other -> nanos.putIfAbsent(other, 0.0));
   }
 
-  /// The quickest of the others. Those that are not asked are forgotten slowly, so that one that
-  /// was slow once gets another try; one that is away gets it when it has been heard.
+  /// Returns the `count` fastest replicas, with unresponsive ones last until they send a message.
+  /// The estimates of the skipped replicas decay, so that one that was slow once is tried again.
   List<NodeId> fastest(int count, UnresponsiveReplicas presence) {
     budget = Math.min(BUDGET_MAX, budget + BUDGET_A_READ);
     List<NodeId> order = new ArrayList<>(nanos.keySet());
@@ -61,7 +62,7 @@ final class LatencyTracker {
     nanos.computeIfPresent(node, (_, old) -> old == 0 ? tookNanos : old + (tookNanos - old) / 8);
   }
 
-  /// It has not answered yet, and may never.
+  /// Raises the latency estimate of a replica that has not responded for the given time.
   void unresponsive(NodeId node, long forNanos) {
     nanos.computeIfPresent(node, (_, old) -> Math.max(old, 2.0 * forNanos));
   }
@@ -77,7 +78,7 @@ final class LatencyTracker {
     return Math.max(patienceNanosMin, (long) Math.min(quickest * PATIENCE, RETRY_NANOS_MAX));
   }
 
-  /// One that has not been asked, when the budget has it.
+  /// Returns a replica for a speculative request; null if all were queried or the budget is spent.
   @Nullable NodeId further(List<NodeId> asked) {
     if (budget < 1) {
       return null;

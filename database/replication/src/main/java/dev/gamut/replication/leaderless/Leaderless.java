@@ -316,12 +316,12 @@ public final class Leaderless {
     return deduplication.mayBeForgotten(sentNanos);
   }
 
-  /// Returns whether a client may have sent a write so long ago that its name is forgotten.
+  /// Returns whether a client may have sent a write so long ago that its operation ID is forgotten.
   public boolean mayHaveForgotten(WriteName name) {
     return deduplication.mayHaveForgotten(name);
   }
 
-  /// Returns the version assigned to the write with the given name, if it is remembered.
+  /// Returns the version assigned to the write with the given operation ID, if it is remembered.
   public @Nullable Version known(Bytes encodedKey, WriteName name) {
     return deduplication.known(encodedKey, name);
   }
@@ -336,7 +336,8 @@ public final class Leaderless {
     return deduplication.ofCallers(seen(), countMax);
   }
 
-  /// Returns whether this replica remembers a different write to the key with the same name.
+  /// Returns whether this replica remembers a different write to the key with the same operation
+  /// ID.
   public boolean isOfAnother(Bytes encodedKey, WriteName name, Value value) {
     return deduplication.isOfAnother(encodedKey, name, value);
   }

@@ -29,7 +29,8 @@ final class LookupLeases {
 
   private record Lease(NodeId holder, long requestId, long untilNanos) {}
 
-  /// @param first contests the lookups of other nodes until it expires, even if it is released
+  /// @param first the earliest lookup's lease, which makes other nodes' lookups return `CONTESTED`
+  ///   until it expires, even if it is released
   private record Grants(Lease first, Map<NodeId, Lease> held) {}
 
   LookupLeases(LeaderlessState state, LongSupplier durationNanos) {
@@ -80,7 +81,7 @@ final class LookupLeases {
     return grants;
   }
 
-  /// Only time limits the number of leases, because the holder of a valid one relies on it.
+  /// Removes expired leases. There is no limit on their number, because holders rely on valid ones.
   private void removeExpired() {
     while (!writes.isEmpty() && hasExpired(writes.firstEntry().getValue())) {
       writes.pollFirstEntry();

@@ -19,14 +19,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Repairs replicas after a read whose answers differ: whoever lacks part of what was found gets
-/// it. Nobody waits for that but an *atomic* read. That is answered once so many replicas hold what
-/// it found that every later quorum has one of them, and so no later read finds less: the second
-/// phase of Attiya, Bar-Noy and Dolev (1995).
+/// Sends the merged result of a read to the replicas whose responses were outdated. Only an
+/// *atomic* read waits for this repair. It completes once enough replicas store the result to
+/// intersect every later quorum, so that no later read returns older data. This is the second phase
+/// of Attiya, Bar-Noy and Dolev (1995).
 ///
-/// A replica holds what was found if it shows the same siblings: whoever has a write in its item or
-/// below its frontier has all that the write superseded. What a replica shows it has applied, and
-/// so it is durable there.
+/// A replica counts as storing the result if it returned the same siblings, because a replica whose
+/// item or frontier includes a write also reflects everything that the write superseded. Replicas
+/// return only applied data, which is durable.
 final class ReadRepair {
   private final LeaderlessState state;
   private final ReplicaSet replicaSet;
@@ -34,11 +34,11 @@ final class ReadRepair {
   private final HybridClock clock;
   private final Map<Long, Pending> pending = new LinkedHashMap<>();
 
-  /// The result of a read's answers.
+  /// The responses to a read, and their merge.
   ///
-  /// @param merged all of it, with what loses under last-writer-wins
-  /// @param same replicas that showed what this replica holds
-  /// @param answer of the read, with what callers are shown
+  /// @param merged the merge of all responses, including values that lose under last-writer-wins
+  /// @param same the replicas whose siblings equal those of the local item
+  /// @param answer the read's result, after conflict resolution
   record Found(
       LeaderlessEvent.Get of,
       Item own,
@@ -46,8 +46,8 @@ final class ReadRepair {
       Map<NodeId, Item> different,
       Item merged,
       LeaderlessEffect.Read answer) {
-    /// What loses goes along: who has held it alone would take it for superseded by somebody who
-    /// had seen it.
+    /// Returns the item to send as a repair. It includes the losing values. Otherwise a replica
+    /// that has only such a value would assume that a writer had seen and superseded it.
     private TransferredItem transferred() {
       Item item = Defect.REPAIR_WITH_WINNER_ALONE.isPlanted() ? answer.item() : merged;
       return TransferredItem.of(of.encodedKey(), item);
@@ -57,7 +57,8 @@ final class ReadRepair {
       return item.siblings().equals(answer.item().siblings());
     }
 
-    /// Those that answered, by whether they hold all that was found.
+    /// Returns the responders that have the complete result if `holding` is true, or else the
+    /// others.
     private List<NodeId> answered(NodeId self, boolean holding) {
       List<NodeId> nodes = new ArrayList<>(4);
       if (isAllOfIt(own) == holding) {
@@ -74,7 +75,7 @@ final class ReadRepair {
     }
   }
 
-  /// An atomic read whose finding is not on enough replicas yet.
+  /// An atomic read that waits until enough replicas store its result.
   private static final class Pending {
     final Found found;
     final TransferredItem transferred;
@@ -97,10 +98,11 @@ final class ReadRepair {
     this.clock = state.clock();
   }
 
-  /// Answers the read, now or later, and repairs. What is stamped too far ahead stays where it is
-  /// until its time has come: if too few hold it, an atomic read cannot be answered.
+  /// Starts the repair, and completes the read unless it must wait for the repair. An item whose
+  /// timestamp is rejected as too far in the future is not copied, so an atomic read fails if too
+  /// few replicas have it.
   ///
-  /// @param id of the read
+  /// @param id the ID of the read
   void begin(long id, Found found) {
     Pending one = new Pending(found, found.transferred(), found.answered(replicaSet.self(), true));
     boolean waits = !isDone(one) && !Defect.ANSWER_BEFORE_WRITE_BACK.isPlanted();
@@ -124,9 +126,10 @@ final class ReadRepair {
     }
   }
 
-  /// A handoff node is not to have everything.
+  /// Sends a repair to a replica, or logs it locally. Handoff nodes are skipped, because they do
+  /// not store the entire partition.
   ///
-  /// @param id of the read that waits for it; 0 if none does
+  /// @param id the ID of the read that waits for the repair; 0 if none does
   private void hand(NodeId node, long id, TransferredItem transferred) {
     if (!replicaSet.isReplica(node)) {
       return;
@@ -152,7 +155,8 @@ final class ReadRepair {
     return !pending.isEmpty();
   }
 
-  /// Lets go of the atomic reads that wait; returns them.
+  /// Removes the atomic reads that wait for a repair, and returns them so that they can be
+  /// restarted.
   List<LeaderlessEvent.Get> giveUp() {
     List<LeaderlessEvent.Get> all = new ArrayList<>();
     pending.values().forEach(one -> all.add(one.found.of()));
@@ -160,12 +164,13 @@ final class ReadRepair {
     return all;
   }
 
-  /// Another replica has entered this epoch: what was on its way to it is dropped.
+  /// Makes all pending repairs due for resending, because a replica that has just entered this
+  /// catalog epoch dropped the earlier messages.
   void askAgain() {
     pending.values().forEach(one -> one.resendNanos = state.nowNanos());
   }
 
-  /// A replica has merged what it was handed, durably.
+  /// Records that a replica has durably merged a repair, and completes the read if that is enough.
   void stored(NodeId from, long id) {
     Pending one = pending.get(id);
     if (one == null || one.holding.contains(from)) {
@@ -200,7 +205,7 @@ final class ReadRepair {
         continue;
       }
       if (isDone(one)) {
-        // Of the replicas that count now.
+        // A reconfiguration can change which replicas count, and so complete the quorum.
         all.remove();
         state.add(answer(one));
         continue;
@@ -213,8 +218,8 @@ final class ReadRepair {
     }
   }
 
-  /// To every replica that may lack it: whichever of them comes first will do. This one's own log
-  /// loses nothing.
+  /// Sends the repair to every other replica in this site that may lack it, because any of them can
+  /// complete the quorum. The local log write cannot be lost, so it is not repeated.
   private void resend(long id, Pending one) {
     for (NodeId replica : replicaSet.nearOthers()) {
       if (!one.holding.contains(replica)) {

@@ -25,23 +25,23 @@ import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The names of the writes that came to this replica of late, so that one that is sent again can be
-/// known although its value is superseded. In memory, and bounded: whoever asks for a write that
-/// may be older than the memory is told so.
+/// Remembers the operation IDs (names) of the writes that this replica recently received, so that a
+/// retry is recognized even after its value is superseded. The record is in memory and bounded, and
+/// reports when a write may be too old for it.
 ///
-/// A ring of entries, oldest first, each in the chain of its bucket, latest first: a chain ends
-/// where it comes to what was overwritten, so nothing ever has to be taken out of one. Every write
-/// looks here, in memory that the processor has not seen for a while: that a name is not known
-/// costs a look at its bucket, mostly.
+/// Entries are stored in a ring buffer, oldest first, and are chained per hash bucket, newest
+/// first. A chain ends at the first overwritten entry, so entries never need to be unlinked. Every
+/// write searches this structure, which is rarely in the CPU cache, so an unknown ID usually costs
+/// only one access to its bucket.
 final class RecentWrites {
   private static final Limit FIRST_CAPACITY =
       new Limit("leaderless.recent-ids-initial", 256, 1, 32);
   private static final int FIELDS = 6;
 
-  /// Of a value that is not known: its write is then taken for any with its name.
+  /// The hash of an unknown value, which matches any write with the same operation ID.
   static final int ANY_VALUE = CallerWrites.UNKNOWN_VALUE;
 
-  /// The client of an entry that is none any more.
+  /// The client ID that marks an entry as removed.
   private static final long FORGOTTEN = 0;
 
   /// The number of clients above which the expired ones leave [#overwritten].
@@ -54,7 +54,7 @@ final class RecentWrites {
   private static final Limit REPLACED_RANGES_MAX =
       new Limit("leaderless.replaced-ranges", 1_024, 1, 8);
 
-  /// Names of a partition: 2 MiB.
+  /// The maximum number of operation IDs remembered per partition, which take 2 MiB.
   static final Limit CAPACITY_MAX = new Limit("leaderless.recent-ids", 32_768, 32, 128);
 
   private final int capacityMax;
@@ -64,19 +64,21 @@ final class RecentWrites {
   /// Selects the used IDs that may be missing here, however recent their attempts appear.
   Predicate<WriteName> isForgotten = _ -> false;
 
-  /// Client and sequence; of its version time, origin and sequence; when it came.
+  /// Six fields per entry: the client ID and write number; the version's timestamp, origin and
+  /// sequence number; and the arrival time.
   private long[] entries = new long[0];
 
-  /// Hashes of their places.
+  /// The hash of each entry's encoded key.
   private int[] encodedKeys = new int[0];
 
-  /// Fingerprints of their values.
+  /// The hash of each entry's value.
   private int[] values = new int[0];
 
-  /// The latest entry of each bucket: the low half of its number, and above that a tag of its name.
+  /// For each bucket, its newest entry: the low 32 bits of the entry's number, and above them 32
+  /// bits of the hash of its operation ID.
   private long[] buckets = new long[0];
 
-  /// Of each entry the low half of the number of the one before it in its bucket.
+  /// For each entry, the low 32 bits of the number of the previous entry in its bucket.
   private int[] earlier = new int[0];
 
   private int capacity;
@@ -86,21 +88,24 @@ final class RecentWrites {
 
   private long completeSinceNanos;
 
-  /// The highest number that was overwritten of each caller that names its writes, those seen last
-  /// at the end.
+  /// For each client that supplies its own operation IDs, the highest write number that was evicted
+  /// from the ring. The most recently updated client is last.
   private final LinkedHashMap<Long, Long> overwritten = new LinkedHashMap<>();
 
-  /// Names that nobody has had, until their writes are carried out. Only looked up.
+  /// The operation IDs that a lookup found on no node, until their writes are executed. Never
+  /// iterated, so its order cannot affect determinism.
   private final Set<WriteName> found = new HashSet<>();
 
-  /// The puts that markers have listed without their versions since [#replacedSinceNanos].
+  /// The operation IDs of the puts that `Replaced` markers have listed since [#replacedSinceNanos].
+  /// Their versions are unknown.
   private Frontier replaced = Frontier.EMPTY;
 
   private Frontier previouslyReplaced = Frontier.EMPTY;
   private long replacedSinceNanos = Long.MIN_VALUE;
 
   /// @param capacityMax the number of names at which the ring stops growing
-  /// @param keptNanos as long as the oldest is younger, more room is taken
+  /// @param keptNanos the ring grows, instead of evicting, while its oldest entry is younger than
+  ///   this
   /// @param mayBeRetried false for a used ID once its client has expired
   RecentWrites(int capacityMax, long keptNanos, Predicate<WriteName> mayBeRetried) {
     this.mayBeRetried = mayBeRetried;
@@ -108,19 +113,20 @@ final class RecentWrites {
     this.keptNanos = keptNanos;
   }
 
-  /// Nothing is known of what came before.
+  /// Declares that the writes that arrived before the given time are not remembered.
   ///
-  /// @param sinceNanos [Long#MIN_VALUE] when nothing can have come
+  /// @param sinceNanos [Long#MIN_VALUE] if no write can have arrived earlier
   void begin(long sinceNanos) {
     completeSinceNanos = sinceNanos;
   }
 
-  /// Whether a write is so young that it may be sent again; a walk brings many that are not.
+  /// Returns whether a write is recent enough to be retried. A full sync delivers many that are
+  /// not.
   boolean isRecent(Version version, Now now) {
     return now.wallMillis() - version.time().millis() < keptNanos / 1_000_000;
   }
 
-  /// What tells a value from others, with its kind and its time to live.
+  /// Returns a hash of a value, including its kind and its TTL.
   static int fingerprint(Value value) {
     return CallerWrites.hash(value);
   }
@@ -190,17 +196,17 @@ final class RecentWrites {
     }
   }
 
-  /// Whether a name may have been here and been overwritten: callers count upwards, so those above
-  /// the highest of these are new.
+  /// Returns whether an operation ID may have been evicted. Clients number their writes in
+  /// ascending order, so a number above the client's highest evicted one cannot have been.
   boolean mayHaveForgotten(WriteName name) {
     Long last = overwritten.get(name.client());
     return last != null && name.sequence() <= last && !Defect.TAKE_FORGOTTEN_FOR_NEW.isPlanted();
   }
 
-  /// What is known of the writes of those who name them, by their ids.
+  /// Returns the remembered writes of each client that supplies its own operation IDs.
   ///
-  /// @param seen only these dots have taken effect
-  /// @param countMax so many of the latest are told; the others count as forgotten
+  /// @param seen the applied dots; writes with other dots are omitted
+  /// @param countMax how many of the latest writes to return; the others are reported as forgotten
   List<CallerWrites> ofCallers(Frontier seen, int countMax) {
     SortedMap<Long, Long> forgotten = new TreeMap<>(overwritten);
     SortedMap<Long, SortedMap<Long, CallerWrites.Write>> versions = new TreeMap<>();
@@ -230,7 +236,7 @@ final class RecentWrites {
     return all;
   }
 
-  /// All others have said that a write of this name never came: it is carried out next.
+  /// Records that a lookup found no earlier attempt of a write, which is therefore executed next.
   void isNew(WriteName name) {
     if (name.isOfCaller()) {
       found.add(name);
@@ -240,12 +246,12 @@ final class RecentWrites {
     }
   }
 
-  /// Whether that was found out of a write that comes now.
+  /// Returns whether `isNew` was recorded for an operation ID, and clears that record.
   boolean takeNew(WriteName name) {
     return found.remove(name);
   }
 
-  /// The latest dot that the operation was given in a place; null if it is not remembered.
+  /// Returns the latest version assigned to an operation on a key; null if it is not remembered.
   @Nullable Version find(WriteName name, Bytes encodedKey) {
     int from = slotOf(name, encodedKey) * FIELDS;
     return from < 0 ? null : version(from);
@@ -281,7 +287,7 @@ final class RecentWrites {
     return slot < 0 ? ANY_VALUE : values[slot];
   }
 
-  /// Whether an operation of this name wrote something else there.
+  /// Returns whether an operation with this ID wrote a value with a different hash to the key.
   boolean isOfAnother(WriteName name, Bytes encodedKey, int value) {
     return slotOf(name, encodedKey, slot -> values[slot] != ANY_VALUE && values[slot] != value)
         >= 0;
@@ -292,12 +298,12 @@ final class RecentWrites {
     return name.isOfCaller() && slotOf(name, null, _ -> true) >= 0 && slotOf(name, encodedKey) < 0;
   }
 
-  /// Whether an operation of this name wrote this there.
+  /// Returns whether an operation with this ID wrote a value with this hash to the key.
   boolean isOf(WriteName name, Bytes encodedKey, int value) {
     return slotOf(name, encodedKey, slot -> values[slot] == value) >= 0;
   }
 
-  /// The attempt at a write that was noted with this dot came to nothing.
+  /// Removes the entry of an attempt that was assigned this dot, but was then rejected.
   void forget(WriteName name, Bytes encodedKey, Dot dot) {
     int slot = slotOf(name, encodedKey, each -> isOf(each * FIELDS, dot));
     if (slot >= 0) {
@@ -305,7 +311,8 @@ final class RecentWrites {
     }
   }
 
-  /// Where its latest entry is; -1 if there is none.
+  /// Returns the ring position of the latest entry for an operation ID and key; -1 if there is
+  /// none.
   private int slotOf(WriteName name, Bytes encodedKey) {
     return slotOf(name, encodedKey, _ -> true);
   }
@@ -340,7 +347,8 @@ final class RecentWrites {
     return entries[from + 3] == dot.origin() && entries[from + 4] == dot.sequence();
   }
 
-  /// How many entries are as late as this one or later. In a chain that rises, up to its end.
+  /// Returns the age of a linked entry, counted in entries, where 1 is the newest. Ages increase
+  /// along a chain until its end.
   private long age(long link) {
     return (count - link) & 0xffff_ffffL;
   }
@@ -389,7 +397,7 @@ final class RecentWrites {
     return mixed ^ mixed >>> 32;
   }
 
-  /// The next entry, which is written, becomes the latest of its bucket.
+  /// Makes the entry that was just written the head of its bucket's chain.
   private void link() {
     int slot = slot(count);
     long mixed = mix(entries[slot * FIELDS], entries[slot * FIELDS + 1]);

@@ -33,23 +33,25 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Looks up, for callers who send a write again, whether an earlier attempt was carried out. So
-/// many replicas are asked that one of them has whatever was acknowledged or is about to be; a
-/// replica that cannot remember so far back does not count.
+/// Determines whether an earlier attempt of a retried write was executed. It queries enough
+/// replicas that one of them must have any attempt that was, or is about to be, acknowledged. A
+/// replica whose memory of writes does not reach back far enough does not count.
 ///
-/// What was found is acknowledged like a fresh write: once so many have it as were asked for; where
-/// the last writer wins, with the same stamp, since that decides what it wins against. What was
-/// found nowhere may still be on a replica that was not asked: [DuplicateWrites] is for that. An
-/// amount that is added to a counter cannot be taken back like that: see [RetryPromises].
+/// An attempt that is found is acknowledged like a new write, once the requested quorum has it.
+/// Under last-writer-wins, that quorum must have the same timestamp, which decides conflicts. An
+/// attempt that is not found may still exist on a replica that was not queried; [DuplicateWrites]
+/// then removes the duplicate. A counter increment cannot be undone that way; see [RetryPromises].
 final class RetryLookup {
-  /// A question may have been on its way for so long. One that took longer says too little of how
-  /// old the write is: who was restarted meanwhile would call it new. So its answer does not count.
+  /// The transit time allowed for a lookup request. A slower request understates the write's age,
+  /// so a replica that restarted meanwhile could wrongly rule the write out. Its response is
+  /// ignored.
   static final long MARGIN_NANOS = 2_000_000_000L;
 
   private static final long RESEND_NANOS_MAX = MARGIN_NANOS / 2;
 
-  /// So old that only a replica which has never forgotten anything remembers it. What is not found
-  /// then may have been carried out all the same.
+  /// The age used for a write whose first attempt may be arbitrarily old. Only a replica that has
+  /// never forgotten a write can rule it out, and it may have been executed even if it is not
+  /// found.
   static final long UNKNOWN_AGE_NANOS = 1L << 60;
 
   /// Each multiple of this many pending lookups adds one resend interval, so that a backlog does
@@ -66,12 +68,13 @@ final class RetryLookup {
   final LookupMisses misses;
   final LookupLeases leases;
 
-  /// For writes that count again if they are carried out twice; null where that is mended.
+  /// Prevents a second execution of counter writes; null in other tables, which tolerate
+  /// duplicates.
   private final @Nullable RetryPromises promises;
 
   private final Map<Long, Pending> pending = new LinkedHashMap<>();
 
-  /// For the pending writes whose duplicates no marker removes.
+  /// The other nodes' concurrent lookups, for each pending write whose duplicate no marker removes.
   private final Map<WriteName, RivalLookups> rivals = new HashMap<>();
 
   LongSupplier roundTripNanos = () -> 0;
@@ -83,13 +86,14 @@ final class RetryLookup {
     long resendNanos;
     long id;
 
-    /// Since when its questions have this number.
+    /// When the lookup's requests were given their current ID.
     long numberedNanos;
 
-    /// How long the responses to that number count.
+    /// For how long after `numberedNanos` responses with that ID are accepted.
     long validNanos;
 
-    /// Whether another replica has shown what it has of that name, as far as it still can.
+    /// Whether a replica has returned its item, so that the earlier attempt's value was compared
+    /// with the retry's, unless it is superseded.
     boolean isShown;
 
     /// Whether a node counts without remembering the write, and so may have another attempt too.
@@ -104,8 +108,9 @@ final class RetryLookup {
       return requireNonNull(answers.get(answered)).version();
     }
 
-    /// What anybody has stored it by; none if nobody has. One that is under way may be lost in a
-    /// crash, and its dot be given again.
+    /// Returns the highest version that a node reports as stored, or `Version.NONE`. An attempt
+    /// that is only `UNDER_WAY` is ignored, because a crash could lose it and its dot be assigned
+    /// again.
     Version stored() {
       return answers.values().stream()
           .filter(answer -> answer.kind() == Kind.STORED)
@@ -216,8 +221,8 @@ final class RetryLookup {
     return one.of.ageNanos() + nowNanos - one.begunNanos;
   }
 
-  /// What this replica says to another of a name. To the one that carries out repeated writes it
-  /// promises, if it does not know the name, that it will not carry out that write by itself.
+  /// Returns this replica's response to another node's lookup. If it never received a counter write
+  /// and the requester coordinates retries, it also promises not to execute that write on its own.
   RetryLookupResponse answer(NodeId from, RetryLookupRequest question, Frontier seen) {
     RetryLookupResponse answer = answer(question, seen);
     misses.confined().requested(from, question.name(), this::pendingNames);
@@ -234,7 +239,8 @@ final class RetryLookup {
     return rules.keepsSiblings() ? answer : leases.respond(from, question.name(), answer);
   }
 
-  /// What this replica knows of a name.
+  /// Returns what this replica knows about the requested write, without granting a lease or
+  /// promise.
   RetryLookupResponse answer(RetryLookupRequest question, Frontier seen) {
     Version version = recentWrites.find(question.name(), question.encodedKey());
     if (version != null) {
@@ -276,7 +282,7 @@ final class RetryLookup {
     }
     List<NodeId> saying = found ? storing(one) : lacking(one);
     if (promises != null && !saying.contains(replicaSet.self())) {
-      // Its caller is told the sum as it is here.
+      // Wait until this replica has the write, because the client receives the local sum.
       return false;
     }
     if (found
@@ -314,7 +320,8 @@ final class RetryLookup {
     return true;
   }
 
-  /// Returns the nodes that rule the write out. A contest ends once the rival has responded.
+  /// Returns the nodes that rule the write out. `CONTESTED` responses count once all nodes, and so
+  /// the competing one, have responded.
   private List<NodeId> lacking(Pending one) {
     List<NodeId> nodes = new ArrayList<>(saying(one, Kind.NEVER_CAME));
     if (haveAllAnswered(one)) {
@@ -339,8 +346,9 @@ final class RetryLookup {
         && one.answers.values().stream().map(RetryLookupResponse::version).distinct().count() == 1;
   }
 
-  /// Whoever may have carried it out has to say that it did not, and will not. One replica alone
-  /// carries out what all say so of.
+  /// Completes the lookup of a counter write that was not found, once all nodes have responded.
+  /// Every node must state that it has not executed the write and will not. Only the retry
+  /// coordinator then executes it.
   private boolean finishOnce(Pending one, RetryPromises granted) {
     long call = one.of.call();
     if (!haveAllAnswered(one)) {
@@ -366,12 +374,13 @@ final class RetryLookup {
     return asked;
   }
 
-  /// Whether nobody is left who could still know the write.
+  /// Returns whether every node that may have received the write has responded.
   private boolean haveAllAnswered(Pending one) {
     return one.answers.keySet().containsAll(asked());
   }
 
-  /// Whether another write has the name, as far as this replica knows by now.
+  /// Returns whether the value hashes known so far show that a different write has the operation
+  /// ID.
   private boolean isOfAnother(Pending one) {
     int own = fingerprint(one);
     List<Integer> reported =
@@ -399,7 +408,8 @@ final class RetryLookup {
     return RecentWrites.fingerprint(one.of.value());
   }
 
-  /// Asks for the value if only others know it: they may have another write of that name.
+  /// Requests the item from a replica that has the write, and returns whether to wait for it. This
+  /// is needed if the value is unknown here, because a different write may have the same ID.
   private boolean isToBeShown(Pending one, List<NodeId> storing) {
     if (one.isShown
         || recentWrites.isOf(one.of.name(), one.of.encodedKey(), fingerprint(one))
@@ -415,7 +425,8 @@ final class RetryLookup {
     return false;
   }
 
-  /// What a replica holds that has a write of the name. One that is superseded cannot be compared.
+  /// Handles the item of a replica that may have the write, and rejects the retry if the stored
+  /// value differs. A superseded value cannot be compared.
   void itemIs(NodeId from, long id, Item item) {
     Pending one = pending.get(id);
     if (one == null || !one.answers.containsKey(from)) {
@@ -455,8 +466,9 @@ final class RetryLookup {
         .toList();
   }
 
-  /// Two attempts may have been carried out, before anybody could look: the same write, called by
-  /// the smallest of its dots that is stored. One that is only under way may come to nothing.
+  /// Returns the version to acknowledge. Two attempts may have been executed before any lookup, so
+  /// it is the stored one with the smallest dot. An attempt that is not yet applied could still
+  /// fail.
   private static Version stored(Pending one, List<NodeId> counted) {
     return counted.stream().map(one::version).min(Comparator.comparing(Version::dot)).orElseThrow();
   }

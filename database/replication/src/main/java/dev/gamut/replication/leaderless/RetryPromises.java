@@ -7,39 +7,40 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Writes that must not be carried out twice, not even for a while, and that this replica carries
-/// out only after it has asked the others: it has told the one that carries out repeated writes
-/// that they never came here. A first attempt that was long on its way meets this.
+/// Records this replica's promises not to execute a counter write without a lookup, because such a
+/// write must never be applied twice, even temporarily. The replica promises when it tells the
+/// retry coordinator that it never received the write. This stops a delayed first attempt.
 ///
-/// In memory, and bounded: [#mayLack] says which attempts are too old for it.
+/// The record is in memory and bounded; [#mayLack] reports which attempts are too old for it.
 final class RetryPromises {
   static final Limit COUNT_MAX = new Limit("leaderless.retry-promises", 8_192, 1, 4);
 
   private final Map<Write, Promise> promises = new LinkedHashMap<>();
   private long completeSinceNanos;
 
-  /// @param encodedKey its hash
+  /// @param encodedKey the hash of the encoded key
   private record Write(WriteName name, int encodedKey) {
     static Write of(WriteName name, Bytes encodedKey) {
       return new Write(name, encodedKey.hashCode());
     }
   }
 
-  /// @param sentNanos no later than the write's first attempt was sent
-  /// @param isGranted whether this replica may carry it out once: all others have promised
+  /// @param sentNanos a lower bound for the time at which the first attempt was sent
+  /// @param isGranted whether this replica may execute the write once, because all others have
+  ///   promised
   private record Promise(long sentNanos, long givenNanos, boolean isGranted) {}
 
-  /// Nothing is known of promises that were given before.
+  /// Declares that the promises made before the given time are not remembered.
   void begin(long sinceNanos) {
     completeSinceNanos = sinceNanos;
   }
 
-  /// This replica will not carry it out by itself.
+  /// Records that this replica has promised not to execute a write without a lookup.
   void give(WriteName name, Bytes encodedKey, long sentNanos, long nowNanos) {
     note(Write.of(name, encodedKey), new Promise(sentNanos, nowNanos, false));
   }
 
-  /// All others will not.
+  /// Records that all other nodes have promised not to execute a write, so this replica may do so.
   void grant(WriteName name, Bytes encodedKey, long sentNanos, long nowNanos) {
     note(Write.of(name, encodedKey), new Promise(sentNanos, nowNanos, true));
   }
@@ -54,8 +55,8 @@ final class RetryPromises {
     }
   }
 
-  /// When a write was first sent that is not to be carried out now; null for one that may be. What
-  /// was granted is so once.
+  /// Returns null if a write may be executed now, which uses up a grant. If a promise forbids it,
+  /// returns when the write's first attempt was sent.
   @Nullable Long take(WriteName name, Bytes encodedKey) {
     Write write = Write.of(name, encodedKey);
     Promise promise = promises.get(write);

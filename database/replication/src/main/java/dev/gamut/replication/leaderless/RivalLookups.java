@@ -4,7 +4,7 @@ import dev.gamut.base.NodeId;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// The other nodes that are looking up an attempt of the same write as this replica.
+/// Tracks the other nodes (rivals) that are looking up the same retried write as this replica.
 ///
 /// Concurrent lookups can all find nothing. If each then executed its attempt, an abandoned one
 /// could follow the acknowledgment and replace later writes. So a lookup waits until its rivals

@@ -36,7 +36,8 @@ final class TokenStamps {
     return clock.next(after, state.now(), isBackdated ? put.waitedNanos() / 1_000_000 : 0);
   }
 
-  /// A future timestamp matters only under last-writer-wins, for values that this replica lacks.
+  /// Returns the timestamp of a client's context that the write must follow. A future one matters
+  /// only under last-writer-wins, for values that this replica lacks, and is otherwise ignored.
   private static HybridTime ofContext(
       @Nullable Context context, Frontier seen, LeaderlessState state) {
     if (context == null) {

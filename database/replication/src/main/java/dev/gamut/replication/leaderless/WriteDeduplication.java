@@ -27,20 +27,21 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Remembers writes so that one that is sent again takes effect once: their [RecentWrites], the
-/// lookups of callers' retries ([RetryLookup]), and what is done when one was carried out twice all
-/// the same ([DuplicateWrites]).
+/// Ensures that a retried write takes effect only once. It combines the record of recent operation
+/// IDs ([RecentWrites]), the search for earlier attempts ([RetryLookup]), and the removal of writes
+/// that were nevertheless executed twice ([DuplicateWrites]).
 final class WriteDeduplication {
   private final LeaderlessState state;
   private final MergeRules rules;
 
-  /// Null where a write that was carried out twice is mended.
+  /// Prevents a second execution of counter writes; null in other tables, which tolerate
+  /// duplicates.
   private final @Nullable RetryPromises promises;
 
   private final RecentWrites recentWrites;
   private final RetryLookup retryLookup;
 
-  /// Whether the one whose place this replica took is still there.
+  /// Whether the replica that this one replaced is still leaving, and so may still execute writes.
   private boolean hasPredecessor;
 
   private final DuplicateWrites duplicates;
@@ -88,18 +89,19 @@ final class WriteDeduplication {
     }
     recentWrites.begin(isNew ? Long.MIN_VALUE : sinceNanos);
     for (LeaderlessInitialState.Left each : left) {
-      // What the log has of it need not be its value.
+      // The log may not contain the value that the client wrote, so its hash is unknown.
       note(each.encodedKey(), each.sibling(), RecentWrites.ANY_VALUE);
       duplicates.doubt(each.encodedKey(), each.sibling(), RecentWrites.ANY_VALUE);
       ensure();
     }
   }
 
-  /// Others take part from now on. Nobody can be asked any more what those who left have carried
-  /// out: where one word more or less counts, that of whoever took the place of one of them.
+  /// Adapts to a change of members. Departed nodes can no longer report which writes they executed,
+  /// so this replica stops ruling out earlier writes if it has replaced one of them, or if a node
+  /// has left a counter table.
   ///
-  /// @param before who else took part
-  /// @param wasTakingOver whether this replica was still taking over what another had
+  /// @param before the other nodes that lookups queried before the change
+  /// @param wasTakingOver whether this replica was still copying the data of another
   void reconfigure(List<NodeId> before, boolean wasTakingOver) {
     ReplicaSet replicaSet = state.start().replicaSet();
     retryLookup.misses.confined().reconfigure();
@@ -112,11 +114,11 @@ final class WriteDeduplication {
         || (promises != null && !replicaSet.lookupPeers().containsAll(before))) {
       recentWrites.begin(state.nowNanos());
     }
-    // Until it has handed over everything it may carry out more.
+    // The replaced replica may execute more writes until it has handed over all of its data.
     hasPredecessor = (tookOver || hasPredecessor) && replicaSet.leaver() != null;
   }
 
-  /// Whether a caller may have sent a write before, so long ago that its name is no longer known.
+  /// Returns whether a client may have sent a write so long ago that its operation ID is forgotten.
   boolean mayHaveForgotten(WriteName name) {
     return promises == null && recentWrites.mayHaveForgotten(name) && numbers.get().mayBeUsed(name);
   }
@@ -130,8 +132,8 @@ final class WriteDeduplication {
         && !Defect.TAKE_FORGOTTEN_FOR_NEW.isPlanted();
   }
 
-  /// Whether an attempt that is said to be the first may be one that this replica has promised not
-  /// to carry out, and has forgotten.
+  /// Returns whether this replica may have promised not to execute an attempt that claims to be the
+  /// first, and has since forgotten that promise.
   boolean mayBeForgotten(long sentNanos) {
     return promises != null && promises.mayLack(sentNanos);
   }
@@ -151,13 +153,14 @@ final class WriteDeduplication {
     return true;
   }
 
-  /// The lookups of callers' retries.
+  /// Returns the component that searches for earlier attempts of retried writes.
   RetryLookup lookups() {
     return retryLookup;
   }
 
-  /// Whether a write has a dot here already: of two attempts at it that nobody knew of, both sent
-  /// here, the second waits for the first. Or whether others may have carried it out by now.
+  /// Starts a lookup instead of executing a put, and returns true, if another attempt may exist.
+  /// That is so if one already has a dot here, for which this attempt then waits, or if other nodes
+  /// may have executed one.
   boolean isUnderWay(LeaderlessEvent.Put put, Frontier seen) {
     if (put.name().isNone() || Defect.RETRY_WITHOUT_LOOKING.isPlanted()) {
       return false;
@@ -172,7 +175,7 @@ final class WriteDeduplication {
     if (!isKnown && !isForgotten && sentNanos == null) {
       return false;
     }
-    // What is known here may come to nothing. Who counts must then know how old it is.
+    // A known attempt may still be rejected, and a counter's lookup then needs the write's age.
     long ageOfKnown = promises == null && !isForgotten ? 1 : RetryLookup.UNKNOWN_AGE_NANOS;
     LeaderlessEvent.LookUpRetry lookup =
         new LeaderlessEvent.LookUpRetry(
@@ -194,15 +197,15 @@ final class WriteDeduplication {
     duplicates.answered(from, answer);
   }
 
-  /// A write that got its dot here, or was decided, gets into the log. Of two dots of one write,
-  /// where the last writer wins, every replica must come to call it by the same.
+  /// Remembers a write that was coordinated here or decided by Paxos, as it is logged. Under
+  /// last-writer-wins, the later of two attempts is retained, so that all replicas report the same.
   void note(Bytes encodedKey, Item.Sibling sibling) {
     if (!sibling.name().isNone()) {
       note(encodedKey, sibling, RecentWrites.fingerprint(sibling.value()));
     }
   }
 
-  /// The same of what another replica has made of a write.
+  /// Remembers a write by its stored value, which for a counter differs from what the client wrote.
   private void noteKept(Bytes encodedKey, Item.Sibling sibling) {
     if (!sibling.name().isNone()) {
       note(encodedKey, sibling, RecentWrites.fingerprint(rules.written(sibling.value())));
@@ -216,7 +219,7 @@ final class WriteDeduplication {
     }
   }
 
-  /// Whether a caller has given the name of another write to this one.
+  /// Returns whether a different write to the key has already used this operation ID.
   boolean isOfAnother(Bytes encodedKey, WriteName name, Value value) {
     return known(encodedKey, name) != null
         && recentWrites.isOfAnother(name, encodedKey, RecentWrites.fingerprint(value))
@@ -244,7 +247,8 @@ final class WriteDeduplication {
     }
   }
 
-  /// A write of this replica was not applied. Another attempt at it may have come meanwhile.
+  /// Forgets a write that was coordinated here and then rejected. Other attempts of it, which may
+  /// have arrived meanwhile, remain remembered.
   void forget(Continuation.Write refused) {
     if (!Defect.COUNT_REFUSED_ATTEMPT.isPlanted()) {
       recentWrites.forget(refused.name(), refused.encodedKey(), refused.dot());
@@ -252,15 +256,15 @@ final class WriteDeduplication {
     }
   }
 
-  /// Another replica's write is about to be applied.
+  /// Remembers another replica's write before it is applied, and checks whether it is a duplicate.
   void arrived(Bytes encodedKey, Item.Sibling sibling) {
     duplicates.arrived(encodedKey, sibling);
     ensure();
     noteKept(encodedKey, sibling);
   }
 
-  /// A write of another replica had been seen, and its coordinator was told so: perhaps in an item
-  /// that had superseded it, and so without its name.
+  /// Remembers a write that is acknowledged because its dot was already seen. The dot may have
+  /// arrived in an item that had superseded the write, and so without its operation ID.
   void acknowledged(Write write) {
     if (known(write.encodedKey(), write.sibling().name()) == null
         && !Defect.ACKNOWLEDGE_WITHOUT_NAME.isPlanted()) {
@@ -268,7 +272,7 @@ final class WriteDeduplication {
     }
   }
 
-  /// States of keys are about to be merged.
+  /// Remembers the recent writes in items received from another replica, before they are merged.
   void transferred(List<TransferredItem> items) {
     for (TransferredItem item : items) {
       markersArrived(item.encodedKey(), item.item());
@@ -299,7 +303,7 @@ final class WriteDeduplication {
     }
   }
 
-  /// Too few have a write of this replica.
+  /// Starts to search for duplicates of a write coordinated here that did not reach its quorum.
   void doubt(Bytes encodedKey, Item.Sibling sibling) {
     duplicates.doubt(encodedKey, sibling, RecentWrites.fingerprint(sibling.value()));
     ensure();

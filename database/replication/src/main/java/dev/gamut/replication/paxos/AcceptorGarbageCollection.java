@@ -13,22 +13,23 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Has an acceptor let go of the states of keys that nobody asks for any more: why that is safe
-/// says `docs/internals/protocols/paxos.md` (Collecting).
+/// Removes an acceptor's Paxos state for keys that are no longer in use. See
+/// `docs/internals/protocols/paxos.md` (Collecting) for why that is safe.
 ///
-/// It goes round through all states, lap by lap. What was promised a while ago it refuses from then
-/// on, for every key at once ([BallotFloor]); what is in doubt below that floor it has finished;
-/// and when a lap finds none it is *settled* up to there, for ever. It asks the others to get as
-/// far, and drops what every one of them is settled of. While a replica moves it rests.
+/// It scans all key states repeatedly; each scan is a *lap*. It raises a floor that rejects old
+/// ballots for all keys at once ([BallotFloor]), and has proposals below that floor finished if
+/// they are *in doubt* (accepted, but not known to be decided). When a lap finds none, the acceptor
+/// is permanently *settled* up to the floor. It asks the other acceptors to settle as far, and
+/// drops the states below the round at which all are settled. It pauses while a replica moves.
 ///
-/// Time only chooses when.
+/// Clocks affect only when states are collected, not whether that is safe.
 public final class AcceptorGarbageCollection {
   private static final long NEVER = Long.MIN_VALUE;
 
-  /// Keys that are finished at a time.
+  /// The maximum number of keys whose undecided proposals are being finished concurrently.
   private static final Limit FINISHING_MAX = new Limit("paxos.finishing-keys", 16, 1, 2);
 
-  /// Keys in one record of a log.
+  /// The maximum number of keys in one `Drop` log record.
   private static final Limit DROP_COUNT_MAX = new Limit("paxos.dropped-keys", 512, 1, 2);
 
   private final GarbageCollectionConfig config;
@@ -36,19 +37,19 @@ public final class AcceptorGarbageCollection {
   private boolean resting = true;
   private BallotFloor floor = BallotFloor.NONE;
 
-  /// This acceptor is in doubt of nothing below this round.
+  /// Below this round, this acceptor has no accepted proposal whose outcome it does not know.
   private long settled;
 
-  /// What others are settled of, as they said in this epoch.
+  /// The round below which each other acceptor has reported being settled in this epoch.
   private final Map<NodeId, Long> told = new TreeMap<>();
 
-  /// Who waits for this one to be settled.
+  /// The acceptors that wait for this one to be settled, and the round that each requested.
   private final Map<NodeId, Long> askedBy = new TreeMap<>();
 
-  /// Only looked up.
+  /// The keys whose proposals are being finished. Never iterated, so its order does not matter.
   private final Set<Bytes> finishing = new HashSet<>();
 
-  /// The latest round that was promised when this was last looked at, and when that was.
+  /// The highest promised round at the last sample, and when that sample was taken.
   private long promised;
 
   private long promisedNanos = NEVER;
@@ -56,24 +57,24 @@ public final class AcceptorGarbageCollection {
   private long endedNanos = NEVER;
   private @Nullable Lap lap;
 
-  /// The step being made.
+  /// The time and the effects of the current step.
   private Now now = new Now(0, 0);
 
   private List<GarbageCollectionEffect> effects = List.of();
 
-  /// A walk through all states.
+  /// One scan of all of the acceptor's key states.
   private static final class Lap {
     final long refusedBelow;
     Bytes from = Bytes.EMPTY;
     boolean asked;
 
-    /// Whether something is in doubt below the floor.
+    /// Whether the scan found a proposal below the floor that is not known to be decided.
     boolean doubtful;
 
-    /// Whether something waits for others to be settled.
+    /// Whether the scan found a state that can be dropped only once all acceptors are settled.
     boolean waiting;
 
-    /// The latest round that was promised for a key that is kept.
+    /// The highest promised round among the states that the scan retained.
     long highest;
 
     Lap(long refusedBelow) {
@@ -92,34 +93,34 @@ public final class AcceptorGarbageCollection {
     }
   }
 
-  /// Effects that the collection wants carried out, in this order.
+  /// An action that the garbage collector asks its node to perform, in the order of emission.
   public sealed interface GarbageCollectionEffect {
-    /// May be lost.
+    /// Sends a message to another acceptor. The message may be lost.
     record Send(NodeId to, PaxosMessage.OfFloor message) implements GarbageCollectionEffect {}
 
     /// Appends to the acceptor's log: a [PaxosMessage.Raise] or a [PaxosMessage.Drop].
     record Log(PaxosMessage message) implements GarbageCollectionEffect {}
 
-    /// Reads the states of the next keys, in their order.
+    /// Reads the next page of acceptor states, in key order.
     ///
-    /// @param from a key; empty for the first
+    /// @param from the first key to read; empty for the start
     record Walk(long lap, Bytes from) implements GarbageCollectionEffect {}
 
-    /// Has a key's last proposal decided, or something after it.
+    /// Runs Paxos on a key, so that its last accepted proposal or a later one is decided.
     record Finish(Bytes key) implements GarbageCollectionEffect {}
   }
 
-  /// Events for the collection.
+  /// An input to the garbage collector: a tick, a message, or the completion of an effect.
   public sealed interface GarbageCollectionEvent {
-    /// Some time has passed. What is read and logged is paced by this.
+    /// A periodic event that paces the collector's reads and log writes.
     ///
-    /// @param floor the acceptor's: durable, and everything before it can be walked through
-    /// @param count of states that the acceptor keeps
+    /// @param floor the acceptor's durable floor; a scan sees all states logged before it
+    /// @param count the number of key states that the acceptor stores
     record Tick(BallotFloor floor, long count) implements GarbageCollectionEvent {}
 
     /// The answer to [GarbageCollectionEffect.Walk].
     ///
-    /// @param next where to go on; null when that was all
+    /// @param next the key at which the scan continues; null after the last page
     record Walked(long lap, List<Held> states, @Nullable Bytes next)
         implements GarbageCollectionEvent {}
 
@@ -136,11 +137,12 @@ public final class AcceptorGarbageCollection {
     this.config = config;
   }
 
-  /// An epoch of the catalog has begun, or this acceptor. What others said in an older one does not
-  /// count: one of them may be another acceptor by now.
+  /// Restarts collection at startup or in a new catalog epoch. Reports from earlier epochs are
+  /// discarded, because an acceptor may have been replaced since.
   ///
   /// @param homes the other acceptors
-  /// @param moving whether one is to be replaced: it may not have taken over yet what is dropped
+  /// @param moving whether an acceptor is being replaced. Collection then pauses, because the new
+  ///   acceptor may not yet have copied the states that would be dropped
   public void reconfigure(List<NodeId> homes, boolean moving) {
     others = List.copyOf(homes);
     resting = moving;
@@ -253,7 +255,8 @@ public final class AcceptorGarbageCollection {
     }
   }
 
-  /// What had been promised when it was last looked at is a while old by now.
+  /// Raises the floor above the highest round that was promised at the last sample, once that
+  /// sample is `quietNanos` old, and then takes a new sample.
   private void raiseIfQuiet(Lap ended) {
     boolean first = promisedNanos == NEVER;
     if (settled < floor.refusedBelow()

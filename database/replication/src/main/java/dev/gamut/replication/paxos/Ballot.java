@@ -6,33 +6,34 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.base.RandomSource;
 import org.jspecify.annotations.Nullable;
 
-/// The number of an attempt to decide: a later one overrides an earlier one. No two attempts have
-/// the same.
+/// The unique number of a Paxos attempt to decide a value. A higher ballot overrides a lower one.
 ///
-/// Between a ballot and those that continue it lies none of another proposer. So one that comes
-/// between is later than the continued attempt too, and overrides it: that was accepted without
-/// asking for promises, perhaps by its proposer alone.
+/// A proposer can *continue* its last decided ballot without a prepare phase. No other proposer's
+/// ballot sorts between a ballot and its continuations. A competing ballot above the first is
+/// therefore also above the continuations, which only their proposer may have accepted.
 ///
-/// @param proposer another one for every proposer, and for every start of it; one is added for each
-///   attempt that continues the last
+/// @param proposer an ID that differs for each proposer and each of its starts; incremented for
+///   each continuation
 public record Ballot(long round, long proposer) implements Comparable<Ballot> {
   /// Before every ballot.
   public static final Ballot NONE = new Ballot(0, 0);
 
   private static final long STEPS = 0xffff_ffffL;
 
-  /// A proposer that was restarted is another one: what it had proposed without asking, because it
-  /// continued a decision, may still be on its way under ballots that it would ask for now.
+  /// Returns a proposer ID for a new process. The ID must change at a restart, because proposals
+  /// that the previous process sent without a prepare phase may still be in transit, under ballots
+  /// that the new process would otherwise use.
   static long newProposer(long origin, RandomSource entropy) {
     return origin << 32 | (entropy.nextLong() >>> 33);
   }
 
-  /// The next of a proposer that continues this one; null when it must ask for promises again.
+  /// Returns the ballot that continues this one without a prepare phase; null if none is left, so
+  /// that the proposer must prepare again.
   @Nullable Ballot following() {
     return (proposer & STEPS) == STEPS ? null : new Ballot(round, proposer + 1);
   }
 
-  /// The next of a proposer after this one, and no earlier than a round.
+  /// Returns a ballot for a proposer in a later round than this one, and at least `roundMin`.
   public Ballot next(long proposer, long roundMin) {
     return new Ballot(Math.max(round + 1, roundMin), proposer);
   }

@@ -4,19 +4,19 @@ import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.MalformedException;
 
-/// The promise of an acceptor for all keys of a partition at once, so that it need not keep a state
-/// of each of them ([AcceptorGarbageCollection]). It is durable before anybody hears of it, and
-/// only rises. Both are rounds of ballots.
+/// An acceptor's promise for all keys of a partition at once, which lets it drop the states of
+/// individual keys ([AcceptorGarbageCollection]). The floor only rises, and is durable before it is
+/// reported. Both fields are ballot rounds.
 ///
 /// `refusedBelow varint · settledBelow varint`.
 ///
 /// @param refusedBelow ballots of rounds below it are neither promised nor accepted any more
-/// @param settledBelow no acceptor is in doubt of a round below it, or ever will be again, and
-///   states of keys that were decided below it may have been dropped here
+/// @param settledBelow below this round, no acceptor has or will have a proposal whose outcome it
+///   does not know, and the states of decided keys may have been dropped here
 public record BallotFloor(long refusedBelow, long settledBelow) {
   public static final BallotFloor NONE = new BallotFloor(0, 0);
 
-  /// Whether a ballot is of an earlier round.
+  /// Returns whether a ballot's round is below the given round.
   static boolean isBelow(Ballot ballot, long round) {
     return Long.compareUnsigned(ballot.round(), round) < 0;
   }
@@ -25,21 +25,22 @@ public record BallotFloor(long refusedBelow, long settledBelow) {
     return isBelow(ballot, refusedBelow);
   }
 
-  /// The least that it promises.
+  /// Returns the ballot that this floor implicitly promises for every key.
   Ballot promised() {
     return new Ballot(refusedBelow, 0);
   }
 
-  /// At least as high as another.
+  /// Returns the field-wise maximum of this floor and another.
   public BallotFloor raisedTo(BallotFloor other) {
     return new BallotFloor(
         Math.max(refusedBelow, other.refusedBelow), Math.max(settledBelow, other.settledBelow));
   }
 
-  /// Whether nobody needs a key's state any more: what it promised this floor promises, and what is
-  /// decided nobody can take for undecided.
+  /// Returns whether a key's state can be dropped: this floor implies its promise, and no acceptor
+  /// can mistake its decision for an undecided proposal.
   ///
-  /// @param settled no acceptor is in doubt of a round below it
+  /// @param settled the round below which every acceptor knows the outcome of its accepted
+  ///   proposals
   public boolean mayDrop(AcceptorState state, long settled) {
     return !state.isInDoubt()
         && isBelow(state.promised(), refusedBelow)

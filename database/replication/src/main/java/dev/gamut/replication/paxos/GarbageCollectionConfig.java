@@ -2,12 +2,13 @@ package dev.gamut.replication.paxos;
 
 import dev.gamut.base.Invariant;
 
-/// When acceptors let go of states of keys that nobody asks for any more.
+/// Settings for the removal of acceptors' states for keys that are no longer in use.
 ///
-/// @param quietNanos what was promised for longer than this is refused from then on, and may be
-///   dropped; less frees sooner, but a key's next operation then needs two round trips
-/// @param lapNanos between two laps through all states; only while there are some
-/// @param pageCount states read at a time
+/// @param quietNanos the age after which a promised ballot is rejected, and its state may be
+///   dropped. A lower value frees space sooner, but a key's next operation then needs two round
+///   trips
+/// @param lapNanos the pause between scans of all states, which run only while states exist
+/// @param pageCount the number of states read at a time
 public record GarbageCollectionConfig(long quietNanos, long lapNanos, int pageCount) {
   private static final long SECOND = 1_000_000_000;
 
@@ -20,7 +21,7 @@ public record GarbageCollectionConfig(long quietNanos, long lapNanos, int pageCo
     Invariant.require(pageCount > 0, "pages of %d", pageCount);
   }
 
-  /// For a server.
+  /// Returns the settings for a production server.
   public static GarbageCollectionConfig defaults() {
     return new GarbageCollectionConfig(60 * SECOND, 5 * SECOND, 4_096);
   }

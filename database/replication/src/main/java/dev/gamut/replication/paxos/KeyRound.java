@@ -200,8 +200,8 @@ final class KeyRound {
     return isAccepting() && !after.equals(ballot) && !lacking.isEmpty();
   }
 
-  /// Records that another acceptor is missing that decision, and returns whether the round
-  /// definitely cannot succeed.
+  /// Records that an acceptor is missing the decision that this round continues, and returns
+  /// whether the round definitely cannot succeed.
   boolean isStuck(NodeId lacks, NodeId self, Acceptors acceptors) {
     lacking.add(lacks);
     List<NodeId> left = new ArrayList<>(acceptors.asked());

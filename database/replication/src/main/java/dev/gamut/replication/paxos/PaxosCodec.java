@@ -6,9 +6,9 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import java.util.List;
 
-/// How messages of Paxos look in a frame and in a log: `kind u8 · id varint · fields`; those of the
-/// floor have no id. A change of layout is a new kind: 2 was a promise that said nothing of what is
-/// settled.
+/// Encodes and decodes Paxos messages, for frames and for the log: `kind u8 · id varint · fields`.
+/// Messages about the ballot floor have no id. A changed layout needs a new kind; kind 2, a promise
+/// without `settledBelow`, is retired.
 public final class PaxosCodec {
   private PaxosCodec() {}
 

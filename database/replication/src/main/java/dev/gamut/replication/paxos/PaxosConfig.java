@@ -20,7 +20,7 @@ public record PaxosConfig(long resendNanos, long backoffNanosMin, long backoffNa
         backoffNanosMax);
   }
 
-  /// For acceptors in one region.
+  /// Returns the settings for acceptors in one region.
   public static PaxosConfig defaults() {
     return new PaxosConfig(100 * MILLISECOND, 2 * MILLISECOND, 200 * MILLISECOND);
   }

@@ -4,18 +4,18 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import java.util.List;
 
-/// Effects that a proposer wants carried out, in this order.
+/// An action that a Paxos proposer asks its node to perform, in the order of emission.
 public sealed interface PaxosEffect {
-  /// May be lost; what a node sends to itself goes to its own acceptor.
+  /// Sends a message, which may be lost. A message to this node goes to its local acceptor.
   record Send(NodeId to, PaxosMessage message) implements PaxosEffect {}
 
-  /// Nothing is in doubt of the key: its owner looks at it and says how to go on, with
+  /// Asks the caller to inspect the key, which has no unfinished proposal, and to respond with
   /// [PaxosEvent.Propose], [PaxosEvent.ProposeNothing] or [PaxosEvent.Finish].
   ///
-  /// @param views of a quorum that has promised; empty when this node decided the last and has it
-  ///   applied: its own view is then the last decided, if what follows from it is decided too
-  /// @param proposedBefore whether an earlier proposal of the operation may have been decided by
-  ///   somebody: the views then show it
+  /// @param views the items of a quorum that has promised; empty if this node made and applied the
+  ///   last decision. The local item is then current, provided that the next proposal is decided
+  /// @param proposedBefore whether an earlier proposal of this operation may have been decided by
+  ///   any proposer, in which case the views show it
   record Choose(long operation, Bytes key, List<View> views, boolean proposedBefore)
       implements PaxosEffect {
     public Choose {
@@ -23,17 +23,18 @@ public sealed interface PaxosEffect {
     }
   }
 
-  /// The state that an acceptor holds of a key.
+  /// One acceptor's encoded item for a key, as returned with its promise.
   record View(NodeId from, Bytes bytes) {}
 
   /// The proposal of the operation is decided.
   ///
-  /// @param accepted by these so far
+  /// @param accepted the acceptors that have accepted the proposal so far
   record Decided(long operation, List<NodeId> accepted) implements PaxosEffect {}
 
-  /// The key was as its owner saw it, and what the operation proposed will never be decided.
+  /// Reports that a proposal without a change was decided: the key was as the caller saw it, and
+  /// the operation's earlier proposals will never be decided.
   ///
-  /// @param accepted by these so far
+  /// @param accepted the acceptors that have accepted the proposal so far
   record NothingDecided(long operation, List<NodeId> accepted) implements PaxosEffect {}
 
   /// Replaces the outstanding timer.

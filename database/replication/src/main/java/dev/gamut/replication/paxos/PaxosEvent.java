@@ -3,14 +3,14 @@ package dev.gamut.replication.paxos;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 
-/// An event for a proposer.
+/// An input to a Paxos proposer: a request of its caller, an acceptor's response, or a timer.
 public sealed interface PaxosEvent {
-  /// Somebody wants to look at a key and perhaps to change it. Operations of one key are seen
-  /// through one after the other.
+  /// Starts an operation that reads a key and may change it. The operations on one key run one at a
+  /// time.
   ///
-  /// @param operation any number that its owner knows it by
-  /// @param needsViews whether a quorum has to show what it holds even if this proposer decided the
-  ///   last: not all values were decided, and this replica may lack some of the others
+  /// @param operation a number by which the caller identifies the operation
+  /// @param needsViews whether to read a quorum's items even if this proposer made the last
+  ///   decision, because writes that bypass Paxos may be missing on this replica
   /// @param isRead whether the views of a quorum complete the operation without a proposal
   record Begin(long operation, Bytes key, boolean needsViews, boolean isRead)
       implements PaxosEvent {
@@ -23,21 +23,21 @@ public sealed interface PaxosEvent {
     }
   }
 
-  /// The answer to [PaxosEffect.Choose]: this is to be decided.
+  /// Responds to [PaxosEffect.Choose] with the proposal to decide.
   ///
-  /// @param proposal the whole of what the key is to be, or what comes to that wherever it is
-  ///   applied: decisions before it may not be known there
+  /// @param proposal the key's complete new state, or a change that yields it on any replica,
+  ///   because a replica may not know the earlier decisions
   record Propose(long operation, Bytes proposal) implements PaxosEvent {}
 
-  /// The answer to [PaxosEffect.Choose]: the key stays as it is, and that is to be decided: nobody
-  /// has come between, and what the operation proposed before will never be decided.
+  /// Responds to [PaxosEffect.Choose] by proposing no change. Deciding that proves that no other
+  /// proposer intervened, and that the operation's earlier proposals will never be decided.
   ///
-  /// @param view what the key is, merged from the views: whoever learns of this decision and of
-  ///   none before must come to have it
+  /// @param view the key's item, merged from the views. A replica that learns of this decision but
+  ///   not of earlier ones must still obtain the item
   record ProposeNothing(long operation, Bytes view) implements PaxosEvent {}
 
-  /// The answer to [PaxosEffect.Choose]: there is nothing to decide, its owner has seen enough. Not
-  /// without views, and not when it may yet be decided what the operation proposed before.
+  /// Responds to [PaxosEffect.Choose] by ending the operation without a proposal. Not allowed if
+  /// the views were empty, or if an earlier proposal of the operation may still be decided.
   record Finish(long operation) implements PaxosEvent {}
 
   /// Removes an operation that is queued behind another one. Has no effect on any other operation.
@@ -45,8 +45,8 @@ public sealed interface PaxosEvent {
 
   record Received(NodeId from, PaxosMessage.Answer answer) implements PaxosEvent {}
 
-  /// The acceptor of this replica refuses ballots of rounds below this from now on, and may have
-  /// dropped what was decided there: no ballot is made there, and none is continued.
+  /// Reports that the local acceptor now rejects ballots of rounds below `refusedBelow`, and may
+  /// have dropped their decisions. The proposer neither creates nor continues such ballots.
   record Raised(long refusedBelow) implements PaxosEvent {}
 
   record TimerFired() implements PaxosEvent {}

@@ -11,58 +11,64 @@ public sealed interface PaxosMessage {
     Bytes key();
   }
 
-  /// An answer of an acceptor to a proposer. Ids are the proposer's, one a round, and come back.
+  /// An acceptor's response to a proposer. It repeats the ID that the proposer gave to the round.
   sealed interface Answer extends PaxosMessage {
     long id();
   }
 
-  /// A message between acceptors about the floor under all keys.
+  /// A message between acceptors about the `BallotFloor`, which applies to all keys.
   sealed interface OfFloor extends PaxosMessage {}
 
-  /// Phase 1: promise to take nothing below this ballot.
+  /// Phase 1: asks an acceptor to promise to reject all lower ballots for the key.
   record Prepare(long id, Bytes key, Ballot ballot) implements OfKey {}
 
-  /// @param state the acceptor's, after the promise
+  /// An acceptor's promise in response to `Prepare`.
+  ///
+  /// @param state the acceptor's state for the key, after the promise
   /// @param settledBelow see [BallotFloor]
-  /// @param view what the acceptor holds of the key
+  /// @param view the acceptor's encoded item for the key
   record Promise(long id, Ballot ballot, AcceptorState state, long settledBelow, Bytes view)
       implements Answer {
-    /// The same with what the acceptor holds.
+    /// Returns this promise with the acceptor's encoded item as its view.
     public Promise showing(Bytes held) {
       return new Promise(id, ballot, state, settledBelow, held);
     }
   }
 
-  /// Phase 2: accept this.
+  /// Phase 2: asks an acceptor to accept a proposal under a ballot.
   ///
   /// @param after see [AcceptorState#accept]
   record Accept(long id, Bytes key, Ballot ballot, Ballot after, Bytes proposal) implements OfKey {}
 
   record Accepted(long id, Ballot ballot) implements Answer {}
 
-  /// To either: this much was promised already.
+  /// Rejects a `Prepare` or an `Accept`, and reports the ballot that the acceptor has promised.
   record Refused(long id, Ballot ballot, Ballot promised) implements Answer {}
 
-  /// The proposal is decided.
+  /// Tells an acceptor that a proposal is decided, so that it applies the proposal to the item.
   record Commit(long id, Bytes key, Ballot ballot, Bytes proposal) implements OfKey {}
 
   record Committed(long id, Ballot ballot) implements Answer {}
 
-  /// Take this over, as an acceptor that joins: another one's state. Only in a log.
+  /// Makes a joining acceptor merge another acceptor's state for a key. Used only as a log record.
   record Adopt(long id, Bytes key, AcceptorState state) implements OfKey {}
 
-  /// Raise your floor to this, and tell me once you are in doubt of nothing below it.
+  /// Asks an acceptor to raise its ballot floor to a round, and to report once it knows the outcome
+  /// of every proposal that it accepted below that round.
   record Settle(long below) implements OfFloor {}
 
-  /// I refuse ballots of rounds below this, and am in doubt of none.
+  /// Reports that the sender rejects ballots below a round, and knows the outcome of every proposal
+  /// that it accepted below that round.
   record Settled(long below) implements OfFloor {}
 
-  /// The floor is at least this from now on. Only in a log.
+  /// Raises the acceptor's ballot floor to at least the given one. Used only as a log record.
   record Raise(BallotFloor floor) implements PaxosMessage {}
 
-  /// The states of these keys go, as far as [BallotFloor#mayDrop]. Only in a log.
+  /// Removes the states of those keys for which [BallotFloor#mayDrop] holds. Used only as a log
+  /// record.
   ///
-  /// @param settledBelow no acceptor is in doubt of a round below it
+  /// @param settledBelow the round below which every acceptor knows the outcome of its accepted
+  ///   proposals
   record Drop(List<Bytes> keys, long settledBelow) implements PaxosMessage {
     public Drop {
       keys = List.copyOf(keys);

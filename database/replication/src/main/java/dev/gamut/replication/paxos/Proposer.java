@@ -45,7 +45,7 @@ public final class Proposer {
   private final PaxosConfig config;
   private final RandomSource entropy;
 
-  /// The idle keys are in the order of their last use.
+  /// The state of each key with operations or a remembered ballot. Idle keys are in LRU order.
   private final LinkedHashMap<Bytes, KeyRound> keys = new LinkedHashMap<>();
 
   /// Exceeds the rounds of all evicted keys, so that no ballot is used for two proposals.
@@ -325,7 +325,8 @@ public final class Proposer {
     }
   }
 
-  /// Evicting a recent key instead would make the rounds outrun the clock.
+  /// Evicts the least recently used idle key. Evicting a recent one would raise `unusedRound`
+  /// faster than the wall clock, from which ballot rounds are derived.
   private void evictOldestKey() {
     for (KeyRound key : keys.values()) {
       if (key.phase == KeyRound.Phase.IDLE) {

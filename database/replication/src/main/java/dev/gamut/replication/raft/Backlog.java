@@ -3,10 +3,11 @@ package dev.gamut.replication.raft;
 import dev.gamut.base.Buggify.Limit;
 import java.util.Arrays;
 
-/// How much of a leader's log its followers lack, in bytes and in time. Exact at the leader's
-/// beats; between those, and far back, entries count as equally large.
+/// Estimates how far followers lag behind the leader's log, in bytes and in time. It samples the
+/// end of the log at heartbeats, and interpolates between samples as if all entries had the same
+/// size.
 final class Backlog {
-  /// The marks that remain when twice as many are thinned out.
+  /// The number of samples that remain after thinning, which starts at twice this number.
   private static final Limit THINNED_MARKS = new Limit("raft.backlog-marks", 32, 2, 4);
 
   private static final int INDEX = 0;
@@ -14,8 +15,9 @@ final class Backlog {
   private static final int NANOS = 2;
   private static final int WIDTH = 3;
 
-  /// Where the log ended at some beats, oldest first: the index, the bytes appended by then, and
-  /// the last moment at which it was so. Mostly one, since mostly nobody is behind.
+  /// Samples of the end of the log, oldest first. Each consists of the last index, the total bytes
+  /// appended, and the latest time at which the log ended there. There is usually only one sample,
+  /// because followers are usually up to date.
   private long[] marks = new long[WIDTH];
 
   private int count;
@@ -34,7 +36,9 @@ final class Backlog {
     appendedBytes += size;
   }
 
-  /// @param everyoneHas up to where no follower lacks anything
+  /// Samples the end of the log at a heartbeat, and drops the samples that no follower needs.
+  ///
+  /// @param everyoneHas the highest index that every follower has stored
   void beat(long everyoneHas, long nowNanos) {
     int passed = reachedBy(everyoneHas);
     System.arraycopy(marks, passed * WIDTH, marks, 0, (count - passed) * WIDTH);
@@ -58,13 +62,14 @@ final class Backlog {
     marks[(count - 1) * WIDTH + NANOS] = nowNanos;
   }
 
-  /// The further back they reach, the further apart marks may be.
+  /// Returns whether the last two samples are far enough apart to add another. The required
+  /// interval grows with the age of the oldest sample.
   private boolean isFarEnough(long nowNanos) {
     long apart = get(count - 1, NANOS) - get(count - 2, NANOS);
     return apart >= (nowNanos - get(0, NANOS)) / THINNED_MARKS.getInt();
   }
 
-  /// Every other one goes.
+  /// Discards every second sample, to limit memory use.
   private void thinOut() {
     count = THINNED_MARKS.getInt();
     for (int i = 1; i < count; i++) {
@@ -76,7 +81,8 @@ final class Backlog {
     return marks[mark * WIDTH + what];
   }
 
-  /// The latest mark that a follower has reached; the first if it is further behind.
+  /// Returns the position of the latest sample at or before a follower's match index, or 0 if the
+  /// match index precedes all samples.
   private int reachedBy(long matchIndex) {
     int at = 0;
     while (at + 1 < count && get(at + 1, INDEX) <= matchIndex) {
@@ -85,7 +91,8 @@ final class Backlog {
     return at;
   }
 
-  /// Of a follower that lost what it had, only what came since the last mark is known.
+  /// Estimates the size of the entries after a follower's match index. Entries before the oldest
+  /// sample are not counted, so the result is too low for a follower that has lost its log.
   long bytesBehind(long matchIndex) {
     if (matchIndex >= lastIndex) {
       return 0;
@@ -99,7 +106,7 @@ final class Backlog {
     return appendedBytes - nextBytes + (nextBytes - get(at, BYTES)) * lacking / between;
   }
 
-  /// For how long the first entry that a follower lacks has been there.
+  /// Estimates how long ago the leader appended the first entry after a follower's match index.
   long nanosBehind(long matchIndex, long nowNanos) {
     return matchIndex >= lastIndex ? 0 : nowNanos - get(reachedBy(matchIndex), NANOS);
   }

@@ -8,16 +8,18 @@ import dev.gamut.replication.raft.message.RaftMessage.RequestVote;
 import dev.gamut.replication.raft.message.RaftMessage.RequestVoteResponse;
 import dev.gamut.replication.raft.message.Role;
 
-/// The candidate's side of an election (Raft §3.4), with pre-vote before it (§9.6): only who would
-/// win raises the term, so that a node coming back from a partition disturbs nobody.
+/// Runs the candidate's side of an election (Raft §3.4), preceded by a pre-vote (§9.6). A replica
+/// raises its term only if a majority would vote for it, so that a node that returns from a network
+/// partition does not depose a working leader.
 final class Candidate {
   private final RaftState state;
   private final RoleTransitions roles;
 
-  /// Who granted the (pre-)vote, one bit a slot.
+  /// The replicas that granted the current vote or pre-vote, as one bit per `Quorum` slot.
   private long grants;
 
-  /// The write that makes this candidate's own vote durable; it counts from then on.
+  /// The sequence number of the journal write that stores this candidate's vote for itself. That
+  /// vote counts only once the write is durable.
   private long ownVoteSequence;
 
   Candidate(RaftState state, RoleTransitions roles) {
@@ -25,7 +27,7 @@ final class Candidate {
     this.roles = roles;
   }
 
-  /// The election timer fired while not leading.
+  /// Handles the election timer of a replica that is not the leader, and starts a pre-vote if due.
   void timerFired() {
     if (state.nowNanos() < state.electionDeadlineNanos) {
       state.ensureElectionTimer();
@@ -60,16 +62,16 @@ final class Candidate {
     }
   }
 
-  /// The leader hands over (Raft §3.10).
+  /// Starts an election at once, because the leader is transferring leadership here (Raft §3.10).
   void timeoutNow() {
     if (state.isPromotable()) {
       campaign(true);
     }
   }
 
-  /// Asks for votes without asking whether they would be given: after a pre-vote, or because the
-  /// leader said so. The request waits for the disk: it speaks of a vote and of log entries that a
-  /// crash must not take back.
+  /// Starts an election in a new term, after a successful pre-vote or for a leadership transfer.
+  /// Vote requests are sent only once the journal is synced, because they imply a vote and log
+  /// entries that a crash must not undo.
   private void campaign(boolean transfer) {
     roles.campaign();
     grants = 0;
@@ -97,8 +99,8 @@ final class Candidate {
     }
   }
 
-  /// A vote may outlive the memory of whoever gave it: should that replica come back without its
-  /// log, it may give another.
+  /// Discards the vote of a peer whose process has exited. If the peer restarts without its log, it
+  /// may vote again for another candidate.
   void peerEnded(NodeId peer) {
     int slot = state.quorum.slotOf(peer);
     if (slot >= 0 && slot != state.quorum.self()) {

@@ -8,9 +8,9 @@ import dev.gamut.replication.raft.log.Entry;
 import dev.gamut.replication.raft.message.RaftEffect;
 import java.util.List;
 
-/// Hands committed entries to the node, each once and in order, no more at a time than the node is
-/// allowed to have before it. What is not durable here is not applied here, even when others have
-/// committed it: the store must never be ahead of its own journal.
+/// Passes committed entries to the node to apply, each once and in order, with a limit on the bytes
+/// that await application. An entry is applied only once it is locally durable, even if other
+/// replicas have committed it, because the store must never be ahead of its own journal.
 final class CommittedEntries {
   private static final RarePath EARLY_APPLY = new RarePath("raft.early-apply");
   private static final long NOTHING = Long.MAX_VALUE;
@@ -20,15 +20,15 @@ final class CommittedEntries {
   /// Entries given to the node and not yet applied by it.
   private final InflightBytes given = new InflightBytes();
 
-  /// The last index given.
+  /// The index of the last entry passed to the node to apply.
   private long emitted;
 
   private long applied;
 
-  /// The first index asked of the journal, 0 when none is.
+  /// The first index of the pending journal read; 0 if no read is pending.
   private long loadingFrom;
 
-  /// Since when something committed has gathered; [#NOTHING] when nothing has.
+  /// When the current batch of committed entries began to wait; [#NOTHING] if none is waiting.
   private long gatheringNanos = NOTHING;
 
   public CommittedEntries(RaftState state, long applied) {
@@ -41,19 +41,19 @@ final class CommittedEntries {
     return applied;
   }
 
-  /// The last index handed to the node.
+  /// Returns the index of the last entry passed to the node to apply.
   long given() {
     return emitted;
   }
 
-  /// Whether something waits that could be applied.
+  /// Returns whether committed, durable entries are waiting to be passed to the node.
   boolean isGathering() {
     return limit() > emitted;
   }
 
-  /// For a follower, for which nobody waits until somebody reads there: lets entries gather, since
-  /// a state machine that was left alone for milliseconds has to be fetched from cold memory for
-  /// one as for many.
+  /// Applies a follower's committed entries once the batch is large or old enough. No client waits
+  /// for them unless it reads from this follower, and a batch incurs the CPU cache misses of an
+  /// idle state machine only once.
   void runOnceMuch() {
     long limit = limit();
     if (limit == emitted) {
@@ -114,7 +114,7 @@ final class CommittedEntries {
     run();
   }
 
-  /// The node's state is that of a snapshot.
+  /// Continues after the given index, once a snapshot up to that index has been installed.
   void reset(long index) {
     emitted = index;
     applied = index;

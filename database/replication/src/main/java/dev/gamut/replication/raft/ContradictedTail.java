@@ -8,34 +8,36 @@ import dev.gamut.replication.raft.message.RaftMessage.LostTail;
 import dev.gamut.replication.raft.message.RaftMessage.LostTailTaken;
 import java.util.List;
 
-/// The end of this log that its leader's contradicts, in a group that may have acknowledged writes
-/// before they were committed. It is told to the leader, a message at a time, and given up only
-/// once that has all of it durably: until then this replica takes no entries.
+/// Reports a follower's conflicting log entries (its tail) to the leader before they are truncated,
+/// in a group that may acknowledge writes before they are committed. The entries are sent one
+/// message at a time. Until the leader has recorded all of them durably, the follower retains them
+/// and accepts no new entries.
 ///
-/// Nothing of it need survive a restart: what has not been given up is told again.
+/// This state need not survive a restart, because entries that were not truncated are reported
+/// again.
 final class ContradictedTail {
   private final RaftState state;
 
-  /// Up to which entry of this log some leader has it. An entry's index and term name the whole log
-  /// before it.
+  /// The index and term of the last entry that a leader has confirmed recording. Together they
+  /// identify the entire log up to that entry.
   private long toldIndex;
 
   private long toldTerm;
 
-  /// The first entry of the message under way, and when it was sent.
+  /// The first index of the latest report to the leader, and when that report was sent.
   private long sentFrom;
 
   private long sentNanos;
 
-  /// The first index asked of the journal, 0 when none is.
+  /// The first index of the pending journal read; 0 if no read is pending.
   private long loadingFrom;
 
   ContradictedTail(RaftState state) {
     this.state = state;
   }
 
-  /// Whether entries from an index on may be given up. If not, the leader is told of them, and has
-  /// to repeat what it said.
+  /// Returns whether the entries from an index on may be truncated. If not, reports them to the
+  /// leader, which must later resend the message that required the truncation.
   boolean mayGo(long from) {
     long last = state.log.lastIndex();
     if (!state.config.reportsTails() || from > last || Defect.DROP_TAIL.isPlanted()) {

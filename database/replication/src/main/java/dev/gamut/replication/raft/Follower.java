@@ -13,14 +13,14 @@ import dev.gamut.replication.raft.message.RaftMessage.Heartbeat;
 import dev.gamut.replication.raft.message.RaftMessage.HeartbeatResponse;
 import java.util.List;
 
-/// The receiving side of replication (Raft §3.5). The caller has made sure that the message is of
-/// the present term and that its sender is followed.
+/// Appends the leader's entries to a follower's log, and responds to heartbeats (Raft §3.5). The
+/// caller has checked that each message is from the leader of the current term.
 final class Follower {
   private final RaftState state;
   private final CommittedEntries applier;
   private final ContradictedTail tail;
 
-  /// The last round that was answered, and in which term.
+  /// The number and term of the last heartbeat round to which this follower responded.
   private long answeredRound;
 
   private long answeredTerm = -1;
@@ -80,8 +80,9 @@ final class Follower {
     }
   }
 
-  /// A leader that only gives notice of a commit begins no round for it, and an answer to one that
-  /// was answered before tells it nothing: should that have been lost, the next round is near.
+  /// Returns whether a heartbeat needs a response, which only the first of each round does. A
+  /// heartbeat that only announces a commit repeats the round number, so a second response would
+  /// add nothing. If the first response was lost, the next round follows soon.
   private boolean wantsAnswer(long round) {
     return answeredTerm != state.term || answeredRound != round || Defect.REUSE_READ_ID.isPlanted();
   }
@@ -99,10 +100,10 @@ final class Follower {
     return state.log.has(message.prevIndex(), message.prevTerm());
   }
 
-  /// Takes the entries that are not here already. Only a conflict truncates: a late message that
-  /// says less than is known must not (§3.5).
+  /// Appends those entries, from position `from` on, that are not in the log yet. Only a
+  /// conflicting entry truncates the log: a delayed message with fewer entries must not (§3.5).
   ///
-  /// @return whether they are here now
+  /// @return false if conflicting entries must first be reported to the leader
   private boolean take(List<Entry> entries, int from) {
     int position = from;
     int size = entries.size();
@@ -154,8 +155,8 @@ final class Follower {
     state.closed.learn(time, commit, applier.applied());
   }
 
-  /// Refuses entries whose predecessor is not here, and says what is here instead, so that repair
-  /// takes a message for each term and not for each entry (§3.5).
+  /// Rejects entries whose predecessor is not in this log. The response includes a hint of where
+  /// the logs may match, so that repair takes one message per term instead of one per entry (§3.5).
   ///
   ///     index     1 2 3 4 5 6
   ///     leader    1 1 1 4 4 4   sends entry 6: "entry 5, before it, is of term 4"

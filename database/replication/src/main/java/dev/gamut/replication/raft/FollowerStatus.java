@@ -3,12 +3,13 @@ package dev.gamut.replication.raft;
 import dev.gamut.base.NodeId;
 import java.util.List;
 
-/// How far a follower is, as its leader knows.
+/// A follower's replication progress, as known to its leader.
 ///
-/// @param matchIndex its log is the leader's, and durable, up to here
-/// @param lastContactNanos when the leader heard from it last, in monotonic time
-/// @param bytesBehind of the entries that it lacks, since this leader leads
-/// @param nanosBehind for how long the first of them has been there
+/// @param matchIndex the last index up to which the follower's log is durable and matches the
+///   leader's
+/// @param lastContactNanos the monotonic time of the follower's latest response
+/// @param bytesBehind the size of the entries from this leader's term that the follower lacks
+/// @param nanosBehind how long ago the first of those entries was appended
 public record FollowerStatus(
     NodeId node,
     boolean voter,
@@ -18,14 +19,14 @@ public record FollowerStatus(
     long bytesBehind,
     long nanosBehind) {
   public enum Stage {
-    /// The leader looks for where the logs part; one message at a time.
+    /// The leader searches for the point where the logs diverge, one message at a time.
     PROBE,
     /// Entries are sent before earlier ones are acknowledged.
     REPLICATE,
     SNAPSHOT
   }
 
-  /// How many entries the slowest lacks of a log that ends at `lastIndex`.
+  /// Returns by how many entries the slowest follower trails a log that ends at `lastIndex`.
   public static long lag(List<FollowerStatus> followers, long lastIndex) {
     long slowest = lastIndex;
     for (FollowerStatus follower : followers) {

@@ -10,16 +10,18 @@ import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/// The other members, as their leader knows them; empty while this replica does not lead.
+/// Holds the leader's `Progress` record of each other member, and computes what a majority has
+/// reached. It is empty while this replica is not the leader.
 final class Followers {
   private static final @Nullable Progress[] NONE = new Progress[0];
 
   private @Nullable Quorum quorum;
 
-  /// By their slots in the quorum. This replica itself is not there.
+  /// The progress of each member, indexed by `Quorum` slot; null in this replica's own slot.
   private @Nullable Progress[] all = NONE;
 
-  /// Begins anew: nobody is known to have anything up to `lastIndex`.
+  /// Resets all progress: no follower is known to have any entry, and probing starts at
+  /// `lastIndex`.
   void begin(Quorum members, long lastIndex, long nowNanos) {
     quorum = members;
     all = new Progress[members.size()];
@@ -31,10 +33,11 @@ final class Followers {
     }
   }
 
-  /// Goes by another quorum. Who is new there has lost whatever it had, if it was a member before.
+  /// Switches to a new membership, and retains the progress of the members that remain. An added
+  /// node starts without progress, because it has lost its log if it was a member earlier.
   ///
-  /// @param round the latest of read confirmation that has begun
-  /// @return who is no member any more
+  /// @param round the latest heartbeat round that has started
+  /// @return the progress of the nodes that are no longer members
   List<Progress> follow(Quorum members, long lastIndex, long nowNanos, long round) {
     List<Progress> gone = new ArrayList<>();
     forEach(gone::add);
@@ -87,10 +90,11 @@ final class Followers {
     }
   }
 
-  /// What a quorum of the voters has reached, of a value that only rises.
+  /// Returns the highest value that a quorum of voters has reached, for a per-follower value that
+  /// only increases, such as the match index.
   ///
-  /// @param own this replica's
-  /// @param least the value of those who do not count
+  /// @param own the value of this replica
+  /// @param least the value assumed for followers that do not count toward a majority
   long agreed(ToLongFunction<Progress> value, long own, long least) {
     return members()
         .agreed(
@@ -121,10 +125,11 @@ final class Followers {
     return joiner.joined && copies >= joiner.joinedIndex;
   }
 
-  /// What a list that is not committed yet has to wait for: where a majority was all voters, a
-  /// replica that lost its log votes for whoever goes by that list. So all of them have to know of
-  /// the next one. Who recovers learns of it before it takes part again, see
-  /// [Leader#recoveryCommitIndex].
+  /// Returns the highest index that may be committed while a pending membership change replaces a
+  /// set of one or two voters; unlimited at other times. In so small a set, a replica that lost its
+  /// log votes for any candidate that still uses the old membership, so all of the old voters must
+  /// store the new one. A recovering follower is exempt, because it learns the new membership
+  /// before it takes part again; see [Leader#recoveryCommitIndex].
   long matchOfReplaced(long own) {
     Quorum members = members();
     if (!members.replacesAll()) {
@@ -140,7 +145,7 @@ final class Followers {
         });
   }
 
-  /// Whether it has a part in majorities.
+  /// Returns whether a follower's responses count toward a majority.
   boolean counts(Progress follower) {
     return follower.counted || members().needsAll() || Defect.COUNT_WHO_IS_BEHIND.isPlanted();
   }
@@ -149,7 +154,7 @@ final class Followers {
     return Objects.requireNonNull(quorum, "not leading");
   }
 
-  /// Up to where every one has the log.
+  /// Returns the lowest match index of all followers.
   long slowestMatch() {
     long slowest = Long.MAX_VALUE;
     for (Progress follower : all) {

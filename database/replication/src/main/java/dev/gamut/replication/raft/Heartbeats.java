@@ -3,8 +3,8 @@ package dev.gamut.replication.raft;
 import dev.gamut.replication.raft.message.RaftMessage.Heartbeat;
 import dev.gamut.replication.raft.message.RaftTimer;
 
-/// When a leader speaks that has no entries to send: at every beat, which begins a round of
-/// confirmation, and to give notice of a commit.
+/// Schedules and sends a leader's heartbeats. Periodic heartbeats start a round that confirms
+/// leadership, and additional ones announce a new commit index to idle followers.
 final class Heartbeats {
   private static final long NEVER = Long.MAX_VALUE;
 
@@ -26,7 +26,7 @@ final class Heartbeats {
     state.ensure(RaftTimer.HEARTBEAT, beatDueNanos);
   }
 
-  /// Followers learn of a commit with the next entries, or after a while if none follow.
+  /// Schedules a heartbeat that announces a new commit index, in case no entries carry it first.
   void committed() {
     if (noticeDueNanos == NEVER && followers.hasOthers()) {
       noticeDueNanos = state.nowNanos() + state.config.commitNoticeNanos();
@@ -34,7 +34,7 @@ final class Heartbeats {
     }
   }
 
-  /// @param beat begins a round, which tells all followers
+  /// @param beat starts a new heartbeat round, which is sent to all followers
   void timerFired(Runnable beat) {
     long now = state.nowNanos();
     if (now >= beatDueNanos) {
@@ -48,8 +48,8 @@ final class Heartbeats {
     state.ensure(RaftTimer.HEARTBEAT, due);
   }
 
-  /// Whoever is sent entries applies what they say is committed, if not at once: only those hear of
-  /// it here that are sent none.
+  /// Sends the new commit index to the followers that were sent no entries recently. The others
+  /// learn the commit index from the messages that carry entries.
   private void giveNotice(long now) {
     noticeDueNanos = NEVER;
     followers.forEach(

@@ -1,15 +1,16 @@
 package dev.gamut.replication.raft;
 
-/// Bytes that count against a bound until an index is passed: in flight, uncommitted, or given out
-/// to be applied. Indexes come in rising order.
+/// Sums the sizes of batches of log entries until their last index is released, so that the caller
+/// can limit the bytes that are in flight, uncommitted or waiting to be applied. Batches must be
+/// added in index order.
 final class InflightBytes {
-  /// The oldest pair. With many groups it is mostly the only one, and what lies beside this object
-  /// has to be fetched from cold memory.
+  /// The last index and the size of the oldest batch. With many groups, it is usually the only
+  /// batch, and fields avoid a cache miss on the queue.
   private long firstIndex;
 
   private long firstSize;
 
-  /// The later pairs, an index and its bytes behind it.
+  /// The remaining batches, each as its last index followed by its size.
   private final LongQueue later = new LongQueue();
 
   private int count;

@@ -262,7 +262,7 @@ final class Leader {
     }
     confirmRounds(follower, message.round());
     if (!follower.counted) {
-      // It may have lost its log again in the meantime.
+      // A recovering follower may have lost its log again since its last acknowledgment.
       follower.matchIndex = Math.min(follower.matchIndex, message.hintIndex());
     }
     if (follower.stage == Stage.SNAPSHOT) {

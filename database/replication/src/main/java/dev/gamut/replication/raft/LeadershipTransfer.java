@@ -4,8 +4,9 @@ import dev.gamut.base.NodeId;
 import dev.gamut.replication.raft.message.RaftMessage;
 import org.jspecify.annotations.Nullable;
 
-/// Leadership transfer (Raft §3.10): the leader takes no proposals, brings the other one up to date
-/// and tells it to campaign at once. If that leads nowhere within an election timeout, it goes on.
+/// Tracks a transfer of leadership to a follower (Raft §3.10). The leader rejects proposals, brings
+/// the target up to date, and then asks it to start an election at once. If the transfer does not
+/// complete within an election timeout, the leader accepts proposals again.
 final class LeadershipTransfer {
   private final RaftState state;
   private @Nullable NodeId to;
@@ -15,7 +16,7 @@ final class LeadershipTransfer {
     this.state = state;
   }
 
-  /// Asking again for the same does not extend the time.
+  /// Starts a transfer to a follower. Repeating the request does not extend the deadline.
   void begin(Progress follower) {
     if (follower.node.equals(to)) {
       return;
@@ -33,7 +34,8 @@ final class LeadershipTransfer {
     return deadlineNanos;
   }
 
-  /// Asked whenever something was heard from a follower: repeated, because it may be lost.
+  /// Sends `TimeoutNow` if this follower is the target and has the entire log. Called for each of
+  /// its responses, because the message may be lost.
   void maybeTell(Progress follower) {
     if (follower.node.equals(to) && follower.matchIndex == state.log.lastIndex()) {
       state.send(follower.node, new RaftMessage.TimeoutNow(state.term));

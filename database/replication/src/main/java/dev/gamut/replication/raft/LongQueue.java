@@ -1,6 +1,6 @@
 package dev.gamut.replication.raft;
 
-/// Numbers, first in first out, without boxes.
+/// A first-in, first-out queue of `long` values that avoids boxing.
 final class LongQueue {
   private long[] ring = new long[8];
   private int head;
@@ -31,7 +31,7 @@ final class LongQueue {
     size = 0;
   }
 
-  /// Of a queue that is not empty.
+  /// Removes and returns the oldest value. The queue must not be empty.
   long remove() {
     long value = ring[head];
     head = (head + 1) & (ring.length - 1);

@@ -9,8 +9,9 @@ import dev.gamut.replication.raft.message.Quorum;
 import dev.gamut.replication.raft.message.RaftEffect.ChangeRefusal;
 import org.jspecify.annotations.Nullable;
 
-/// Which changes of members a leader makes (Raft §4): of one node at a time, so that majorities of
-/// the old and the new list always meet, and only if the group can go on afterwards.
+/// Decides whether a leader may make a membership change (Raft §4). Only one node changes at a
+/// time, so that majorities of the old and the new membership always intersect, and only if a
+/// majority of the voters is responsive both before and after the change.
 final class MemberChanges {
   private final RaftState state;
   private final Followers followers;
@@ -25,7 +26,7 @@ final class MemberChanges {
     this.backlog = backlog;
   }
 
-  /// Why a node does not get another role than it has; null if it may.
+  /// Returns the reason why a node's role cannot be changed now, or null if it can.
   @Nullable ChangeRefusal refusal(NodeId node, MemberRole role) {
     Membership present = state.members.latest().members();
     if (transfer.isUnderWay()) {
@@ -69,8 +70,8 @@ final class MemberChanges {
     return goesOn ? null : ChangeRefusal.NO_LIVE_MAJORITY;
   }
 
-  /// Whether it can take part at once: it lacks no more than what came within an election timeout
-  /// (§4.2.1), and has the list that made it a learner.
+  /// Returns whether a learner is current enough to become a voter: it lags by less than an
+  /// election timeout (§4.2.1), and has stored the latest membership entry.
   private boolean hasNearlyAll(Progress learner) {
     return isLive(learner)
         && learner.matchIndex >= state.members.latest().index()
@@ -87,7 +88,8 @@ final class MemberChanges {
     return follower == null ? node.equals(state.self) : isLive(follower);
   }
 
-  /// Whether it is there, and takes part in this term: a new leader cannot know yet who recovers.
+  /// Returns whether a follower is responsive and has acknowledged an entry of this term. Before
+  /// that acknowledgment, a new leader cannot know whether the follower is recovering lost state.
   private boolean isLive(Progress follower) {
     long silence = state.nowNanos() - follower.contactNanos;
     return follower.counted

@@ -17,18 +17,18 @@ final class Progress {
 
   final NodeId node;
 
-  /// Whether it is a voter in the current membership.
+  /// Whether the follower is a voter in the current membership.
   boolean voter;
 
   Stage stage = Stage.PROBE;
 
-  /// The last index up to which its log is durable and matches the leader's.
+  /// The last index up to which the follower's log is durable and matches the leader's.
   long matchIndex;
 
   /// The first index of the next message.
   long nextIndex;
 
-  /// Sent in `REPLICATE` and not acknowledged.
+  /// The entries that were sent in the `REPLICATE` stage and are not acknowledged yet.
   final InflightBytes inflight = new InflightBytes();
 
   /// Whether a `PROBE` message is in flight.
@@ -40,13 +40,13 @@ final class Progress {
   /// The commit index in the most recent heartbeat.
   long sentCommit;
 
-  /// The first entry that it needs after its snapshot, see [LogRetention].
+  /// The first entry that the follower needs after its snapshot, see [LogRetention].
   long firstRetained = LogRetention.NONE;
 
   /// No snapshot starts before this time, because the last one failed or was deferred.
   long snapshotRetryNanos = Long.MIN_VALUE;
 
-  /// The latest read confirmation round to which it has responded.
+  /// The latest heartbeat round to which the follower has responded; used to confirm reads.
   long confirmedRound;
 
   /// The last index sent, acknowledged or not, and when.
@@ -67,13 +67,13 @@ final class Progress {
 
   long contactNanos;
 
-  /// Whether it counts toward majorities, which it does not while it recovers lost state.
+  /// Whether the follower counts toward majorities, which it does not while it recovers lost state.
   boolean counted = true;
 
-  /// Whether it lost its log in this term.
+  /// Whether the follower has reported the loss of its log in this term.
   boolean hasLostLog;
 
-  /// Whether the log records that it has joined this term.
+  /// Whether the leader has appended a `Joined` entry for the follower in this term.
   boolean joined;
 
   /// The index of the entry that records the join.

@@ -279,14 +279,16 @@ public final class Raft {
     }
   }
 
-  /// Adopts a relay's term, because the leader of an earlier one may lack what it has committed.
+  /// Becomes a follower in at least the term of a relay (a non-leader that supplies committed
+  /// data). The leader of an earlier term may lack what the relay has committed.
   private void followRelay(long term) {
     if (term > state.term || state.role != Role.FOLLOWER) {
       roles.follow(term, null);
     }
   }
 
-  /// A running transfer continues in any term. Its chunks do not show that the sender still leads.
+  /// Handles a snapshot chunk. A running transfer continues in any term, and its chunks do not show
+  /// that the sender is still the leader.
   private void receiveChunk(NodeId from, InstallSnapshot chunk) {
     if (snapshotReceiver.isRunning(from, chunk)) {
       snapshotReceiver.chunk(from, chunk);

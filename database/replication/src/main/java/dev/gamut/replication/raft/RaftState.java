@@ -80,9 +80,9 @@ final class RaftState {
   /// majority nor lead.
   boolean installing;
 
-  /// The end of the log that was discarded for that snapshot, unless the replica was behind;
-  /// otherwise null. The replica still votes by this position, because its entries up to there may
-  /// have counted toward a majority.
+  /// The end of the log that was discarded for the snapshot being installed; null if there is none,
+  /// or if the replica had already lost state. The replica still votes by this position, because
+  /// its entries up to there may have counted toward a majority.
   @Nullable SnapshotPoint discardedLogEnd;
 
   /// Whether this replica has lost entries that it had acknowledged. It neither votes nor counts
@@ -106,12 +106,12 @@ final class RaftState {
   /// leader postpones the deadline.
   long leaderTimeoutNanos;
 
-  /// See [Raft#setRoundTrip].
+  /// The round trip to the most distant member; see [Raft#setRoundTrip].
   long roundTripNanos;
 
   Supplier<ClusterVersion> clusterVersion = () -> ClusterVersion.LATEST;
 
-  /// When a follower or candidate campaigns.
+  /// When this follower or candidate next starts an election.
   long electionDeadlineNanos;
 
   /// Whether a timeout was ignored because this node had stalled, and no peer has responded since.
@@ -287,7 +287,8 @@ final class RaftState {
     effects.add(new RaftEffect.Send(to, counted(message)));
   }
 
-  /// Marks the response of a replica that is behind, so that it does not count toward a majority.
+  /// Marks a response as non-voting if this replica is recovering lost state, so that it does not
+  /// count toward a majority.
   private RaftMessage counted(RaftMessage message) {
     return behind
             && message instanceof RaftMessage.FollowerResponse answer

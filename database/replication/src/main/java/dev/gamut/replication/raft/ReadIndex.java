@@ -7,29 +7,31 @@ import dev.gamut.replication.raft.message.RaftEffect;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
-/// Linearizable reads by read index (Raft §6.4). A read takes the commit index at the beginning of
-/// a round, and is served when a majority has answered a message of that round or a later one: then
-/// nobody else can have led, and committed, before the round began.
+/// Confirms leadership for linearizable reads (Raft §6.4). A read uses the commit index at the
+/// start of a heartbeat round, and is served once a majority has responded to that round or a later
+/// one. This proves that no newer leader had committed anything before the round started.
 ///
-/// The number of a round is never used twice: it only rises, and an answer counts in its own term
-/// alone, in which a replica leads once. A number reused across retries or leaders lets an old
-/// answer confirm a new read.
+/// A round number is never reused: it only increases, and a response counts only in its own term,
+/// in which a replica leads at most once. A number that was reused across retries or leaders would
+/// let an old response confirm a new read.
 final class ReadIndex {
   private final RaftState state;
 
-  /// @param closes up to here is everything that was acknowledged before it began
+  /// @param closes an index that covers every write acknowledged before the round started
   private record Round(long number, long commit, long closes, HybridTime start, int reads) {}
 
   /// Rounds that began and are not confirmed, oldest first.
   private final ArrayDeque<Round> unconfirmed = new ArrayDeque<>();
 
-  /// Reads of the unconfirmed rounds in their order, then those that wait for the next one.
+  /// The IDs of pending reads: those of the unconfirmed rounds in order, then those that wait for
+  /// the next round.
   private final LongQueue reads = new LongQueue();
 
   private int waiting;
   private long latest;
 
-  /// What followers may be told: how far this leader has committed what confirmed rounds closed.
+  /// The staleness bound to send to followers: the start of the latest confirmed round whose
+  /// `closes` index this leader has committed.
   private final StalenessBound closed = new StalenessBound();
 
   ReadIndex(RaftState state) {
@@ -40,7 +42,8 @@ final class ReadIndex {
     return latest;
   }
 
-  /// Of the last confirmed round; never said with an older commit index than that round's.
+  /// Returns a time such that all writes acknowledged before it are committed. It comes from a
+  /// confirmed round, and must not be sent with a commit index older than that round's.
   HybridTime closedTime() {
     closed.applied(state.commit);
     return closed.time();
@@ -67,12 +70,13 @@ final class ReadIndex {
     waiting++;
   }
 
-  /// Whether reads wait and no round with reads is under way that they might follow.
+  /// Returns whether to start a round now: reads are waiting, no round with reads is in progress,
+  /// and this leader has committed an entry of its term.
   boolean wantsRound() {
     return waiting > 0 && reads.size() == waiting && hasCommittedOwn();
   }
 
-  /// Begins a round; the caller tells the followers.
+  /// Starts a round for the waiting reads. The caller sends the heartbeats.
   void begin() {
     if (latest == 0 || !Defect.REUSE_READ_ID.isPlanted()) {
       latest++;
@@ -81,7 +85,7 @@ final class ReadIndex {
       HybridTime start = HybridTime.ofMillis(state.now.wallMillis());
       long closes = state.commit;
       if (state.config.reportsTails()) {
-        // Clocks may be set back: what is not acknowledged yet must not seem to be older.
+        // The clock may be set back, but later entries must not predate this round's start.
         closes = state.log.lastIndex();
         state.log.advanceTime(start);
       }
@@ -90,7 +94,7 @@ final class ReadIndex {
     }
   }
 
-  /// A majority has answered this round or a later one.
+  /// Releases the reads of all rounds up to `number`, to which a majority has responded.
   void confirmed(long number, long applied) {
     while (!unconfirmed.isEmpty() && unconfirmed.getFirst().number() <= number) {
       Round round = unconfirmed.removeFirst();

@@ -12,56 +12,58 @@ import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// How a replica that lost some of what it had said comes to vote again (Viewstamped Replication
-/// Revisited, §4.3, for Raft), and how the others help it.
+/// Restores the right to vote of a replica that has lost durable state, and responds to other
+/// replicas that are recovering (Viewstamped Replication Revisited, §4.3, adapted to Raft).
 ///
-/// It may have voted in a term that it has forgotten, and a leader may count on entries that it has
-/// lost. So it asks all other voters, and takes part again when
+/// The replica may have forgotten a vote, and a leader may rely on entries that it has lost. It
+/// therefore queries all other voters, and takes part again when both conditions hold:
 ///
-/// - so many have answered that every majority it was ever part of has one of them, all in the
-///   present term or an earlier one. Whoever was elected or committed with its help, or still may
-///   be, is known to one of those;
-/// - the leader is among them, has committed an entry of its own term, and all that it had
-///   committed when it answered is in the log here.
+/// - The responders intersect every majority that can have included the replica, and none is in a
+///   later term. One of them then knows of every election or commit that relied, or may still rely,
+///   on the replica.
+/// - The leader has responded and has committed an entry of its own term, and the local log
+///   contains everything that the leader had committed when it responded.
 ///
-/// Until then its answers to a leader are [RaftMessage.NonVotingResponse]. What belongs to an
-/// earlier term counts for nothing: it asks anew.
+/// Until then, its responses to a leader are wrapped in [RaftMessage.NonVotingResponse]. When the
+/// term changes, it discards the responses so far and queries the voters again.
 ///
-/// Who the other voters are may have changed since: each answer says who they were last, as far as
-/// is committed.
+/// The voters may have changed since the loss, so each response carries the latest committed
+/// membership.
 ///
-/// A replica that holds nothing cannot tell a new group from a lost log. When every other voter
-/// holds nothing either, nobody remembers anything, and the group is new. Another one may find out
-/// first, and begin: so who is asked asks back at once, while the other holds nothing yet.
+/// An empty replica cannot distinguish a new group from a lost log. If every other voter is empty
+/// too, the group is new. Another voter may determine that first and start an election, so an empty
+/// replica that receives a query immediately queries the sender, while that is still empty.
 public final class Recovery {
   private final RaftState state;
   private final RoleTransitions roles;
   private final Leader leading;
 
-  /// Of the last question, and in which term and of whom it was asked.
+  /// The nonce of the current recovery request, and the term and membership in which it was sent.
   private long nonce;
 
   private long askedTerm = -1;
   private @Nullable Quorum asked;
 
-  /// Who answered it, one bit a slot, and who of them holds nothing.
+  /// The voters that responded to the current request and are not recovering themselves, and those
+  /// that responded that they are empty, as one bit per `Quorum` slot.
   private long answers;
 
   private long blanks;
 
-  /// Every question of this process, who ever answered one that it holds nothing, and who was asked
-  /// back.
+  /// The nonces of all requests of this process, the nodes that ever responded that they are empty,
+  /// and the nodes that were queried in return for their own request.
   private final Set<Long> nonces = new HashSet<>();
 
   private final Set<NodeId> everBlank = new HashSet<>();
   private final Set<NodeId> askedBack = new HashSet<>();
 
-  /// What the leader had committed when it answered; 0 when it has not.
+  /// The commit index in the leader's response; 0 until the leader has reported one.
   private long leaderCommit;
 
   private long pauseNanos;
 
-  /// The write that makes durable that the group is new; 0 when that is not known.
+  /// The sequence number of the journal write that records that the group is new; 0 unless the
+  /// group is known to be new.
   private long newGroupSequence;
 
   Recovery(RaftState state, RoleTransitions roles, Leader leading) {
@@ -70,7 +72,7 @@ public final class Recovery {
     this.leading = leading;
   }
 
-  /// Called after every step of a replica that is behind.
+  /// Completes recovery if its conditions hold. Called after every step of a recovering replica.
   void proceed() {
     if (askedTerm != state.term || asked != state.quorum) {
       askAnew();
@@ -80,7 +82,7 @@ public final class Recovery {
       newGroupSequence = state.durability.emittedSequence();
     }
     if (isRecovered()) {
-      // The vote of this term may be among what was lost: it is the leader's from now on.
+      // This term's vote may have been lost. Voting for the leader prevents a second vote.
       if (state.vote == null && state.leader != null) {
         state.voteFor(state.leader);
       }
@@ -88,7 +90,8 @@ public final class Recovery {
     }
   }
 
-  /// A new group begins once that is durable, so that no restart forgets it again.
+  /// Ends recovery in a new group once the record that it is new is durable, so that a restart
+  /// cannot forget it.
   void persisted() {
     boolean durable = state.durability.persistedSequence() >= newGroupSequence;
     if (newGroupSequence > 0 && durable && state.behind && holdsNothing()) {
@@ -97,8 +100,8 @@ public final class Recovery {
     }
   }
 
-  /// Whether all others held nothing since this replica began with nothing: it has lost nothing
-  /// then, whatever it has been given since.
+  /// Returns whether this replica started empty, and every other voter has since reported being
+  /// empty. The replica has then lost nothing, whatever it has received since.
   boolean isNewGroup() {
     return state.blank && state.quorum.areOtherVoters(everBlank::contains);
   }
@@ -110,8 +113,8 @@ public final class Recovery {
     state.electionAfterTimeout();
   }
 
-  /// Whether this replica has no part of the group's history: it began with nothing and has been
-  /// given nothing, or it never voted.
+  /// Returns whether this replica has none of the group's history: it has no log or snapshot, and
+  /// it either started empty or is still in term 0.
   private boolean holdsNothing() {
     return (state.blank || state.term == 0) && !state.installing && state.log.lastIndex() == 0;
   }
@@ -125,7 +128,7 @@ public final class Recovery {
     return !state.installing && heard && leaderCommit > 0 && state.verified >= leaderCommit;
   }
 
-  // Asking.
+  // Sending recovery requests.
 
   void timerFired() {
     ask();
@@ -143,7 +146,8 @@ public final class Recovery {
     ask();
   }
 
-  /// Asks who has not answered, less and less often: some may not be there for long.
+  /// Sends the recovery request to the voters that have not responded, with exponential backoff
+  /// because some may be down for a long time.
   private void ask() {
     for (int slot = 0; slot < state.quorum.size(); slot++) {
       boolean isLeader = state.quorum.node(slot).equals(state.leader);
@@ -182,7 +186,7 @@ public final class Recovery {
     }
   }
 
-  // Answering.
+  // Responding to recovery requests.
 
   void asked(NodeId from, RaftMessage.Recovery question) {
     askBack(from);

@@ -38,7 +38,7 @@ final class Replicator {
   /// follower knows that yet.
   void handleProbeResponse(Progress follower, long receivedIndex, boolean lost) {
     if (receivedIndex == 0 && state.nowNanos() < follower.snapshotRetryNanos) {
-      // It waits for a snapshot and would reject any entries.
+      // The follower is waiting for a snapshot and would reject any entries.
       return;
     }
     if (receivedIndex >= follower.nextIndex - 1) {

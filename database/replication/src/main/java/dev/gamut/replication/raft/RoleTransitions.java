@@ -9,8 +9,8 @@ import dev.gamut.replication.raft.message.RaftMessage.HeartbeatResponse;
 import dev.gamut.replication.raft.message.Role;
 import org.jspecify.annotations.Nullable;
 
-/// The transitions between roles (Raft figure 3.3), so that no way out of a role forgets what ends
-/// with it.
+/// Performs all transitions between roles (Raft figure 3.3) in one place, so that every exit from a
+/// role cleans up that role's state.
 final class RoleTransitions {
   private final RaftState state;
   private final Leader leading;
@@ -39,9 +39,9 @@ final class RoleTransitions {
     state.announceRole();
   }
 
-  /// Figure 3.1: a later term makes a follower; an earlier one is behind the times. A leader of an
-  /// earlier term is told so, lest it go on unheard: nobody would ask it to step down, since
-  /// pre-votes are refused in its favour.
+  /// Returns whether a message belongs to the current term, after becoming a follower in the
+  /// message's term if that is later (Raft figure 3.1). A leader of an earlier term is sent the
+  /// current term. Otherwise it might never step down, because its followers reject pre-votes.
   boolean isOfPresentTerm(NodeId from, RaftMessage message) {
     if (message.term() > state.term) {
       follow(message.term(), message.isFromLeader() ? from : null);
@@ -59,12 +59,12 @@ final class RoleTransitions {
     return false;
   }
 
-  /// A leader without a quorum.
+  /// Makes a leader that has lost contact with a quorum a follower.
   void stepDown() {
     follow(state.term, null);
   }
 
-  /// Heard from the leader of the present term.
+  /// Records a message from the leader of the current term, which postpones the next election.
   void hearLeader(NodeId leader) {
     if (state.role != Role.FOLLOWER || !leader.equals(state.leader)) {
       boolean first = state.leader == null || leader.equals(state.leader);
@@ -84,9 +84,9 @@ final class RoleTransitions {
     }
   }
 
-  /// A peer is said to have ended, or to be silent. A leader's followers hear that at about the
-  /// same time, and need not wait until each has missed it for a timeout. A false hint costs what a
-  /// pre-vote costs.
+  /// Schedules an early election if a peer that is reported as exited or silent is the leader. All
+  /// followers get that report at about the same time, so they need not wait for a full election
+  /// timeout. A false report costs only a pre-vote.
   void leaderMissing(NodeId peer) {
     if (peer.equals(state.leader) && state.role != Role.LEADER) {
       state.leader = null;
@@ -124,7 +124,8 @@ final class RoleTransitions {
     leading.start();
   }
 
-  /// Asking in vain disturbs nobody, so that the next attempt need not wait for a whole timeout.
+  /// Schedules the next pre-vote within half an election timeout. A failed pre-vote does not
+  /// disrupt the group, so a full timeout is not needed.
   private void retrySoon() {
     long timeout = state.config.electionTimeoutMinNanos();
     state.electionIn(timeout / 4, timeout / 2);

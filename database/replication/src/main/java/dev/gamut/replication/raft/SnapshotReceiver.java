@@ -11,14 +11,13 @@ import dev.gamut.replication.raft.message.RaftMessage.InstallSnapshot;
 import dev.gamut.replication.raft.message.RaftMessage.InstallSnapshotResponse;
 import org.jspecify.annotations.Nullable;
 
-/// The receiving side of a snapshot. From the first chunk on the state here is neither the old nor
-/// the new one, and the log is gone: this replica refuses entries, and leads nobody, until the
-/// whole snapshot is durably installed, across restarts too; it votes by the end of the log that it
-/// gave up. Chunks are taken in order; one that comes too early is answered with the one that is
-/// wanted.
+/// Installs a snapshot that another replica sends in chunks. The first chunk discards the local
+/// state and log. Until the entire snapshot is durable, even across restarts, this replica rejects
+/// entries and cannot lead, and it votes by the last entry of the discarded log. Chunks are
+/// installed in order; the response to an early chunk names the expected one.
 ///
-/// The current leader starts a transfer, or a relay if there is none. Its sender can complete it in
-/// a later term.
+/// The current leader starts a transfer or, if there is no leader, another replica (a relay) does.
+/// The sender can complete it in a later term.
 final class SnapshotReceiver {
   private static final long NEVER = Long.MAX_VALUE;
   private static final RarePath REJECTED = new RarePath("raft.snapshot-rejected");
@@ -27,7 +26,7 @@ final class SnapshotReceiver {
   private final CommittedEntries applier;
   private final ContradictedTail tail;
 
-  /// Names this replica's installations to its node; never reused until it restarts.
+  /// The ID by which the node knows the latest installation; not reused until the replica restarts.
   private long lastId;
 
   private boolean underWay;
@@ -68,7 +67,7 @@ final class SnapshotReceiver {
         answer(from);
       }
     } else if (chunk.chunk() == 0 && !isSuperseded(from, chunk) && !REJECTED.isTaken()) {
-      // What is committed of the rest is not known; the leader's state machine is.
+      // The snapshot discards the log, so entries not known to be committed are reported first.
       if (state.installing || tail.mayGo(state.commit + 1)) {
         begin(from, chunk);
         take(chunk);
@@ -144,7 +143,8 @@ final class SnapshotReceiver {
     }
   }
 
-  /// Whether the log here already has the point (then it is committed, too).
+  /// Returns whether this replica already has the snapshot's last entry, and so needs no snapshot.
+  /// A snapshot contains only committed entries, so the commit index advances to that entry.
   private boolean isKnown(SnapshotPoint known) {
     if (known.index() > state.commit) {
       if (!state.log.has(known.index(), known.term())
@@ -179,10 +179,10 @@ final class SnapshotReceiver {
       state.discardedLogEnd = state.log.end();
     }
     state.installing = true;
-    // Before the old log, whose last list may yet be in force after a crash, is wiped.
+    // Persist the membership before wiping the log, whose last list could apply after a crash.
     state.adoptMembers(state.members.learn(chunk.members()));
     state.persistIfDirty();
-    // The old log is gone with the old state: nothing of it may be acknowledged any more.
+    // The old log is discarded with the old state, so none of its entries may be acknowledged.
     state.verified = 0;
     DefensiveBranch.SNAPSHOT_SUPERSEDED.takenIf(underWay);
     underWay = true;
@@ -229,7 +229,8 @@ final class SnapshotReceiver {
     }
   }
 
-  /// What is committed here is in the log of every later leader, too.
+  /// Acknowledges the log up to the local commit index. That is valid in any term, because every
+  /// later leader has the committed entries.
   private void acknowledge(NodeId leader) {
     AppendEntriesAccepted response = new AppendEntriesAccepted(state.term, state.commit, 0);
     state.sendOncePersisted(leader, response, Defect.ACK_BEFORE_PERSIST);

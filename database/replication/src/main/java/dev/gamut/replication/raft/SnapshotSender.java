@@ -34,11 +34,11 @@ final class SnapshotSender {
   private final CommittedEntries applier;
   private final LogRetention retention;
 
-  /// At most one for each receiver.
+  /// The running transfers by receiver.
   private final Map<NodeId, Transfer> transfers = new TreeMap<>();
 
-  /// The number of the last snapshot; never reused, so that a late chunk of an old one cannot be
-  /// taken for a chunk of the next.
+  /// The ID of the latest transfer. IDs are not reused, so that a late chunk of one snapshot cannot
+  /// be mistaken for a chunk of the next.
   private long lastId;
 
   private static final class Transfer {
@@ -48,7 +48,7 @@ final class SnapshotSender {
     private final boolean isRelayed;
     private final ArrayDeque<InstallSnapshot> sent = new ArrayDeque<>();
 
-    /// Null once the transfer is detached.
+    /// The receiver's progress; null if the sender is not, or is no longer, its leader.
     private @Nullable Progress follower;
 
     /// The last entry that the snapshot covers; unknown until the first chunk is read.
@@ -87,7 +87,8 @@ final class SnapshotSender {
     this.retention = retention;
   }
 
-  /// Starts over with a new view, unless the follower is not there to receive it.
+  /// Starts a new snapshot transfer to a follower in place of any running one, unless the follower
+  /// is unresponsive or has to wait.
   void begin(Progress follower) {
     end(follower);
     boolean gone = state.nowNanos() - follower.contactNanos >= retryNanos();
@@ -104,7 +105,7 @@ final class SnapshotSender {
     start(follower.node, follower);
   }
 
-  /// Starts a detached transfer to a replica that has no leader.
+  /// Starts a transfer from this non-leader to a replica that has no leader.
   void relay(NodeId to) {
     boolean isComplete = !state.behind && !state.installing;
     if (isComplete
@@ -179,13 +180,14 @@ final class SnapshotSender {
     }
   }
 
-  /// A process that has exited has lost the position of its transfer.
+  /// Aborts the transfer to a peer whose process has exited, because the peer has lost its
+  /// position.
   void peerEnded(NodeId peer) {
     abort(transfers.get(peer));
   }
 
-  /// The follower's node has no capacity for a snapshot yet, or now has. No view stays open and no
-  /// log is retained while the follower waits.
+  /// Handles a follower's request to postpone its snapshot for lack of capacity, or to start it
+  /// now. No view of the store stays open and no log is retained while the follower waits.
   void deferred(Progress follower, SnapshotDeferred message) {
     Transfer transfer = attachedTo(follower);
     if (transfer == null && state.nowNanos() < follower.snapshotRetryNanos) {
@@ -251,14 +253,14 @@ final class SnapshotSender {
         && state.nowNanos() - transfer.progressNanos >= retryNanos();
   }
 
-  /// Whether a follower that has this much needs nothing of the snapshot any more. It may need the
-  /// next one, if the log was compacted meanwhile.
+  /// Returns whether a follower whose log reaches `index` no longer needs the running transfer. It
+  /// may need another snapshot if the log was compacted meanwhile.
   boolean isCovered(Progress follower, long index) {
     Transfer transfer = attachedTo(follower);
     return transfer == null || index >= transfer.index;
   }
 
-  /// Heard from the follower: enough time to notice that nothing moves.
+  /// Resends the unacknowledged chunks on a heartbeat response, if the transfer has stalled.
   void heartbeatAnswered(Progress follower) {
     Transfer transfer = attachedTo(follower);
     if (transfer != null && (isRetryDue(transfer) || EARLY_RESEND.isTaken())) {

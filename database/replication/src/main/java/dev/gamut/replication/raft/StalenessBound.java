@@ -2,15 +2,15 @@ package dev.gamut.replication.raft;
 
 import dev.gamut.base.HybridTime;
 
-/// How fresh this replica's applied state is known to be. A leader learns it from a confirmed
-/// round: it led when the round began, so what had been acknowledged by then is at or below its
-/// commit index of that moment. Followers are told, and believe it once they have applied that
-/// index.
+/// Tracks the time up to which this replica's applied state is known to be current, for reads with
+/// bounded staleness. When a majority confirms a heartbeat round, all writes acknowledged before
+/// the round started are at or below the leader's commit index of that moment. The leader sends the
+/// time and index to its followers, which adopt the time once they have applied the index.
 ///
-/// It is a statement about the leader's clock, good for bounded staleness. It is not a promise
-/// about the stamps of later entries: another leader's clock may be behind.
+/// The time is by the leader's clock. It is not a lower bound for the timestamps of later entries,
+/// because another leader's clock may be slower.
 final class StalenessBound {
-  /// Values of [HybridTime], kept here and not beside.
+  /// Raw [HybridTime] values, which avoid separate objects.
   private long time;
 
   private long pendingTime;
@@ -20,9 +20,9 @@ final class StalenessBound {
     return new HybridTime(time);
   }
 
-  /// Takes note of a time and the index up to which a replica must have applied the log to be as
-  /// fresh as that. A pair that waits for its index is not replaced by a later one, or a replica
-  /// that is always a little behind would never learn anything:
+  /// Records that the state is current as of `newTime` once the log is applied up to `index`. A
+  /// pair that waits for its index is not replaced by a later one. Otherwise the bound of a replica
+  /// that always lags slightly would never advance:
   ///
   ///     applied 10   told 12:00:01 at index 15   waits
   ///     applied 13   told 12:00:02 at index 20   ignored, because the first pair waits
@@ -43,7 +43,7 @@ final class StalenessBound {
     }
   }
 
-  /// The state here was thrown away.
+  /// Clears the bound, for example because a snapshot has replaced the applied state.
   void reset() {
     time = 0;
     pendingTime = 0;

@@ -14,12 +14,13 @@ import dev.gamut.replication.raft.message.RaftMessage.RequestVote;
 import dev.gamut.replication.raft.message.RaftMessage.RequestVoteResponse;
 import dev.gamut.replication.raft.message.Role;
 
-/// The voter's side of an election (Raft §3.4, §3.6.1, §4.2.3, §9.6).
+/// Decides whether to grant a candidate's pre-vote and vote requests (Raft §3.4, §3.6.1, §4.2.3,
+/// §9.6).
 final class Voter {
   private final RaftState state;
   private final RoleTransitions roles;
 
-  /// The last term in which it has deferred to another candidate.
+  /// The last term for which this replica postponed its own campaign in favor of another candidate.
   private long deferredTerm;
 
   Voter(RaftState state, RoleTransitions roles) {
@@ -27,7 +28,7 @@ final class Voter {
     this.roles = roles;
   }
 
-  /// Says what it would do; changes no durable state.
+  /// Responds whether this replica would vote for the sender, without changing durable state.
   void preVote(NodeId from, PreVote request) {
     boolean granted =
         request.term() > state.term
@@ -65,7 +66,7 @@ final class Voter {
     if (request.term() > state.term) {
       if (state.isLeaderFresh() && !request.transfer()) {
         DefensiveBranch.VOTE_IGNORED_WITH_LIVE_LEADER.taken();
-        // §4.2.3: who has a leader does not even take note of the term.
+        // A replica with a live leader ignores the request, including its term (§4.2.3).
         return;
       }
       roles.follow(request.term(), null);
@@ -89,7 +90,8 @@ final class Voter {
         && covers(candidate, request.lastIndex(), request.lastTerm());
   }
 
-  /// §3.6.1: a candidate must have all that this voter has, or gave up for a snapshot.
+  /// Returns whether a candidate's log is at least as up to date as this voter's, or as the log
+  /// that this voter discarded for a snapshot (§3.6.1).
   private boolean covers(NodeId candidate, long lastIndex, long lastTerm) {
     if (state.behind) {
       return true;
@@ -99,12 +101,13 @@ final class Voter {
     return end.isCoveredBy(lastIndex, lastTerm);
   }
 
-  /// The end of what this voter may have been counted for. A list that it votes in no more is
-  /// committed by the others, and so is all behind it: a candidate that lacks that list can win
-  /// only if too few of them have it. Did this voter insist on it, perhaps nobody could win.
+  /// Returns the last entry that a candidate must have to get this vote. That is the end of the
+  /// log, unless a pending membership entry removes this voter. The other voters commit that entry
+  /// and all later ones, so a candidate that lacks it can win only if too few of them have it. If
+  /// this voter required it, possibly no candidate could win.
   ///
-  /// If the candidate is the only other voter, nothing was committed without it. The entries before
-  /// the list that it lacks are then uncommitted too: it sent them before they were durable.
+  /// If the candidate is the only other voter, nothing was committed without it. Any earlier
+  /// entries that it lacks are then uncommitted too: it sent them before they were durable.
   private SnapshotPoint endOfVoter(NodeId candidate) {
     MemberLists.Listed next = state.members.pending();
     if (next == null
@@ -133,9 +136,9 @@ final class Voter {
     return !state.behind || needsAll(candidate, electorate);
   }
 
-  /// Where a majority is all voters a candidate that is whole has all that is committed, whatever
-  /// is here. Once members have changed the candidate says whether that is so: the list here may be
-  /// an old one.
+  /// Returns whether the candidate's majority consists of all voters. A candidate with an intact
+  /// log then has every committed entry, so even a replica that lost its log may vote for it. After
+  /// a membership change the candidate's `electorate` decides, as the local list may be outdated.
   private boolean needsAll(NodeId candidate, Electorate electorate) {
     return switch (electorate) {
       case ALL -> true;

@@ -39,10 +39,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// See `docs/internals/protocols/leaderless.md`.
 public final class AntiEntropy {
-  /// So many exchanges are between two that a silent replica of another site is sent.
+  /// The number of exchange periods between frontier updates to a silent replica in another site.
   private static final int PROBE_EXCHANGES = 2;
 
-  /// What is missing for more exchanges than these is not just under way.
+  /// A write that is missing for this many exchange periods is no longer assumed to be in transit.
   private static final int APART_EXCHANGES = 4;
 
   private static final RarePath EARLY_FETCH = new RarePath("leaderless.early-fetch");
@@ -58,7 +58,7 @@ public final class AntiEntropy {
   private TombstoneHorizon horizon;
   private boolean moved;
 
-  /// Earlier than whatever a handoff node will stamp, durably.
+  /// On a handoff node, the durable lower bound for all timestamps that it will assign.
   private HybridTime floor;
 
   private UnaryOperator<HybridTime> floorLimit = UnaryOperator.identity();
@@ -69,14 +69,14 @@ public final class AntiEntropy {
 
   private final CatchUp catching;
 
-  /// How another replica or handoff node of a partition stands, as this replica knows.
+  /// The replication lag between this replica and one peer, as known to this replica.
   ///
-  /// @param lacks writes that this replica has and it is not known to have; 0 for a handoff node,
-  ///   which needs none
-  /// @param holds writes that it has and this replica has not
-  /// @param behindNanos for how long one of them has been missing, there or here; 0 when none is
-  /// @param silentNanos since when it was not heard; -1 for never since this process began
-  /// @param compared what came of comparing this replica with it
+  /// @param lacks the number of local writes that the peer is not known to have; 0 for a handoff
+  ///   node, which needs none
+  /// @param holds the number of the peer's writes that this replica lacks
+  /// @param behindNanos for how long either side has been missing a write; 0 if neither is
+  /// @param silentNanos the time since the peer's last frontier update; -1 if there has been none
+  /// @param compared the result of the consistency check against the peer
   public record ReplicaLag(
       NodeId node,
       long lacks,
@@ -102,7 +102,8 @@ public final class AntiEntropy {
     return new TombstoneHorizon(replicaSet.isReplica() ? replicaSet.handoffNodes() : List.of());
   }
 
-  /// Whoever has seen something that this replica may have to fetch, or lacks what it has.
+  /// Recreates the state of each peer: every node that may have writes to fetch, or may lack writes
+  /// that this replica has.
   private void meetPeers() {
     peers.clear();
     replicaSet.others().forEach(replica -> peers.put(replica, new PeerState(true)));
@@ -115,8 +116,8 @@ public final class AntiEntropy {
     }
   }
 
-  /// The catalog's next epoch has begun. What others told in an older one does not count: they may
-  /// have dropped since what one that joins has not seen.
+  /// Restarts anti-entropy in a new catalog epoch. Frontiers from earlier epochs are discarded,
+  /// because peers may since have dropped data that a joining replica has not seen.
   public void reconfigure() {
     moved = true;
     meetPeers();
@@ -125,8 +126,9 @@ public final class AntiEntropy {
     start(seen);
   }
 
-  /// Whether this replica has seen all that every replica had when it was first heard in this
-  /// epoch. Before that nobody counted this one, and after that everybody does.
+  /// Returns whether this joining replica has seen every write in each source replica's first
+  /// frontier update of this epoch. A source takes this replica into account only from that update
+  /// on.
   public boolean isCaughtUp() {
     for (NodeId elder : replicaSet.sourceReplicas()) {
       PeerState peer = peers.get(elder);
@@ -137,12 +139,13 @@ public final class AntiEntropy {
     return replicaSet.sourceReplicas().isEmpty() || !clock.isBehind();
   }
 
-  /// Whether this replica stands in, but may not take anything yet.
+  /// Returns whether this handoff node must reject writes, because it has not yet learned the
+  /// replicas' latest timestamp.
   public boolean isBeginning() {
     return clock.isBehind() && !replicaSet.isReplica();
   }
 
-  /// All that anybody has seen; null before everybody who takes part was heard in this epoch.
+  /// Returns the union of all nodes' frontiers; null until every peer has reported in this epoch.
   public @Nullable Frontier everybodys() {
     return peers.values().stream().allMatch(PeerState::isResponsive) ? everything() : null;
   }
@@ -200,8 +203,8 @@ public final class AntiEntropy {
     return horizon.passed();
   }
 
-  /// Returns whether this handoff node has stated a floor since the given time. Until it does, the
-  /// replicas retain the markers of all later writes.
+  /// Returns whether this handoff node has logged a clock floor (a lower bound for its timestamps)
+  /// since the given time. Until it does, the replicas retain the markers of all later writes.
   public boolean hasStatedFloorSince(long nanos) {
     return floorStatedNanos >= nanos;
   }
@@ -229,7 +232,7 @@ public final class AntiEntropy {
     seen = applied;
     state.frontierLimit().update(seen);
     if (peers.isEmpty()) {
-      // No exchange will follow that would find this out.
+      // Without peers, no exchange will run to compute the writes that all replicas have.
       seenByAll();
     }
     if (!peers.isEmpty() || !unlisted.isEmpty()) {
@@ -252,7 +255,8 @@ public final class AntiEntropy {
     }
   }
 
-  /// Whether the other was heard for the first time in an epoch that is not this replica's first.
+  /// Handles a peer's frontier update. Returns whether it is the peer's first since a change of
+  /// epoch, in which case the caller resends pending requests.
   public boolean frontierIs(NodeId from, LeaderlessMessage.FrontierUpdate told) {
     PeerState peer = peers.get(from);
     if (peer == null) {
@@ -269,14 +273,14 @@ public final class AntiEntropy {
       leases.received(from);
     }
     if (isFirst || isBack) {
-      // What it was told before it entered this epoch is dropped, or lost with the link.
+      // The peer dropped updates sent before it entered this epoch, or the link lost them.
       peer.resendFrontier();
       sendFrontiers(from, peer);
     }
     boolean mayTell =
         clock.isBehind() ? replicaSet.sourceReplicas().contains(from) : !replicaSet.isReplica();
     if (mayTell && !replicaSet.isLeaving()) {
-      // After a restart, a floor of zero would look as if no replica had been heard.
+      // After a restart, a floor of zero would look as if no replica had reported one.
       boolean isUnwritten = told.floor().equals(HybridTime.ZERO) && !replicaSet.isReplica();
       state(isUnwritten ? new HybridTime(1) : told.floor());
     }
@@ -302,9 +306,10 @@ public final class AntiEntropy {
     seenByAll();
   }
 
-  /// A handoff node never sees the deletes of replicas, and who takes over from them not those that
-  /// are gone. That it stamps nothing earlier than them any more it must be told, and state, and
-  /// keep to when it is restarted.
+  /// Adopts and logs a replica's latest timestamp as a lower bound for this node's timestamps,
+  /// which then holds across restarts. A handoff node never sees the replicas' deletes, and a
+  /// joining replica misses the collected ones, so either could otherwise assign earlier
+  /// timestamps.
   private void state(HybridTime time) {
     if (time.compareTo(floor) <= 0) {
       clock.knows();
@@ -326,7 +331,7 @@ public final class AntiEntropy {
     state.add(new LeaderlessEffect.Log(record, new Continuation.Housekeeping()));
   }
 
-  /// What was stated is durable.
+  /// Records that a logged clock floor is durable, so that the next exchange can report it.
   public void stated(HybridTime time) {
     floorStatedNanos = state.nowNanos();
     clock.knows();
@@ -334,7 +339,7 @@ public final class AntiEntropy {
     state.ensure(LeaderlessTimer.EXCHANGE, config.nextExchange(state.nowNanos()));
   }
 
-  /// How the others stand.
+  /// Returns the replication lag between this replica and each peer.
   public List<ReplicaLag> standings(ConsistencyCheck consistencyCheck) {
     List<ReplicaLag> all = new ArrayList<>(peers.size());
     peers.forEach(
@@ -343,7 +348,7 @@ public final class AntiEntropy {
     return all;
   }
 
-  /// Whether another replica lacks for a while what this one has, or has what this one lacks.
+  /// Returns whether this replica or a peer has lacked a write of the other for several exchanges.
   boolean isOutOfSync(NodeId node) {
     PeerState peer = peers.get(node);
     return peer == null
@@ -398,7 +403,8 @@ public final class AntiEntropy {
     }
   }
 
-  /// Such a marker would remove later adds, but only on the replicas that have not collected it.
+  /// Returns whether a stored marker has a future timestamp, which postpones collection. Such a
+  /// marker would remove later adds, but only on the replicas that have not collected it.
   private boolean hasFutureMarker() {
     return state.start().rules().keepsSiblings() && !clock.latest().equals(clock.last());
   }
@@ -415,13 +421,14 @@ public final class AntiEntropy {
     exchange(config.exchangeNanos());
   }
 
-  /// Tells all others what was seen here, and fetches at once what they have told.
+  /// Sends this replica's frontier to all peers, and immediately fetches the writes that it lacks.
   public void exchangeNow() {
     peers.values().forEach(PeerState::resendFrontier);
     exchange(0);
   }
 
-  /// @param lackedNanos what is missing for a shorter time may be on its way, and is not fetched
+  /// @param lackedNanos writes that are missing for less than this may be in transit, and are not
+  ///   fetched
   private void exchange(long lackedNanos) {
     boolean lacking = false;
     boolean silent = false;
@@ -452,7 +459,8 @@ public final class AntiEntropy {
     return PROBE_EXCHANGES * config.exchangeNanos();
   }
 
-  /// Whether it is in another site and says nothing, though it should.
+  /// Returns whether a replica in another site is overdue with its frontier update, and if so marks
+  /// it as unresponsive.
   private boolean noteSilence(NodeId node, PeerState peer) {
     boolean isSilent = isSilent(node, peer);
     if (isSilent && peer.isResponsive()) {
@@ -468,7 +476,8 @@ public final class AntiEntropy {
   private void sendFrontiers(NodeId to, PeerState peer) {
     HybridTime stated = replicaSet.isReplica() ? clock.last() : floorLimit.apply(floor);
     long idle = isSilent(to, peer) ? probeNanos() : config.idleExchangeNanos();
-    // With the highest unlisted dots, so that tombstones wait until all replicas have the others.
+    // Include the highest unlisted dots, so that tombstones remain until all replicas have the
+    // unlisted writes.
     Frontier reported = seen.join(unlisted);
     if (peer.sendFrontier(reported, stated, idle, state.now())) {
       Frontier logged = convergedWrites.reportTo(peer);

@@ -204,8 +204,8 @@ public final class CatchUp {
     }
   }
 
-  /// Asks the one that has most of what is missing for long enough; rather one that is present, and
-  /// knows which keys that are.
+  /// Starts a transfer from the best peer whose writes have been missing for `lackedNanos`. It
+  /// prefers a responsive peer, then one whose dot log has the keys, then the one with most writes.
   private void begin(Frontier seen, long lackedNanos) {
     NodeId best = null;
     PeerState of = null;
@@ -238,9 +238,11 @@ public final class CatchUp {
     }
   }
 
-  /// Who is no replica may have seen what it does not hold any more: it forgot it once every
-  /// replica had it, so it is in what any replica tells first, but for one that joins or has lost
-  /// what it had. A walk through what such a one holds makes up only for what no replica has.
+  /// Returns whether a peer may be the source of a transfer. A handoff node or leaving replica
+  /// discards writes that every replica has, although its frontier still includes them. Each
+  /// complete replica's first frontier update includes those writes. A full sync from such a node
+  /// is therefore allowed only once this replica has them, to obtain the writes that no replica
+  /// has.
   private boolean mayBeAsked(PeerState peer, Frontier seen) {
     if (peer.replica || !peer.isForgotten()) {
       return true;
@@ -262,7 +264,7 @@ public final class CatchUp {
       return present != 0 ? present : knowing;
     }
     int more = Long.compare(of.missingThere().dotCount(), than.missingThere().dotCount());
-    // A full sync from a handoff node copies only its hints, not the partition.
+    // A full sync from a handoff node copies only the writes stored there, not the partition.
     return more == 0 && of.isForgotten() ? Boolean.compare(than.replica, of.replica) : more;
   }
 
@@ -289,7 +291,8 @@ public final class CatchUp {
             from, pageBytesMax, windowBytesMax, SyncFilter.of(seen), purpose));
   }
 
-  /// A new replica can lack deletes whose tombstones are collected, so no item names them.
+  /// Returns whether a full sync may skip items by a `SyncFilter`. A new replica must not, because
+  /// it can lack deletes whose tombstones are collected, so that no item names them.
   private boolean canFilter(Frontier seen) {
     return state.isUpgraded()
         && !seen.isEmpty()
@@ -310,9 +313,9 @@ public final class CatchUp {
     }
   }
 
-  /// What was fetched arrived; it is merged, and then the next is fetched.
+  /// Logs the items of a fetch response. The next fetch starts once they are applied.
   ///
-  /// @param believed those of its items that may be taken now
+  /// @param believed those of the items whose timestamps are acceptable now
   public void fetched(
       NodeId from, LeaderlessMessage.Fetched fetched, List<TransferredItem> believed) {
     if (!requests.isAwaited(from, fetched.id())) {
@@ -320,7 +323,7 @@ public final class CatchUp {
     }
     PeerState peer = peers.get(from);
     if (fetched.items().isEmpty() && peer != null) {
-      // What somebody else knows is fetched from there at the next exchange.
+      // The peer cannot find the keys. The next exchange fetches from another peer if possible.
       TransferRequests.Request request = requests.remove(fetched.id());
       if (request != null && request.wanted().intersects(peer.missingThere())) {
         peer.forgot();
@@ -356,8 +359,8 @@ public final class CatchUp {
     fetch(answered.peer(), left, answered.isLatencyBound() ? shareBytes : pageBytesMax);
   }
 
-  /// Some of what the other holds arrived. All of it must be taken, or none of the rest: in the end
-  /// this replica will say that it has seen all that the other had.
+  /// Logs a page of a full sync. The page is ignored unless all of its items are acceptable,
+  /// because at the end this replica claims to have seen everything that the source had.
   public void fullSyncPage(
       NodeId from,
       LeaderlessMessage.FullSyncResponse page,
@@ -410,7 +413,7 @@ public final class CatchUp {
     return new LogRecord.PartialMerge(items, listed, end);
   }
 
-  /// A page of the full sync is durable and applied.
+  /// Requests the next page of the full sync, or ends the sync, once a page is durable and applied.
   public void proceed(long id, @Nullable Bytes next, Frontier seen) {
     FullSync current = sync;
     if (!requests.contains(id) || current == null) {

@@ -24,14 +24,15 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Compares what this replica holds with what the others hold, one after the other, for as long as
-/// it runs: the check that everything else worked. It repairs nothing.
+/// Continuously compares this replica's data with that of each other replica in turn, to verify
+/// that replication works. It reports differences, but repairs nothing.
 ///
-/// Buckets whose hashes are equal once in a few looks are equal. The keys of the others are read on
-/// both sides. That this replica holds a value and the other does not is right when the other has
-/// not seen it, or has seen what superseded it and this one has not. So a value that the other had
-/// seen and dropped is only suspected, until this replica has seen all that the other had: then it
-/// must have dropped it as well. Each side finds what it holds itself and the other does not.
+/// Bucket hashes are compared several times; each comparison is a *look*. A bucket that matches in
+/// any look is equal, and the keys of the remaining buckets are listed on both sides. The peer may
+/// rightly lack a local value if it has not seen the value, or has seen a superseding write that
+/// this replica has not. A value that the peer has seen and dropped is therefore only *suspect*
+/// until this replica has seen all of the peer's writes, when it must have dropped the value too.
+/// Each side detects only its own values that the other lacks.
 ///
 /// Writes in flight make buckets differ, and the cost of listing a bucket grows with the partition.
 /// While a large partition is being written, the check therefore compares hashes more often before
@@ -48,11 +49,12 @@ public final class ConsistencyCheck {
   private static final Limit UNTHROTTLED_KEYS_MAX =
       new Limit("leaderless.check-unthrottled-keys", 1_000, 0, 2);
 
-  /// Keys that are suspected in one comparison; with so many it does not matter which.
+  /// The number of suspect keys at which a check stops listing. With so many, more add nothing.
   private static final Limit SUSPECT_COUNT_MAX =
       new Limit("leaderless.check-suspects", 1_000, 1, 2);
 
-  /// Looks for which a suspicion waits until this replica has seen what the other had.
+  /// How many intervals a check waits for this replica to see the peer's writes, before it gives up
+  /// confirming suspect keys.
   private static final Limit CONFIRM_LOOKS_MAX =
       new Limit("leaderless.check-confirmations", 60, 0, 2);
 
@@ -69,7 +71,7 @@ public final class ConsistencyCheck {
 
   /// The findings of a comparison with one replica.
   private static final class Findings {
-    /// Of the last whole comparison and since; no more than are looked for.
+    /// The keys that differed in the last complete check or since, up to the limit on suspect keys.
     private Set<Bytes> differing = new TreeSet<>();
 
     private long count;
@@ -78,14 +80,15 @@ public final class ConsistencyCheck {
     private long found;
   }
 
-  /// The result of comparing this replica with another replica. Each of two compares what it holds
-  /// itself with the other, so that only both together say that they are equal.
+  /// The result of checking this replica against a peer. Each replica checks only its own values,
+  /// so the two are known to be equal only if both checks find no difference.
   ///
-  /// @param agoNanos since the last whole comparison; -1 for none since this process began
-  /// @param keys compared then
-  /// @param differing keys then
-  /// @param found differing keys since this process began, each once as long as it differs
-  /// @param count of whole comparisons since then
+  /// @param agoNanos the time since the last complete check; -1 if this process has completed none
+  /// @param keys the number of keys in that check
+  /// @param differing the number of keys that differed in that check or since
+  /// @param found the number of differing keys found by this process; a key counts once while it
+  ///   differs
+  /// @param count the number of checks that this process has completed
   public record ConsistencyCheckResult(
       long agoNanos, long keys, long differing, long found, long count) {
     public static final ConsistencyCheckResult NEVER = new ConsistencyCheckResult(-1, 0, 0, 0, 0);
@@ -125,7 +128,7 @@ public final class ConsistencyCheck {
     state.ensure(LeaderlessTimer.COMPARE, dueNanos);
   }
 
-  /// The catalog's next epoch has begun: what is on its way is dropped.
+  /// Abandons the running check and schedules a new one, because a new catalog epoch has started.
   public void reconfigure() {
     under = null;
     findingsOf.keySet().retainAll(replicaSet.others());
@@ -161,7 +164,7 @@ public final class ConsistencyCheck {
     look(begun);
   }
 
-  /// It is over, whole or not.
+  /// Ends the running check, whether or not it is complete, and schedules the next.
   private void end() {
     under = null;
     due(config.comparing().everyNanos());
@@ -179,7 +182,7 @@ public final class ConsistencyCheck {
         || PAGES_PER_LOOK.isReachedBy(one.pagesSinceLook)) {
       look(one);
     } else if (antiEntropy.isOutOfSync(one.peer)) {
-      // What it lacks it fetches; until then all of that would be read and explained.
+      // Anti-entropy has yet to close a known gap, and listing those keys would be wasted work.
       end();
     } else {
       list(one);
@@ -264,7 +267,7 @@ public final class ConsistencyCheck {
     }
   }
 
-  /// This replica's own keys, to be held against the other's.
+  /// Compares a page of this replica's key hashes with the page received from the peer.
   private void ownKeysRead(long id, KeyPage mine) {
     ConsistencyCheckRound one = under;
     if (one == null || one.asked != id || one.theirs == null) {
@@ -280,7 +283,8 @@ public final class ConsistencyCheck {
     }
   }
 
-  /// Looks again at what is suspected, one key after the other.
+  /// Rereads the next suspect key once this replica has seen the peer's writes, or completes the
+  /// check if no suspect remains.
   private void confirm(ConsistencyCheckRound one) {
     ConsistencyCheckRound.Suspect next = one.suspects.peek();
     if (next == null) {
@@ -297,7 +301,8 @@ public final class ConsistencyCheck {
     }
   }
 
-  /// The item of a suspected key, read after this replica had seen all that the other had.
+  /// Reports a difference if a suspect key still has the values that the peer lacks, although this
+  /// replica has now seen all of the peer's writes.
   public void suspectRead(long id, Item item) {
     ConsistencyCheckRound one = under;
     if (one == null || one.asked != id) {

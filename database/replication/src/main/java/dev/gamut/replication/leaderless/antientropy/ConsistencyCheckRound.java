@@ -19,11 +19,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// A comparison of this replica with another, while it is under way.
+/// The state of one running consistency check between this replica and a peer.
 final class ConsistencyCheckRound {
   final NodeId peer;
 
-  /// Those that were not equal in any look.
+  /// The Merkle buckets whose hashes have differed in every comparison so far.
   final BitSet buckets = new BitSet(MerkleBuckets.COUNT);
 
   int looks;
@@ -35,29 +35,30 @@ final class ConsistencyCheckRound {
   /// Whether writes are arriving, and the remaining buckets are expensive to list.
   boolean isThrottled;
 
-  /// The question under way; 0 for none.
+  /// The ID of the outstanding request or read; 0 if there is none.
   long asked;
 
-  /// What the other holds of the page under way.
+  /// The peer's key hashes for the current page, until the local ones are read.
   @Nullable KeyPage theirs;
 
-  /// Where the next page begins.
+  /// The encoded key at which the next page starts.
   private Bytes from = Bytes.EMPTY;
 
-  /// Whether all pages were held against each other.
+  /// Whether the listing of keys has ended, so that only suspect keys remain to be confirmed.
   boolean isListed;
 
   final ArrayDeque<Suspect> suspects = new ArrayDeque<>();
   int confirmLooks;
   final Set<Bytes> differing = new TreeSet<>();
 
-  /// A key of which this replica holds something that the other should hold and does not.
+  /// A key with local values that the peer has seen, but does not store or stores differently.
   ///
-  /// @param mine the values in question, as this replica held them
-  /// @param theirs what the other held
-  /// @param until what this replica must have seen to know
+  /// @param mine the local values in question, at the time of the comparison
+  /// @param theirs the dots of the peer's values
+  /// @param until the writes that this replica must have seen before the difference can be
+  ///   confirmed
   record Suspect(Bytes encodedKey, List<KeyHashes.Live> mine, List<Dot> theirs, Frontier until) {
-    /// Those that are there still.
+    /// Returns the dots of the suspect values that the current local item still contains unchanged.
     List<Dot> stillThere(Item item) {
       KeyHashes now = KeyHashes.of(encodedKey, item);
       List<Dot> still = new ArrayList<>(mine.size());
@@ -79,8 +80,8 @@ final class ConsistencyCheckRound {
     return new KeyQuery(buckets.stream().boxed().toList(), from, bytesMax);
   }
 
-  /// Holds what both have against each other, as far as both have read. Returns whether that was
-  /// the end.
+  /// Compares a local page of key hashes with the peer's, as far as both reach, and records suspect
+  /// keys. Returns whether that was the last page.
   boolean hold(KeyPage mine) {
     KeyPage others = theirs;
     if (others == null) {

@@ -13,7 +13,8 @@ public final class ConvergedWrites {
   private final LeaderlessState state;
   private final Collection<PeerState> peers;
 
-  /// Includes the reports of peers, because a new replica may be unable to reach all of them.
+  /// The writes known to be on every replica. Includes the reports of peers, because a new replica
+  /// may be unable to reach all of them.
   private Frontier known = Frontier.EMPTY;
 
   private Frontier logged = Frontier.EMPTY;
@@ -59,7 +60,8 @@ public final class ConvergedWrites {
     }
   }
 
-  /// Without markers, a retry replaces all the values of its coordinator.
+  /// Returns whether replicas exchange their converged writes, which only add-wins with markers
+  /// needs. Without markers, a retry replaces all the values of its coordinator.
   private boolean isExchanged() {
     return state.start().rules().conflict() == ConflictPolicy.ADD_WINS && state.writesMarkers();
   }

@@ -4,7 +4,8 @@ import dev.gamut.base.HybridTime;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 
-/// Limits a handoff node's clock floor while puts wait there.
+/// Limits a handoff node's clock floor (the lower bound that it reports for its future timestamps)
+/// while puts wait on that node.
 ///
 /// Another attempt of such a put can be acknowledged and replaced meanwhile. The handoff node never
 /// receives its marker, and a higher floor would let the replicas collect it.

@@ -18,7 +18,8 @@ public final class MarkerLeases {
   /// How long a peer may lag, or go without renewing its lease, before this node declines.
   private static final long LAG_NANOS_MAX = 15 * SECOND;
 
-  /// Includes the time until a replica passes a lease on, and a margin for both messages.
+  /// How long this node honors a lease that it granted. Includes the time until a replica passes
+  /// the lease on, and a margin for both messages.
   private static final long HONORED_NANOS = HELD_NANOS + LAG_NANOS_MAX + 15 * SECOND;
 
   private final LeaderlessState state;

@@ -7,32 +7,33 @@ import dev.gamut.base.Now;
 import dev.gamut.replication.leaderless.antientropy.AntiEntropy.ReplicaLag;
 import dev.gamut.replication.leaderless.antientropy.ConsistencyCheck.ConsistencyCheckResult;
 
-/// The state of another replica of the partition, as this one knows it, and what it told it.
+/// Tracks the anti-entropy state of one peer: the frontier that it reported, the writes that each
+/// side lacks, and the last update sent to it.
 final class PeerState {
   private static final long NEVER = Long.MIN_VALUE;
 
   final boolean replica;
 
-  /// Its latest report for [ConvergedWrites].
+  /// The writes that the peer last reported as being on every replica; see [ConvergedWrites].
   Frontier converged = Frontier.EMPTY;
 
-  /// What it has told; grows only.
+  /// The union of the frontiers that the peer has reported.
   private Frontier seen = Frontier.EMPTY;
 
-  /// What it told first.
+  /// The first frontier that the peer reported in this epoch.
   private Frontier first = Frontier.EMPTY;
 
   private long heardNanos = NEVER;
 
-  /// What it had when this replica began to lack something of it; empty when it does not.
+  /// The peer's writes that this replica has lacked since `lackedSinceNanos`; empty if none.
   private Frontier lacked = Frontier.EMPTY;
 
   private long lackedSinceNanos;
 
-  /// Whether it does not know any more which keys that are.
+  /// Whether the peer's dot log no longer has the keys of the lacked writes, so a fetch would fail.
   private boolean forgotten;
 
-  /// What this replica had when the peer began to lack something of it; empty when it does not.
+  /// This replica's writes that the peer has lacked since `owedSinceNanos`; empty if none.
   private Frontier owed = Frontier.EMPTY;
 
   private long owedSinceNanos;
@@ -57,7 +58,7 @@ final class PeerState {
     return heardNanos != NEVER;
   }
 
-  /// Whether nothing was heard for so long; true of one that was never heard.
+  /// Returns whether the peer has sent no frontier update for the given time, or none at all.
   boolean isSilentFor(long nanos, Now now) {
     return !isResponsive() || now.monotonicNanos() - heardNanos >= nanos;
   }
@@ -68,7 +69,7 @@ final class PeerState {
     seen = seen.join(frontier);
   }
 
-  /// What is missing of it here, as it was when that began.
+  /// Returns the peer's writes that this replica has lacked since `lackedSinceNanos`.
   Frontier missingThere() {
     return lacked;
   }
@@ -77,7 +78,7 @@ final class PeerState {
     return forgotten;
   }
 
-  /// It could name none of the keys of what is missing here.
+  /// Records that the peer could not find the key of any write that this replica lacks.
   void forgot() {
     forgotten = true;
   }
@@ -91,14 +92,13 @@ final class PeerState {
     return !lacked.isEmpty() && now.monotonicNanos() - lackedSinceNanos >= nanos;
   }
 
-  /// Whether something has been missing for so long, here or there.
+  /// Returns whether this replica or the peer has lacked a write of the other for the given time.
   boolean isOutOfSyncFor(long nanos, Now now) {
     boolean there = !owed.isEmpty() && now.monotonicNanos() - owedSinceNanos >= nanos;
     return there || isLackedFor(nanos, now);
   }
 
-  /// Counts how long something of the peer's is missing here, and something of this replica's
-  /// there.
+  /// Updates which writes this replica and the peer lack of each other, and since when.
   void compare(Frontier mine, Now now) {
     lacked = lacked.minus(mine);
     if (lacked.isEmpty()) {
@@ -118,12 +118,13 @@ final class PeerState {
     }
   }
 
-  /// It may have missed what it was told.
+  /// Forces the next frontier update to be sent, because the peer may have missed the last one.
   void resendFrontier() {
     toldNanos = NEVER;
   }
 
-  /// Whether it is to be told again; then it has been.
+  /// Returns whether a frontier update is due, because its content has changed or `idleNanos` has
+  /// passed. If so, records the update as sent.
   boolean sendFrontier(Frontier mine, HybridTime floor, long idleNanos, Now now) {
     // A handoff node does not compare frontiers periodically.
     trackLag(mine, now);

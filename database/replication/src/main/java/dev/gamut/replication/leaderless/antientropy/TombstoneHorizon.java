@@ -8,33 +8,34 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// When tombstones may go: once everything is common that may have been written by somebody who had
-/// not seen them. A late write with an earlier stamp would win against nothing.
+/// Determines which tombstones can be collected. A tombstone must remain until every replica has
+/// all writes that were made without knowledge of it. Otherwise a late write with an earlier
+/// timestamp would find no tombstone to lose against.
 ///
-/// When all replicas have seen some dots, a barrier is drawn through all that anybody has. What
-/// replicas write after that is stamped later. A handoff node never sees the deletes of replicas;
-/// it states a floor under its later stamps instead, and what it had then is before the barrier as
-/// well.
+/// When all replicas have seen some dots, the union of all nodes' frontiers becomes a *barrier*.
+/// Replicas give later writes later timestamps, so those dots are collectable once every replica
+/// has reached the barrier. A handoff node never sees the replicas' deletes. It instead reports a
+/// *floor* under its future timestamps, and the writes that it had then are added to the barrier.
 final class TombstoneHorizon {
-  /// What was common when the barrier was drawn.
+  /// The dots that every replica had when the barrier was set, which become collectable next.
   private Frontier passing = Frontier.EMPTY;
 
   private Frontier passed = Frontier.EMPTY;
 
-  /// What must be common before that is passed.
+  /// The barrier: the writes that every replica must have before `passing` becomes collectable.
   private Frontier drawn = Frontier.EMPTY;
 
-  /// No earlier than any stamp in [#passing].
+  /// An upper bound for the timestamps of the writes in [#passing].
   private HybridTime time = HybridTime.ZERO;
 
-  /// Of each handoff node: earlier than whatever it will stamp.
+  /// For each handoff node, the lower bound that it has reported for its future timestamps.
   private final Map<NodeId, HybridTime> floors = new TreeMap<>();
 
   TombstoneHorizon(List<NodeId> handoffNodes) {
     handoffNodes.forEach(fallback -> floors.put(fallback, HybridTime.ZERO));
   }
 
-  /// @param has all that the handoff node had when it stated that
+  /// @param has the handoff node's frontier when it reported the floor
   void stated(NodeId fallback, HybridTime floor, Frontier has) {
     HybridTime before = floors.getOrDefault(fallback, HybridTime.ZERO);
     if (floor.compareTo(before) > 0) {
@@ -45,11 +46,11 @@ final class TombstoneHorizon {
     }
   }
 
-  /// Whether anything more may be collected.
+  /// Advances the horizon if the barrier is reached, and returns whether more dots are collectable.
   ///
-  /// @param common to all replicas
-  /// @param all that anybody has
-  /// @param now no earlier than any stamp in it
+  /// @param common the writes that every replica has
+  /// @param all the writes that any node has
+  /// @param now an upper bound for the timestamps of those writes
   boolean pass(Frontier common, Frontier all, HybridTime now) {
     Frontier before = passed;
     if (isOpen(common)) {
@@ -71,7 +72,7 @@ final class TombstoneHorizon {
     floors.replaceAll((_, _) -> HybridTime.ZERO);
   }
 
-  /// Of these dots tombstones may go.
+  /// Returns the dots whose tombstones can be collected.
   Frontier passed() {
     return passed;
   }

@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Lists unlisted dots that no peer can supply, by scanning the replica's own items.
+/// Adds *unlisted* dots (those of applied writes that the frontier omits) to the frontier by
+/// scanning the replica's own items, if no peer can supply them.
 ///
 /// Anti-entropy normally lists them. It cannot if every replica that had seen them is lost. This
 /// replica may then have the only copy of a write, which the others fetch only once it is listed.

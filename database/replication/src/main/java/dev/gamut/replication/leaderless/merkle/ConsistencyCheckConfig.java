@@ -4,12 +4,12 @@ import dev.gamut.base.Invariant;
 
 /// How often and how fast the replicas of a leaderless partition are compared.
 ///
-/// @param everyNanos from the end of a comparison to the next, which is with another replica; less
-///   finds sooner what is wrong, and sends half a kibibyte a partition more often
-/// @param lookNanos between two looks at what differs: longer than writes are under way
-/// @param pageNanos between two pages of keys that are read; less is faster and disturbs more
-/// @param pageBytesMax of items read for a page, and about the size of the answer
-/// @param rebuildNanos how often the hashes are made anew from what the store holds
+/// @param everyNanos the pause between checks, each of which is with the next peer. A shorter one
+///   detects differences sooner, at a cost of half a kibibyte per partition and check
+/// @param lookNanos the interval between hash comparisons; should exceed a write's replication time
+/// @param pageNanos the interval between pages of keys; a shorter one is faster but adds load
+/// @param pageBytesMax the size of the items read for a page, and about the size of the response
+/// @param rebuildNanos how often the Merkle tree is rebuilt from the store
 public record ConsistencyCheckConfig(
     long everyNanos, long lookNanos, long pageNanos, int pageBytesMax, long rebuildNanos) {
   private static final long MILLISECOND = 1_000_000;
@@ -25,7 +25,7 @@ public record ConsistencyCheckConfig(
     Invariant.require(rebuildNanos > 0, "hashes made anew every %d ns", rebuildNanos);
   }
 
-  /// For replicas in one region.
+  /// Returns the settings for replicas in one region.
   public static ConsistencyCheckConfig defaults() {
     return new ConsistencyCheckConfig(
         10_000 * MILLISECOND,

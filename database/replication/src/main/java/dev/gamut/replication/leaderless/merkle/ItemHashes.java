@@ -7,8 +7,8 @@ import dev.gamut.model.Token;
 import dev.gamut.model.WriteName;
 import java.util.List;
 
-/// Hashes of what a key holds, by which replicas are compared: of its values alone. Tombstones and
-/// contexts go at a moment of each replica's own.
+/// Computes the item hashes by which replicas are compared. They cover only values, because each
+/// replica removes tombstones and contexts at a different time.
 public final class ItemHashes {
   private static final long P1 = 0x9E3779B185EBCA87L;
   private static final long P2 = 0xC2B2AE3D27D4EB4FL;
@@ -19,12 +19,12 @@ public final class ItemHashes {
     return end(Token.of(encodedKey));
   }
 
-  /// 0 for a key without a value.
+  /// Returns the hash of an item's values; 0 if it has none.
   public static long of(Bytes encodedKey, Item item) {
     return item.siblings().isEmpty() ? 0 : of(Token.of(encodedKey), item);
   }
 
-  /// @param at the hash of its place
+  /// @param at the hash of the item's encoded key
   static long of(long at, Item item) {
     long hash = 0;
     List<Item.Sibling> siblings = item.siblings();
@@ -35,12 +35,13 @@ public final class ItemHashes {
     return hash;
   }
 
-  /// Values that expire go at a moment of each replica's own too.
+  /// Returns whether a sibling is included in hashes. Tombstones and values with a TTL are not,
+  /// because each replica removes them at a different time.
   static boolean isCompared(Item.Sibling sibling) {
     return !sibling.value().isTombstone() && !sibling.value().expires();
   }
 
-  /// @param at the hash of its place
+  /// @param at the hash of the item's encoded key
   static long of(long at, Item.Sibling sibling) {
     Version version = sibling.version();
     WriteName name = sibling.name();

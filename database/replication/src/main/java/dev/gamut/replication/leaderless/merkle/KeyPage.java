@@ -12,12 +12,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A page of a replica's keys in some buckets, from a place on.
+/// One page of a replica's key hashes in selected Merkle buckets, for the consistency check.
 ///
-/// @param before what the replica had seen when it began to read: all of that was applied
-/// @param after what it had seen when it had read: nothing else was
-/// @param keys those with a value, in their order
-/// @param next where to go on; null at the end
+/// @param before the replica's frontier before the read; the page reflects all of these writes
+/// @param after the replica's frontier after the read; the page reflects no other writes
+/// @param keys the keys that have a value, in key order
+/// @param next the key at which the next page starts; null for the last page
 public record KeyPage(Frontier before, Frontier after, List<KeyHashes> keys, @Nullable Bytes next) {
   public KeyPage {
     keys = List.copyOf(keys);
@@ -36,7 +36,7 @@ public record KeyPage(Frontier before, Frontier after, List<KeyHashes> keys, @Nu
     return new KeyPage(before, after, keys, in.bool() ? in.bytes() : null);
   }
 
-  /// Which values a key holds, as replicas are compared: their dots and a hash of each.
+  /// The dot and hash of each of a key's values, by which replicas are compared.
   public record KeyHashes(Bytes encodedKey, List<Live> live) {
     public record Live(Dot dot, long hash) {}
 
@@ -44,7 +44,7 @@ public record KeyPage(Frontier before, Frontier after, List<KeyHashes> keys, @Nu
       live = List.copyOf(live);
     }
 
-    /// Null for a key without a value.
+    /// Returns the hashes of an item's values, or null if it has no value that is compared.
     public static @Nullable KeyHashes of(Bytes encodedKey, Item item) {
       List<Live> live = new ArrayList<>(item.siblings().size());
       long at = Token.of(encodedKey);

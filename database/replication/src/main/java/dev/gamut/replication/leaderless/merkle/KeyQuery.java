@@ -8,11 +8,12 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 
-/// Which keys are to be read: those of some buckets, from a place on.
+/// Selects the keys for one page of a consistency check: those in some Merkle buckets, from a given
+/// key on.
 ///
-/// @param buckets rising
-/// @param from empty for the partition's begin
-/// @param bytesMax of items that are read for it, at least one
+/// @param buckets the bucket numbers, in ascending order
+/// @param from the first encoded key; empty for the start of the partition
+/// @param bytesMax the size of the items to read; at least one item is read
 public record KeyQuery(List<Integer> buckets, Bytes from, int bytesMax) {
   public KeyQuery {
     buckets = List.copyOf(buckets);

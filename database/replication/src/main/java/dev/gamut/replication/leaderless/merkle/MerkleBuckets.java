@@ -6,12 +6,12 @@ import dev.gamut.model.PartitionBy;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
-/// Divides the keys of a partition, so that replicas that differ find where: the same on each of
-/// them, whatever they hold.
+/// Assigns a partition's keys to buckets, so that replicas can locate their differences. The
+/// assignment is the same on every replica, and does not depend on the stored data.
 ///
-/// Where keys lie in the order of their tokens a bucket is a stretch of them, and only that is read
-/// to compare it. Nobody knows how the keys of a range table lie, so there a bucket is made of
-/// whatever hashes to it, all over the partition.
+/// In a hash-partitioned table, keys are ordered by their hash (token), so a bucket is a key range
+/// and only that range is read to compare it. The key distribution of a range-partitioned table is
+/// unknown, so its keys are hashed to buckets, each of which spans the entire partition.
 public final class MerkleBuckets {
   public static final int COUNT = 1 << 10;
   public static final int GROUP_COUNT = 32;
@@ -22,10 +22,10 @@ public final class MerkleBuckets {
   private final long firstToken;
   private final int shift;
 
-  /// Where to read: from a place up to another; null for the partition's end.
+  /// A range of encoded keys to read. `to` is exclusive, and null for the end of the partition.
   public record Span(Bytes from, @Nullable Bytes to) {}
 
-  /// @param to the place behind the partition's last; null for the end of the table
+  /// @param to the exclusive upper bound of the partition's keys; null for the end of the table
   public MerkleBuckets(PartitionBy order, Bytes from, @Nullable Bytes to) {
     this.together = order == PartitionBy.HASH;
     this.firstToken = token(from);
@@ -58,9 +58,9 @@ public final class MerkleBuckets {
     return together ? (double) buckets.cardinality() / COUNT : 1;
   }
 
-  /// Where to read on for what some buckets hold; null when that was all.
+  /// Returns the next key range to read for the given buckets; null if none remains.
   ///
-  /// @param from where the partition or the rest of it begins
+  /// @param from the first key that has not been read; empty for the start of the partition
   public @Nullable Span next(BitSet buckets, Bytes from) {
     if (!together) {
       return buckets.isEmpty() ? null : new Span(from, null);
@@ -75,7 +75,7 @@ public final class MerkleBuckets {
     return new Span(start == null ? from : start, encodedKey(end));
   }
 
-  /// Where a bucket begins; null for one beyond every token.
+  /// Returns the encoded key at which a bucket starts; null if that is beyond the largest token.
   private @Nullable Bytes encodedKey(int bucket) {
     long behind = (long) bucket << shift;
     long token = firstToken + behind;

@@ -13,30 +13,30 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Hashes of all values that a replica holds, by which it is compared with another: of each bucket
-/// the exclusive or of its keys' hashes, and of each group of buckets a hash of those.
+/// Maintains hashes of all of a replica's values, by which it is compared with other replicas. A
+/// bucket's hash is the XOR of its items' hashes, and a group's hash covers those of its buckets.
 ///
-/// It is kept up with every item that is replaced, and built from what the store holds: at the
-/// start of the replica, and again now and then, so that a disk that changed what it was given is
-/// noticed. A build reads pages in the order of the places while writes go on. What is written
-/// below its place is counted at once, what is written above comes with its page; of what is
-/// written while a page is on its way, which may show it or not, the page is not asked.
+/// The tree is updated whenever an item changes. It is built from the store at startup, and
+/// periodically again to detect disk corruption. A build reads pages in key order while writes
+/// continue. A write before the build's position is counted at once, and a later key is counted
+/// with its page. A page may or may not reflect a write made during its read, so that write's hash
+/// overrides the page.
 public final class MerkleTree {
   private final MerkleBuckets buckets;
   private Hashes built = new Hashes();
   private boolean isBuilt;
 
-  /// What is being built; null between two builds.
+  /// The hashes of the build in progress; null if there is none.
   private @Nullable Hashes building;
 
-  /// Places below this are in what is being built.
+  /// The build in progress includes all keys before this one.
   private Bytes reached = Bytes.EMPTY;
 
-  /// Written since a page was asked for, at the places where it begins and beyond; null when none
-  /// is on its way.
+  /// The new hashes of the keys at or after `reached` that were written while a page is being read;
+  /// null if no read is outstanding.
   private @Nullable Map<Bytes, Long> late;
 
-  /// Replaced in a batch that is not in the store yet, in this order.
+  /// The item changes, in order, of a batch that is not yet written to the store.
   private final List<Change> changes = new ArrayList<>();
 
   private record Change(Bytes encodedKey, long before, long after) {}
@@ -62,13 +62,13 @@ public final class MerkleTree {
     return buckets;
   }
 
-  /// An item is replaced, in a batch on its way to the store.
+  /// Records a change to an item. It affects the hashes once `written` is called.
   public void replace(Bytes encodedKey, Item before, Item after) {
     long at = Token.of(encodedKey);
     changes.add(new Change(encodedKey, ItemHashes.of(at, before), ItemHashes.of(at, after)));
   }
 
-  /// What was replaced so far is in the store.
+  /// Applies the recorded changes to the hashes, once their batch is written to the store.
   public void written() {
     changes.forEach(this::written);
     changes.clear();
@@ -87,7 +87,7 @@ public final class MerkleTree {
     }
   }
 
-  /// Begins to build it anew.
+  /// Starts to rebuild the hashes from the store. The existing ones remain in use until that ends.
   public void rebuild() {
     building = new Hashes();
     reached = Bytes.EMPTY;
@@ -98,16 +98,17 @@ public final class MerkleTree {
     return building != null;
   }
 
-  /// Where the next page of the store is to be read from, as the caller does now.
+  /// Returns the key from which the caller must now read the build's next page, and starts to track
+  /// the writes that are concurrent with that read.
   public Bytes ask() {
     Invariant.check(building != null && late == null, "nothing to ask%s", "");
     late = new HashMap<>();
     return reached;
   }
 
-  /// The page that was asked for.
+  /// Adds the page requested by `ask` to the build, and completes the build after the last page.
   ///
-  /// @param next where there is more; null at the end
+  /// @param next the key at which the next page starts; null for the last page
   public void took(List<Held> page, @Nullable Bytes next) {
     Hashes into = building;
     Map<Bytes, Long> newer = late;
@@ -135,7 +136,7 @@ public final class MerkleTree {
     }
   }
 
-  /// Whether it can be compared.
+  /// Returns whether a build has completed, so that the hashes can be compared.
   public boolean isBuilt() {
     return isBuilt;
   }
@@ -162,9 +163,9 @@ public final class MerkleTree {
     return groups;
   }
 
-  /// The buckets of the groups that differ from another's, by group.
+  /// Returns the bucket hashes of each group whose hash differs from a peer's, by group number.
   ///
-  /// @param theirs a hash of each group
+  /// @param theirs the peer's hash of each group
   public SortedMap<Integer, List<Long>> differing(List<Long> theirs) {
     SortedMap<Integer, List<Long>> differing = new TreeMap<>();
     List<Long> mine = groups();
@@ -176,9 +177,9 @@ public final class MerkleTree {
     return differing;
   }
 
-  /// The buckets that differ from another's.
+  /// Returns the buckets whose hashes differ from a peer's.
   ///
-  /// @param theirs of the groups that differed
+  /// @param theirs the peer's bucket hashes for the groups that differed
   public BitSet differingBuckets(Map<Integer, List<Long>> theirs) {
     BitSet differing = new BitSet(MerkleBuckets.COUNT);
     theirs.forEach(

@@ -16,26 +16,26 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// The result of a log record: a function of it, of the items that it touches and of what was seen
-/// before.
+/// The result of applying a log record to a leaderless replica. It depends only on the record, the
+/// stored items of the record's keys, and the replica's frontier.
 ///
-/// @param items the new items of the keys that changed, as they are stored: nothing for a key that
-///   is gone
-/// @param seen by the replica, with this record
-/// @param coordinated for a [LogRecord.CoordinatedWrite] that was applied, the write as the others
-///   get it
-/// @param lost values that are not held any more, though nobody wrote who had seen them; here or
-///   where they were noted before
+/// @param items the new stored form of each changed item; `Item.NOTHING` for a removed key
+/// @param seen the replica's frontier after the record
+/// @param coordinated for an applied [LogRecord.CoordinatedWrite], the write to send to other
+///   replicas
+/// @param lost values that conflict resolution discarded although no writer had seen them, on this
+///   replica or on one that passed on its record of them
 public record ApplyResult(
     Map<Bytes, Item> items, Frontier seen, @Nullable Write coordinated, List<LostValue> lost) {
-  /// Nothing is lost.
+  /// Creates a result without lost values.
   private ApplyResult(Map<Bytes, Item> items, Frontier seen, @Nullable Write coordinated) {
     this(items, seen, coordinated, List.of());
   }
 
   /// Applies a record.
   ///
-  /// @param held the stored item of each of the record's keys; nothing for a key that is not there
+  /// @param held returns the stored item of each of the record's keys; `Item.NOTHING` for an absent
+  ///   key
   public static ApplyResult of(
       LogRecord record, Function<Bytes, Item> held, Frontier seen, MergeRules rules) {
     return switch (record) {
@@ -88,7 +88,7 @@ public record ApplyResult(
     return new ApplyResult(items, seen, write, lost);
   }
 
-  /// What is left of an item and a write that was not seen before.
+  /// Merges a write that this replica has not seen into an item, and resolves conflicts.
   private static ApplyResult taking(Write write, Item held, Frontier after, MergeRules rules) {
     Item known = held.merge(write.item());
     Item item = rules.settle(known).strip(rules.known(after));
@@ -96,7 +96,8 @@ public record ApplyResult(
     return new ApplyResult(changed, after, null, rules.lost(write.encodedKey(), held, known));
   }
 
-  /// A write that was seen before is in the item, or is superseded there.
+  /// Applies another replica's write. If its dot was already seen, the item contains or supersedes
+  /// the write, so nothing changes.
   private static ApplyResult taken(Write write, Item stored, Frontier seen, MergeRules rules) {
     if (seen.covers(write.dot())) {
       return new ApplyResult(Collections.emptyMap(), seen, null);
@@ -150,16 +151,17 @@ public record ApplyResult(
     return new ApplyResult(changed, after, null, lost);
   }
 
-  /// A replica receives the markers of a write with its dot. One that it lacks although it has seen
-  /// the dot was collected here, and would not be collected again.
+  /// Merges a received item into the local one, without restoring collected markers. A replica
+  /// receives a write's markers together with its dot, so a missing marker whose dot was seen has
+  /// been collected here, and would not be collected again.
   private static Item merge(Item held, Item received, Frontier seen) {
     return Markers.collect(
         held.merge(received),
         marker -> seen.covers(marker.dot()) && !held.siblings().contains(marker));
   }
 
-  /// What every replica has a handoff node forgets. It has seen that as well then: it will not take
-  /// it again.
+  /// Removes from a handoff node's items the writes that every replica has. Their dots are added to
+  /// the node's frontier, so that it does not store them again.
   private static ApplyResult released(
       List<Bytes> encodedKeys, Frontier released, Function<Bytes, Item> held, Frontier seen) {
     UnaryOperator<Item> release =
@@ -170,7 +172,7 @@ public record ApplyResult(
     return new ApplyResult(changed(encodedKeys, held, release), seen.join(released), null);
   }
 
-  /// Those of some items that become others.
+  /// Applies a function to the items of some keys, and returns the items that it changed.
   private static Map<Bytes, Item> changed(
       List<Bytes> encodedKeys, Function<Bytes, Item> held, UnaryOperator<Item> change) {
     Map<Bytes, Item> changed = new LinkedHashMap<>();

@@ -8,8 +8,8 @@ import dev.gamut.base.Version;
 import dev.gamut.model.WriteName;
 import org.jspecify.annotations.Nullable;
 
-/// Why something was logged or read: comes back with the answer, so that nothing has to be looked
-/// up.
+/// Identifies the work to resume when a log write or store read completes. An effect carries it,
+/// and the completion event returns it, so that the replica needs no table of pending operations.
 public sealed interface Continuation {
   /// A caller's write, and the dot that it was given.
   ///
@@ -35,55 +35,58 @@ public sealed interface Continuation {
     }
   }
 
-  /// A caller's read, by the id it has here.
+  /// The local read for a client's quorum read, identified by the coordinator's request ID.
   record Read(long id) implements Continuation {}
 
-  /// A write of what an atomic read of this replica found elsewhere, by the id it has here.
+  /// The local write of the merged item for an atomic read, which waits for it under this ID.
   record WrittenBack(long id) implements Continuation {}
 
-  /// Another replica's [LeaderlessMessage.WriteRequest] or [LeaderlessMessage.Repair].
+  /// The log write for another replica's [LeaderlessMessage.WriteRequest] or
+  /// [LeaderlessMessage.Repair].
   record Stored(NodeId from, long id) implements Continuation {}
 
-  /// Another replica's [LeaderlessMessage.DigestRequest].
+  /// The local read that serves another replica's [LeaderlessMessage.DigestRequest].
   record Dots(NodeId from, long id) implements Continuation {}
 
-  /// Another replica's [LeaderlessMessage.ItemRequest].
+  /// The local read that serves another replica's [LeaderlessMessage.ItemRequest].
   record WholeItem(NodeId from, long id) implements Continuation {}
 
-  /// Another replica's [LeaderlessMessage.Fetch].
+  /// The local read that serves another replica's [LeaderlessMessage.Fetch].
   record Missed(NodeId from, long id) implements Continuation {}
 
-  /// The lower bound that a handoff node states of its later stamps.
+  /// The log write of a clock floor: a lower bound for this node's future timestamps.
   record Floor(HybridTime time) implements Continuation {}
 
-  /// Another replica's [LeaderlessMessage.FullSyncRequest].
+  /// The scan that serves a [LeaderlessMessage.FullSyncRequest], or a scan of this replica's own
+  /// items if `to` is this node.
   record Walk(NodeId to, long id) implements Continuation {}
 
-  /// Records that this replica was handed on a walk, and where that goes on; null at the end.
+  /// The log write of a page received in a full sync. `next` is the key at which the sync
+  /// continues, or null after the last page.
   record Walked(long id, @Nullable Bytes next) implements Continuation {}
 
-  /// A page of the scan for unlisted dots, and where the scan continues; null at the end.
+  /// The log write for a page of `UnlistedDotScan`. `next` is the key at which the scan continues,
+  /// or null after the last page.
   record Listed(@Nullable Bytes next) implements Continuation {}
 
-  /// Two dots of one operation: is one superseded?
+  /// The local read that checks whether one of two executions of the same write is superseded.
   record Twins(long id) implements Continuation {}
 
-  /// Why keys are read.
+  /// A read of key hashes for the consistency check between replicas.
   sealed interface OfKeys extends Continuation {}
 
-  /// Another replica's [LeaderlessMessage.KeyHashesRequest].
+  /// The local read that serves another replica's [LeaderlessMessage.KeyHashesRequest].
   record Keys(NodeId to, long id) implements OfKeys {}
 
-  /// The keys of this replica in the buckets that it compares.
+  /// The read of this replica's own key hashes, to compare them with those of a peer.
   record OwnKeys(long id) implements OfKeys {}
 
-  /// A second look at what another replica should hold.
+  /// The second read of a key that the consistency check suspects of differing on a peer.
   record Suspect(long id) implements Continuation {}
 
-  /// Records that this replica fetched.
+  /// The log write of fetched items, or of the end of a full sync.
   record Fetched(long id) implements Continuation {}
 
-  /// A write of what a read of this replica found elsewhere, or one that tidies it: nobody waits
-  /// for it.
+  /// A log write for which no request waits, such as a background read repair or a marker.
   record Housekeeping() implements Continuation {}
 }

@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// How messages of leaderless replicas look in a frame: `kind u8 · fields`, numbers as varints.
-/// Golden bytes are in the tests; a change of layout is a new kind.
+/// Encodes and decodes the messages of leaderless replicas: `kind u8 · fields`, with numbers as
+/// varints. Golden files in the tests fix the layout, so a changed layout needs a new kind.
 public final class LeaderlessCodec {
   private LeaderlessCodec() {}
 

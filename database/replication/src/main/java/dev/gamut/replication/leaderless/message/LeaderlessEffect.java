@@ -9,25 +9,26 @@ import dev.gamut.model.Item;
 import dev.gamut.replication.leaderless.merkle.KeyQuery;
 import java.util.List;
 
-/// Effects that a replica of a leaderless partition wants carried out, in this order.
+/// An action that a leaderless replica asks its node to perform. The node must process effects in
+/// the order in which they are emitted.
 public sealed interface LeaderlessEffect {
-  /// Appends to this replica's own log, in the order of these effects, and applies once durable.
-  /// Answered with [LeaderlessEvent.Applied], in the same order.
+  /// Appends a record to this replica's log, and applies it once it is durable. The node responds
+  /// with [LeaderlessEvent.Applied]. Records and responses retain the order of the effects.
   record Log(LogRecord record, Continuation purpose) implements LeaderlessEffect {}
 
-  /// May be lost.
+  /// Sends a message to another node. The message may be lost.
   record Send(NodeId to, LeaderlessMessage message) implements LeaderlessEffect {}
 
-  /// Reads an item with everything applied so far, and what was seen before that in its context.
-  /// Answered with [LeaderlessEvent.ItemRead].
+  /// Reads an item, including all records applied so far. Its context is filled in with the dots
+  /// that the replica had seen. The node responds with [LeaderlessEvent.ItemRead].
   record ReadItem(Bytes encodedKey, Continuation purpose) implements LeaderlessEffect {}
 
-  /// Reads the current items of the keys of some dots. Answered with [LeaderlessEvent.MissedRead].
-  /// The sizes are those of [ReadAll].
+  /// Reads the current items of the keys to which the `wanted` dots were written. The node responds
+  /// with [LeaderlessEvent.MissedRead]. The size limits are as for [ReadAll].
   record ReadMissed(Frontier wanted, int bytesMax, int windowBytes, Continuation.Missed purpose)
       implements LeaderlessEffect {}
 
-  /// Reads items in the order of their places, as many as there is room for. Answered with
+  /// Reads items in key order, up to a size limit. The node responds with
   /// [LeaderlessEvent.WalkRead].
   ///
   /// @param bytesMax the size of a page
@@ -36,32 +37,34 @@ public sealed interface LeaderlessEffect {
       Bytes from, int bytesMax, int windowBytes, SyncFilter filter, Continuation.Walk purpose)
       implements LeaderlessEffect {}
 
-  /// Reads which values some keys hold. Answered with [LeaderlessEvent.KeysRead].
+  /// Reads the dots and hashes of some keys' values, for the consistency check. The node responds
+  /// with [LeaderlessEvent.KeysRead].
   record ReadKeys(KeyQuery query, Continuation.OfKeys purpose) implements LeaderlessEffect {}
 
-  /// The result of comparing this replica with another, for those who watch.
+  /// A result of the consistency check against another replica, reported for monitoring.
   sealed interface Found extends LeaderlessEffect {}
 
-  /// A whole comparison with another replica has ended.
+  /// Reports that a consistency check against a peer ran to completion.
   record ComparisonEnded(NodeId peer) implements Found {}
 
-  /// Another replica does not hold what it must hold as this one does: it has seen these values,
-  /// and this one has seen all that it had, or they are others there. One of the two is wrong.
+  /// Reports that this replica and a peer disagree about a key in a way that lag cannot explain, so
+  /// one of them is wrong. Either the peer dropped values that this replica retains after seeing
+  /// all of the peer's writes, or the same dots have different values.
   ///
-  /// @param here those of this replica's values that are missing or others there
-  /// @param there all that the other held of the key
+  /// @param here the dots of the local values that are missing or different on the peer
+  /// @param there the dots of all of the peer's values for the key
   record Differs(NodeId peer, Bytes encodedKey, List<Dot> here, List<Dot> there) implements Found {}
 
-  /// The replica has lost part of what it had, and must not go on: another has writes of it that it
-  /// does not know to have made.
+  /// Reports that this replica has lost durable state and must stop: the peer `by` has writes that
+  /// this replica coordinated but has no record of.
   record StateLost(NodeId by) implements LeaderlessEffect {}
 
-  /// An answer to a caller.
+  /// The outcome of a client's read or write. `call` identifies the request.
   sealed interface Answer extends LeaderlessEffect {
     long call();
   }
 
-  /// The write is durable and applied on the replicas named, as many as were asked for.
+  /// The write is durable and applied on the `stored` nodes, which form the requested quorum.
   record Written(long call, Version version, List<NodeId> stored) implements Answer {}
 
   /// The write was not applied anywhere and never will be.
@@ -79,39 +82,43 @@ public sealed interface LeaderlessEffect {
     }
   }
 
-  /// Nobody knows of the write.
+  /// The lookup found no earlier attempt of a retried write, so the node may execute it.
   record NotFound(long call) implements Answer {}
 
-  /// Nobody knows of the write, and only this replica carries it out now.
+  /// The lookup found no earlier attempt of a retried write, but only the replica `carriesOut` may
+  /// execute it.
   record NotFoundHere(long call, NodeId carriesOut) implements Answer {}
 
-  /// Nobody knows of the write, but somebody who may have carried it out does not remember so far
-  /// back.
+  /// The lookup found no earlier attempt of a retried write, but a node that may have executed one
+  /// does not remember that far back. The outcome is unknown.
   record WriteForgotten(long call) implements Answer {}
 
-  /// The write is on the replicas named, fewer than were asked for, and may reach others yet.
+  /// The write's outcome is unknown: the `stored` nodes have it, and others may still receive it.
   record WriteUnknown(long call, List<NodeId> stored) implements Answer {}
 
-  /// @param item merged from those that answered, with all that they had seen of the key
+  /// The result of a quorum read.
+  ///
+  /// @param item the merge of the responders' items, with all dots that they had seen in its
+  ///   context
   record Read(long call, Item item, List<NodeId> asked, List<NodeId> answered) implements Answer {}
 
   /// Too few replicas answered in time.
   record ReadFailed(long call, List<NodeId> asked, List<NodeId> answered) implements Answer {}
 
-  /// An atomic read found something that is on fewer replicas than it needs.
+  /// An atomic read failed, because the value that it found could not be stored on enough replicas.
   ///
-  /// @param aheadMillis how much further ahead of this node's clock it is stamped than is believed;
-  ///   0 if it was only not stored in time
+  /// @param aheadMillis by how much the value's timestamp exceeds the permitted clock skew; 0 if
+  ///   the write-back only timed out
   record NotWrittenBack(long call, List<NodeId> holding, long aheadMillis) implements Answer {}
 
   /// Replaces the outstanding timer of this kind.
   record SetTimer(LeaderlessTimer timer, long atNanos) implements LeaderlessEffect {}
 
-  /// Every replica has seen these dots, durably: nobody will ask for them again.
+  /// Reports that every replica has durably seen these dots, so that no peer will fetch them again.
   record SeenByAll(Frontier frontier) implements LeaderlessEffect {}
 
-  /// Every replica has seen these dots, and everything that was written before it had: tombstones
-  /// among them may go.
+  /// Reports that the tombstones among these dots can be removed: every replica has seen the dots,
+  /// and all writes that were made without knowledge of them.
   record TombstonesCollectable(Frontier frontier) implements LeaderlessEffect {}
 
   /// Why a write was refused.
@@ -119,11 +126,12 @@ public sealed interface LeaderlessEffect {
     /// The key has too many siblings, and the write supersedes none of them; or a replica's total
     /// of a counter would have too many digits.
     TOO_MANY_SIBLINGS,
-    /// This node's clock is ahead of the other replicas' by more than they believe.
+    /// This node's clock is ahead of the other replicas' clocks by more than the permitted skew.
     CLOCK_AHEAD,
-    /// This replica stands in, and no replica has told it yet how late they have stamped.
+    /// This handoff node has not yet learned the replicas' latest timestamp, so it cannot assign
+    /// one.
     BEGINNING,
-    /// Its caller has given the id of another write to it.
+    /// The client has already used this operation ID for a different write.
     ID_REUSED
   }
 }

@@ -12,14 +12,14 @@ import dev.gamut.replication.leaderless.merkle.KeyPage;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// An event of a replica of a leaderless partition.
+/// An input to a leaderless replica: a request, a message, a timer, or the completion of an effect.
 public sealed interface LeaderlessEvent {
-  /// A caller's write, a delete as a tombstone. Answered with [LeaderlessEffect.Written] or
-  /// [LeaderlessEffect.WriteRefused].
+  /// A client's write; a delete has a tombstone as its value. Answered with
+  /// [LeaderlessEffect.Written] or [LeaderlessEffect.WriteRefused].
   ///
-  /// @param call any number that the node knows the caller by
-  /// @param context what the caller had seen; null for one who does not say
-  /// @param quorum replicas that must have it durably
+  /// @param call a number by which the node identifies the request
+  /// @param context the versions that the client had read; null if it supplied none
+  /// @param quorum the number of replicas that must store the write durably
   /// @param past the dots that the write replaces because its session has seen them
   /// @param view the item that the read before a delete found; otherwise nothing
   /// @param isRetry whether another attempt may have been executed
@@ -61,11 +61,11 @@ public sealed interface LeaderlessEvent {
     }
   }
 
-  /// A caller's write that was sent before, to whomever. Answered with [LeaderlessEffect.Written]
-  /// if it was carried out, with [LeaderlessEffect.NotFound] if that is to be done now, and with
-  /// [LeaderlessEffect.WriteRefused] if its name is another write's.
+  /// Looks up whether any node executed an earlier attempt of a retried write. Answered with
+  /// [LeaderlessEffect.Written] if one did, with [LeaderlessEffect.NotFound] if the write is to be
+  /// executed now, and with [LeaderlessEffect.WriteRefused] if another write has its operation ID.
   ///
-  /// @param ageNanos since its first attempt was sent
+  /// @param ageNanos the time since the first attempt was sent
   /// @param copies the lowest quorum with which an earlier attempt may have been acknowledged
   /// @param isRepeatable false if the attempt could replace writes that followed an acknowledgment
   /// @param isBlocked whether ruling out the other attempts needs an unreachable node
@@ -113,9 +113,9 @@ public sealed interface LeaderlessEvent {
   /// A caller's read. Answered with [LeaderlessEffect.Read], [LeaderlessEffect.ReadFailed] or, if
   /// it is atomic, [LeaderlessEffect.NotWrittenBack].
   ///
-  /// @param quorum replicas that must answer, this one among them
-  /// @param durable of an atomic read, replicas that must hold what is found before it is answered:
-  ///   no more than answer, so that equal answers are enough; 0 for any other read
+  /// @param quorum the number of replicas that must respond, including this one
+  /// @param durable for an atomic read, the number of replicas that must store the result before it
+  ///   is returned; at most `quorum`, so that identical responses suffice. 0 for any other read
   record Get(long call, Bytes encodedKey, int quorum, int durable, long deadlineNanos)
       implements LeaderlessEvent {
     public Get {
@@ -127,9 +127,10 @@ public sealed interface LeaderlessEvent {
 
   /// A record that [LeaderlessEffect.Log] asked for is durable and applied.
   ///
-  /// @param coordinated for a [LogRecord.CoordinatedWrite], the write as it goes to the others;
-  ///   null when it was not applied because the key has too many siblings, and for other records
-  /// @param frontier what this replica has seen since
+  /// @param coordinated for a [LogRecord.CoordinatedWrite], the write to send to the other
+  ///   replicas; null if it was rejected because the key has too many siblings, and for other
+  ///   records
+  /// @param frontier this replica's frontier after the record
   /// @param unlisted see [SyncState#unlisted]
   record Applied(
       Continuation purpose, @Nullable Write coordinated, Frontier frontier, Frontier unlisted)
@@ -137,7 +138,8 @@ public sealed interface LeaderlessEvent {
 
   /// The answer to [LeaderlessEffect.ReadItem].
   ///
-  /// @param item with all that was seen of the key in its context
+  /// @param item the stored item, whose context includes all dots that the replica has seen for the
+  ///   key
   record ItemRead(Continuation purpose, Item item) implements LeaderlessEvent {}
 
   /// The answer to [LeaderlessEffect.ReadMissed].
@@ -146,14 +148,14 @@ public sealed interface LeaderlessEvent {
 
   /// The answer to [LeaderlessEffect.ReadAll].
   ///
-  /// @param next where to go on; null at the end
+  /// @param next the key at which the scan continues; null after the last page
   record WalkRead(Continuation.Walk purpose, List<TransferredItem> items, @Nullable Bytes next)
       implements LeaderlessEvent {}
 
   /// The answer to [LeaderlessEffect.ReadKeys].
   record KeysRead(Continuation.OfKeys purpose, KeyPage page) implements LeaderlessEvent {}
 
-  /// Somebody waits until all replicas have the same: nothing is left to the next exchange.
+  /// Starts an anti-entropy exchange immediately, because a caller waits for replicas to converge.
   record Converge() implements LeaderlessEvent {}
 
   record TimerFired(LeaderlessTimer timer) implements LeaderlessEvent {}
@@ -161,6 +163,6 @@ public sealed interface LeaderlessEvent {
   /// This replica has durably recorded that every replica has these writes.
   record ConvergenceLogged(Frontier writes) implements LeaderlessEvent {}
 
-  /// A hint that the process of another replica's node has ended: nobody needs to wait for it.
+  /// A hint that a peer's process has exited, so that pending requests need not wait for it.
   record PeerEnded(NodeId peer) implements LeaderlessEvent {}
 }

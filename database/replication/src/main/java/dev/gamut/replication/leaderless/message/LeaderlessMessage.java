@@ -17,10 +17,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Messages between replicas of a leaderless partition. Any of them may be lost, repeated or
-/// overtaken. Ids are the asker's, and come back in the answer.
+/// A message between the replicas of a leaderless partition. Any message may be lost, duplicated or
+/// reordered. The requester chooses the `id`, and the response repeats it.
 public sealed interface LeaderlessMessage {
-  /// Whether taking it needs room in the journal; whoever sent it sends it again.
+  /// Returns whether handling this message writes to the journal. The receiver may drop such a
+  /// message, because it is sent again.
   default boolean isLogged() {
     return this instanceof WriteRequest || this instanceof Repair || isTransferPage();
   }
@@ -30,22 +31,23 @@ public sealed interface LeaderlessMessage {
     return this instanceof Fetched || this instanceof FullSyncResponse;
   }
 
-  /// Keep this write.
+  /// Asks the receiver to store a write that the sender coordinates.
   record WriteRequest(long id, Write write) implements LeaderlessMessage {}
 
-  /// The write is durable and applied here.
+  /// Acknowledges that a write or repair is durable and applied on the sender.
   record WriteResponse(long id) implements LeaderlessMessage {}
 
-  /// The write is stamped further ahead of this replica's clock than is believed: not kept.
+  /// Rejects a write whose timestamp is ahead of the responder's clock by more than the permitted
+  /// skew. The write was not stored.
   record ClockSkewRejected(long id, long aheadMillis) implements LeaderlessMessage {}
 
-  /// A question that is answered with what this replica holds, and changes nothing.
+  /// A request that reads the receiver's stored items, and changes nothing.
   sealed interface Question extends LeaderlessMessage {}
 
-  /// Which siblings do you hold?
+  /// Requests the dots of a key's siblings, so that a read can compare replicas without values.
   record DigestRequest(long id, Bytes encodedKey) implements Question {}
 
-  /// The dots of the siblings held, tombstones among them, rising.
+  /// The dots of the responder's siblings for a key, including tombstones, in ascending order.
   record DigestResponse(long id, List<Dot> dots) implements LeaderlessMessage {
     /// Returns the dots of an item's values, tombstones and markers. A marker has the dot of its
     /// write, so [Dot#NONE] precedes it.
@@ -61,49 +63,52 @@ public sealed interface LeaderlessMessage {
     }
   }
 
-  /// Did this write come to you?
+  /// Asks whether the receiver has received an attempt of the write with this operation ID.
   ///
-  /// @param ageNanos since it was first sent to anybody. A poll sends 1, or the time for which the
-  ///   first attempt of a delete relies on the response
+  /// @param ageNanos the time since the first attempt was sent to any node. A poll sends 1, or the
+  ///   time for which the first attempt of a delete relies on the response
   record RetryLookupRequest(long id, Bytes encodedKey, WriteName name, long ageNanos)
       implements LeaderlessMessage {}
 
-  /// @param version that it was given; none if it is not known
-  /// @param valueHash of the value that it wrote, or 0 if unknown. From cluster version 1
+  /// @param version the version assigned to the write; `Version.NONE` if unknown
+  /// @param valueHash the hash of the written value, or 0 if unknown. From cluster version 1
   record RetryLookupResponse(long id, Kind kind, Version version, int valueHash)
       implements LeaderlessMessage {
     public RetryLookupResponse(long id, Kind kind, Version version) {
       this(id, kind, version, 0);
     }
 
-    /// The answer of a replica about a write.
+    /// What the responding replica knows about the write that was looked up.
     public enum Kind {
       /// Durable and applied here.
       STORED,
       /// Logged here but not yet applied, or another node may hold a lease to execute it.
       UNDER_WAY,
-      /// It never came here.
+      /// The responder has certainly never received the write.
       NEVER_CAME,
       /// This replica does not remember so far back.
       NOT_REMEMBERED,
-      /// It never came here, but another node has just looked it up. From cluster version 1.
+      /// The responder has never received the write, but another node has just looked it up. From
+      /// cluster version 1.
       CONTESTED
     }
   }
 
-  /// Asks what the receiver holds of a key.
+  /// Requests the receiver's complete item for a key.
   record ItemRequest(long id, Bytes encodedKey) implements Question {}
 
-  /// @param item with all that was seen of the key in its context
+  /// @param item the stored item, whose context includes all dots that the sender has seen for the
+  ///   key
   record ItemResponse(long id, Item item) implements LeaderlessMessage {}
 
-  /// Merge this: a read found that you lack part of it. Answered with [WriteResponse].
+  /// Asks the receiver to merge an item, because a read found its copy outdated. Answered with
+  /// [WriteResponse].
   record Repair(long id, TransferredItem transferred) implements LeaderlessMessage {}
 
-  /// Says what the sender has seen, durably.
+  /// Reports the sender's frontier: the writes that it has durably seen.
   ///
-  /// @param floor of a replica, the latest stamp that it has taken; of a handoff node, what is
-  ///   earlier than everything it will stamp
+  /// @param floor from a replica, the latest timestamp that it has assigned or observed; from a
+  ///   handoff node, a lower bound for its future timestamps
   /// @param grantsLease see `MarkerLeases`; false requires cluster version 1
   /// @param converged see `ConvergedWrites`; empty before cluster version 1
   record FrontierUpdate(
@@ -114,28 +119,31 @@ public sealed interface LeaderlessMessage {
     }
   }
 
-  /// Hand me the keys of these dots, of about so many bytes.
+  /// Requests the current items of the keys to which the `wanted` dots were written, up to about
+  /// `bytesMax`.
   record Fetch(long id, Frontier wanted, int bytesMax) implements Question {}
 
-  /// @param items some of what was wanted; none when none of it can be found
+  /// @param items the items for some of the requested dots; empty if the sender can find none of
+  ///   them
   record Fetched(long id, List<TransferredItem> items) implements LeaderlessMessage {
     public Fetched {
       items = List.copyOf(items);
     }
   }
 
-  /// Messages with which replicas compare what they hold.
+  /// A message of the consistency check, which compares the hashes of two replicas' data.
   sealed interface AboutHashes extends LeaderlessMessage {}
 
-  /// The hashes of the sender's groups of buckets: which of yours are others?
+  /// Carries the hash of each of the sender's groups of Merkle buckets, and requests the receiver's
+  /// bucket hashes for the groups that differ.
   record MerkleTreeRequest(long id, List<Long> groups) implements AboutHashes {
     public MerkleTreeRequest {
       groups = List.copyOf(groups);
     }
   }
 
-  /// @param built whether the hashes are known yet
-  /// @param groups those that differ, rising, with their buckets
+  /// @param built whether the responder has finished building its Merkle tree
+  /// @param groups the bucket hashes of each group that differs, by ascending group number
   record MerkleTreeResponse(long id, boolean built, Map<Integer, List<Long>> groups)
       implements AboutHashes {
     public MerkleTreeResponse {
@@ -143,7 +151,7 @@ public sealed interface LeaderlessMessage {
     }
   }
 
-  /// Which values do you hold there?
+  /// Requests the dots and hashes of the receiver's values in the buckets that the query selects.
   record KeyHashesRequest(long id, KeyQuery query) implements AboutHashes {}
 
   record KeyHashesResponse(long id, KeyPage page) implements AboutHashes {}
@@ -154,7 +162,7 @@ public sealed interface LeaderlessMessage {
   record FullSyncRequest(long id, Bytes from, int bytesMax, SyncFilter filter)
       implements Question {}
 
-  /// @param next where to go on; null when that was all
+  /// @param next the key at which the full sync continues; null after the last page
   record FullSyncResponse(long id, List<TransferredItem> items, @Nullable Bytes next)
       implements LeaderlessMessage {
     public FullSyncResponse {

@@ -1,17 +1,17 @@
 package dev.gamut.replication.leaderless.message;
 
-/// The timers of a replica, each at most once outstanding.
+/// The timers of a leaderless replica. At most one of each kind is outstanding.
 public enum LeaderlessTimer {
-  /// Writes that have not reached their quorum are sent again or given up.
+  /// Resends or times out the writes that have not reached their quorum.
   WRITES,
-  /// Reads that have not are asked of others or given up.
+  /// Queries more replicas for, or times out, the reads that have not reached their quorum.
   READS,
-  /// What was seen is told, and what is missing is fetched.
+  /// Runs anti-entropy: sends this replica's frontier to its peers, and fetches missing writes.
   EXCHANGE,
-  /// What was asked of a write's name is asked again, or given up.
+  /// Resends or times out the lookups for earlier attempts of retried writes.
   RECALLS,
-  /// Dots of one operation that are in doubt are looked at again.
+  /// Rechecks the writes that may have been executed twice, under different dots.
   TWINS,
-  /// What is held is compared with another replica.
+  /// Advances the consistency check, which compares this replica's data with a peer's.
   COMPARE
 }

@@ -16,8 +16,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// A record of a replica's own log: every change of its items, durable before it is applied. What
-/// comes of a record is a function of it and of the state before it only.
+/// A record in a leaderless replica's local log. Every change to the replica's items is such a
+/// record, and is durable before it is applied. Its result depends only on the record and the
+/// preceding state.
 ///
 /// Format 1: `format u8 = 1 · kind u8 · fields`.
 public sealed interface LogRecord {
@@ -25,7 +26,7 @@ public sealed interface LogRecord {
 
   /// A write that this replica coordinates. What it supersedes is decided when it is applied.
   ///
-  /// @param context what its caller had seen; null for a caller who did not say
+  /// @param context the versions that the client had read; null if it supplied none
   /// @param marking null if the write must remain readable by release 0.5.0, or needs no markers
   record CoordinatedWrite(
       Bytes encodedKey, Item.Sibling sibling, @Nullable Context context, @Nullable Marking marking)
@@ -42,7 +43,7 @@ public sealed interface LogRecord {
   /// A write that another replica coordinates.
   record ReplicatedWrite(Write write) implements LogRecord {}
 
-  /// States of keys that another replica handed over.
+  /// Items received from another replica, to be merged into the local ones.
   record Merge(List<TransferredItem> items) implements LogRecord {
     public Merge {
       items = List.copyOf(items);
@@ -61,22 +62,24 @@ public sealed interface LogRecord {
     }
   }
 
-  /// The dot of every stored sibling is in the frontier.
+  /// Records the end of an `UnlistedDotScan`: the frontier includes the dot of every stored
+  /// sibling.
   record AllListed() implements LogRecord {}
 
-  /// Some keys hold what has done its work: a replica's tombstones, whatever a handoff node holds.
+  /// Removes data that is no longer needed from some keys: tombstones on a replica, and delivered
+  /// writes on a handoff node.
   ///
-  /// @param collected for a replica, dots that no replica can meet again, and nothing concurrent
-  ///   with them; for a handoff node, dots that every replica has
+  /// @param collected for a replica, dots such that neither they nor concurrent writes can still
+  ///   arrive at any replica; for a handoff node, dots that every replica has
   record Collect(List<Bytes> encodedKeys, Frontier collected) implements LogRecord {
     public Collect {
       encodedKeys = List.copyOf(encodedKeys);
     }
   }
 
-  /// Some keys hold values whose time is up.
+  /// Removes the values whose TTL has expired from some keys.
   ///
-  /// @param millis the time of day by which it was
+  /// @param millis the wall-clock time against which expiry is tested
   /// @param collected as in [Collect], for a replica
   record Expire(List<Bytes> encodedKeys, long millis, Frontier collected) implements LogRecord {
     public Expire {
@@ -84,10 +87,10 @@ public sealed interface LogRecord {
     }
   }
 
-  /// The replica has taken over all that another held: it has seen what that had.
+  /// Ends a full sync: all of the source's items are merged, so its dots are added to the frontier.
   record CaughtUp(Frontier seen) implements LogRecord {}
 
-  /// Values that another replica's conflict ledger has, which leaves.
+  /// Values that lost a conflict, copied from the conflict ledger of a replica that is leaving.
   record Conflicts(List<LostValue> lost) implements LogRecord {
     public Conflicts {
       lost = List.copyOf(lost);
@@ -102,13 +105,13 @@ public sealed interface LogRecord {
   record Removals(long untilMillis, SortedMap<Bytes, Version> writes, Bytes fences)
       implements LogRecord {}
 
-  /// A lower bound for everything that this replica stamps from now on.
+  /// Sets a lower bound for all timestamps that this replica assigns from now on.
   record ClockFloor(HybridTime at) implements LogRecord {}
 
-  /// The replica keeps the changes of its items for so long from now on.
+  /// Sets for how long the replica retains the changes to its items, and whether only their keys.
   record KeepChanges(long forMillis, boolean isKeysOnly) implements LogRecord {}
 
-  /// The keys whose items it changes, and whose items must be known to apply it.
+  /// Returns the keys whose items this record changes, which must be read before it is applied.
   default List<Bytes> encodedKeys() {
     return switch (this) {
       case CoordinatedWrite mint -> List.of(mint.encodedKey());
@@ -123,7 +126,7 @@ public sealed interface LogRecord {
     };
   }
 
-  /// The latest stamp in it.
+  /// Returns the latest timestamp in this record, or zero if it has none.
   default HybridTime time() {
     return switch (this) {
       case CoordinatedWrite mint -> mint.sibling().version().time();

@@ -50,7 +50,7 @@ public record Marking(
     this(isRetry, false, past, common, inherited);
   }
 
-  /// Returns whether an item could become full during a lease.
+  /// Returns whether an item has so many markers that it could reach their limit during a lease.
   public static boolean isCrowded(Item item) {
     return CROWDED_BYTES.isReachedBy(Markers.sizeBytes(item));
   }

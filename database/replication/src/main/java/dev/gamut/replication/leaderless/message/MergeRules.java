@@ -21,41 +21,44 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The rules by which versions of an item are merged: functions of what is held and what comes, the
-/// same on every replica. Items are in their filled form, with all that was seen of the key in the
-/// context.
+/// The rules by which a write or another replica's item is merged into a stored item. They are pure
+/// functions, and the same on every replica. Items must be in their *filled* form, whose context
+/// includes all dots that were seen for the key.
 ///
-/// @param replica whether everything below what this replica has seen is known here; a handoff node
-///   forgets what every replica has, and so its items keep their whole contexts
-/// @param siblingsMax values of one key beyond which a write that supersedes none is not applied
+/// @param replica false on a handoff node. That node discards writes that every replica has, so its
+///   frontier cannot imply an item's context, and its items store their contexts in full
+/// @param siblingsMax the number of values per key above which a write that supersedes none is
+///   rejected
 public record MergeRules(ConflictPolicy conflict, int siblingsMax, boolean replica) {
-  /// So often the same value stays beside itself, if it has no more bytes than this.
+  /// Under add-wins, the maximum number and size in bytes of equal values that remain as siblings.
   private static final int ALIKE_MAX = 8;
 
   private static final int ALIKE_SIZE_MAX = 1_024;
 
-  /// Of what was seen, what an item need not say again: whatever of its key lies there and is no
-  /// sibling is superseded.
+  /// Returns the part of a frontier that stored items omit from their contexts. A write to the key
+  /// whose dot is in that part, and that is not a sibling, is known to be superseded.
   public Frontier known(Frontier seen) {
     return replica ? seen.bases() : Frontier.EMPTY;
   }
 
-  /// An item as callers see it.
+  /// Returns an item in the form in which clients read it.
   public Item shown(Item item) {
     return conflict.shown(item);
   }
 
-  /// Whether items are sums, of which each replica keeps its part, a [CounterTotal].
+  /// Returns whether items are counters, in which each replica maintains its own [CounterTotal].
   public boolean counts() {
     return conflict == ConflictPolicy.COUNTER;
   }
 
-  /// The value that a sibling's writer wrote, which tells two writes of one name from each other.
+  /// Returns the value that the client wrote, which for a counter differs from the stored total. It
+  /// distinguishes two writes with the same operation ID.
   public Value written(Value kept) {
     return counts() ? CounterTotal.written(kept) : kept;
   }
 
-  /// Whether concurrent values stay until a write has seen them, whatever their stamps.
+  /// Returns whether concurrent values are retained, regardless of their timestamps, until a write
+  /// supersedes them.
   public boolean keepsSiblings() {
     return conflict != ConflictPolicy.LAST_WRITER_WINS;
   }
@@ -65,9 +68,9 @@ public record MergeRules(ConflictPolicy conflict, int siblingsMax, boolean repli
     return !keepsSiblings() || (conflict == ConflictPolicy.ADD_WINS && !value.isTombstone());
   }
 
-  /// Of all that is known of a key, what a replica keeps. Only who applies it may drop the rest,
-  /// and notes what is [#lost] by that: what replicas hand to each other, or decide, is still
-  /// whole.
+  /// Resolves conflicts in a merged item, and returns what a replica stores. Only the replica that
+  /// applies the item may drop the rest, because it records the [#lost] values. Items that are
+  /// transferred between replicas, or decided by Paxos, remain unresolved.
   public Item settle(Item known) {
     return switch (conflict) {
       case LAST_WRITER_WINS -> known.latest();
@@ -76,14 +79,15 @@ public record MergeRules(ConflictPolicy conflict, int siblingsMax, boolean repli
     };
   }
 
-  /// The values that settling drops although no write that superseded them had seen them. A delete
-  /// is no value, and another attempt at the winning write is that write.
+  /// Returns the values that lose in conflict resolution although no superseding write had seen
+  /// them. Tombstones, and other attempts of the winning write, are not included.
   ///
-  /// Where adds win they are not dropped, because a delete may have seen the winner alone. But
-  /// nobody is shown them, and so they are lost from when they met the winner. Whoever adds what
-  /// another adds loses nothing.
+  /// Under add-wins, losing values remain stored, because a delete may have seen only the winner.
+  /// They are hidden from clients, so they count as lost once they are merged with the winner. A
+  /// value that equals the winner's is not lost.
   ///
-  /// @param before what was held; what was lost there already is not lost again
+  /// @param before the item before the merge; values that had already lost there are not reported
+  ///   again
   public List<LostValue> lost(Bytes encodedKey, Item before, Item known) {
     boolean addsWin = conflict == ConflictPolicy.ADD_WINS;
     if (known.siblings().size() < 2
@@ -113,14 +117,14 @@ public record MergeRules(ConflictPolicy conflict, int siblingsMax, boolean repli
     return new Item(siblings, Frontier.EMPTY).latest().single();
   }
 
-  /// Whether another value was shown in its place already.
+  /// Returns whether a value was already stored, and hidden by a winning value, before the merge.
   private static boolean isHidden(Item.Sibling sibling, Item before) {
     return before.sibling(sibling.dot()) != null
         && !winner(before.live()).dot().equals(sibling.dot());
   }
 
-  /// The write that a minted record is, now that it is known what its coordinator holds; null when
-  /// the key has too many siblings or markers to take it.
+  /// Returns the write that results from a coordinator's log record, given the coordinator's stored
+  /// item; null if the key has too many siblings or markers to accept it.
   public @Nullable Write coordinate(LogRecord.CoordinatedWrite mint, Item held) {
     if (Marker.isMarker(mint.sibling())) {
       // Only a retry can be rejected. Any other marker is for a write that is already applied.
@@ -145,12 +149,12 @@ public record MergeRules(ConflictPolicy conflict, int siblingsMax, boolean repli
     Context context = mint.context();
     Frontier superseded =
         switch (conflict) {
-          // Nobody is shown a value whose time is up, so nobody can say to have seen it.
+          // Clients never read expired values, so no context can name them.
           case SIBLINGS, COUNTER ->
               (context != null ? context.seen() : unsaid(mint, held))
                   .join(held.expiredAt(mint.sibling().version().time().millis()));
-          // Never more than its coordinator holds: whatever else its caller may have seen is
-          // settled by the stamps, which every replica compares alike.
+          // Supersede only what the coordinator has seen. Timestamps, which all replicas compare
+          // alike, resolve anything else that the client may have seen.
           case LAST_WRITER_WINS -> held.seen();
           case ADD_WINS -> supersededWhereAddsWin(mint, held);
         };
@@ -208,12 +212,13 @@ public record MergeRules(ConflictPolicy conflict, int siblingsMax, boolean repli
     return null;
   }
 
-  /// A delete takes away what its caller had seen, and no more. A put takes the place of what its
-  /// coordinator holds too, so that keys do not gather values.
+  /// Returns the dots that a write supersedes under add-wins. A delete supersedes only what its
+  /// client had seen. A put also supersedes the coordinator's values, so that they do not
+  /// accumulate.
   ///
-  /// But not of the same value that somebody else put lately: that stays beside it. If this put
-  /// gets a second dot by being sent again, and a delete has seen the first alone, then the second
-  /// is deleted with it, and must not take along what the delete had not seen.
+  /// An equal value from another recent put is an exception, and remains as a sibling. If a retry
+  /// gives this put a second dot, a delete that saw only the first removes both, and must not
+  /// thereby remove a value that it had not seen.
   private static Frontier supersededWhereAddsWin(LogRecord.CoordinatedWrite mint, Item held) {
     Context context = mint.context();
     Value value = mint.sibling().value();
@@ -267,8 +272,9 @@ public record MergeRules(ConflictPolicy conflict, int siblingsMax, boolean repli
     return one.equals(other) && one.ttlMillis() == other.ttlMillis();
   }
 
-  /// A replica's total supersedes all that it had before, in its own part of the sum, and nothing
-  /// of another's. Also what it no longer holds: others may get that later than this.
+  /// Returns the write that adds an amount to this replica's share of a counter. The new total
+  /// supersedes all earlier dots of its origin, and none of another origin. That includes dots that
+  /// are no longer stored here, because other replicas may receive them after this write.
   private static @Nullable Write add(
       LogRecord.CoordinatedWrite mint, Item held, boolean recordsStart) {
     Dot dot = mint.dot();
@@ -295,8 +301,8 @@ public record MergeRules(ConflictPolicy conflict, int siblingsMax, boolean repli
             mint.encodedKey(), new Item.Sibling(written.version(), total, written.name()), earlier);
   }
 
-  /// Who puts without saying what it saw may have seen nothing; who deletes wants gone what is
-  /// there.
+  /// Returns the dots that a write without a context supersedes: none for a put, whose client may
+  /// have read nothing, and everything stored for a delete.
   private static Frontier unsaid(LogRecord.CoordinatedWrite mint, Item held) {
     return mint.sibling().value().isTombstone() ? held.seen() : Frontier.EMPTY;
   }

@@ -61,8 +61,8 @@ public record SyncState(Frontier unlisted, @Nullable SyncPosition position) {
     return dots;
   }
 
-  /// Lists each highest dot that has no gap before it, so that joining [#unlisted] to the frontier
-  /// never advances a base.
+  /// Moves each origin's highest unlisted dot into the frontier once no gap precedes it, so that
+  /// joining [#unlisted] to the frontier never advances a base (an origin's gapless prefix).
   private Step resolve(Frontier seen) {
     if (unlisted.isEmpty()) {
       return new Step(seen, this);

@@ -8,26 +8,27 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.model.Item;
 import java.util.List;
 
-/// The current state of a key that one replica hands to another.
+/// The current state of a key, as one replica sends it to another for repair or catch-up.
 ///
-/// @param item with everything that its sender had seen of the key in the context
-/// @param dots that whoever has merged the item has seen: those of its siblings, and perhaps some
-///   that are superseded there
+/// @param item the item, whose context includes all dots that the sender had seen for the key
+/// @param dots the dots that the receiver has seen once it merges the item: those of the siblings,
+///   and possibly some that the item supersedes
 public record TransferredItem(Bytes encodedKey, Item item, Frontier dots) {
-  /// What is sent of an origin in a frontier, mostly, and of a sibling beside its value.
+  /// The typical encoded size of one origin in a frontier, and of a sibling without its value.
   private static final int ORIGIN_SIZE = 12;
 
   private static final int SIBLING_SIZE = 48;
 
   public TransferredItem {
-    // Whoever holds what he does not say that he has seen drops other values for no reason that
-    // others know of.
+    // Include every sibling's dot. A receiver that stored a write without reporting it as seen
+    // would drop superseded values for a reason that no peer knows of.
     for (Item.Sibling sibling : item.siblings()) {
       dots = dots.with(sibling.dot());
     }
   }
 
-  /// Of an item as it is held: what is superseded there is known by its context alone.
+  /// Wraps a stored item with only its siblings' dots. Superseded writes appear only in its
+  /// context.
   public static TransferredItem of(Bytes encodedKey, Item item) {
     return new TransferredItem(encodedKey, item, Frontier.EMPTY);
   }
@@ -42,7 +43,7 @@ public record TransferredItem(Bytes encodedKey, Item item, Frontier dots) {
     return dotsOf(items.subList(0, middle)).join(dotsOf(items.subList(middle, items.size())));
   }
 
-  /// About how many bytes it takes in a message.
+  /// Returns the approximate size of this item in a message.
   public int sizeBytes() {
     int size = 64 + encodedKey.length();
     size += ORIGIN_SIZE * (item.context().originCount() + dots.originCount());

@@ -46,7 +46,7 @@ public record Write(
     return sibling.dot();
   }
 
-  /// What a replica knows of a key that has seen nothing but this write.
+  /// Returns the item that a key would have if this were its only write.
   public Item item() {
     if (markers.isEmpty()) {
       return new Item(List.of(sibling), context);

@@ -32,7 +32,7 @@ public final class FrontierLimit {
     seen = frontier;
   }
 
-  /// Sets whether all dots are listed regardless of the limit.
+  /// Sets whether the dots of all merged items are added to the frontier regardless of the limit.
   public void suspend(boolean isSuspended) {
     suspended = isSuspended;
   }

@@ -26,7 +26,8 @@ public final class HybridClock {
   /// A clock that exceeds the permitted skew by no more than this waits instead of being reset.
   private static final long RESET_MILLIS = 2_000;
 
-  /// The latest timestamp that a token can give to a key. It leaves room for later writes.
+  /// The latest timestamp that a client's context or session token can impose on a key. It leaves
+  /// room for later writes.
   private static final HybridTime TOKEN_MAX = new HybridTime(1L << 62);
 
   private final BooleanSupplier isUpgraded;
@@ -41,8 +42,8 @@ public final class HybridClock {
   private long distrustUntilNanos = Long.MIN_VALUE;
   private final ClockRejections rejections;
 
-  /// Whether deletes that are gone may have been stamped later than all that this replica knows,
-  /// where that matters: siblings are superseded whatever their stamps.
+  /// Whether collected tombstones may have later timestamps than any that this replica knows. Only
+  /// set under last-writer-wins, because siblings are superseded regardless of timestamps.
   private boolean behind;
 
   HybridClock(
@@ -58,14 +59,14 @@ public final class HybridClock {
     this.behind = late && !keepsSiblings;
   }
 
-  /// Whether this replica takes part where others did before, and does not know yet how late they
-  /// stamped. What it stamped now could lose against a delete that one replica still holds, and win
-  /// where that is gone.
+  /// Returns whether this node has joined an existing partition, and has yet to learn its latest
+  /// timestamp. A write stamped now could lose to a tombstone that one replica still stores, but
+  /// survive on replicas that have collected it.
   public boolean isBehind() {
     return behind;
   }
 
-  /// It knows, durably.
+  /// Records that this node has durably learned the partition's latest timestamp.
   public void knows() {
     behind = false;
   }
@@ -74,9 +75,9 @@ public final class HybridClock {
     return dots;
   }
 
-  /// The version of a new write; null while this node's clock is not believed.
+  /// Assigns the version of a new write; returns null while this node's clock is not trusted.
   ///
-  /// @param after what its writer has seen
+  /// @param after the latest timestamp that the writer has seen, which the new one must follow
   @Nullable
   public Version next(HybridTime after, Now now) {
     return next(after, now, 0);
@@ -102,7 +103,7 @@ public final class HybridClock {
     return new Version(time, dots.next());
   }
 
-  /// A new stamp of a write that has its dot.
+  /// Returns a new timestamp, later than `after`, for a write that already has a dot.
   public HybridTime again(HybridTime after, Now now) {
     HybridTime stamp = later(after).next(now.wallMillis());
     observe(stamp, now);
@@ -120,7 +121,8 @@ public final class HybridClock {
     return time.compareTo(lastTime) > 0 ? time : lastTime;
   }
 
-  /// Another replica did not believe this node's clock.
+  /// Records that a replica rejected a timestamp of this node as too far ahead. If no majority may
+  /// accept this clock, the node assigns no timestamps for a while.
   public void refused(NodeId by, Now now) {
     if (rejections.areTooFew(by, now)) {
       distrustUntilNanos = now.monotonicNanos() + DISTRUST_NANOS;
@@ -219,9 +221,9 @@ public final class HybridClock {
     return believed;
   }
 
-  /// The replicas that reject this node's clock. A single one may have a slow clock itself. Only
-  /// when no majority is left that may accept this clock, it is wrong, or nobody can tell. Replicas
-  /// of other sites are not asked: clocks that are wrong there must not stop this site.
+  /// Tracks the replicas that recently rejected this node's timestamps. A single one may have a
+  /// slow clock itself, so this clock is distrusted only when no majority remains that may accept
+  /// it. Replicas in other sites are ignored, because wrong clocks there must not stop this site.
   static final class ClockRejections {
     private static final long KEPT_NANOS = 1_000_000_000L;
 
@@ -234,7 +236,8 @@ public final class HybridClock {
       this.unresponsive = unresponsive;
     }
 
-    /// Whether no majority is left now that another replica does not believe it.
+    /// Records a rejection, and returns whether the replicas that may still accept this node's
+    /// timestamps are fewer than a majority.
     boolean areTooFew(NodeId refusing, Now now) {
       refusedNanos.put(refusing, now.monotonicNanos());
       if (replicaSet.isFar(refusing)) {

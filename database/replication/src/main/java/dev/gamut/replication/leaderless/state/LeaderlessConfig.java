@@ -6,23 +6,21 @@ import dev.gamut.replication.leaderless.merkle.ConsistencyCheckConfig;
 
 /// Settings of the replicas of a leaderless partition. Every replica should have the same.
 ///
-/// @param exchangeNanos how soon after a change a replica tells the others what it has seen, and
-///   how long it may lack what another has before it fetches it; less repairs sooner and sends more
-/// @param idleExchangeNanos how often it tells them when nothing changes
+/// @param exchangeNanos how soon after a change a replica sends its frontier, and how long it waits
+///   before it fetches a missing write. A shorter time repairs sooner, but sends more
+/// @param idleExchangeNanos how often a replica sends its frontier when nothing changes
 /// @param resendNanos when a write or a read that has not reached its quorum is sent again, to
 ///   every replica
 /// @param standInNanos how long a write or a read of a table with sloppy quorums waits for replicas
 ///   before handoff nodes are asked and counted
-/// @param speculateNanosMin a read asks a further replica no sooner than this, however quick the
-///   others were of late
-/// @param fetchBytesMax items in one answer to a fetch; one may be larger
-/// @param fetchTimeoutNanos when a fetch without an answer is given up
-/// @param aheadMillisMax a write that is stamped further ahead of a replica's clock is refused by
-///   it
+/// @param speculateNanosMin the minimum delay before a read speculatively queries another replica
+/// @param fetchBytesMax the size of the items in one fetch response; a single item may be larger
+/// @param fetchTimeoutNanos how long a fetch waits for its response
+/// @param aheadMillisMax the permitted clock skew: how far a timestamp may be ahead of a replica's
+///   clock
 /// @param siblingsMax values of one key beyond which writes that supersede none are refused
-/// @param namesKeptNanos for so long the names of writes are remembered at least, while there is
-///   room
-/// @param comparing how replicas are compared
+/// @param namesKeptNanos the minimum time for which operation IDs are remembered, if space permits
+/// @param comparing the settings of the consistency check between replicas
 public record LeaderlessConfig(
     long exchangeNanos,
     long idleExchangeNanos,
@@ -41,7 +39,7 @@ public record LeaderlessConfig(
   private static final Limit WINDOW_BYTES_MAX =
       new Limit("leaderless.window-bytes", 1 << 20, 2_000, 8_000);
 
-  /// Longer than clients repeat a call.
+  /// How long operation IDs are remembered by default, which is longer than clients retry a call.
   public static final long NAMES_KEPT_NANOS = 30_000 * MILLISECOND;
 
   public LeaderlessConfig {
@@ -66,7 +64,7 @@ public record LeaderlessConfig(
     Invariant.require(siblingsMax > 0, "%d siblings", siblingsMax);
   }
 
-  /// For replicas in one region.
+  /// Returns the settings for replicas in one region.
   public static LeaderlessConfig defaults() {
     return new LeaderlessConfig(
         500 * MILLISECOND,
@@ -82,8 +80,8 @@ public record LeaderlessConfig(
         ConsistencyCheckConfig.defaults());
   }
 
-  /// The same with another size of what is handed over at a time, another memory of names, and
-  /// other comparisons.
+  /// Returns these settings with another fetch size, retention of operation IDs and consistency
+  /// check.
   public LeaderlessConfig with(
       int fetchBytesMax, long namesKeptNanos, ConsistencyCheckConfig comparing) {
     return new LeaderlessConfig(
@@ -100,7 +98,7 @@ public record LeaderlessConfig(
         comparing);
   }
 
-  /// How much is handed over at once to who asks for so much.
+  /// Returns the page size for a transfer whose receiver requests `bytesMax`.
   public int page(int bytesMax) {
     return Math.clamp(bytesMax, 1, fetchBytesMax);
   }
@@ -116,8 +114,8 @@ public record LeaderlessConfig(
     return 2 + fetchBytesMax / 1_024;
   }
 
-  /// When a replica speaks next of what it has seen. The partitions of a node share its clock, so
-  /// what they say to one peer leaves as one frame.
+  /// Returns the time of the next frontier exchange. Exchanges are aligned to the node's clock, so
+  /// that the updates of all its partitions are sent in one frame per peer.
   public long nextExchange(long nowNanos) {
     return nowNanos - Math.floorMod(nowNanos, exchangeNanos) + exchangeNanos;
   }

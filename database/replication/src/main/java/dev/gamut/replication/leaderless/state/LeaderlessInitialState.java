@@ -6,16 +6,16 @@ import dev.gamut.model.Item;
 import dev.gamut.replication.leaderless.merkle.MerkleTree;
 import dev.gamut.replication.leaderless.message.MergeRules;
 
-/// The state with which a replica begins: all of it as the last process left it.
+/// The configuration and recovered state with which a leaderless replica starts.
 ///
-/// @param time no earlier than any stamp it gave or took
+/// @param time an upper bound for the timestamps that the replica has assigned or accepted
 /// @param fresh whether the partition had never been written to before this replica was there
-/// @param askedSinceNanos since when other replicas may have asked this one something that it still
-///   knows; [Long#MIN_VALUE] if nobody asked before
-/// @param firstId of its messages: differs between starts, so that an answer to an earlier process
-///   answers nothing
-/// @param tree hashes of what it holds, which whoever applies its records keeps up; a handoff
-///   node's is not asked
+/// @param askedSinceNanos the time from which this replica remembers the lookups that it answered;
+///   [Long#MIN_VALUE] if no earlier process answered any
+/// @param firstId the start of the request IDs. It differs between starts, so that a response to an
+///   earlier process matches no request
+/// @param tree the hashes of the replica's items, which the code that applies log records
+///   maintains; unused on a handoff node
 public record LeaderlessInitialState(
     ReplicaSet replicaSet,
     LeaderlessConfig config,
@@ -26,8 +26,8 @@ public record LeaderlessInitialState(
     long askedSinceNanos,
     long firstId,
     MerkleTree tree) {
-  /// A write that this replica gave a dot before it was restarted.
+  /// A write that this replica coordinated before it restarted, and that is still in its log.
   ///
-  /// @param sibling without its value, which nobody asks for
+  /// @param sibling the write's version and operation ID; its value is not needed
   public record Left(Bytes encodedKey, Item.Sibling sibling) {}
 }

@@ -11,8 +11,8 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The state that all parts of a leaderless replica share: what it began with, its clock and
-/// timers, the step being made, and the way out for effects.
+/// The state that all components of a leaderless replica share: its initial state, clock and
+/// timers, and the time and effect list of the current step.
 public final class LeaderlessState {
   private static final long NEVER = Long.MAX_VALUE;
 
@@ -21,7 +21,7 @@ public final class LeaderlessState {
   private final HybridClock clock;
   private final FrontierLimit frontierLimit;
 
-  /// When each timer fires, as the node knows it.
+  /// The deadline that was last given to the node for each timer; `NEVER` if the timer is not set.
   private final long[] setFor = new long[LeaderlessTimer.values().length];
 
   private long lastId;
@@ -76,18 +76,18 @@ public final class LeaderlessState {
     return frontierLimit;
   }
 
-  /// Begins a step, which appends what is to be done.
+  /// Starts a step at the given time. The step's effects are appended to the given list.
   public void begin(Now stepNow, List<LeaderlessEffect> stepEffects) {
     now = stepNow;
     effects = stepEffects;
   }
 
-  /// Ends it: effects can be large, and are not kept until the next.
+  /// Ends a step, and releases its effects because they can be large.
   public void end() {
     effects = List.of();
   }
 
-  /// For what is asked between steps.
+  /// Sets the current time for a method that is called outside a step.
   public void at(Now time) {
     now = time;
   }
@@ -108,13 +108,14 @@ public final class LeaderlessState {
     effects.add(new LeaderlessEffect.Send(to, message));
   }
 
-  /// Numbers a question, so that an answer answers one of them only. An answer may arrive after the
-  /// asker was restarted, and must not be taken for one to a new question.
+  /// Returns a unique request ID. A response may arrive after the requester has restarted, and must
+  /// not be mistaken for the response to a new request.
   public long nextId() {
     return ++lastId;
   }
 
-  /// Timers are lazy: one that fires early is set again; only one that comes nearer is set at once.
+  /// Ensures that a timer fires no later than the given time. Only an earlier deadline reschedules
+  /// it, because a timer that fires early is set again.
   public void ensure(LeaderlessTimer timer, long atNanos) {
     if (atNanos < setFor[timer.ordinal()]) {
       setFor[timer.ordinal()] = atNanos;
@@ -122,7 +123,7 @@ public final class LeaderlessState {
     }
   }
 
-  /// Whether its time has come; one that is early is set again.
+  /// Returns whether a timer that has fired is due. A timer that fired early is set again.
   public boolean fired(LeaderlessTimer timer) {
     long at = setFor[timer.ordinal()];
     if (nowNanos() < at) {

@@ -346,7 +346,7 @@ public final class ReplicaSet {
     return 2 * quorum > count() && !canHandOff() && replicas.stream().allMatch(this::isNear);
   }
 
-  /// Whether quorums may be sloppy.
+  /// Returns whether the partition has handoff nodes, which makes its quorums sloppy.
   public boolean canHandOff() {
     return members.handoffNodes().contains(self) || !handoffNodes.isEmpty();
   }

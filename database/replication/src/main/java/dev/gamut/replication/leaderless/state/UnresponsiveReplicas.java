@@ -4,8 +4,9 @@ import dev.gamut.base.NodeId;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Nodes that have kept others waiting and were not heard since. Nobody is left out for it: it only
-/// decides for whom a handoff node stands in at once, and who is asked last.
+/// Tracks the nodes that failed to respond in time and have sent nothing since. It is only a hint
+/// that never excludes a node from a quorum: it determines which replicas are queried last, and
+/// when handoff nodes are used immediately.
 public final class UnresponsiveReplicas {
   private final Set<NodeId> away = new TreeSet<>();
 

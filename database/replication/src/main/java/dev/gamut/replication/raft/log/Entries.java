@@ -3,15 +3,15 @@ package dev.gamut.replication.raft.log;
 import java.util.AbstractList;
 import java.util.RandomAccess;
 
-/// An immutable list of consecutive entries, shared by every effect and message that names them: an
-/// array without the wrappers and copies of the JDK's immutable lists.
+/// An immutable list of consecutive log entries, shared by all effects and messages that carry
+/// them. It wraps an array directly, to avoid the copies that the JDK's immutable lists make.
 public final class Entries extends AbstractList<Entry> implements RandomAccess {
   public static final Entries NONE = new Entries(new Entry[0], 0);
 
   private final Entry[] entries;
   private final long bytes;
 
-  /// The array is given away.
+  /// Takes ownership of the array, which the caller must not modify afterward.
   public Entries(Entry[] entries, long bytes) {
     this.entries = entries;
     this.bytes = bytes;
@@ -27,7 +27,7 @@ public final class Entries extends AbstractList<Entry> implements RandomAccess {
     return entries.length;
   }
 
-  /// The cost of all entries together, see [Entry#sizeBytes].
+  /// Returns the total size of the entries; see [Entry#sizeBytes].
   public long bytes() {
     return bytes;
   }

@@ -23,7 +23,7 @@ public record Entry(long index, long term, HybridTime time, Kind kind, Bytes pay
   /// The approximate size of an entry without its payload, in memory and in a message.
   public static final int OVERHEAD = 48;
 
-  /// The codes are part of the format.
+  /// The type of an entry. The ordinals are stored, so the order must not change.
   public enum Kind {
     /// Appended by a new leader so that it can commit in its own term; has no payload.
     NOOP,

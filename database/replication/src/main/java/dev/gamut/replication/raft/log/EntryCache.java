@@ -6,13 +6,13 @@ import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The newest entries of a log, in a ring. Older ones are in the journal.
+/// Caches the newest entries of a log in a ring buffer. Older ones must be read from the journal.
 public final class EntryCache {
   private static final RarePath SHORT_SLICE = new RarePath("raft.short-slice");
 
   private @Nullable Entry[] ring = new Entry[8];
 
-  /// The index of the first entry held; one after the log's last when none is.
+  /// The index of the first cached entry, or the log's last index plus one if the cache is empty.
   private long first;
 
   private int count;
@@ -73,7 +73,7 @@ public final class EntryCache {
     return count == 0;
   }
 
-  /// Entries from `from`, which is here, as many as fit, at least one.
+  /// Returns as many entries as fit in `bytesMax`, but at least one. `from` must be cached.
   public Entries slice(long from, long toExclusive, long bytesMax) {
     long size = get(from).sizeBytes();
     long end = from + 1;

@@ -8,20 +8,21 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import java.util.List;
 
-/// In a group whose leaders may acknowledge writes before they are committed: a node has the log of
-/// this term's leader, and has given up whatever it held beyond that. The leader itself says so
-/// first, with the first entry of its term, and then each follower once it is seen to.
+/// The payload of a log entry that records that a node has adopted the log of this term's leader,
+/// and has discarded any conflicting entries. Only groups whose leaders may acknowledge uncommitted
+/// writes use it. A leader appends one for itself as the first entry of its term, and one for each
+/// follower that acknowledges that entry.
 ///
 /// `node varint · 1 if it has lost its own log u8 · time i64`, and of a new leader behind that the
 /// voters, a count (varint) and so many nodes (varint). Earlier releases do not write them, and
 /// skip them. A final byte 1 means `isUpgraded`.
 ///
-/// @param hasLostLog it cannot say any more what it held
-/// @param known of a new leader: everything that was acknowledged before is in its log, by the
-///   clock of the leader before it; else [HybridTime#ZERO]
-/// @param voters of a new leader: who of the group may have led before; empty in entries of earlier
-///   releases, whose groups kept the members that they began with
-/// @param isUpgraded of a new leader: whether the cluster version is at least 0.6.0
+/// @param hasLostLog whether the node can no longer report which entries it had
+/// @param known for a new leader, a time by the previous leader's clock such that all writes
+///   acknowledged before it are in the new leader's log; otherwise [HybridTime#ZERO]
+/// @param voters for a new leader, the members that may have been leaders before; empty in entries
+///   of earlier releases, whose groups never changed their membership
+/// @param isUpgraded for a new leader, whether the cluster version is at least 0.6.0
 public record Joined(
     NodeId node, boolean hasLostLog, HybridTime known, List<NodeId> voters, boolean isUpgraded) {
   public Joined(NodeId node, boolean hasLostLog, HybridTime known, List<NodeId> voters) {
@@ -32,7 +33,7 @@ public record Joined(
     voters = List.copyOf(voters);
   }
 
-  /// Of a follower.
+  /// Returns the record that a follower has joined the term.
   public static Joined of(NodeId follower, boolean hasLostLog) {
     return new Joined(follower, hasLostLog, HybridTime.ZERO, List.of());
   }

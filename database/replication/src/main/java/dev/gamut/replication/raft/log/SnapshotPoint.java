@@ -4,7 +4,7 @@ import dev.gamut.base.HybridTime;
 import dev.gamut.base.Invariant;
 import org.jspecify.annotations.Nullable;
 
-/// The last entry that a snapshot, or a log, covers.
+/// The index, term and timestamp of the last entry that a snapshot or a log covers.
 public record SnapshotPoint(long index, long term, HybridTime time) {
   /// Before the first entry.
   public static final SnapshotPoint ZERO = new SnapshotPoint(0, 0, HybridTime.ZERO);
@@ -13,15 +13,16 @@ public record SnapshotPoint(long index, long term, HybridTime time) {
     Invariant.require(index >= 0 && term >= 0, "index %d, term %d", index, term);
   }
 
-  /// Whether a replica that has this much, no more, lacks some of what it had before: the snapshots
-  /// of a new leader that has not applied all of its log may be older.
+  /// Returns whether a replica that installs a snapshot at this point loses entries that it had.
+  /// That can happen if the sender is a new leader that has not yet applied its entire log.
   ///
-  /// @param had the end of its log then; null when nothing is known of it
+  /// @param had the end of the log that the replica discarded; null if unknown
   public boolean leavesBehind(@Nullable SnapshotPoint had) {
     return had != null && !had.isCoveredBy(index, term);
   }
 
-  /// Whether a log that ends so has all that one which ends here has (Raft §3.6.1).
+  /// Returns whether a log that ends at the given index and term is at least as up to date as one
+  /// that ends at this point (Raft §3.6.1).
   public boolean isCoveredBy(long otherIndex, long otherTerm) {
     return otherTerm > term || (otherTerm == term && otherIndex >= index);
   }

@@ -3,8 +3,8 @@ package dev.gamut.replication.raft.log;
 import dev.gamut.base.Invariant;
 import java.util.Arrays;
 
-/// The term of every entry of a log, as runs: a log has millions of entries and a handful of terms,
-/// so that term questions never need the entries themselves.
+/// Stores the term of every log entry, as runs of consecutive entries with the same term. A log has
+/// millions of entries but few terms, so a term can be looked up without reading the entry.
 public final class TermRuns {
   private long[] firsts = new long[4];
   private long[] terms = new long[4];
@@ -48,7 +48,7 @@ public final class TermRuns {
     firsts[0] = index + 1;
   }
 
-  /// The term of an entry that is there.
+  /// Returns the term of the entry at an index, which must be in the log.
   public long termAt(long index) {
     return terms[runOf(index)];
   }

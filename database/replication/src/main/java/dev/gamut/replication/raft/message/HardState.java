@@ -7,18 +7,18 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import org.jspecify.annotations.Nullable;
 
-/// The durable state of a replica (Raft figure 3.1), and the commit index, which it may lose: a
-/// restarted replica starts with an older one and learns the newer.
+/// The durable state of a replica (Raft figure 3.1), and its commit index. The stored commit index
+/// may lag, because a restarted replica learns the current one from the leader.
 ///
-/// Format 1: `term varint · vote varint (0 for none) · commit varint`. Where members have changed,
-/// whoever stores it writes the lists beside it: nobody else's state has more bytes for that.
+/// Format 1: `term varint · vote varint (0 for none) · commit varint`. If the membership has
+/// changed, the caller stores the member lists separately, so other groups need no extra bytes.
 ///
-/// @param members null while the group has those that it began with
+/// @param members null while the group has its initial membership
 public record HardState(
     long term, @Nullable NodeId vote, long commit, @Nullable MemberLists members) {
   public static final HardState INITIAL = new HardState(0, null, 0);
 
-  /// Of a group whose members never changed.
+  /// Creates the state of a replica whose group has never changed its membership.
   public HardState(long term, @Nullable NodeId vote, long commit) {
     this(term, vote, commit, null);
   }
@@ -27,7 +27,7 @@ public record HardState(
     Invariant.require(term >= 0 && commit >= 0, "term %d, commit %d", term, commit);
   }
 
-  /// Whether it names a list of members whose entry is not known to be committed.
+  /// Returns whether the state includes a membership change that is not known to be committed.
   public boolean hasPendingMembers() {
     return members != null && members.pending() != null;
   }
@@ -36,7 +36,7 @@ public record HardState(
     return new HardState(term, vote, commit, lists);
   }
 
-  /// All but the members.
+  /// Serializes the term, vote and commit index, but not the member lists.
   public void write(ByteWriter out) {
     out.varint(term).varint(vote == null ? 0 : vote.value()).varint(commit);
   }

@@ -10,20 +10,20 @@ import org.jspecify.annotations.Nullable;
 
 /// The state with which a replica starts: what its journal and its store hold.
 ///
-/// @param membership the members that the group began with, or, if this replica holds nothing,
-///   those that are known to be committed; without this one, or with it as a learner, if it is to
-///   join. What `hardState` and the log say of members counts before that. A replica that holds
-///   nothing and was the only voter must be given whoever was to become the next one as a voter,
-///   too: it would take the group for new, and the other one may have it all
-/// @param snapshot the log begins after it
+/// @param membership the group's initial members or, if this replica is empty, the members that are
+///   known to be committed. A replica that is about to join is absent or a learner. Lists in
+///   `hardState` and in the log take precedence. An empty replica that was the only voter must also
+///   be given its intended successor as a voter; otherwise it would assume a new group, although
+///   the successor may have all the data
+/// @param snapshot the point after which the log starts
 /// @param terms the runs of the entries in the journal, the first at `snapshot.index() + 1`
-/// @param lastIndex of the journal; `snapshot.index()` when it holds no entry
-/// @param lastTime of the entry at `lastIndex`
-/// @param appliedIndex what the store holds, at least `snapshot.index()`
-/// @param standing what this is worth
-/// @param givenUp of a replica that is installing: the end of the log that it gave up for that, by
-///   which it votes; null if it was behind then, or nothing is known any more
-/// @param seed of the randomness of its timeouts; different on every replica and at every start
+/// @param lastIndex the last index in the journal; `snapshot.index()` if it has no entry
+/// @param lastTime the timestamp of the entry at `lastIndex`
+/// @param appliedIndex the last index applied to the store, at least `snapshot.index()`
+/// @param standing whether this state is complete, or part of it was lost
+/// @param givenUp for a replica that is installing a snapshot, the end of the log that it
+///   discarded, by which it votes; null if it had already lost state, or if that end is unknown
+/// @param seed the seed for random timeouts; must differ between replicas and between starts
 public record InitialState(
     NodeId self,
     Membership membership,
@@ -64,24 +64,25 @@ public record InitialState(
         givenUp == null || standing == Standing.INSTALLING, "%s gave up a log", standing);
   }
 
-  /// The trust that the state deserves with which a replica starts.
+  /// How complete a replica's stored state is at startup, which determines whether it may vote.
   public enum Standing {
-    /// All that the replica ever said it had.
+    /// The replica has every entry and vote that it ever acknowledged.
     WHOLE,
-    /// True as far as it goes, but the replica lost something that it had acknowledged: it does not
-    /// vote until it has what its leader has committed in its own term, see [RaftEffect.CaughtUp].
+    /// The state is valid, but the replica has lost something that it had acknowledged. It does not
+    /// vote until it has what the leader has committed in its own term; see [RaftEffect.CaughtUp].
     BEHIND,
-    /// A part of a snapshot whose installation did not end, or nothing. The log must be given as
-    /// empty, and the replica refuses entries until a leader has sent it a whole one. If it does
-    /// not know what it gave up it does not vote either, and is behind after that.
+    /// A snapshot installation did not finish. The log must be given as empty, and the replica
+    /// rejects entries until it has received a complete snapshot. If the end of its discarded log
+    /// is unknown, it does not vote either, and must recover like a `BEHIND` replica afterward.
     INSTALLING,
-    /// Nothing. Either the group is new, or this replica is, or it lost all that it had, its votes
-    /// too: the others know. One that was a member before is no different, since it has forgotten.
-    /// Until they have told, it does neither vote nor count, see [Recovery].
+    /// The replica has no state. Only the other replicas know whether the group is new, the replica
+    /// is new, or it has lost everything including its votes. A former member that rejoins is
+    /// treated the same. Until the others respond, it neither votes nor counts toward a majority;
+    /// see [Recovery].
     BLANK
   }
 
-  /// A replica that never ran.
+  /// Returns the state of a replica that has never run.
   public static InitialState empty(
       NodeId self, Membership membership, RaftConfig config, long seed) {
     return new InitialState(

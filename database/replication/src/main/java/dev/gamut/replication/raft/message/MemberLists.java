@@ -7,18 +7,20 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.replication.raft.log.Entry;
 import org.jspecify.annotations.Nullable;
 
-/// The lists of members that a replica has to know. The latest list in its log is in force from the
-/// moment it is appended (Raft §4.1); until that one is committed it may be truncated, and the one
-/// before is in force again. That one is committed: a leader appends no other list sooner.
+/// A replica's committed membership, and the pending change to it, if any. The latest list in the
+/// log takes effect as soon as it is appended (Raft §4.1). If it is truncated before it is
+/// committed, the previous list applies again. That list is always committed, because a leader
+/// appends a new list only after committing the previous one.
 ///
 /// As bytes: the committed list, then 1 and the pending one, or 0. Each is `index varint · term
 /// varint · members`.
 ///
-/// @param committed may be of a snapshot, and then beyond the end of this log
+/// @param committed may come from a snapshot, and then have an index beyond the end of the local
+///   log
 /// @param pending the latest list of the log while it is not known to be committed
 public record MemberLists(Listed committed, @Nullable Listed pending) {
-  /// A list of members and the entry that it is in. The list that a group began with is in none:
-  /// its index and term are 0.
+  /// A membership, with the index and term of the log entry that contains it. Both are 0 for a
+  /// group's initial membership, which is in no entry.
   public record Listed(long index, long term, Membership members) {
     /// The list of members in an entry.
     public static Listed of(Entry entry) {
@@ -49,7 +51,7 @@ public record MemberLists(Listed committed, @Nullable Listed pending) {
         latest > committed.index(), "members at %d after %d", latest, committed.index());
   }
 
-  /// Of a group whose members never changed.
+  /// Returns the lists of a group that still has its initial membership.
   public static MemberLists first(Membership members) {
     return new MemberLists(new Listed(0, 0, members), null);
   }
@@ -62,13 +64,14 @@ public record MemberLists(Listed committed, @Nullable Listed pending) {
     return latest().index() > 0;
   }
 
-  /// The list that others are told: the committed list, or null if that is the one that the group
-  /// began with.
+  /// Returns the list to send to other replicas: the committed one, or null if that is still the
+  /// group's initial membership.
   public @Nullable Listed told() {
     return committed.index() == 0 ? null : committed;
   }
 
-  /// A list was appended to the log. One that a snapshot had told of is known.
+  /// Returns the lists after a membership entry is appended to the log. An entry at or before the
+  /// committed list, which a snapshot may have supplied, changes nothing.
   public MemberLists append(Listed next) {
     return next.index() <= committed.index() ? this : new MemberLists(latest(), next);
   }
@@ -81,7 +84,8 @@ public record MemberLists(Listed committed, @Nullable Listed pending) {
     return pending == null || pending.index() > index ? this : new MemberLists(pending, null);
   }
 
-  /// Others tell of a list that is committed, see [#told].
+  /// Returns the lists after adopting another replica's committed list, if it is newer; see
+  /// [#told].
   public MemberLists learn(@Nullable Listed known) {
     if (known == null || known.index() <= committed.index()) {
       return this;

@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
 /// The members of a group. As bytes: the voters, then the learners, each a count (varint) and so
 /// many nodes (varint). A joint configuration starts with a 0 and the outgoing voter (varint).
 ///
-/// @param voters count in elections and commits
-/// @param learners receive the log and count nowhere
-/// @param outgoing in a joint configuration (Raft §4.3), the voter that the last one replaces. A
-///   quorum is then a majority without the one and a majority without the other, so the group
-///   survives the failure of a site that has both
+/// @param voters the members that count in elections and commits
+/// @param learners the members that receive the log, but count toward no quorum
+/// @param outgoing in a joint configuration (Raft §4.3), the voter being replaced by the last of
+///   `voters`; otherwise null. A quorum is then a majority without the outgoing voter and a
+///   majority without the incoming one, so the group survives the failure of a site that has both
 public record Membership(List<NodeId> voters, List<NodeId> learners, @Nullable NodeId outgoing) {
   public Membership {
     voters = List.copyOf(voters);
@@ -37,7 +37,9 @@ public record Membership(List<NodeId> voters, List<NodeId> learners, @Nullable N
     this(voters, learners, null);
   }
 
-  /// With an even number of voters before and after, a joint quorum would exceed a majority.
+  /// Returns whether these voters, with `outgoing` being replaced by the last one, are a valid
+  /// joint configuration. The size before and after must be odd, or a joint quorum would exceed a
+  /// majority.
   private static boolean canBeJoint(List<NodeId> voters, @Nullable NodeId outgoing) {
     return outgoing != null
         && voters.size() > 2
@@ -97,7 +99,8 @@ public record Membership(List<NodeId> voters, List<NodeId> learners, @Nullable N
     return voters.contains(node) || learners.contains(node);
   }
 
-  /// The same with another part for one node, which comes last in it. The last voter must stay.
+  /// Returns this membership with a node in another role, at the end of that role's list. The only
+  /// voter cannot be removed or demoted.
   public Membership with(NodeId node, MemberRole role) {
     List<NodeId> nextVoters = new ArrayList<>(voters);
     List<NodeId> nextLearners = new ArrayList<>(learners);
@@ -165,7 +168,7 @@ public record Membership(List<NodeId> voters, List<NodeId> learners, @Nullable N
   public enum MemberRole {
     VOTER,
     LEARNER,
-    /// It is not there.
+    /// The node is not a member.
     NONE
   }
 }

@@ -9,26 +9,27 @@ import java.util.function.IntToLongFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Finds what a majority of the voters agrees on. Members have slots: voters first, in the order of
-/// the latest list of members, then learners, then who is to leave with that list, while it is not
-/// committed.
+/// Determines whether a set of members is a majority, and which value a majority has reached. Each
+/// member has a *slot*, which is its position in arrays and bit sets: first the voters of the
+/// latest membership in order, then its learners, then any node that an uncommitted change removes.
 ///
-/// This is the one place that knows what a majority is. The latest list decides (Raft §4.1): since
-/// only one voter changes at a time, its majorities meet those of the list before. That one matters
-/// to replicas that lost what they had, which may have been counted by it.
+/// Majorities are counted in the latest membership (Raft §4.1). Only one voter changes at a time,
+/// so they intersect those of the previous membership. The previous one still matters to a replica
+/// that has lost state, because the replica may have counted toward its majorities.
 public final class Quorum {
-  /// Besides one that leaves.
+  /// The maximum number of members, not counting one that is being removed. Slots fit in a `long`.
   public static final int MEMBERS_MAX = Long.SIZE - 2;
 
   private final NodeId[] nodes;
   private final int voters;
   private final int self;
 
-  /// The voters of the committed list, one bit a slot. They are those of the latest unless that is
-  /// another, which may yet be truncated.
+  /// The voters of the committed membership, as one bit per slot. They differ from the latest
+  /// voters only while a change is pending, which may still be truncated.
   private final long committedVoters;
 
-  /// The voters of the latest list that a swap does not affect; 0 unless that list is joint.
+  /// The voters other than the outgoing and the incoming one of a joint configuration, as one bit
+  /// per slot; 0 unless the latest membership is joint.
   private final long stayingVoters;
 
   private final MemberLists lists;
@@ -65,7 +66,7 @@ public final class Quorum {
     return nodes.length;
   }
 
-  /// -1 when this replica is no member.
+  /// Returns this replica's slot, or -1 if it is not a member.
   public int self() {
     return self;
   }
@@ -78,7 +79,7 @@ public final class Quorum {
     return slot >= 0 && slot < voters;
   }
 
-  /// Whether it votes by the latest list or by the committed one.
+  /// Returns whether the member in a slot is a voter in the latest or the committed membership.
   public boolean mayCount(int slot) {
     return isVoter(slot) || isCommittedVoter(slot);
   }
@@ -87,12 +88,12 @@ public final class Quorum {
     return slot >= 0 && (committedVoters & 1L << slot) != 0;
   }
 
-  /// Whether this replica needs nobody else.
+  /// Returns whether this replica is the only voter, and so is a majority by itself.
   public boolean isSelfEnough() {
     return voters == 1 && isVoter(self);
   }
 
-  /// -1 for a node that is no member.
+  /// Returns a node's slot, or -1 if it is not a member.
   public int slotOf(@Nullable NodeId node) {
     for (int i = 0; i < nodes.length; i++) {
       if (nodes[i].equals(node)) {
@@ -112,7 +113,7 @@ public final class Quorum {
     return true;
   }
 
-  /// Calls with each of them, in the order of the list.
+  /// Runs a task for each voter other than this replica, in membership order.
   public void forOtherVoters(Consumer<NodeId> task) {
     for (int slot = 0; slot < voters; slot++) {
       if (slot != self) {
@@ -123,7 +124,7 @@ public final class Quorum {
 
   /// The largest value that a majority of the voters has reached.
   ///
-  /// @param reached by the member of a slot
+  /// @param reached returns the value that the member in a slot has reached
   public long agreed(IntToLongFunction reached) {
     long agreed = Long.MIN_VALUE;
     for (int slot = 0; slot < voters; slot++) {
@@ -143,31 +144,32 @@ public final class Quorum {
     return slots;
   }
 
-  /// Whether these members, one bit a slot, hold a majority of the voters.
+  /// Returns whether a set of members, as one bit per slot, includes a majority of the voters.
   public boolean reached(long slots) {
     return Long.bitCount(slots & latestVoters()) >= majority(voters)
         || Long.bitCount(slots & stayingVoters) >= majority(voters - 1);
   }
 
-  /// Whether every majority has one of these members, by the latest list and by the committed one.
+  /// Returns whether a set of members, as one bit per slot, intersects every majority of both the
+  /// latest and the committed membership.
   public boolean meetsEveryMajority(long slots) {
     return !reached(~slots)
         && !lists.committed().members().isQuorum(node -> (slots & 1L << slotOf(node)) == 0);
   }
 
-  /// Whether a majority is all voters, by either list: then whoever has everything is always part
-  /// of it.
+  /// Returns whether a majority requires all voters, in both the latest and the committed
+  /// membership. Every majority then includes any voter that has the complete log.
   public boolean needsAll() {
     return needsAll;
   }
 
-  /// Whether the latest list replaces other voters, of whom a majority was all, and is not yet
-  /// committed.
+  /// Returns whether an uncommitted change alters a set of one or two voters, in which a majority
+  /// requires all of them.
   public boolean replacesAll() {
     return replacesAll;
   }
 
-  /// The least that a voter of the committed list has reached.
+  /// Returns the lowest value that any voter of the committed membership has reached.
   public long reachedByReplaced(IntToLongFunction reached) {
     long least = Long.MAX_VALUE;
     for (int slot = 0; slot < nodes.length; slot++) {

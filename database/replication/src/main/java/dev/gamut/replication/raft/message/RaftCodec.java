@@ -30,15 +30,15 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Messages as bytes, format 1: a kind (u8), the term (varint), then the fields in the order of the
-/// record. Integers that count or number something are varints, times are i64, the entries of an
-/// [AppendEntries] are a count and then each without its index, which follows from `prevIndex`. An
-/// [NonVotingResponse] is its kind and then the whole answer. Payloads read are slices of what was
-/// read from. Whoever frames messages checks a sum over them.
+/// Encodes and decodes Raft messages. Format 1: a kind (u8), the term (varint), then the fields in
+/// the order of the record. Counts and indexes are varints, and times are i64. The entries of an
+/// [AppendEntries] are a count and then each entry without its index, which follows from
+/// `prevIndex`. A [NonVotingResponse] is its kind followed by the wrapped response. Decoded
+/// payloads are slices of the input. The framing layer verifies checksums.
 ///
-/// In a group whose members have changed, a request for votes, the first chunk of a snapshot and a
-/// [RecoveryResponse] come behind a kind of their own and what they say of members: whether all
-/// have to vote (u8), or a list.
+/// In a group whose membership has changed, a vote request, the first chunk of a snapshot and a
+/// [RecoveryResponse] are prefixed with an additional kind and membership data: whether all voters
+/// must vote (u8), or a member list.
 ///
 /// A [Heartbeat] and an [InstallSnapshot] end with an optional field, which is omitted if it is 0.
 /// Releases before 0.5.0 ignore it.
@@ -67,7 +67,7 @@ public final class RaftCodec {
   private static final int COMMIT_RESPONSE = 22;
   private static final int RELAYED_SNAPSHOT = 23;
 
-  /// Term, time, kind and length of an entry in a message need at least this much.
+  /// The minimum encoded size of an entry in a message: its term, time, kind and payload length.
   private static final int ENTRY_SIZE_MIN = 11;
 
   private RaftCodec() {}

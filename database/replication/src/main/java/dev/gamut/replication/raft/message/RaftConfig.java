@@ -6,31 +6,31 @@ import dev.gamut.base.Invariant;
 
 /// Settings of a group. Every member should have the same.
 ///
-/// @param electionTimeoutMinNanos a follower that heard its leader this recently votes for nobody
-///   else (Raft §4.2.3), and a leader that has not heard from a quorum for this long steps down;
-///   smaller finds a dead leader sooner and a busy one dead
-/// @param electionTimeoutMaxNanos a follower waits a random time between the two
-/// @param heartbeatNanos how often an idle leader speaks; a lost message is noticed within two
-/// @param commitNoticeNanos after so long without an entry that would carry it, followers are told
-///   of a commit
+/// @param electionTimeoutMinNanos a follower that had a message from its leader this recently votes
+///   for no other candidate (Raft §4.2.3), and a leader without responses from a quorum for this
+///   long steps down. A lower value detects failures sooner, but may depose a busy leader
+/// @param electionTimeoutMaxNanos the upper bound of a follower's random election timeout
+/// @param heartbeatNanos the heartbeat interval; a lost message is detected within two intervals
+/// @param commitNoticeNanos the delay after which a heartbeat announces a new commit index, if no
+///   entries have carried it
 /// @param appendBytesMax entries in one message, and in one load from the journal; one entry may be
 ///   larger
 /// @param inflightBytesMax entries sent to one follower and not yet acknowledged by it
 /// @param inflightMessagesMax messages with entries sent to one follower, not yet acknowledged
-/// @param cachedBytesMax entries kept in memory; an entry that is not yet durable stays in any
-///   case. A follower further behind is sent entries from the journal. What is kept outlives the
-///   young generation, and a node has hundreds of groups, so more than a moment's worth costs
-///   pauses
+/// @param cachedBytesMax the size of the entries cached in memory; entries that are not yet durable
+///   always stay. Older entries are read from the journal. Cached entries outlive the young
+///   generation, and a node has hundreds of groups, so a large cache causes collection pauses
 /// @param uncommittedBytesMax proposals beyond it are refused until earlier ones are committed and
 ///   durable here
-/// @param gatheringNanos how long a follower lets committed entries gather at most before it
-///   applies them; it looks whenever its leader speaks. 0 applies each at once
-/// @param gatheredEntriesMax how many; fewer when somebody reads there, or when they take half of
-///   `cachedBytesMax`. More costs less
+/// @param gatheringNanos how long a follower batches committed entries before it applies them;
+///   checked on each message from the leader. 0 applies each entry at once
+/// @param gatheredEntriesMax the number of entries at which that batch is applied; a read, or a
+///   cache at half of `cachedBytesMax`, applies it sooner. Larger batches cost less
 /// @param applyBytesMax entries given to the node to apply and not yet applied by it
-/// @param snapshotChunksMax chunks of a snapshot read or sent but not yet installed, a follower
-/// @param reportsTails whether writes may be acknowledged before they are committed: what a replica
-///   has beyond the log of a new leader is then told to that one before it is given up
+/// @param snapshotChunksMax the snapshot chunks per follower that are read or sent but not
+///   installed
+/// @param reportsTails whether writes may be acknowledged before they are committed. A replica then
+///   reports entries that conflict with a new leader's log to that leader before discarding them
 /// @param persistsCommit whether the commit index is durable before entries are applied, so that a
 ///   restarted replica regains its state without a leader; costs one more sync per commit
 public record RaftConfig(
@@ -91,8 +91,8 @@ public record RaftConfig(
     Invariant.require(snapshotChunksMax > 0, "%d chunks", snapshotChunksMax);
   }
 
-  /// When an idle leader speaks next. The groups of a node share its clock, so all its leaders
-  /// speak at the same moments, and what they say to one peer leaves as one frame.
+  /// Returns the time of the next heartbeat. Heartbeats are aligned to the node's clock, so that
+  /// all leaders on a node send them together, in one frame per peer.
   public long nextBeat(long nowNanos) {
     return nowNanos - Math.floorMod(nowNanos, heartbeatNanos) + heartbeatNanos;
   }
@@ -102,9 +102,9 @@ public record RaftConfig(
     return SNAPSHOT_TIMEOUTS.getInt() * electionTimeoutMinNanos;
   }
 
-  /// For simulations: limits so small that everything that they cause happens soon.
+  /// Returns settings for simulations, with limits so small that they are reached quickly.
   ///
-  /// @param tight smaller still, so that nearly every step comes to one
+  /// @param tight whether to reduce the limits further, so that nearly every step reaches one
   public static RaftConfig tiny(boolean tight) {
     RaftConfig server = defaults();
     return new RaftConfig(
@@ -125,7 +125,8 @@ public record RaftConfig(
         false);
   }
 
-  /// The same limits at another pace.
+  /// Returns these settings with other election timeouts, heartbeat interval and commit notice
+  /// delay.
   public RaftConfig withTimes(
       long electionMinNanos, long electionMaxNanos, long beatNanos, long noticeNanos) {
     return withTimes(
@@ -144,7 +145,7 @@ public record RaftConfig(
     return with(0, reportsTails, release.isAtLeast(ClusterVersion.V0_6));
   }
 
-  /// The same for a group whose leader may acknowledge writes before they are committed.
+  /// Returns these settings for a group whose leader may acknowledge uncommitted writes.
   public RaftConfig reportingTails() {
     return with(gatheringNanos, true, persistsCommit);
   }
@@ -186,7 +187,8 @@ public record RaftConfig(
         persists);
   }
 
-  /// For members in one region: a write outage of less than three seconds when a leader dies.
+  /// Returns the settings for members in one region. A leader failure interrupts writes for less
+  /// than three seconds.
   public static RaftConfig defaults() {
     return new RaftConfig(
         1000 * MILLISECOND,

@@ -9,36 +9,38 @@ import dev.gamut.replication.raft.message.Membership.MemberRole;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Effects that a replica wants carried out, in this order. Lists in effects are immutable.
+/// An action that a Raft replica asks its node to perform. The node must process effects in the
+/// order in which they are emitted. Lists in effects are immutable.
 public sealed interface RaftEffect {
-  /// Writes to the journal, in the order of the sequences, which rise by one. An entry with an
-  /// index that the journal already has replaces everything from there on.
+  /// Writes entries, and the hard state if present, to the journal. Writes are numbered
+  /// consecutively by `sequence`, and must occur in that order. An entry at an index that the
+  /// journal already has replaces all entries from that index on.
   record Persist(long sequence, @Nullable HardState state, List<Entry> entries)
       implements RaftEffect {}
 
-  /// May be lost, and overtakes everything that is not yet durable.
+  /// Sends a message without waiting for earlier journal writes to be durable. It may be lost.
   record Send(NodeId to, RaftMessage message) implements RaftEffect {}
 
-  /// Leaves when every [Persist] emitted before it by this replica is durable.
+  /// Sends a message once every [Persist] that this replica emitted before it is durable.
   record SendOncePersisted(NodeId to, RaftMessage message) implements RaftEffect {}
 
-  /// Committed entries that are durable in this node's own journal, in order, each exactly once.
-  /// Answered with [RaftEvent.Applied].
+  /// Applies committed entries, which are durable in this node's journal, to the state machine.
+  /// Each entry is passed once and in order. The node responds with [RaftEvent.Applied].
   record Apply(List<Entry> entries) implements RaftEffect {}
 
-  /// Reads entries back from the journal, at least one if the first is there. Answered with
-  /// [RaftEvent.EntriesLoaded], always.
+  /// Reads entries from the journal: at least one, if the entry at `from` still exists. The node
+  /// always responds with [RaftEvent.EntriesLoaded].
   record LoadEntries(long from, long toExclusive, int bytesMax) implements RaftEffect {}
 
-  /// The proposal is in this leader's log: neither durable nor committed yet. It took effect when
-  /// the entry applied at this index is of this term, and did not when it is of another.
+  /// Reports that a proposal is in this leader's log, but is neither durable nor committed yet. It
+  /// takes effect if and only if the entry that is eventually applied at `index` has this term.
   record ProposalAppended(long id, long index, long term, HybridTime time) implements RaftEffect {}
 
   /// The proposal is not in the log and never will be.
   record ProposalRefused(long id, ProposalRefusal reason, @Nullable NodeId leader)
       implements RaftEffect {}
 
-  /// The members stay as they are: the answer to [RaftEvent.ChangeMember].
+  /// Reports that the membership change requested by [RaftEvent.ChangeMember] was rejected.
   record ChangeRefused(NodeId node, MemberRole role, ChangeRefusal reason) implements RaftEffect {}
 
   /// The read may be served once this node has applied the index.
@@ -50,27 +52,28 @@ public sealed interface RaftEffect {
   /// Replaces the outstanding timer of this kind.
   record SetTimer(RaftTimer timer, long atNanos) implements RaftEffect {}
 
-  /// A replica that was behind has everything that it may have acknowledged before: once every
-  /// [Persist] emitted before is durable, and not sooner, it may start as whole again.
+  /// Reports that a recovering replica again has everything that it may have acknowledged. Only
+  /// once every earlier [Persist] is durable may the node record it as `WHOLE` for the next start.
   record CaughtUp() implements RaftEffect {}
 
   record RoleChanged(Role role, long term, @Nullable NodeId leader) implements RaftEffect {}
 
-  /// Reads a chunk of a view of the applied state: chunk 0 opens the view, then one after the
-  /// other. Answered with [RaftEvent.SnapshotChunkRead] or [RaftEvent.SnapshotFailed].
+  /// Reads the next chunk of a snapshot of the applied state. Chunk 0 opens a consistent view of
+  /// the store. The node responds with [RaftEvent.SnapshotChunkRead] or [RaftEvent.SnapshotFailed].
   record ReadSnapshotChunk(NodeId to, long snapshotId, long chunk) implements RaftEffect {}
 
-  /// The view is not needed any more.
+  /// Releases the view of the store from which a snapshot was being read.
   record CloseSnapshot(NodeId to, long snapshotId) implements RaftEffect {}
 
-  /// Installs a chunk of another replica's applied state: with chunk 0, first makes durable that an
-  /// installation is under way, and wipes state and log, whatever was under way before; with the
-  /// last one, makes durable that it ended and that the log begins after `point`. Chunks come in
-  /// order; several may be outstanding. `snapshotId` is never used twice by this replica.
+  /// Installs a chunk of another replica's snapshot. For chunk 0, the node first records durably
+  /// that an installation has started, and then wipes the state and the log, including any earlier
+  /// installation. For the last chunk, it records durably that the installation has ended and that
+  /// the log starts after `point`. Chunks arrive in order, and several may be outstanding. This
+  /// replica never reuses a `snapshotId`.
   ///
-  /// `givenUp` belongs to the mark that an installation is under way, for [InitialState#givenUp],
-  /// null too; and if the whole snapshot leaves the replica behind it
-  /// ([SnapshotPoint#leavesBehind]), that this is so becomes durable together with its end.
+  /// The node stores `givenUp`, the end of the discarded log or null, with the record of the start,
+  /// for [InitialState#givenUp]. If the snapshot ends before it ([SnapshotPoint#leavesBehind]), the
+  /// node records that the replica has lost entries atomically with the end of the installation.
   record InstallChunk(
       long snapshotId,
       SnapshotPoint point,
@@ -84,7 +87,7 @@ public sealed interface RaftEffect {
   enum ProposalRefusal {
     NOT_LEADER,
     TOO_MUCH_UNCOMMITTED,
-    /// The leader is handing over; a moment later somebody else leads, or it does again.
+    /// A leadership transfer is in progress. Soon another replica leads, or this one resumes.
     TRANSFERRING
   }
 
@@ -92,8 +95,8 @@ public sealed interface RaftEffect {
   enum ChangeRefusal {
     NOT_LEADER("this replica does not lead"),
     TRANSFERRING("the leader is handing over: ask again soon"),
-    /// A list before it may still be on its way to a majority (Ongaro, *bug in single-server
-    /// membership changes*, 2015).
+    /// The leader has not committed an entry of its term, so an earlier leader's membership change
+    /// could still be committed (Ongaro, *bug in single-server membership changes*, 2015).
     OWN_TERM_UNCOMMITTED("the leader is new and has committed nothing yet: ask again soon"),
     CHANGE_PENDING("another change of members is not committed yet: ask again soon"),
     IS_LEADER("it leads: transfer the leadership first"),
@@ -109,7 +112,7 @@ public sealed interface RaftEffect {
       this.text = text;
     }
 
-    /// For users: why, and what to do.
+    /// Returns a message for users that gives the reason and the remedy.
     public String text() {
       return text;
     }

@@ -8,7 +8,7 @@ import dev.gamut.replication.raft.message.Membership.MemberRole;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// An event of a replica.
+/// An input to a Raft replica: a request, a message, a timer, or the completion of an effect.
 public sealed interface RaftEvent {
   /// Commands in the order in which they should be appended. Answered one by one, with
   /// [RaftEffect.ProposalAppended] or [RaftEffect.ProposalRefused].
@@ -21,8 +21,8 @@ public sealed interface RaftEvent {
 
   record TimerFired(RaftTimer timer) implements RaftEvent {}
 
-  /// A linearizable read wants to know from which applied index on it may be served (Raft §6.4).
-  /// One round of messages confirms every read that arrived before it began.
+  /// Requests the index that must be applied before a linearizable read is served (Raft §6.4). One
+  /// heartbeat round confirms every read that arrived before the round started.
   ///
   /// @param isUrgent whether its round starts immediately, even if another is in progress
   record ReadRequested(long id, boolean isUrgent) implements RaftEvent {
@@ -31,14 +31,13 @@ public sealed interface RaftEvent {
     }
   }
 
-  /// Somebody wants to read what this replica has applied: what it knows to be committed gathers no
-  /// longer.
+  /// Makes a follower apply its batched committed entries now, because a read is waiting for them.
   record ApplyGathered() implements RaftEvent {}
 
   /// The node has applied everything up to this index.
   record Applied(long index) implements RaftEvent {}
 
-  /// The log up to here, which is applied, may be dropped from sight.
+  /// Allows the replica to drop its log up to `index`, which must already be applied.
   record Compact(long index) implements RaftEvent {}
 
   /// The answer to [RaftEffect.LoadEntries]: consecutive entries from `from` on, as many as the
@@ -59,22 +58,22 @@ public sealed interface RaftEvent {
       long estimatedBytes)
       implements RaftEvent {}
 
-  /// The view behind a snapshot being sent is gone.
+  /// Reports that the node has lost the view of the store from which a snapshot was being sent.
   record SnapshotFailed(NodeId to, long snapshotId) implements RaftEvent {}
 
   /// The answer to [RaftEffect.InstallChunk]; for the last chunk it means that the whole snapshot
   /// is durably installed and the journal begins after it.
   record ChunkInstalled(long snapshotId, long chunk) implements RaftEvent {}
 
-  /// Hands leadership over (Raft §3.10); without effect unless this replica leads and `to` votes.
+  /// Transfers leadership (Raft §3.10). Ignored unless this replica leads and `to` is a voter.
   record TransferLeadership(NodeId to) implements RaftEvent {}
 
-  /// Changes what a node is in the group, if this replica leads (Raft §4.1): adds it as a learner,
-  /// promotes that to a voter, demotes or removes it. Answered with [RaftEffect.ChangeRefused], or
-  /// with an entry that holds the new list (`Raft.members()`); with nothing if it is so already.
+  /// Asks the leader to add a node as a learner, or to promote, demote or remove it (Raft §4.1).
+  /// The result is [RaftEffect.ChangeRefused], or a log entry with the new membership
+  /// (`Raft.members()`). Nothing happens if the node already has the role.
   ///
-  /// Older releases cannot read that entry: all nodes must run one that can. A replica that is to
-  /// join begins before it is added, as [InitialState.Standing#BLANK].
+  /// All nodes must run a release that can read that entry. A joining replica is started before it
+  /// is added, as [InitialState.Standing#BLANK].
   ///
   /// @param replaced see [Membership#toward]
   record ChangeMember(NodeId node, MemberRole role, @Nullable NodeId replaced)
@@ -84,19 +83,19 @@ public sealed interface RaftEvent {
     }
   }
 
-  /// Asks for leadership at once instead of waiting for a timeout; for the replica that should lead
-  /// a new group.
+  /// Starts an election without waiting for a timeout. Used for the preferred leader of a new
+  /// group.
   record Campaign() implements RaftEvent {}
 
-  /// A hint that the process of this peer has ended: what was sent to it last is probably lost, and
-  /// if it led, it does not any more.
+  /// A hint that a peer's process has exited. The latest messages to the peer are probably lost,
+  /// and it is no longer the leader if it was.
   record PeerEnded(NodeId peer) implements RaftEvent {}
 
-  /// A hint that this peer has been silent for longer than one that works: as a follower's election
-  /// timeout, it may be wrong.
+  /// A hint that a peer has been silent for longer than a healthy one would be. Like an election
+  /// timeout, it may be a false alarm.
   record PeerSilent(NodeId peer) implements RaftEvent {}
 
-  /// A command that wants to be in the log.
+  /// A command that the node asks the leader to append to the log.
   ///
   /// @param id chosen by the node, unique for this replica until it restarts
   record Proposal(long id, Bytes payload) {}

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface RaftMessage {
   long term();
 
-  /// Whether only a leader says it.
+  /// Returns whether only a leader sends this type of message.
   default boolean isFromLeader() {
     return this instanceof AppendEntries
         || this instanceof Heartbeat
@@ -20,25 +20,26 @@ public sealed interface RaftMessage {
         || this instanceof LostTailTaken;
   }
 
-  /// The answer of a follower to its leader: how far it is.
+  /// A follower's response to its leader, which reports its replication progress.
   sealed interface FollowerResponse extends RaftMessage {
-    /// The latest round of read confirmation that the follower had heard of; 0 for none.
+    /// Returns the heartbeat round of the message to which this responds; 0 if there is none.
     default long round() {
       return 0;
     }
   }
 
-  /// Would you elect me in this term, which I have not begun yet? (Raft §9.6)
+  /// Asks whether the receiver would vote for the sender in `term`, which the sender has not
+  /// started yet (Raft §9.6).
   record PreVote(long term, long lastIndex, long lastTerm, Electorate electorate)
       implements RaftMessage {}
 
-  /// @param term the one asked for when granted, else the voter's own
+  /// @param term the requested term if the pre-vote is granted; otherwise the voter's own term
   record PreVoteResponse(long term, boolean granted) implements RaftMessage {}
 
-  /// Elect me (Raft §3.4).
+  /// A candidate's request for a vote (Raft §3.4).
   ///
-  /// @param transfer the leader asked me to (Raft §3.10), so that hearing from it is no reason to
-  ///   refuse
+  /// @param transfer whether the leader requested this election (Raft §3.10), so that recent
+  ///   contact with that leader is no reason to reject it
   record RequestVote(
       long term, long lastIndex, long lastTerm, boolean transfer, Electorate electorate)
       implements RaftMessage {}
@@ -47,8 +48,8 @@ public sealed interface RaftMessage {
 
   /// Entries of the leader's log (Raft §3.5).
   ///
-  /// @param commit of the leader, whether or not the follower has that much
-  /// @param round the latest round of read confirmation that had begun
+  /// @param commit the leader's commit index, which may exceed the follower's log
+  /// @param round the latest heartbeat round that the leader has started; used to confirm reads
   /// @param closedTime see [Heartbeat]
   record AppendEntries(
       long term,
@@ -60,24 +61,24 @@ public sealed interface RaftMessage {
       List<Entry> entries)
       implements RaftMessage {}
 
-  /// The follower's log is durable, and the leader's, up to `matchIndex`.
+  /// Reports that the follower's log is durable and matches the leader's up to `matchIndex`.
   record AppendEntriesAccepted(long term, long matchIndex, long round)
       implements FollowerResponse {}
 
   /// The follower does not have the entry before those of an [AppendEntries].
   ///
-  /// @param prevIndex of the message refused
+  /// @param prevIndex the `prevIndex` of the rejected message
   /// @param hintIndex the last index at which the logs may agree, as far as the follower can tell
-  /// @param hintTerm the term of its entry there
-  /// @param needsSnapshot whether only a whole snapshot helps
+  /// @param hintTerm the term of the follower's entry at `hintIndex`
+  /// @param needsSnapshot whether the follower accepts no entries until it has a complete snapshot
   record AppendEntriesRejected(
       long term, long prevIndex, long hintIndex, long hintTerm, boolean needsSnapshot, long round)
       implements FollowerResponse {}
 
-  /// I lead.
+  /// Asserts the sender's leadership, and carries its commit index.
   ///
-  /// @param closedTime every write that was acknowledged before this leader's clock showed it is in
-  ///   the log at or below `commit`
+  /// @param closedTime a time by the leader's clock such that every write acknowledged before it is
+  ///   in the log at or below `commit`
   /// @param firstRetained the first entry that some replica needs after its snapshot; 0 for none
   record Heartbeat(long term, long commit, long round, HybridTime closedTime, long firstRetained)
       implements RaftMessage {
@@ -87,16 +88,16 @@ public sealed interface RaftMessage {
     }
   }
 
-  /// @param receivedIndex up to where the follower's log, durable or not, is known to be the
-  ///   leader's
+  /// @param receivedIndex the last index, durable or not, up to which the follower's log is known
+  ///   to match the leader's
   record HeartbeatResponse(long term, long round, long receivedIndex, long matchIndex)
       implements FollowerResponse {}
 
-  /// A part of the leader's applied state (Raft §5).
+  /// One chunk of a snapshot of the sender's applied state (Raft §5).
   ///
-  /// @param term in which the transfer started; the sender may no longer be the leader
-  /// @param members with the first chunk, if they ever changed: the latest list that is committed,
-  ///   which may lie behind `point`
+  /// @param term the term in which the transfer started; the sender may no longer be the leader
+  /// @param members in the first chunk, if the membership has ever changed: the latest committed
+  ///   list, which may be newer than `point`
   /// @param estimatedBytes with the first of several chunks: the approximate size of the snapshot,
   ///   at least 1. It is 0 otherwise, and if the sender does not support [SnapshotDeferred]
   record InstallSnapshot(
@@ -109,7 +110,7 @@ public sealed interface RaftMessage {
       MemberLists.@Nullable Listed members,
       long estimatedBytes)
       implements RaftMessage {
-    /// Any but the first of a group whose members have changed.
+    /// Creates a chunk without a member list or a size estimate, which only a first chunk can have.
     public InstallSnapshot(
         long term, long snapshotId, SnapshotPoint point, long chunk, Bytes data, boolean last) {
       this(term, snapshotId, point, chunk, data, last, null, 0);
@@ -129,11 +130,12 @@ public sealed interface RaftMessage {
   /// sends it with a wait of 0.
   record SnapshotDeferred(long term, long snapshotId, long waitNanos) implements RaftMessage {}
 
-  /// Entries that the follower has and the leader's log contradicts, where writes may have been
-  /// acknowledged before they were committed ([RaftConfig#reportsTails]).
+  /// Reports to the leader the follower's entries that conflict with the leader's log, in a group
+  /// that may have acknowledged them before they were committed ([RaftConfig#reportsTails]).
   record LostTail(long term, List<Entry> entries) implements FollowerResponse {}
 
-  /// The leader has the entries of a [LostTail], up to this one, durably in its own log as lost.
+  /// Confirms that the leader has durably recorded the entries of a [LostTail] up to `index` as
+  /// lost, so that the follower may discard them.
   record LostTailTaken(long term, long index, long indexTerm) implements RaftMessage {}
 
   /// Asks any replica for the committed entries after `commit`. Its node responds from the journal.
@@ -141,7 +143,8 @@ public sealed interface RaftMessage {
   /// @param needsSnapshot whether the sender cannot append, because its snapshot is incomplete
   record CommitRequest(long term, long commit, boolean needsSnapshot) implements RaftMessage {}
 
-  /// A chunk from a replica that is not the leader, and that lacks the requested entries.
+  /// A snapshot chunk that a non-leader sends in response to a `CommitRequest` that it cannot serve
+  /// from its log.
   record RelayedSnapshot(InstallSnapshot chunk) implements RaftMessage {
     @Override
     public long term() {
@@ -152,21 +155,24 @@ public sealed interface RaftMessage {
   /// One or more consecutive entries that were committed in this term or an earlier one.
   record CommitResponse(long term, List<Entry> entries) implements RaftMessage {}
 
-  /// Campaign now (Raft §3.10).
+  /// Asks the target of a leadership transfer to start an election immediately (Raft §3.10).
   record TimeoutNow(long term) implements RaftMessage {}
 
-  /// I lost something that I had acknowledged: what do you know? (Viewstamped Replication
-  /// Revisited, §4.3)
+  /// Requests a voter's state on behalf of a replica that may have lost acknowledged entries or
+  /// votes (Viewstamped Replication Revisited, §4.3).
   ///
-  /// @param nonce never used before, so that no answer to an earlier question counts
+  /// @param nonce a fresh value, so that responses to earlier requests can be ignored
   record Recovery(long term, long nonce) implements RaftMessage {}
 
-  /// @param behind this replica is recovering itself, and cannot vouch for anything
-  /// @param blank it has never voted in the group as far as it knows, and holds nothing of it
-  /// @param leads in this term
-  /// @param commit of a leader that has committed an entry of its own term; else 0
-  /// @param members if they ever changed: the latest list that is committed, since whoever asks may
-  ///   go by an older one
+  /// A voter's response to a `Recovery` request.
+  ///
+  /// @param behind whether the responder is recovering too, so that its state may be incomplete
+  /// @param blank whether the responder has no entries, and no record of having voted
+  /// @param leads whether the responder is the leader of `term`
+  /// @param commit the index that the requester must reach, from a leader that has committed an
+  ///   entry of its own term; otherwise 0
+  /// @param members the latest committed membership, because the requester may have an older one;
+  ///   null if it has never changed
   record RecoveryResponse(
       long term,
       long nonce,
@@ -176,15 +182,15 @@ public sealed interface RaftMessage {
       long commit,
       MemberLists.@Nullable Listed members)
       implements RaftMessage {
-    /// Of a group whose members never changed.
+    /// Creates a response in a group whose membership has never changed.
     public RecoveryResponse(
         long term, long nonce, boolean behind, boolean blank, boolean leads, long commit) {
       this(term, nonce, behind, blank, leads, commit, null);
     }
   }
 
-  /// An answer of a replica that is recovering: it says how far the replica is, and counts in no
-  /// quorum.
+  /// Wraps the response of a replica that is recovering lost state. It reports the replica's
+  /// progress, but counts toward no quorum.
   record NonVotingResponse(FollowerResponse answer) implements FollowerResponse {
     @Override
     public long term() {
@@ -192,14 +198,15 @@ public sealed interface RaftMessage {
     }
   }
 
-  /// The voters that elect a candidate, by the list of members that it goes by. A voter that lost
-  /// its log has forgotten the list, too; and whether it may vote depends on this.
+  /// Which voters a candidate needs, according to its own membership. A voter that has lost its log
+  /// has lost the membership too, and relies on this value to decide whether it may vote.
   enum Electorate {
     /// The candidate knows of no change of members.
     UNCHANGED,
-    /// Members have changed, and a majority does.
+    /// The membership has changed, and a majority of the voters suffices.
     MAJORITY,
-    /// Members have changed, and all voters do: so the candidate has all that is committed.
+    /// The membership has changed, and a majority requires all voters. The candidate therefore has
+    /// every committed entry.
     ALL
   }
 }

@@ -1,10 +1,11 @@
 package dev.gamut.replication.raft.message;
 
-/// The timers of a replica, at most one outstanding of each kind: setting one must replace it, or
-/// they pile up. One that fires early is set again.
+/// The timers of a Raft replica. Setting a timer must replace the outstanding one of the same kind,
+/// or timers would accumulate. The replica sets a timer again if it fires early.
 public enum RaftTimer {
-  /// Of a follower or candidate: campaign; of a leader: is there still a quorum?
+  /// Makes a follower or candidate start an election, and a leader check that it still has a
+  /// quorum.
   ELECTION,
-  /// Of a leader: speak to the followers. Of a snapshot's sender: check its transfers.
+  /// Makes a leader send heartbeats, and the sender of a snapshot check its transfers for stalls.
   HEARTBEAT
 }
