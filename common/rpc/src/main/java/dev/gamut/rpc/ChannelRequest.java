@@ -47,8 +47,9 @@ public abstract class ChannelRequest {
   /// Called when the node becomes unresponsive. A response is still possible, but not likely soon.
   protected void unresponsive() {}
 
-  /// Returns whether its sender probes an unresponsive node, because a retry may be unable to
-  /// determine the outcome.
+  /// Returns whether the sender probes the node if it becomes unresponsive, so that the connection
+  /// should stay open for the probe. Senders do so if a retry may be unable to determine the
+  /// outcome.
   protected boolean needsProbe() {
     return false;
   }

@@ -4,9 +4,11 @@ import dev.gamut.base.NodeId;
 import dev.gamut.io.Connection;
 import org.jspecify.annotations.Nullable;
 
-/// Decides how a channel connects to its node: directly, or also through a relay.
+/// Decides how a channel connects to its node: directly, or also through a *relay*, another address
+/// that passes the connection on to the node.
 final class ChannelRoute {
-  /// The JVM caches DNS answers for this long by default, which is the usual reason for a detour.
+  /// The age at which a relayed connection is replaced, in case a direct one works again. The usual
+  /// cause of relaying is a stale DNS answer, which the JVM caches for this long by default.
   private static final long DETOUR_NANOS_MAX = 30_000_000_000L;
 
   private final String address;
@@ -33,7 +35,8 @@ final class ChannelRoute {
   }
 
   void dial(Connection.Dialer dialer, Connection.Handler handler) {
-    // A relay that is partitioned from the node may never report a failure.
+    // Count an unfinished attempt through a relay as failed, so that the next relay is tried. A
+    // relay that is partitioned from the node may never report a failure.
     relayFailures += lastRelay == null ? 0 : 1;
     lastRelay = wasDirect ? null : routes.relay(address, relayFailures);
     wasDirect = false;
@@ -56,8 +59,9 @@ final class ChannelRoute {
     }
   }
 
-  /// Records a failure, and returns the text to append to the error of the direct attempt. It is
-  /// empty for a relay that is a member, because that member's failure is reported separately.
+  /// Records that a relay could not connect to the node, and returns the text to append to the
+  /// error of the direct attempt. It is empty for a relay that is a member, because that member's
+  /// failure is reported separately.
   String relayFailed(String reason) {
     String relay = lastRelay;
     lastRelay = null;
@@ -67,7 +71,8 @@ final class ChannelRoute {
         : " (and through " + relay + ": " + reason + ")";
   }
 
-  /// Records that the node has stopped responding, which a network partition can cause.
+  /// Records that the node has stopped responding. A network partition may be the cause, so the
+  /// next connection attempt also tries a relay.
   void timedOut() {
     wasDirect = false;
   }

@@ -11,12 +11,12 @@ import java.util.SequencedSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// The member at each address, and the relays through which to reach a member whose own address
-/// does not work: the seeds, and the members that were reached directly.
+/// Tracks which member has each address, and which addresses can relay a connection to a member
+/// whose own address does not work: the seeds, and the members that were reached directly.
 final class MemberRoutes {
   private final Map<String, NodeId> members = new HashMap<>();
 
-  /// The latest success comes first.
+  /// The addresses that can relay a connection, with the most recently reached one first.
   private final SequencedSet<String> relays = new LinkedHashSet<>();
 
   private @Nullable UUID cluster;
@@ -35,12 +35,13 @@ final class MemberRoutes {
     relays.addFirst(address);
   }
 
-  /// Returns null for an address that is not known to be a member's.
+  /// Returns the member that has an address, or null if none is known.
   @Nullable NodeId memberAt(String address) {
     return members.get(address);
   }
 
-  /// Returns null for an address that is not known to be a member's.
+  /// Returns the identity of the member that a connection to `address` must reach, directly or
+  /// through `relay`. Returns null if no member is known to have that address.
   Connection.@Nullable Destination destination(String address, @Nullable String relay) {
     NodeId node = members.get(address);
     return node == null || cluster == null

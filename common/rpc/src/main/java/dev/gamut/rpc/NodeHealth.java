@@ -107,8 +107,8 @@ final class NodeHealth {
     return silentSinceNanos <= sinceNanos;
   }
 
-  /// Returns whether the breaker admits a request that other nodes can also serve. If the breaker
-  /// is half-open, that request becomes its trial.
+  /// Returns whether the circuit breaker admits a request that other nodes can also serve. If the
+  /// breaker is half-open, that request tests whether the node has recovered.
   boolean tryCall(long nowNanos) {
     boolean may = breaker.tryCall(nowNanos);
     reportState(nowNanos);
@@ -136,7 +136,8 @@ final class NodeHealth {
     }
   }
 
-  /// Records a response. Only quick requests affect the breaker and the smoothed latency.
+  /// Records a response. Only requests that should complete quickly, unlike scans and catalog
+  /// changes, affect the circuit breaker and the smoothed latency.
   void answered(ChannelRequest request, long nowNanos) {
     roundTrip.addUpperBound(nowNanos - request.sentAtNanos());
     if (request.isQuick()) {

@@ -56,19 +56,21 @@ public final class RequestChannel {
   private final class Link implements Connection.Handler {
     @Nullable Connection connection;
 
-    /// Null if the node does not report its clock.
+    /// The estimate of the node's clock; null if the node does not report its clock.
     @Nullable NodeClock clock;
 
     final long dialedNanos = channels.now();
     String relayError = "";
     long probeUntilNanos = Long.MIN_VALUE;
 
-    /// Why nothing more is sent on this connection; null while it is in use.
+    /// Why the connection accepts no more requests and is about to be closed; null while it is in
+    /// use.
     @Nullable String drainCause;
 
     @Override
     public void opened(Connection connection) {
-      // An abandoned attempt that succeeds replaces a later one, which would take just as long.
+      // If an abandoned connection attempt succeeds while a later one is still dialing, use it,
+      // because the later one would take just as long. Otherwise close it.
       if (link != this && (link == null || isOpen() || route.isMisdirected(connection))) {
         connection.close();
         return;
@@ -153,7 +155,8 @@ public final class RequestChannel {
     return address;
   }
 
-  /// A seed address may have led to another node than the member that has the same address.
+  /// Closes the connection if it leads to another node than the member that has this address. That
+  /// can happen if it was opened to a seed address before the catalog was known.
   void closeIfMisdirected() {
     if (link != null && link.connection != null && route.isMisdirected(link.connection)) {
       close("the address belongs to another node");
@@ -169,7 +172,8 @@ public final class RequestChannel {
     return isUnknownHost;
   }
 
-  /// Returns whether the last attempt to connect failed promptly. A slow node is worth waiting for.
+  /// Returns whether the last attempt to connect failed before its timeout, which suggests that no
+  /// node is running at the address, as opposed to a slow one.
   public boolean isRefusing() {
     return isRefusing;
   }
@@ -202,10 +206,11 @@ public final class RequestChannel {
   }
 
   /// Returns whether the node should receive requests that other nodes can also serve. If its
-  /// breaker is half-open, the caller's request becomes the trial.
+  /// circuit breaker is half-open, the caller's request tests whether the node has recovered.
   public boolean isHealthy(long nowNanos) {
     if (health.isQuiet(nowNanos)) {
-      // Flush to detect an unresponsive node, because no request may be left to time out.
+      // A flush checks whether the node has become unresponsive. Requests avoid a quiet node, so
+      // there may be no request whose timeout would trigger that check.
       channels.markDirty(this);
       return false;
     }
@@ -266,7 +271,8 @@ public final class RequestChannel {
       return;
     }
     if (current.drainCause != null) {
-      // A lost write can have an unknown outcome. Other requests are repeated, and may take long.
+      // Close only after the quick requests have completed, because a lost write can have an
+      // unknown outcome. Other requests, such as scans, can be repeated and may take long.
       if (slots.all().stream().noneMatch(ChannelRequest::isQuick)) {
         close(current.drainCause);
       }
@@ -314,7 +320,8 @@ public final class RequestChannel {
       while (in.remaining() > 0) {
         Response answer = Response.read(new ByteReader(MessageBatch.next(in)));
         noteRejectedToken(answer.result());
-        // After the latency has risen, every response can be too late for its request.
+        // Take the reported round trip even from a response to an abandoned request. After the
+        // latency has risen, every response can arrive too late until the timeouts have adapted.
         long reported = RoundTripReport.nanos(answer);
         if (reported >= 0) {
           channels.dialer().setClusterRoundTrip(reported);
@@ -331,7 +338,8 @@ public final class RequestChannel {
     }
   }
 
-  /// Unlike a missing privilege, an unknown token comes with a retry delay.
+  /// Notifies the connection if the node did not recognize its access token. Such a denial has a
+  /// retry delay, which distinguishes it from a missing privilege.
   private void noteRejectedToken(Result result) {
     if (result instanceof Result.Refused refused
         && refused.reason() == Result.Reason.FORBIDDEN
@@ -380,7 +388,8 @@ public final class RequestChannel {
     boolean isLost = health.isLost(nowNanos);
     boolean becomesSilent = (!isLost || needsProbe()) && health.becomesSilent(nowNanos);
     if (becomesSilent && link != null && needsProbe()) {
-      // Silence is noticed late if no other request is routed to the node.
+      // Keep the connection open until the sender's probe can be answered. If no other request was
+      // routed to the node, its silence is noticed so late that it would be closed at once.
       link.probeUntilNanos = nowNanos + channels.withRoundTrips(config.silentNanos(), 1);
     }
     if (isLost && (link == null || nowNanos >= link.probeUntilNanos)) {
@@ -433,11 +442,12 @@ public final class RequestChannel {
   /// Estimates a node's monotonic clock without using wall clocks. The estimate is never ahead, and
   /// lags only by the transit time of the node's fastest recent message.
   ///
-  /// The node measures a request's timeout from this send time. It can thus reject a request that
-  /// was delayed in a buffer for too long, even the first on a connection.
+  /// Each frame states its send time on this estimated clock, and the node measures a request's
+  /// timeout from that time. It can thus reject a request that was delayed in a buffer for too
+  /// long, even the first on a connection.
   private static final class NodeClock {
-    /// A slower sample replaces the best one once the best one's age is this multiple of their
-    /// difference. Real clock drift is far smaller.
+    /// The estimate assumes that the clocks drift apart by at most the elapsed time divided by
+    /// this. A sample within that bound replaces the current one. Real clock drift is far smaller.
     private static final int DRIFT_PARTS = 4;
 
     /// The offset of the node's clock from the client's.

@@ -70,8 +70,8 @@ public final class RequestChannels {
     return config;
   }
 
-  /// Sets a lower bound for the longest round trip. A channel's own estimate rises only while it
-  /// carries single reads or writes.
+  /// Sets a lower bound for the round-trip time by which timeouts are extended. The channels' own
+  /// estimates can be too low, because they rise only while single reads or writes are sent.
   public void expectRoundTrip(LongSupplier nanos) {
     roundTripNanosMin = nanos;
   }
@@ -134,8 +134,8 @@ public final class RequestChannels {
     ready.clear();
   }
 
-  /// Follows the membership of a cluster. From now on, the channel of each member connects only to
-  /// that member, if necessary through a seed or another member.
+  /// Updates the members' addresses from a catalog. From then on, the channel of each member
+  /// connects only to that member, if necessary through a seed or another member.
   public void follow(Catalog catalog, List<String> seeds) {
     routes.update(catalog, seeds);
     List.copyOf(byAddress.values()).forEach(RequestChannel::closeIfMisdirected);

@@ -6,7 +6,7 @@ public final class RoundTripEstimate {
   /// The round trips that are added to the timeout of a call that specifies none.
   public static final int PER_DEFAULT_TIMEOUT = 20;
 
-  /// The fixed part of every timeout covers shorter round trips.
+  /// Round trips shorter than this count as 0, because the fixed part of every timeout covers them.
   private static final long NANOS_MIN = 100_000_000;
 
   private static final long NANOS_MAX = 2_000_000_000;
@@ -18,7 +18,8 @@ public final class RoundTripEstimate {
   private long windowStartNanos;
   private int windowSamples;
 
-  /// Records a response that may have waited for an event. It cannot raise the estimate.
+  /// Records a response time that may include waiting at the node, as in a long poll. It can lower
+  /// the estimate, but cannot raise it.
   public void addUpperBound(long nanos) {
     shortestNanos = Math.min(shortestNanos, nanos);
     windowShortestNanos = Math.min(windowShortestNanos, nanos);

@@ -6,7 +6,8 @@ import dev.gamut.wire.CatalogChange;
 /// Changes the catalog like [Call.Change], but replies with [Reply.Confirmed] instead of
 /// [Reply.Changed], so that the caller can report the nodes that were unreachable.
 ///
-/// @param isForced whether a table may lose its name although unreachable nodes could serve it
+/// @param isForced whether to drop, rename or replace a table, or to lower its write quorum,
+///   although unreachable nodes could continue to serve it as before
 /// @param commitNanos the limit for each catalog entry of the change, within the timeout
 public record AdminCall(CatalogChange change, boolean isForced, long timeoutNanos, long commitNanos)
     implements Call.OfCatalog {
@@ -16,7 +17,7 @@ public record AdminCall(CatalogChange change, boolean isForced, long timeoutNano
     Invariant.require(commitNanos > 0, "the commit limit must be positive: %d ns", commitNanos);
   }
 
-  /// Creates a call that only its timeout limits.
+  /// Creates a call with no separate time limit for each catalog entry.
   public AdminCall(CatalogChange change, boolean isForced, long timeoutNanos) {
     this(change, isForced, timeoutNanos, Long.MAX_VALUE);
   }

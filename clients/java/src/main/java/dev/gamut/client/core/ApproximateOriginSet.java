@@ -3,13 +3,17 @@ package dev.gamut.client.core;
 import dev.gamut.base.Dot;
 import dev.gamut.model.SessionMark;
 
-/// A set of origins in 252 bits, which can have false positives. Immutable.
+/// Lets a session token record a set of leaderless replicas in a fixed 252 bits. Each replica is
+/// identified by its numeric ID, its *origin*. Different origins can share a bit, so the set can
+/// have false positives. Immutable.
 ///
-/// @param words its four words, as they are stored in a token's mark of the catalog
+/// @param words the bits, as the sequence numbers of four dots. A session token stores these dots
+///   in its mark for the catalog partition
 record ApproximateOriginSet(SessionMark words) {
   static final ApproximateOriginSet EMPTY = new ApproximateOriginSet(SessionMark.NONE);
 
-  /// The origin of the first word in that mark, after the origins of [SessionTables].
+  /// The reserved origin of the dot that stores the first 63 bits. It follows the origins that
+  /// [SessionTables] reserves in the same mark, so that the two do not collide.
   static final long FIRST_WORD = 2_097_147;
 
   private static final int WORDS = 4;

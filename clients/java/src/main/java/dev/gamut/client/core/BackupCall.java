@@ -58,8 +58,8 @@ public sealed interface BackupCall extends Call {
   ///
   /// @param from the first encoded key, which selects the partition
   /// @param skipped nodes that are not asked, because they are known not to respond
-  /// @param settled replicas that have completed their conditional writes for an earlier page of
-  ///   this scan; the others are asked to do so
+  /// @param settled the replicas that have finished their pending conditional writes for an earlier
+  ///   page of this scan; the other replicas are asked to finish theirs first
   /// @param keys if not empty, only these encoded keys are read, in ascending order
   record ScanReplicas(
       TableId table,

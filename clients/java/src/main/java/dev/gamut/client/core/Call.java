@@ -233,7 +233,8 @@ public sealed interface Call
       return Text.format("'%s' of table %s: %s", part.key(), part.table(), why);
     }
 
-    /// Returns whether no part depends on an earlier read, so that a retry can send the same parts.
+    /// Returns whether no part of the transaction depends on an earlier read, so that a retry can
+    /// send the same parts.
     public boolean readsNothing() {
       return parts.stream().allMatch(part -> part.read() instanceof Condition.Always);
     }
@@ -573,7 +574,7 @@ public sealed interface Call
     }
   }
 
-  /// The client's cached catalog. A node is asked only if there is none.
+  /// Returns the client's cached catalog. A node is queried only if no catalog is cached yet.
   record RecallCatalog(long timeoutNanos) implements OfCluster {}
 
   /// Lists the users of the cluster, without their tokens. Restricted to administrators.

@@ -3,10 +3,11 @@ package dev.gamut.client.core;
 import dev.gamut.wire.Intent;
 import org.jspecify.annotations.Nullable;
 
-/// The attributes of a call that [ReadTerms] and [WriteTerms] have no component for.
+/// Carries the settings of a call for which the records [ReadTerms] and [WriteTerms] have no
+/// component.
 ///
-/// Those records are released, and a new component would break record patterns in applications. So
-/// the attributes travel in the place of the session, as an observer does, and delegate to it.
+/// Those records are released, and a new component would break record patterns in applications.
+/// This object is therefore stored in their `session` component, and forwards to the real session.
 ///
 /// @param session of the call; null for none
 /// @param expiresAtMillis see [WriteTerms#expiresAtMillis]
@@ -14,7 +15,8 @@ record CallAttributes(@Nullable SessionView session, Intent intent, long expires
     implements DelegatingSessionView {
   private static final CallAttributes NONE = new CallAttributes(null, Intent.EXPLICIT, 0);
 
-  /// Returns the attributes in the `session` component of some terms.
+  /// Extracts the attributes from the `session` component of a `ReadTerms` or `WriteTerms`. A plain
+  /// session or null yields the default attributes.
   static CallAttributes of(@Nullable SessionView component) {
     return switch (component) {
       case null -> NONE;
@@ -23,7 +25,8 @@ record CallAttributes(@Nullable SessionView session, Intent intent, long expires
     };
   }
 
-  /// Returns the `session` component of terms with these attributes.
+  /// Returns the value to store in the `session` component of a `ReadTerms` or `WriteTerms`: the
+  /// plain session if all attributes have their defaults, and otherwise this object.
   @Nullable SessionView component() {
     return intent == Intent.EXPLICIT && expiresAtMillis == 0 ? session : this;
   }

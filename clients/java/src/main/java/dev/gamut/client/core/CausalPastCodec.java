@@ -8,23 +8,27 @@ import dev.gamut.model.internal.SessionGaps;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/// Stores a [CausalPast] in a token's mark of the catalog. One that is too large is replaced by a
-/// shorter description of more writes.
+/// Encodes a session's [CausalPast], the writes that it depends on and a read quorum may miss, for
+/// its session token. The result is stored as extra dots in the token's mark for the catalog
+/// partition. A past that does not fit is replaced by a shorter encoding that covers more writes.
 final class CausalPastCodec {
-  /// Follows the origins of [SessionGaps]. A dot of this origin includes all marks of the token in
-  /// the session's own past.
+  /// The reserved origin of a flag dot, after the origins that [SessionGaps] uses. The flag means
+  /// that the writes in all marks of the token also belong to the session's own causal past.
   private static final long ALL_MARKS = SessionMarks.FIRST_GAPS_ORIGIN + SessionGaps.WORDS;
 
   private static final Limit OWN_DOTS_MAX = new Limit("client.causal-own-dots", 8, 0, 2);
 
-  /// The dots of each part that even a full token lists, at the expense of its oldest marks.
+  /// The numbers of dots from the session's own and inherited causal past that are encoded even if
+  /// the token is full. The token then drops its oldest marks to make room.
   private static final int RESERVED_OWN_DOTS = 8;
 
   private static final int RESERVED_INHERITED_DOTS = 16;
 
   private CausalPastCodec() {}
 
-  /// @param fits whether the token has room for a result
+  /// Returns the dots that represent a causal past in a session token with the given marks.
+  ///
+  /// @param fits whether the token has room for the given dots
   static SessionMark encode(
       CausalPast past, Map<PartitionId, SessionMark> marks, Predicate<SessionMark> fits) {
     if (past.isEmpty()) {

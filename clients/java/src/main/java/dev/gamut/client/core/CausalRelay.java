@@ -9,8 +9,9 @@ import dev.gamut.model.SessionNeed;
 import dev.gamut.model.internal.CausalPast;
 import org.jspecify.annotations.Nullable;
 
-/// Sends and receives the [CausalPast] of one call that belongs to no session. A global index uses
-/// it to pass the past of a table's writes on to its readers. Not thread-safe.
+/// Carries a [CausalPast], the writes that a call depends on, to and from the nodes for one call
+/// that has no session. A global index uses it so that readers of the index inherit the
+/// dependencies of the indexed writes. Not thread-safe.
 public final class CausalRelay implements DelegatingSessionView {
   private static final Bytes NO_NEED = new SessionNeed(HybridTime.ZERO, SessionMark.NONE).encode();
 

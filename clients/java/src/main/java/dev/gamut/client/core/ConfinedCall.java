@@ -5,11 +5,13 @@ import static dev.gamut.base.Invariant.requireGiven;
 /// A write that only the replicas of one site may execute. Intended for gateways. The caller
 /// declares that every earlier attempt had the same scope, so a retry needs no other site.
 ///
-/// The scope applies to unconditional writes to convergent tables. A caller cannot resend part of a
-/// batch as a first attempt, so a batch is rejected before any item is sent. That is predictable
-/// only for multi-leader tables, so other batches are not confined.
+/// The scope applies to unconditional writes to leaderless and multi-leader tables. A caller cannot
+/// resend part of a batch as a first attempt, so a batch that would leave the scope is rejected
+/// before any item is sent. The client can predict that only for multi-leader tables, so batches
+/// for other tables are not confined.
 public record ConfinedCall(Call.Named call, SiteScope scope) implements Call.OfNodes {
-  /// The reply if the write needs another replica. The caller resends it without a scope.
+  /// The reply if the write needs a replica outside its scope. The caller then resends the write
+  /// without a scope.
   public static final Reply REJECTED =
       Reply.Failed.of(
           Failure.Reason.UNAVAILABLE,

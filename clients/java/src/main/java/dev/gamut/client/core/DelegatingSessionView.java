@@ -12,8 +12,9 @@ import dev.gamut.model.internal.CausalPast;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A view that takes the place of a call's session and forwards to it. Without a session it behaves
-/// as if the call had none.
+/// A wrapper around a call's session that forwards every method to the session, so that an
+/// implementation can intercept only some of them. If the call has no session, the methods do
+/// nothing or return empty values.
 public interface DelegatingSessionView extends SessionView {
   /// Returns the session of the call, or null if it has none.
   @Nullable SessionView session();

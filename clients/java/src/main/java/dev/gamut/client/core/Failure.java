@@ -38,12 +38,12 @@ public record Failure(Reason reason, String message) {
     /// This client was closed.
     CLOSED(Refusal.UNAVAILABLE),
 
-    /// A transaction with its caller's operation id was aborted. The abort is stored under that id,
-    /// so only a retry with a new id can commit.
+    /// A transaction whose operation ID the caller supplied was aborted. The abort is stored under
+    /// that ID, so only a retry with a new ID can commit.
     TRANSACTION_ABORTED(Refusal.TRANSACTION_CONFLICT),
 
-    /// A table cannot lose its name, because unreachable nodes could continue to serve it. The call
-    /// has already waited for them.
+    /// A table cannot be dropped, renamed or replaced, because unreachable nodes could continue to
+    /// serve it under its old name. The call has already waited for those nodes.
     NAME_STILL_SERVED(Refusal.UNAVAILABLE);
 
     private final Refusal refusal;

@@ -6,7 +6,8 @@ import dev.gamut.base.Invariant;
 import dev.gamut.model.lock.Claim;
 import dev.gamut.model.lock.ClaimId;
 
-/// A call to the lock service. Each call is idempotent for a given claim ID.
+/// A call to the lock service. A *claim* is one caller's request for a lock, which either holds the
+/// lock or waits for it. Each call is idempotent for a given claim ID.
 public sealed interface LockCall extends Call {
   /// Requests a lock. The reply arrives when the claim holds the lock, or when its wait expires and
   /// it is withdrawn. It also arrives if the claim was released, or expired because its client was

@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The writes that failovers of asynchronous tables may have lost, as the nodes report them.
+/// Collects from the nodes' status reports the *loss ranges* of each partition: the periods whose
+/// acknowledged writes a failover of an asynchronously replicated table may have lost.
 public final class LossRanges {
   private final Map<PartitionId, List<LossRange>> byPartition = new HashMap<>();
 

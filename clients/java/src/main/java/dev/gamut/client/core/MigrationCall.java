@@ -28,8 +28,9 @@ public sealed interface MigrationCall extends Call.OfNodes {
     }
   }
 
-  /// Lists the failover losses of a key, as [Call.GetConflicts] does. If a migration has replaced
-  /// the table of a known loss, it only checks that one for later writes.
+  /// Lists the values of one key that were lost in failovers, as [Call.GetConflicts] does. If the
+  /// table that lost the value `known` has been replaced by a migration, the call only checks
+  /// whether the key was written after that value.
   record RefreshLoss(String table, Reply.Conflict known, long timeoutNanos)
       implements MigrationCall {
     public RefreshLoss {

@@ -39,7 +39,8 @@ public record ReadTerms(
     this(level, receiptWanted, 0, timeoutNanos);
   }
 
-  /// Returns a copy with another level and timeout, for one step of the call.
+  /// Returns a copy with another consistency level and timeout, for one of the reads that make up a
+  /// call.
   public ReadTerms with(Level part, long nanos) {
     return new ReadTerms(
         Invariant.requireGiven(part, "part"), receiptWanted, quorum, nanos, session);
@@ -52,12 +53,12 @@ public record ReadTerms(
     return with(ofSession, timeoutNanos).with(CallAttributes.of(session).in(one));
   }
 
-  /// Returns why the call has its level, quorum and condition.
+  /// Returns why the read has its level and quorum: the application chose them, or the client
+  /// derives them from the table for a given purpose.
   public Intent intent() {
     return CallAttributes.of(session).intent();
   }
 
-  /// Returns a copy with another intent.
   public ReadTerms withIntent(Intent intent) {
     Invariant.requireGiven(intent, "intent");
     return with(CallAttributes.of(session).with(intent));
@@ -67,8 +68,9 @@ public record ReadTerms(
     return new ReadTerms(level, receiptWanted, quorum, timeoutNanos, attributes.component());
   }
 
-  /// Returns a copy with the level and quorum that the intent requires of a table. Clients call it
-  /// for each attempt, because the table may have been converted since the last one.
+  /// Returns a copy with the level and quorum that observe all acknowledged writes of a table, if
+  /// the read has that intent; otherwise returns these terms. Clients call this for each attempt,
+  /// because a migration may have changed the table's strategy since the last one.
   ///
   /// @param isSingleKey false for a scan or query, which Paxos does not serve
   public ReadTerms resolvedFor(TableSpec table, boolean isSingleKey) {

@@ -12,13 +12,16 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 
-/// The operation IDs of the latest puts that a session has made or read. A retry of such a put has
-/// another dot, so a write of the session can replace it only by its ID.
+/// Remembers the operation IDs of the latest leaderless puts that a session has made or read, so
+/// that the session's later writes replace them. A delayed retry of such a put is stored with
+/// another dot, so only the operation ID identifies it as already seen.
 ///
-/// In a token's mark of the catalog, the put at index `i`, from the latest, is the dot with origin
-/// `3 * 2^61 + i * 2^56 + client` and sequence `number * 2^10 + key hash`.
+/// A session token stores the puts in its mark for the catalog partition. The put at index `i`,
+/// counted from the latest, is the dot with origin `3 * 2^61 + i * 2^56 + client` and sequence
+/// `number * 2^10 + key hash`.
 final class RecentPuts {
-  /// Follows the origins of [CausalPastCodec].
+  /// The lowest origin of the dots that encode puts in a session token. It is above the origins
+  /// that [CausalPastCodec] uses in the same mark.
   static final long FIRST_ORIGIN = 3L << 61;
 
   private static final Limit COUNT_MAX = new Limit("client.session-puts", 16, 1, 4);
@@ -26,10 +29,11 @@ final class RecentPuts {
   private static final int HASH_BITS = 10;
   private static final int DOT_BYTES_MAX = 18;
 
-  /// The latest is first.
+  /// The remembered puts, latest first.
   private final LinkedHashSet<Put> puts = new LinkedHashSet<>();
 
-  /// A hash collision only sends an ID that matches no value of the key.
+  /// A put's operation ID and a short hash of its key. A hash collision is harmless: a write of
+  /// another key then carries an ID that matches none of that key's values.
   private record Put(WriteName name, long keyHash) {}
 
   void add(TableId table, Bytes encodedKey, WriteName name) {
@@ -67,7 +71,8 @@ final class RecentPuts {
     return puts.size() * DOT_BYTES_MAX;
   }
 
-  /// Returns the mark with as many of the puts as take less than `spareBytes`.
+  /// Returns a session token's mark for the catalog partition, extended by a dot for each of the
+  /// latest puts that fit in less than `spareBytes`.
   SessionMark appendTo(SessionMark ofCatalog, int spareBytes) {
     List<Dot> dots = new ArrayList<>(ofCatalog.dots());
     long index = 0;

@@ -15,13 +15,17 @@ public record ReplicaCoverage(TableSpec spec, PartitionDescriptor partition) {
     return spec.quorums().sloppy() ? partition.hintHolders() : List.of();
   }
 
+  /// Returns whether the nodes that were read, which are all except `unread`, together have every
+  /// acknowledged write.
+  ///
   /// @param settled the replicas that had completed their conditional writes when they were read
   public boolean isComplete(Collection<NodeId> unread, Collection<NodeId> settled) {
     return hasQuorums(unread, settled) || (needsRebuiltReplica() && hasAllOthers(unread, settled));
   }
 
-  /// Returns whether a complete read would need a replica that is being rebuilt. That replica has
-  /// no more than all other nodes together, provided that the reader confirms the epoch afterward.
+  /// Returns whether the replicas that are not being rebuilt are too few for a read quorum. Reading
+  /// all other nodes then suffices, because a rebuilding replica has no write that they all lack.
+  /// The reader must confirm afterward that the partition's epoch has not changed.
   public boolean needsRebuiltReplica() {
     return !hasQuorums(partition.peers().rebuilding(), partition.replicas());
   }
@@ -37,8 +41,9 @@ public record ReplicaCoverage(TableSpec spec, PartitionDescriptor partition) {
     return hasQuorumWrites(unread) && hasConditionalWrites(unread, settled);
   }
 
-  /// Returns whether every majority includes a replica that was read after it had settled. A
-  /// conditional write is acknowledged by a majority of the replicas, whatever the quorum is.
+  /// Returns whether every majority includes a replica that was read after it had finished its
+  /// pending conditional writes. A conditional write is acknowledged by a majority of the replicas,
+  /// whatever the write quorum is.
   private boolean hasConditionalWrites(Collection<NodeId> unread, Collection<NodeId> settled) {
     long others =
         partition.replicas().stream()

@@ -45,7 +45,8 @@ public sealed interface Reply {
       unreachable = List.copyOf(unreachable);
     }
 
-    /// Returns the cause and remedy for a change that is not in force.
+    /// Returns the cause and remedy for a committed change that unreachable nodes keep from taking
+    /// full effect.
     public String whyNotInForce() {
       return "the change is committed, but the unreachable nodes "
           + unreachable
@@ -53,7 +54,8 @@ public sealed interface Reply {
           + " stopped, `gamut table alter --force` lowers a write quorum immediately";
     }
 
-    /// Returns the reply that a [Call.Change] receives.
+    /// Converts this reply for a [Call.Change], whose reply lists no unreachable nodes. A change
+    /// that is not in force becomes an unknown outcome.
     public Reply withoutNodes() {
       return isInForce
           ? new Changed(catalogVersion)
@@ -89,7 +91,8 @@ public sealed interface Reply {
     }
   }
 
-  /// A partition that has no view, or one that may lack a committed transaction.
+  /// A defect in a snapshot: a partition that has no view, or whose view may lack a committed
+  /// transaction.
   record Gap(Table table, PartitionId partition, String reason) {}
 
   /// A page of one partition, merged from its replicas.
@@ -158,8 +161,10 @@ public sealed interface Reply {
   /// Changes from one partition's feed, oldest first.
   ///
   /// @param next the position from which to read the next page
-  /// @param isGone whether some requested changes are no longer retained; all after `next` are
-  /// @param doubt why a replica that may still retain them was unavailable; empty if none was
+  /// @param isGone whether some requested changes are no longer retained; those after `next` still
+  ///   are
+  /// @param doubt the error of an unavailable replica that may still retain the missing changes;
+  ///   empty if there is none
   /// @param past the causal past of the changes' writers, if the table has a global index
   record PartitionChanges(
       List<Result.EncodedChange> records, Bytes next, boolean isGone, String doubt, CausalPast past)

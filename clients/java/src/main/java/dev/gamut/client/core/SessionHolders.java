@@ -11,15 +11,17 @@ import dev.gamut.wire.Operation;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Tracks the leaderless replicas that may have the only copies of a session's past.
+/// Tracks the leaderless replicas that may have the only copies of writes that a session has seen.
 ///
-/// After a token overflow, a read quorum has every write that reached the table's write quorum. The
-/// session may also have written with fewer copies, or observed a write in flight. Its reads then
-/// also need the replicas that served those requests, called *holders*.
+/// A full session token drops the marks of some partitions. Reads of those partitions then rely on
+/// a read quorum, which has every write that reached the table's write quorum. The session may also
+/// have written with fewer copies, or observed a write in flight. Its reads then also need the
+/// replicas that served those requests, called *holders*.
 public final class SessionHolders {
   private SessionHolders() {}
 
-  /// Records the holders of a response. Call it before the session records the receipt.
+  /// Records in the session the replicas that served a response, if it includes writes that may
+  /// have fewer copies than the write quorum. Call this before the session records the receipt.
   ///
   /// @param hasEarlierWrite see [dev.gamut.model.internal.CausalPast#HAS_EARLIER_WRITE]
   /// @return the writes in the response that may have fewer copies than the write quorum
@@ -57,7 +59,9 @@ public final class SessionHolders {
     return new SessionMark(unconfirmed);
   }
 
-  /// Returns the holders in a partition. If one has left, any replica may have its writes.
+  /// Returns the nodes of a partition that may have the only copies of writes that the session has
+  /// seen. If such a node has left the partition, returns all nodes, because any may have its
+  /// writes. Omits replicas that are being rebuilt.
   public static List<NodeId> of(SessionView session, PartitionDescriptor partition) {
     boolean hasLeft = partition.peers().former().stream().anyMatch(session::dependsOn);
     return partition.participants().stream()

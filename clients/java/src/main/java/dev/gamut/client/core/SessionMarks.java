@@ -19,20 +19,23 @@ import java.util.Map;
 
 /// Tracks the writes that a session has seen, as a mark for each partition. Not thread-safe.
 public final class SessionMarks implements SessionView {
-  /// Origin 1 belongs to the catalog, which is partition 0.
+  /// A session token stores extra state in its mark for the catalog (partition 0), as dots with
+  /// reserved origins. The dot with this origin stores the highest partition ID that was seen.
   private static final long CATALOG_ORIGIN = 1;
 
-  /// In the mark of the catalog, the sequence of this origin identifies the cluster.
+  /// The reserved origin of the dot that stores, in a session token's mark for the catalog, which
+  /// cluster the token belongs to.
   private static final long CLUSTER_ORIGIN = 2;
 
-  /// Follows the origins of [ApproximateOriginSet] in that mark.
+  /// The first reserved origin of the dots that store `gaps` in a session token's mark for the
+  /// catalog. It follows the origins that [ApproximateOriginSet] reserves there.
   static final long FIRST_GAPS_ORIGIN = 1L << 21;
 
-  /// The most recently updated mark is last.
+  /// What the session has seen of each partition. The most recently updated mark is last.
   private final LinkedHashMap<PartitionId, SessionMark> marks;
 
-  /// The highest partition seen. It may have no mark, because data that all replicas have adds
-  /// none.
+  /// The highest ID of a partition that the session has used. That partition may have no mark,
+  /// because reading data that all replicas have adds no mark.
   private PartitionId latest = PartitionId.CATALOG;
 
   /// The upper bits of the instance id of the cluster that the marks are from; 0 if unknown.
@@ -55,8 +58,8 @@ public final class SessionMarks implements SessionView {
       cluster = ofCatalog.sequenceOf(CLUSTER_ORIGIN);
       tables = SessionTables.decode(ofCatalog);
       holders = ApproximateOriginSet.decode(ofCatalog);
-      // An earlier release does not update the gaps, and moves the marks that it changes to the
-      // end.
+      // A client of an earlier release does not update the gaps, and moves each mark that it
+      // changes to the end. The gaps are thus current only if the catalog's mark is still last.
       if (token.marks().lastEntry().getKey().equals(PartitionId.CATALOG)) {
         gaps = SessionGaps.extract(ofCatalog, FIRST_GAPS_ORIGIN);
       }
@@ -72,7 +75,7 @@ public final class SessionMarks implements SessionView {
     PartitionId recorded = latest;
     marks.keySet().forEach(this::visited);
     if (!latest.equals(recorded)) {
-      // An earlier release has added marks.
+      // A client of an earlier release has used further partitions without recording their tables.
       tables = tables.incomplete();
     }
     isCut = token.isCut();
@@ -80,8 +83,8 @@ public final class SessionMarks implements SessionView {
     stamp = token.stamp();
   }
 
-  /// The marks of another cluster name unrelated writes. Without them, the session continues as
-  /// after a token overflow.
+  /// Discards the session's state if it is from another cluster, where the same dots identify
+  /// unrelated writes. The session then continues as if its full token had dropped all marks.
   @Override
   public void enter(long instance) {
     long entered = instance >>> 22;
@@ -101,7 +104,8 @@ public final class SessionMarks implements SessionView {
     cluster = entered;
   }
 
-  /// Without an instance id, generations could be taken for those of another cluster.
+  /// Records the table only if the cluster's instance ID is known. Otherwise, the recorded table
+  /// IDs could be mistaken for those of another cluster.
   @Override
   public void sawTable(Table table) {
     tables = cluster == 0 ? SessionTables.UNKNOWN : tables.with(table);
@@ -195,9 +199,10 @@ public final class SessionMarks implements SessionView {
     }
   }
 
-  /// If the receipt has no position for a partition, that partition becomes untracked and its reads
-  /// go to the leader. Nodes of earlier releases report no positions, a receipt has limited space,
-  /// and some responses have no receipt.
+  /// Updates the mark of each partition of a committed transaction from the log positions in its
+  /// receipt. A partition without a position loses its mark, so that its reads go to the leader.
+  /// Positions can be missing because nodes of earlier releases report none, a receipt has limited
+  /// space, and some responses have no receipt.
   @Override
   public void sawTransaction(PartitionId home, Dot decided, Map<PartitionId, Long> origins) {
     hasTransacted = true;
@@ -248,7 +253,8 @@ public final class SessionMarks implements SessionView {
     return new SessionToken(stamp, all, isCut, hasTransacted);
   }
 
-  /// Returns whether more dots in the catalog's mark displace neither a mark nor a recent put.
+  /// Returns whether the token has room for additional dots in its mark for the catalog, without
+  /// dropping another partition's mark or a recent put.
   private boolean hasRoom(Map<PartitionId, SessionMark> all, SessionMark dots) {
     Map<PartitionId, SessionMark> grown = new LinkedHashMap<>(all);
     grown.merge(PartitionId.CATALOG, dots, SessionMark::and);

@@ -10,14 +10,15 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 
-/// The tables that a session has used, by name. A client whose catalog has an earlier table under
-/// one of the names must not serve the session from it. Immutable.
+/// Records which table each name referred to when a session used it. A client whose outdated
+/// catalog has an earlier table under that name must not serve the session from it. Immutable.
 ///
 /// The *generation* of a table is the higher of its id and its [NameGeneration]. It increases
 /// whenever another table takes the name.
 ///
-/// @param generations by a hash of the name, in place of the origin
-/// @param unlisted the highest generation that was dropped from that list
+/// @param generations a dot for each table, whose origin is a hash of the name and whose sequence
+///   number is the generation
+/// @param unlisted the highest generation that was dropped from `generations` for lack of space
 /// @param isComplete false if the session has also been used without recording its tables
 public record SessionTables(SessionMark generations, long unlisted, boolean isComplete) {
   static final SessionTables NONE = new SessionTables(SessionMark.NONE, 0, true);
@@ -25,15 +26,17 @@ public record SessionTables(SessionMark generations, long unlisted, boolean isCo
 
   private static final Limit COUNT_MAX = new Limit("client.session-tables", 8, 0, 1);
 
-  /// These origins follow those that [SessionMarks] uses in the mark of the catalog.
+  /// The reserved origins of the dots that store this record in a session token's mark for the
+  /// catalog. They follow the origins that [SessionMarks] reserves there.
   private static final long UNLISTED_ORIGIN = 3;
 
   private static final long FIRST_NAME_ORIGIN = 4;
 
-  /// A prime that keeps an origin within three bytes.
+  /// The number of distinct hashes of table names: a prime small enough that each hash, stored as
+  /// an origin, is encoded in three bytes.
   private static final int HASH_COUNT = 2_097_143;
 
-  /// Returns the generation of a table.
+  /// Returns a number that is higher for this table than for any table that had its name before.
   public static long generation(Table table) {
     return Math.max(table.id().value(), NameGeneration.of(table.spec()));
   }

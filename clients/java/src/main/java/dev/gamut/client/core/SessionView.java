@@ -16,19 +16,21 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The interface through which operations read and update their session, on the client's event
-/// loop. A call's observer also implements it, because it sees all operations of the call.
+/// loop. An observer that traces a call also implements it, to be notified of each request.
 public interface SessionView {
   /// Returns whether requests carry session state; false for an observer without a session.
   default boolean isSession() {
     return true;
   }
 
-  /// Returns whether requests must ask for a receipt on its behalf.
+  /// Returns whether requests must ask the node for a receipt, the description of how they were
+  /// served, so that this session or observer can record it.
   default boolean wantsReceipts() {
     return true;
   }
 
-  /// Tells the session the [dev.gamut.model.Catalog#instance] that its next request goes to.
+  /// Records the [dev.gamut.model.Catalog#instance] of the cluster to which the session's next
+  /// request is sent, so that state from another cluster can be discarded.
   default void enter(long instance) {}
 
   /// Records a table that a request of the session addresses.
@@ -39,11 +41,12 @@ public interface SessionView {
     return SessionTables.UNKNOWN;
   }
 
-  /// Records that the receipts so far cover everything that the session has seen of a partition.
+  /// Declares that the recorded receipts cover everything that the session has seen of a partition,
+  /// so that its mark is valid again after a full token had dropped it.
   default void track(PartitionId partition) {}
 
   /// Records that the replica with this origin may have the only copy of a write that the session
-  /// has seen. The token retains this after an overflow.
+  /// has seen. The session token retains this even if it is full and drops marks.
   default void dependOn(long origin) {}
 
   /// Returns whether [#dependOn] may have been called with this origin.
@@ -56,15 +59,17 @@ public interface SessionView {
     return CausalPast.EMPTY;
   }
 
-  /// Replaces a part of [#causalPast].
+  /// Removes some writes from [#causalPast], and then adds others.
   default void updateCausalPast(CausalPast removed, CausalPast added) {}
 
-  /// Returns the session's [dev.gamut.model.internal.SessionGaps].
+  /// Returns the writes that the session has not seen, although its marks cover their sequence
+  /// numbers; see [dev.gamut.model.internal.SessionGaps].
   default Frontier gaps() {
     return Frontier.EMPTY;
   }
 
-  /// Records the gaps in the mark of a receipt, even if there are none. Call it before [#saw].
+  /// Records which of the writes covered by a receipt's mark the response did not include. Call
+  /// this before [#saw], even if `unseen` is empty.
   default void sawGaps(Receipt receipt, Frontier unseen) {}
 
   /// Returns the operation IDs of a key's puts in [RecentPuts], as
@@ -73,13 +78,16 @@ public interface SessionView {
     return Frontier.EMPTY;
   }
 
-  /// Records a put that the session has made or read, and that may be executed again.
+  /// Records the operation ID of a put that the session has made or read, and that a delayed retry
+  /// may execute again. The session's later writes of the key can then replace that copy too.
   default void sawPut(TableId table, Bytes encodedKey, WriteName name) {}
 
-  /// Returns the encoded [dev.gamut.model.SessionNeed] for a request to a partition.
+  /// Returns what a replica of a partition must have applied to serve this session, as an encoded
+  /// [dev.gamut.model.SessionNeed].
   Bytes needOf(PartitionId partition);
 
-  /// Returns what it has seen of a partition, or null if its token no longer records that.
+  /// Returns what the session has seen of a partition, or null if its token was full and has
+  /// dropped that mark.
   default @Nullable SessionMark markOf(PartitionId partition) {
     try {
       return isSession() ? SessionNeed.decode(needOf(partition)).mark() : SessionMark.NONE;

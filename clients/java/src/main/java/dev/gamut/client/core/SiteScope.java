@@ -23,14 +23,16 @@ import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// The replicas that may execute a [ConfinedCall], for each partition that a site can write alone.
-/// Intended for gateways. Immutable.
+/// Lists the replicas that may execute a [ConfinedCall], for each partition whose writes one site
+/// can acknowledge alone. Intended for gateways. Immutable.
 ///
-/// The token consists of a hash of the site, and one of the replicas for each group of tables.
-/// Gateways that accept a token for a table therefore use the same replicas, even if their catalogs
-/// differ. A change to one table does not affect the other groups.
+/// A caller requests a scope with a *token*: a hash of the site's name and, for each group of
+/// tables, a hash of the permitted replicas. Tables are grouped by their IDs. Gateways that accept
+/// a token for a table therefore use the same replicas, even if their catalogs differ. A change to
+/// one table does not affect the other groups.
 public final class SiteScope {
-  /// Limits the size of a token, however many tables exist.
+  /// The number of groups into which tables are divided. A token has one hash for each group, which
+  /// limits its size however many tables exist.
   private static final int GROUPS = Integer.SIZE;
 
   private static final Replicas NO_REPLICAS = new Replicas(0, List.of());
@@ -38,7 +40,8 @@ public final class SiteScope {
   private final String token;
   private final Map<PartitionId, Replicas> partitions;
 
-  /// A bit for each group in which the caller's token differs. These permit no replica.
+  /// A bit for each group of tables whose hash in the caller's token differs from this scope's. No
+  /// replica may execute a confined write to those tables.
   private final int rejectedGroups;
 
   private final boolean isOfBatch;
@@ -58,7 +61,8 @@ public final class SiteScope {
     this.isOfBatch = isOfBatch;
   }
 
-  /// Returns the scope of a node's site. It is empty while a gateway may ignore tokens.
+  /// Returns the scope of a node's site. It is empty while the cluster version permits gateways of
+  /// earlier releases, which ignore site tokens.
   public static SiteScope of(Catalog catalog, NodeId node) {
     Member self = requireGiven(catalog, "catalog").member(requireGiven(node, "node"));
     List<NodeId> site =
@@ -104,7 +108,8 @@ public final class SiteScope {
     return Long.toUnsignedString(bits, Character.MAX_RADIX);
   }
 
-  /// Other tables are not confined, because their writes must fail over without delay.
+  /// Returns whether one site can acknowledge a table's writes alone. Writes to other tables are
+  /// not confined to a site, because they must fail over without delay.
   private static boolean isWritableInOneSite(TableSpec table) {
     return table.strategy().hasQuorums()
         && (table.strategy().isOfSites() || table.quorums().write() == 1)
@@ -132,7 +137,8 @@ public final class SiteScope {
     return partitions.isEmpty() && rejectedGroups == 0;
   }
 
-  /// Returns the scope that applies to a caller's token.
+  /// Returns this scope without the groups of tables for which the caller's token specifies other
+  /// replicas. Confined writes to those tables are rejected.
   public SiteScope forToken(String stated) {
     if (requireGiven(stated, "stated").equals(token)) {
       return this;
@@ -152,7 +158,7 @@ public final class SiteScope {
     return index < fields.length ? fields[index] : "";
   }
 
-  /// Returns the scope of the items of a batch.
+  /// Returns a copy for the items of a batch, which are confined only in multi-leader tables.
   public SiteScope forBatch() {
     return new SiteScope(token, partitions, rejectedGroups, true);
   }
@@ -162,14 +168,16 @@ public final class SiteScope {
     return isOfBatch;
   }
 
-  /// Returns whether the token shows that a table was already in use when it was issued.
+  /// Returns whether the scope permits a replica of this table, which proves that the table was
+  /// already in use when the caller's token was issued.
   public boolean includes(Table table) {
     return requireGiven(table, "table").partitions().stream()
         .map(this::replicasOf)
         .anyMatch(site -> site != null && !site.nodes().isEmpty());
   }
 
-  /// Returns the permitted replicas of a convergent partition, or null if it is not confined.
+  /// Returns the replicas that may execute writes to a leaderless or multi-leader partition, or
+  /// null if its writes are not confined.
   public @Nullable Replicas replicasOf(PartitionDescriptor partition) {
     requireGiven(partition, "partition");
     boolean isRejected = (rejectedGroups & (1 << groupOf(partition))) != 0;

@@ -17,11 +17,12 @@ import org.jspecify.annotations.Nullable;
 /// @param before the previous item; null if the key did not exist
 /// @param after the new item; null if the key was deleted
 /// @param version the version of the new item, or of the deletion
-/// @param read the position reached in the other partitions, and in the key's partition if `next`
-///   is not after this change
+/// @param read the reader's position in the table's feed. For the key's partition, it is before
+///   this change; `position()` combines it with `next`
 /// @param partition the key's partition
-/// @param next the partition's position after this change. Within a record, it is a
-///   [PartialRecord], or in a convergent table the position before the record
+/// @param next the partition's position after this change. If the change is not the last of its
+///   record (the changes that were stored together), this is a [PartialRecord], or in a leaderless
+///   or multi-leader table the position before the record
 public record TableChange(
     Key key,
     HybridTime time,

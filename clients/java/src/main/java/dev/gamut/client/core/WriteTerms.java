@@ -41,12 +41,12 @@ public record WriteTerms(
     return with(CallAttributes.of(session).expiringAt(millis));
   }
 
-  /// Returns why the call has its level, quorum and condition.
+  /// Returns why the write has its quorum and condition: the application chose them, or the client
+  /// derives them from the table for a given purpose.
   public Intent intent() {
     return CallAttributes.of(session).intent();
   }
 
-  /// Returns a copy with another intent.
   public WriteTerms withIntent(Intent intent) {
     Invariant.requireGiven(intent, "intent");
     return with(CallAttributes.of(session).with(intent));
@@ -60,7 +60,8 @@ public record WriteTerms(
     return new WriteTerms(false, 0, timeoutNanos);
   }
 
-  /// Returns these terms in the form that a request carries. A write specifies no level.
+  /// Converts these terms to `ReadTerms`, the type in which every pending operation holds its
+  /// settings. A write specifies no consistency level.
   public ReadTerms inRequest() {
     return new ReadTerms(Level.OF_TABLE, receiptWanted, quorum, timeoutNanos, session);
   }

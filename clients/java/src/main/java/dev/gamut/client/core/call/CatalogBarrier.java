@@ -64,20 +64,23 @@ final class CatalogBarrier {
     this.done = done;
   }
 
-  /// Takes the rejection of this client's credentials as proof that a node has the change.
+  /// Counts a node that rejects this client's credentials as having applied the change. Used for
+  /// changes that may revoke those credentials.
   CatalogBarrier revokingCaller() {
     mayRevokeCaller = true;
     return this;
   }
 
-  /// Also waits until the nodes have started the replicas of a new table. A pending replica needs
-  /// the catalog's majority for that, which the table's requests must not depend on.
+  /// Makes the barrier also wait until the nodes have started the replicas of a new table. Starting
+  /// a replica can need a majority of the catalog's nodes, which later requests to the table must
+  /// not depend on.
   CatalogBarrier starting(String table) {
     created = table;
     return this;
   }
 
-  /// Returns the replicas of the new table that a node may have to accept before it starts them.
+  /// Returns the partitions of the new table whose replicas a node may have to accept through the
+  /// catalog before it starts them. The node's status is polled until these have started.
   private List<PartitionId> pendingOn(NodeId node, Catalog catalog) {
     Table table = created == null || catalog.members().size() == 1 ? null : catalog.table(created);
     return table == null
@@ -97,7 +100,8 @@ final class CatalogBarrier {
     askNewMembers();
   }
 
-  /// The responses can bring a catalog with other members.
+  /// Polls the members that have not been polled yet, or finishes if there are none. This runs
+  /// after each round, because a response can contain a catalog with additional members.
   private void askNewMembers() {
     CatalogView view = requireNonNull(dispatcher.catalog().view());
     List<Member> members = view.catalog().members();

@@ -44,13 +44,15 @@ final class CatalogCalls {
     if (names.canLock()) {
       names.start();
     } else {
-      // The upgrade may have finished since the catalog was cached.
+      // The cached catalog's cluster version is too old for table locks, but an upgrade may have
+      // finished since it was cached.
       newerCatalog.find(context, unused -> names.start());
     }
   }
 
-  /// Passes on the catalog version that has a change, or ends the call with any other reply. If the
-  /// response was lost, the leader's catalog may show that the change was made.
+  /// Submits a catalog change, and passes the version that contains it to `made`. Any other reply
+  /// ends the call. If the outcome is unknown, the leader's catalog is first checked for the
+  /// change.
   void commit(CallContext context, CatalogChange change, LongConsumer made) {
     Consumer<Reply> done =
         reply -> {
@@ -95,7 +97,8 @@ final class CatalogCalls {
         : context.deadlineNanos();
   }
 
-  /// Answers with a catalog that has the users, or the other restricted part that `known` selects.
+  /// Replies with the latest catalog, including a part that only administrators may read: the
+  /// users, or the part that the special value in `known` selects.
   void readUsers(CallContext context, long known) {
     dispatcher.submit(
         new PendingOperation.Spec(
@@ -151,7 +154,8 @@ final class CatalogCalls {
             newerCatalog.await(context, atOnce, unused -> atOnce.run());
           }
         };
-    // Locks, Redis and backups also make these changes, and must not wait for unresponsive nodes.
+    // Only an administrator's command waits for all nodes to apply a flag or a new table. Locks,
+    // Redis and backups make the same changes, and must not wait for unresponsive nodes.
     boolean isCommand = context.call() instanceof AdminCall;
     switch (change) {
       case CatalogChange.DropTable unused -> afterAllNodes.run();

@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 
 /// Fetches a catalog that is at least as recent as the start of a call.
 public final class CatalogRefresh {
-  /// For this long after a futile search for the leader, searches are brief. An operation of
-  /// several steps in an isolated site then waits only once.
+  /// After a failure to reach the catalog leader, further attempts use a short timeout for this
+  /// long. A procedure of several calls in an isolated site then waits the full time only once.
   private static final long NO_LEADER_NANOS = 5_000_000_000L;
 
   private static final long SLOW_LEADER_NANOS = 5_000_000_000L;
@@ -27,11 +27,12 @@ public final class CatalogRefresh {
 
   /// How recent the cached catalog is, relative to the start of a call.
   public enum Knowledge {
-    /// It may predate the call.
+    /// The cached catalog may predate the call.
     CACHED,
-    /// A node has returned it since, but that node may be lagging.
+    /// A node has returned the catalog since the call started, but that node may be lagging.
     FROM_ANY_NODE,
-    /// The catalog leader has returned it since, so a table that it lacks does not exist.
+    /// The catalog leader has returned the catalog since the call started, so a table that is not
+    /// in it does not exist.
     FROM_LEADER
   }
 
@@ -73,7 +74,8 @@ public final class CatalogRefresh {
     search.add(fetchFromLeader(dispatcher, now + nanos, ended));
   }
 
-  /// Only the leader can confirm that a table is missing, so a slow one gets more time for that.
+  /// Queries a slow catalog leader again with a longer timeout if the cached catalog lacks a table
+  /// of the call, because only the leader can confirm that a table does not exist.
   private void confirmMissingTable(
       ClientCore.CallContext context, boolean isLeaderSlow, Consumer<Knowledge> found) {
     CatalogView view = requireNonNull(dispatcher.catalog().view());

@@ -27,7 +27,8 @@ final class CatalogWatch extends TimedTask {
   /// The time without a response after which the cluster counts as unreachable.
   private static final long SILENCE_NANOS = 3_000_000_000L;
 
-  /// Each open connection is used at least this often. A write on a dead one can end as unknown.
+  /// Each open connection is used at least this often, to detect a dead one before a write is sent
+  /// on it and ends with an unknown outcome.
   private static final long KEEPALIVE_NANOS = 6_000_000_000L;
 
   /// The longest that calls wait for a [#refresh].
@@ -43,7 +44,7 @@ final class CatalogWatch extends TimedTask {
   private long keptAliveNanos;
   private final List<Runnable> awaitingRefresh = new ArrayList<>();
 
-  /// The catalog of the watch that this one [#follow]s.
+  /// The catalog that the other watch had at the last call of [#follow]; null if there is none.
   private @Nullable CatalogView followed;
 
   CatalogWatch(OperationDispatcher dispatcher) {
@@ -63,9 +64,10 @@ final class CatalogWatch extends TimedTask {
     dispatcher.queue().set(this, dispatcher.now());
   }
 
-  /// Notes which catalog another watch has seen. The client of each of a gateway's users does this
-  /// before every call instead of polling, so that idle users cost nothing. It cannot adopt the
-  /// other catalog, because what a catalog shows depends on the user.
+  /// Records the catalog of another client's watch, to detect when this client's catalog is older.
+  /// A gateway has a client for each user, which calls this before every call instead of polling,
+  /// so that idle users cost nothing. It cannot adopt the other catalog, because the contents of a
+  /// catalog depend on the user.
   void follow(CatalogWatch other) {
     followed = other.dispatcher.catalog().view();
   }
@@ -75,8 +77,9 @@ final class CatalogWatch extends TimedTask {
     return !awaitingRefresh.isEmpty() || (isBehind() && dispatcher.now() - nextRefreshNanos >= 0);
   }
 
-  /// Asks the first seed, which is a gateway's own node, and then continues whatever the result.
-  /// Calls must not depend on other nodes, which may be distant or unreachable.
+  /// Requests the catalog from the first seed address, which is a gateway's own node, and runs
+  /// `then` even if that fails. Calls must not wait for other nodes, which may be distant or
+  /// unreachable.
   void refresh(Runnable then) {
     awaitingRefresh.add(then);
     if (awaitingRefresh.size() == 1) {
@@ -135,7 +138,8 @@ final class CatalogWatch extends TimedTask {
     dispatcher.queue().set(this, nowNanos + intervalNanos);
   }
 
-  /// Probes the idle connections if the cluster is too large for the polls to do so in time.
+  /// Sends a request on each idle connection, if the cluster has so many nodes that the rotating
+  /// polls do not use every connection within `KEEPALIVE_NANOS`.
   private void keepAlive(long nowNanos) {
     CatalogView view = dispatcher.catalog().view();
     if (view == null

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// Assembles a page of changes from several partitions, up to the size limit of a response. The
 /// size includes each change's table-wide position, which is long if there are many partitions.
 final class ChangePage {
-  /// The size limit of a page. Its first record is included whatever its size.
+  /// The size limit of a page in bytes. The first record of changes is included whatever its size.
   static final int SIZE_MAX = 1 << 20;
 
   /// The overhead of each change, apart from its values and position.
@@ -37,7 +37,7 @@ final class ChangePage {
   private ChangePosition position;
   private long left;
 
-  /// @param position before the first change
+  /// @param position the feed position before the page's first change
   ChangePage(PartitionBy partitionBy, ChangePosition position, int sizeMax) {
     this.left = EARLY_END.isTaken() ? 1 : sizeMax;
     this.partitionBy = partitionBy;
@@ -54,7 +54,8 @@ final class ChangePage {
     return changes.isEmpty() ? position : changes.getLast().position();
   }
 
-  /// Adds as many records of a partition as fit.
+  /// Moves as many of a partition's buffered records to this page as fit. A record is a group of
+  /// changes that were stored together.
   void take(FollowedPartition partition) throws MalformedException {
     List<Result.EncodedChange> records = partition.page;
     ChangePosition before = position;
@@ -65,8 +66,8 @@ final class ChangePage {
         break;
       }
       if (record.changes().size() > 1) {
-        // All changes but the last use the position before the record. Records with one change can
-        // share an earlier position.
+        // The position of each change but a record's last is based on the position just before the
+        // record, so compute that. A record with one change can reuse an earlier position.
         before = position();
       }
       add(partition, record, before, encoded.position());
@@ -113,7 +114,8 @@ final class ChangePage {
     }
   }
 
-  /// Leaderless tables store a deletion as a tombstone.
+  /// Returns whether an item represents a deletion: it is null, or the tombstone that a leaderless
+  /// table stores.
   private static boolean isGone(@Nullable Item item) {
     return item == null || item.live().isEmpty();
   }
@@ -135,7 +137,8 @@ final class ChangePage {
         : new Version(record.time(), dot);
   }
 
-  /// Returns whether the same log entry then writes the key, possibly in its next record.
+  /// Returns whether the change at `index` is followed by a write of the same key from the same log
+  /// entry. Assumes so if the entry's changes continue in another record.
   private static boolean isReplaced(ChangeRecord record, int index) {
     List<ItemChange> all = record.changes();
     return index + 1 == all.size()

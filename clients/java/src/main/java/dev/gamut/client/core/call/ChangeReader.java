@@ -38,7 +38,8 @@ public final class ChangeReader {
   private static final long TIMEOUT_NANOS = 5_000_000_000L;
   private static final long PAUSE_NANOS = 100_000_000L;
 
-  /// How long changes wait for the partitions that have not responded, see [#nextOrNone].
+  /// How long available changes are held back for the partitions that have not responded yet; see
+  /// [#nextOrNone].
   private static final long GATHER_NANOS = 1_000_000_000L;
 
   private final BiConsumer<Call, Consumer<Reply>> client;
@@ -66,16 +67,19 @@ public final class ChangeReader {
   /// Whether the table had no partitions, and thus no items, when it was last checked.
   private boolean isUncut;
 
-  /// Whether the reader waits for new changes until `untilNanos`, or takes only existing ones.
+  /// Whether the current request waits for new changes until `untilNanos`. If false, it returns
+  /// only the changes that already exist.
   private boolean isPatient;
 
   private long untilNanos;
   private long timeoutNanos = TIMEOUT_NANOS;
 
-  /// See [#nextOrNone].
+  /// Whether the current request is a [#nextOrNone], whose empty page must prove that no partition
+  /// has more changes.
   private boolean isExact;
 
-  /// Whether there are changes for the reader, and the timer limits the wait for other partitions.
+  /// Whether available changes are being held back until the other partitions respond or `timer`
+  /// fires.
   private boolean isGathering;
 
   private boolean isClosed;
@@ -102,8 +106,8 @@ public final class ChangeReader {
   }
 
   /// Delivers the next changes as a [Reply.Changes] as soon as there are any. The reply is empty if
-  /// the wait expires and that is confirmed, or if a partition has failed. Only one request may be
-  /// outstanding.
+  /// the wait expires and the partitions confirm that they have no changes, or if a partition has
+  /// failed. Only one request may be outstanding.
   ///
   /// @param waitNanos how long to wait; 0 to wait only until all partitions were queried
   public void next(long waitNanos, Consumer<Reply> done) {
@@ -141,7 +145,8 @@ public final class ChangeReader {
   }
 
   private void timeIsUp() {
-    // Each request ends with a response or a failure, however distant its replicas are.
+    // Keep waiting for the partitions to confirm that they have no changes. Each of those requests
+    // ends with a response or a failure, however distant the replicas are.
     boolean isConfirming =
         confirmation == Confirmation.EVERY_POLL
             && (isPatient
@@ -170,7 +175,9 @@ public final class ChangeReader {
     return table != null && sources.haveNone() && (!needsConfirmation() || sources.areConfirmed());
   }
 
-  /// Each replica of a leaderless table had every write when the table was replaced.
+  /// Returns whether a replica's empty page must be confirmed by the leader or a quorum before it
+  /// counts as the end of the feed. A leaderless table that a migration has replaced needs no
+  /// confirmation, because each of its replicas had every write at the cutover.
   private boolean needsConfirmation() {
     return (table != null && isReplaced())
         ? table.spec().strategy().ordersWrites()
@@ -191,7 +198,8 @@ public final class ChangeReader {
     search.acceptTemporaryFeed(when == Confirmation.NEVER);
   }
 
-  /// Returns whether each partition has reported its start, which every position must include.
+  /// Returns whether each partition has reported the reader's starting position in it. Until then,
+  /// no complete table-wide position can be returned.
   private boolean isBegun() {
     return table != null && sources.haveBegun();
   }
@@ -223,7 +231,8 @@ public final class ChangeReader {
         });
   }
 
-  /// Waits for the table to be split. It has no items yet, so "from now" equals "from the start".
+  /// Waits for a range table that has no partitions yet to be split. It has no items, so reading
+  /// "from now" equals reading "from the start".
   private void awaitCut(Table found) {
     begin = ChangePosition.of(found.id());
     position = begin;
@@ -297,7 +306,8 @@ public final class ChangeReader {
     }
   }
 
-  /// Continues in the table that replaced the one that has been read to its end.
+  /// Switches to the feed of a migration's target table, after the feed of the replaced table has
+  /// been read to its end.
   private void continueIn(TableId next) {
     ChangePosition start = ChangePosition.of(next);
     if (only >= 0) {
@@ -333,7 +343,8 @@ public final class ChangeReader {
 
   private void ask(FollowedPartition source, boolean confirms) {
     source.isAsking = true;
-    // A partition that waited for its first change would delay the changes of the others.
+    // The page is held until every partition has responded, so a partition's first request must not
+    // wait at the node for a change.
     int wait = isExact && !source.isIdle ? 0 : waitMillis();
     wait = source.confirmation.request(source, confirms) ? ConfirmedRead.WAIT : wait;
     var done = search.detectingUndo((reply, isUndone) -> answered(source, reply, isUndone));
@@ -430,7 +441,8 @@ public final class ChangeReader {
     }
   }
 
-  /// Continues in the replaced table if a migration has renamed it, and otherwise fails.
+  /// Reopens the feed if a migration has replaced the table that was being read, which continues
+  /// under another name. Otherwise ends the feed with an error.
   private void findOther(Table of, Reply.Failed failed) {
     search.findAgain(
         of,

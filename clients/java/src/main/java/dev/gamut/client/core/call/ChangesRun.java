@@ -41,8 +41,8 @@ import org.jspecify.annotations.Nullable;
 /// another would repeat some changes. Another replica may retain changes that this one has
 /// discarded or never had, so all are queried before a position is reported as expired.
 ///
-/// A reader that switched replicas with every page might never advance. It therefore returns from
-/// another site to its own only after it has read all changes there.
+/// A reader that switched replicas with every page might never advance. A reader that has failed
+/// over to another site therefore returns to its own only after it has read all changes there.
 final class ChangesRun {
   private final OperationDispatcher dispatcher;
   private final CatalogRefresh newerCatalog;
@@ -63,13 +63,16 @@ final class ChangesRun {
   /// The replicas that remain to be queried for changes that another one lacks.
   private final ArrayDeque<NodeId> others = new ArrayDeque<>();
 
-  /// The oldest start among the replicas that lack the requested position; null if none does.
+  /// Of the responses from replicas that no longer retain the requested position, the one whose
+  /// feed starts earliest; null if there has been no such response.
   private Reply.@Nullable PartitionChanges gone;
 
-  /// Why a replica did not report whether it has the position; empty if all did.
+  /// The error of a replica that failed to report whether it retains the requested position; empty
+  /// if all replicas responded.
   private String doubt = "";
 
-  /// The replicas that lack the position, and may have the later states in a backfill.
+  /// The replicas whose feeds start after the requested position. They may still supply the missing
+  /// changes as a *backfill*, which repeats the recent states of their items.
   private final ArrayDeque<NodeId> younger = new ArrayDeque<>();
 
   /// The number of replicas that have reported where their feed starts.
@@ -121,7 +124,8 @@ final class ChangesRun {
     }
   }
 
-  /// A cutover locks every replica, so any one can confirm that the table still has its name.
+  /// Reads the page after any one replica has confirmed that no migration has replaced the table.
+  /// One replica suffices, because a cutover locks all of them.
   private void beginUnlessReplaced() {
     ReadTerms terms = new ReadTerms(Level.eventual(), false, call.timeoutNanos());
     long deadlineNanos = context.deadlineNanos();
@@ -231,8 +235,10 @@ final class ChangesRun {
         && table.table().spec().strategy().isOfSites();
   }
 
-  /// Prefers an older feed to the backfill of a new replica, unless that replica cannot continue
-  /// from its end. The reader would then be unable to leave an isolated site.
+  /// Chooses where a reader "from the start" of a multi-leader table begins. It prefers the older
+  /// feed of one replica to the backfill (the repeated item states) of a new replica, unless the
+  /// new replica cannot continue from the end of that feed. The reader would then be unable to fail
+  /// over if the first replica's site is isolated.
   private void startUnlessIsolated(Reply.PartitionChanges older, Reply.PartitionChanges newer) {
     NodeId source = replicaAt(older.next(), unused -> true);
     NodeId backfilled = replicaAt(newer.next(), start -> start.index() == 0);
@@ -274,14 +280,16 @@ final class ChangesRun {
     }
   }
 
-  /// Returns an optional read of one replica, with a short timeout.
+  /// Describes a read of one replica's feed with a short timeout, for a check that the call can do
+  /// without.
   private PendingOperation.Spec probe(Bytes after, NodeId replica) {
     long until = dispatcher.now() + dispatcher.channels().withRoundTrips(LAST_READ_NANOS, 2);
     return spec(after, 0, Math.min(context.deadlineNanos(), until)).at(replica);
   }
 
-  /// Returns the earlier of two feed starts. A recently built replica had nearly all writes before
-  /// it started to retain changes.
+  /// Of two responses that report where a replica's feed starts, returns the one that starts
+  /// earlier, that is, after fewer writes. A recently built replica had nearly all writes before it
+  /// started to retain changes.
   private static Reply.PartitionChanges older(
       Reply.PartitionChanges one, Reply.PartitionChanges other) {
     try {
@@ -329,7 +337,8 @@ final class ChangesRun {
     }
   }
 
-  /// A backfill repeats all recent states, so it is the last resort.
+  /// Reads a replica's *backfill*, which supplies the recent states of its items in place of the
+  /// changes that its feed lacks. This repeats many states, so it is the last resort.
   private void readBackfill(NodeId replica, Reply.PartitionChanges oldest) {
     Frontier seen;
     try {
@@ -354,8 +363,9 @@ final class ChangesRun {
         });
   }
 
-  /// The feed of a replacement replica starts late. A reader that cannot confirm the end of the
-  /// feed anyway therefore waits for the others.
+  /// Returns whether a read "from the start" must fail because an unreachable replica may retain
+  /// older changes. The feed of a replica that has replaced another starts late. Failing costs
+  /// little while too few replicas respond for the reader to confirm the end of the feed.
   private boolean mayMissOldestStart() {
     return call.after().equals(ReadChanges.FROM_START)
         && !doubt.isEmpty()
@@ -363,8 +373,9 @@ final class ChangesRun {
         && starts < ConfirmedRead.quorum(table.table().spec(), partition);
   }
 
-  /// Returns the replica of the previous page. Returns null if it is irrelevant, has left, or is in
-  /// another site and unreachable.
+  /// Returns the replica that served the previous page. Returns null if the partition has a single
+  /// log, there was no previous page, or the replica has left or is in another site and
+  /// unreachable.
   private @Nullable NodeId lastRead() {
     Bytes after = call.after();
     CatalogView view = dispatcher.catalog().view();
@@ -405,7 +416,9 @@ final class ChangesRun {
     return null;
   }
 
-  /// A [ConfirmedRead] would leave a lagging replica again, and repeat changes each time.
+  /// Moves a reader that has no more changes to a nearer replica, if that replica has every write
+  /// that the reader has seen. A [ConfirmedRead] would move the reader away from a lagging replica
+  /// again, and each move repeats changes.
   private void moveUnlessBehind(NodeId replica, Reply.PartitionChanges end) {
     dispatcher.submit(
         probe(ReadChanges.FROM_NOW, replica),

@@ -297,7 +297,7 @@ public final class ClientCore {
       if (table == null) {
         return null;
       }
-      // A staged table is reached only by its id.
+      // The table that a restore is still filling (a staged table) can be addressed only by its ID.
       boolean isAddressed =
           boundTable == null
               ? !TableRestore.isStaged(table.table().spec())
@@ -405,8 +405,9 @@ public final class ClientCore {
         : ErrorMessages.unconfirmedTable(name);
   }
 
-  /// Passes a reply on. A rejection may come from a table that was changed since the catalog was
-  /// fetched, so the call then starts again if the newest catalog defines the table differently.
+  /// Delivers the reply to a call that used the cached catalog. A rejection may be due to a table
+  /// that has changed since that catalog was fetched, so the call restarts instead if the latest
+  /// catalog defines the table differently.
   private void confirm(CallContext context, CatalogView used, Reply reply) {
     if (isClosed || !isRejectedByTable(reply)) {
       context.reply(reply);
@@ -455,8 +456,8 @@ public final class ClientCore {
       return false;
     }
     return switch (call) {
-      // These calls read the catalog or are rare, and no node would tell them that their table was
-      // dropped.
+      // These calls need a fresh catalog: they return its contents or are rare, and no response
+      // from a node would reveal that their table was dropped.
       case Call.GetCatalog unused -> false;
       case BackupCall.ReadViewAt read -> view.nodeOrNull(read.view().node()) != null;
       case Call.GetTable unused -> false;
@@ -524,8 +525,8 @@ public final class ClientCore {
 
   /// The clients through which a gateway acts on behalf of its most recently active users.
   ///
-  /// There is room for all users, because a new client needs a client ID, which changes the
-  /// catalog.
+  /// The cache has room for the maximum number of users, because recreating a client requires a new
+  /// client ID, and granting one is a catalog change.
   private static final class PrincipalClients {
     private final LinkedHashMap<String, ClientCore> clients = new LinkedHashMap<>(16, 0.75f, true);
 
@@ -542,9 +543,9 @@ public final class ClientCore {
     }
   }
 
-  /// Handles reads of range tables whose split points the cached catalog hides from its user. A
-  /// plan made from the placeholders would read the wrong partitions once the user is granted the
-  /// table.
+  /// Handles reads of a range table whose split points are placeholders in the cached catalog,
+  /// because the user had no access to the table. A read that is planned from the placeholders
+  /// would address the wrong partitions once the user is granted access.
   private static final class HiddenTables {
     private HiddenTables() {}
 

@@ -67,7 +67,8 @@ final class ConfirmedRead {
   private final long deadlineNanos;
   private final List<PendingOperation> pending = new ArrayList<>();
 
-  /// The first frontier of each replica that counts toward the quorum.
+  /// The writes that each replica of the chosen site had when it first responded. The page must
+  /// come from a replica that has these writes for a quorum of the replicas.
   private final Map<NodeId, Frontier> required = new TreeMap<>();
 
   private final Map<NodeId, Frontier> latest = new TreeMap<>();
@@ -143,8 +144,8 @@ final class ConfirmedRead {
     }
   }
 
-  /// Returns the replicas of the client's site or, if none of them is reachable, those of the
-  /// position's site. Omits replicas that are being rebuilt.
+  /// Returns the replicas of the client's site or, if none of them is reachable, of the site whose
+  /// replica issued the reader's position. Omits replicas that are being rebuilt.
   private List<NodeId> site() {
     List<List<NodeId>> sites = QuorumPage.completeSites(table.table().spec(), partition);
     return Stream.concat(
@@ -233,19 +234,23 @@ final class ConfirmedRead {
     }
   }
 
-  /// A replica that is being rebuilt has no more than all the others together.
+  /// Returns the number of replicas that must respond: a read quorum, or all usable replicas of the
+  /// site if rebuilds leave fewer. A rebuilding replica has no write that all others lack.
   private int needed() {
     return Math.min(quorum(table.table().spec(), partition), site.size());
   }
 
-  /// Returns the number of replicas whose writes a frontier covers.
+  /// Returns the number of replicas, other than `ignored`, whose initially reported writes are all
+  /// included in `frontier`.
   private long covered(Frontier frontier, @Nullable NodeId ignored) {
     return required.entrySet().stream()
         .filter(each -> !each.getKey().equals(ignored) && frontier.coversAll(each.getValue()))
         .count();
   }
 
-  /// Runs an action if the quorum whose writes a frontier covers is one of the current epoch.
+  /// Runs an action once it is certain that the replicas whose writes `frontier` includes are a
+  /// quorum in the partition's current epoch. During a move or rebuild, other nodes may have to
+  /// confirm the epoch first.
   private void inEpoch(Frontier frontier, Runnable action) {
     isReading = true;
     int quorum = quorum(table.table().spec(), partition);

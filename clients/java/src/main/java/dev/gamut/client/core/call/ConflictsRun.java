@@ -42,9 +42,10 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Merges the conflict ledgers of a table's replicas and handoff nodes. Most conflicts are recorded
-/// by several nodes, but even a short ledger may have entries that no other has. It includes the
-/// tables that this one has replaced; see [LossReports].
+/// Lists a table's lost values by merging the conflict ledgers of its replicas and handoff nodes. A
+/// ledger is a node's record of values that lost to concurrent writes or in a failover. Most
+/// conflicts are recorded by several nodes, but even a short ledger may have entries that no other
+/// has. The list includes the tables that migrations have replaced by this one; see [LossReports].
 ///
 /// Every ledger is read newest first, so a merge needs only one page of each in memory. A conflict
 /// that several nodes have recorded is listed with the latest time.
@@ -164,7 +165,9 @@ final class ConflictsRun {
     }
   }
 
-  /// Updates a loss of a replaced table without reading its report, which has no index by key.
+  /// Refreshes a known lost value. If it belongs to a table that a migration has replaced, only the
+  /// later writes of its key are looked up, because that table's list of losses has no index by
+  /// key. Otherwise the ledgers are merged as usual.
   private Reply update(Reply.Conflict known) {
     long origin = known.lost().dot().origin();
     for (Table table : tables) {
@@ -202,8 +205,9 @@ final class ConflictsRun {
     return answer();
   }
 
-  /// Returns whether another node's copy of a conflict could still change the result of its
-  /// restore.
+  /// Returns whether a listing of one key must continue beyond its count limit. Another node's
+  /// entry for a listed value may show that the key was written again later, which affects whether
+  /// the value can be restored.
   private boolean needsOtherCopies() {
     return wanted != null
         && !tables.getFirst().spec().strategy().ordersWrites()
@@ -296,7 +300,8 @@ final class ConflictsRun {
               withLaterWrites(source.table, noted.value()).lost(),
               noted.value().winner(),
               noted.millis());
-      // A lagging replica has not received the delete yet.
+      // Prefer an entry that shows a later delete of the key, which a lagging replica's entry
+      // lacks.
       if (known == null || conflict.wasDeletedSince()) {
         found.put(loss, conflict);
       } else if (isMoreExact(conflict, known)) {
@@ -308,14 +313,16 @@ final class ConflictsRun {
     }
   }
 
-  /// A replica knows the later writes of a key, which a handoff node does not.
+  /// Returns whether ledger entry `one` should replace `other` because it says more about later
+  /// writes of the key. A replica knows those writes, but a handoff node does not.
   private static boolean isMoreExact(Reply.Conflict one, Reply.Conflict other) {
     return LostValue.Absence.of(one.lost()) == LostValue.Absence.LATER_WRITE
         || LostValue.Absence.of(other.lost()) == LostValue.Absence.UNKNOWN;
   }
 
-  /// Completes an entry of a replaced table. A restore lists one key, so other lists skip the
-  /// lookup.
+  /// Records in a lost value of a replaced table whether its key was written again in the tables
+  /// that succeeded it. Only restoring a value needs this, and that lists a single key, so listings
+  /// of all keys skip the lookup.
   private LostValue withLaterWrites(Table table, LostValue value) {
     if (!TableState.of(table).isReplaced()
         || LostValue.Absence.of(value.lost()) == LostValue.Absence.LATER_WRITE

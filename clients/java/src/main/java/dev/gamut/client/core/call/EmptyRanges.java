@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Encoded as `count varint · (from bytes · to bytes)`. An empty `to` means the end of the table.
 final class EmptyRanges {
-  /// The end of a range is truncated to this length, that of the token by which a hash table sorts.
+  /// The end of a range is truncated to this many bytes, to keep resume tokens short. It is the
+  /// length of the hash by which a hash table orders its keys.
   private static final int SIZE_MAX = 8;
 
   private final TreeMap<Bytes, Bytes> ranges = new TreeMap<>();

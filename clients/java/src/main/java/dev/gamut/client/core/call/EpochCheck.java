@@ -21,11 +21,12 @@ import org.jspecify.annotations.Nullable;
 /// Checks that the replicas from which the client read a leaderless partition were still the
 /// current ones.
 ///
-/// While a replica joins, the next epoch can begin without the knowledge of the replica that it
-/// replaces, and its write quorums exclude that replica. A read that depends on that replica is
-/// therefore valid only if the epoch is confirmed afterward: by the joining node, by a replica that
-/// is not locked for the cutover, or by the catalog leader. The same applies to a read that has too
-/// few replicas because one is being rebuilt.
+/// An *epoch* is one version of a partition's replica set. While a node joins, the next epoch can
+/// begin without the knowledge of the replica that the node replaces, and write quorums then
+/// exclude that replica. A read that depends on that replica is therefore valid only if the epoch
+/// is confirmed afterward: by the joining node, by a replica that is not locked for the cutover, or
+/// by the catalog leader. The same applies to a read that has too few replicas because one is being
+/// rebuilt.
 ///
 /// @param partition the description with which the read started
 record EpochCheck(OperationDispatcher dispatcher, PartitionDescriptor partition) {
@@ -47,13 +48,15 @@ record EpochCheck(OperationDispatcher dispatcher, PartitionDescriptor partition)
     return !isAt(partition.epoch());
   }
 
-  /// Ignores the generation, which also changes when another table is altered or renamed.
+  /// Returns whether the partition is still in the given epoch, as far as the client knows. Ignores
+  /// the part of an epoch that is the name generation, because altering or renaming another table
+  /// also changes it.
   boolean isAt(long epoch) {
     return NameGeneration.partitionEpoch(latest().epoch()) == NameGeneration.partitionEpoch(epoch);
   }
 
-  /// Requests a confirmation from every node that may give one, and runs exactly one of the
-  /// actions.
+  /// Asks the catalog leader and the partition's nodes whether the epoch is still current. Runs
+  /// exactly one action: `valid` if it is, `changed` if it is not, or `failed` if that is unknown.
   ///
   /// @param needsRebuilt whether the read had too few replicas because of a rebuild
   void confirm(

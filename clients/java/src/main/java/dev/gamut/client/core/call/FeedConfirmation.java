@@ -6,7 +6,8 @@ import dev.gamut.wire.Operation;
 /// Tracks whether a [ChangeReader] has confirmed the end of one partition's feed. The nearest
 /// replica serves most reads, and its empty page can also mean that it lags or is partitioned.
 final class FeedConfirmation {
-  /// A partition that has had no changes for this long is confirmed even if others have some.
+  /// The time without changes after which the end of a partition's feed is confirmed, even if other
+  /// partitions keep returning changes.
   private static final Limit INTERVAL_NANOS =
       new Limit("client.feed-confirmation-nanos", 5_000_000_000L, 500_000_000, 2_000_000_000);
 
@@ -18,7 +19,8 @@ final class FeedConfirmation {
   private boolean hasFoundChanges;
   private String failure = "";
 
-  /// Starts a poll, to which earlier confirmations and requests do not apply.
+  /// Starts a new poll, which is one request of the application for changes. Confirmations that
+  /// were requested earlier do not count for it.
   void reset() {
     isConfirmed = false;
     isRequestOfThisPoll = false;
@@ -33,7 +35,8 @@ final class FeedConfirmation {
     return failure;
   }
 
-  /// Returns whether the next read should be a [ConfirmedRead], even if no poll is about to end.
+  /// Returns whether the partition's next read should be a [ConfirmedRead] even if the reader is
+  /// not about to return an empty page: its replica may lag, or a periodic check is due.
   boolean isDue(FollowedPartition partition, long nowNanos) {
     return partition.isLagging()
         || (hasFoundChanges && partition.isOrdered)

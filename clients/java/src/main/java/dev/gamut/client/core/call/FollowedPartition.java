@@ -39,22 +39,27 @@ final class FollowedPartition {
   /// Why the last request failed; empty if it succeeded.
   String trouble = "";
 
-  /// The time of a witness that has not been read yet.
+  /// The placeholder time of a witness (the last change before the reader's position) that has not
+  /// been read yet.
   private static final long UNKNOWN = -1;
 
-  /// In place of a witness while a partition has had no change.
+  /// The placeholder for the last change before the reader's position, if the partition has had no
+  /// change.
   private static final ChangeWitness NONE = new ChangeWitness(0, 0, 0, 0);
 
-  /// The change that must still be at its log index; null once that is verified.
+  /// The last change before the reader's position, which is reread to verify that no restore has
+  /// replaced the log; null once that is verified.
   private @Nullable ChangeWitness witness;
 
-  /// The position just before the witness.
+  /// The position from which to read so that the page starts with the change in `witness`.
   private Bytes before = Bytes.EMPTY;
 
-  /// The verified witness.
+  /// The change that was last verified to be still in the log, and is included in returned
+  /// positions; null if there is none.
   private @Nullable ChangeWitness last;
 
-  /// Whether the end of the log is being read, because a replica lacked the witness and may lag.
+  /// Whether the next request asks for the end of the log. A replica did not return the change in
+  /// `witness`, and the end shows whether that replica lags or a restore has shortened the log.
   private boolean isAskingForEnd;
 
   /// Whether a restore has replaced the log that the reader was reading.
@@ -77,8 +82,8 @@ final class FollowedPartition {
     }
   }
 
-  /// Starts by verifying a witness, if the position follows it in the same log. Earlier releases
-  /// can preserve an old witness together with a position from another replica.
+  /// Arranges to reread `change` first, if `position` follows it in the same log. That is checked
+  /// because clients of earlier releases can keep an old change with another replica's position.
   private void expect(ChangeWitness change, PartitionPosition position) throws MalformedException {
     boolean isBefore = change.index() <= position.lastRead();
     if (isBefore && position.origin() == change.origin()) {
@@ -101,8 +106,8 @@ final class FollowedPartition {
         || next.equals(ReadChanges.FROM_FIRST);
   }
 
-  /// Returns whether the witness is unverified, or the resume position in a replaced log is
-  /// unknown.
+  /// Returns whether the check for a restore is unfinished: the last change before the reader's
+  /// position has not been reread, or the position at which to resume after a restore is unknown.
   boolean isUnproven() {
     return witness != null;
   }
@@ -136,9 +141,10 @@ final class FollowedPartition {
     }
   }
 
-  /// Extends the range without changes after a witness, if the empty page after `previous` adjoins
-  /// it in the same log. A reader that returns from another replica skips changes, and a client of
-  /// an earlier release reads them without updating the witness.
+  /// Returns a witness (the last change that was read) whose following range without changes is
+  /// extended over the empty page from `previous` to `next`. The page must adjoin that range in the
+  /// same log: a reader that returns from another replica skips changes, and a client of an earlier
+  /// release reads changes without updating the witness.
   private ChangeWitness extend(ChangeWitness change, Bytes previous) throws MalformedException {
     PartitionPosition from = PartitionPosition.read(previous);
     PartitionPosition to = PartitionPosition.read(next);
@@ -179,7 +185,8 @@ final class FollowedPartition {
     }
   }
 
-  /// Processes a page that should start with the witness.
+  /// Checks for a restore, using a page that should start with `expected`, the last change that the
+  /// reader had read.
   private void prove(ChangeWitness expected, Reply.PartitionChanges found)
       throws MalformedException {
     isLagging = false;
@@ -218,7 +225,8 @@ final class FollowedPartition {
     }
   }
 
-  /// Returns whether the page has changes in a range where the reader had found none.
+  /// Returns whether the page has changes in a range of the log where the reader had found none,
+  /// which shows that a restore has replaced the log.
   private boolean hasOthers(ChangeWitness expected, List<EncodedChange> records)
       throws MalformedException {
     if (isOpening() || expected.readTo() != PartitionPosition.read(next).lastRead()) {

@@ -65,7 +65,8 @@ final class FollowedPartitions {
     partitions.clear();
   }
 
-  /// Starts a new poll, for which every partition must report again.
+  /// Starts a new request for changes, so that every partition must report again whether it has
+  /// any.
   void wake() {
     for (FollowedPartition partition : partitions) {
       partition.isIdle = false;
@@ -108,7 +109,8 @@ final class FollowedPartitions {
     return partitions.stream().anyMatch(partition -> !partition.page.isEmpty());
   }
 
-  /// Returns whether each has changes, has reported that it has none, or has failed.
+  /// Returns whether every partition has returned changes, has reported that it has none, or has
+  /// failed.
   boolean haveResponded() {
     return partitions.stream()
         .allMatch(each -> !each.page.isEmpty() || each.isIdle || !each.trouble.isEmpty());

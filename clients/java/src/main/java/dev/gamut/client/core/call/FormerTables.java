@@ -30,49 +30,55 @@ import java.util.List;
 /// Prevents a write from being applied again by the table that has taken over its table's name,
 /// after a drop, rename or restore. That table does not know the former one's operation ids.
 ///
-/// A retry that states its age is *unknown* if the name has changed since its first attempt. A
-/// write without an age can be as old as its client id. It proceeds unless a former table has
-/// received its sequence number. If a fault hides that, the client id counts as expired.
+/// A retry that states its age has an *unknown* outcome if the name has passed to another table
+/// since its first attempt. A write without an age can be as old as its client ID. It proceeds
+/// unless a former table has received its write number. If a fault prevents that check, the client
+/// ID counts as expired.
 ///
-/// A table that is not locked accepts writes after the recorded time of the change, until its
-/// replicas learn of the commit. Later writes are therefore looked up too, but proceed if a fault
-/// hides their numbers, because the new table must remain available. The same applies to a first
-/// attempt, which a proxy may have delayed past its retry.
+/// A table that was not locked for the change accepts writes after the recorded time of the change,
+/// until its replicas learn of the commit. Later writes are therefore checked too, but proceed if a
+/// fault prevents the check, because the new table must remain available. The same applies to a
+/// first attempt, which a proxy may have delayed past its retry.
 final class FormerTables {
   static final Reply EXPIRED = new Reply.Written(new Outcome.Unknown(Outcome.Cause.EXPIRED), null);
 
   private static final Limit CACHED_COUNT_MAX = new Limit("client.former-table-cache", 1_024, 0, 2);
 
-  /// With [#REPORT_ROUND_TRIPS], the time in which connected nodes report their numbers.
+  /// How long to wait, in addition to [#REPORT_ROUND_TRIPS] round trips, for the nodes to report
+  /// whether a former table received a write, if the write may proceed without that answer.
   private static final long REPORT_NANOS = 1_000_000_000;
 
   private static final int REPORT_ROUND_TRIPS = 4;
 
   private final OperationDispatcher dispatcher;
 
-  /// The lowest sequence numbers from which on the former tables are known to have received none.
+  /// For each client and table name, the lowest write number known to be above all that the name's
+  /// former tables received from the client. Writes from that number on need no check.
   private final LinkedHashMap<Writer, Long> unusedFrom = new LinkedHashMap<>();
 
-  /// A client and a table, for as long as the name does not change again.
+  /// The cache key for one client's writes to one table name. It includes the table's ID and name
+  /// generation, so that an entry stops matching when another table takes the name.
   private record Writer(long client, String name, TableId table, long generation) {}
 
   FormerTables(OperationDispatcher dispatcher) {
     this.dispatcher = dispatcher;
   }
 
-  /// Returns whether a table of a write has received its name after the given time.
+  /// Returns whether any table that a write addresses took over its name after the given time.
   boolean haveChangedSince(Call.Named named, long millis) {
     return names(named).stream().anyMatch(name -> hasChangedSince(name, millis));
   }
 
-  /// Returns whether the catalog's history omits a change of some name after the given time.
+  /// Returns whether the catalog's history has discarded an event from after the given time, so
+  /// that any table name may have passed to another table since then.
   private boolean areForgottenSince(long millis) {
     return view().catalog().history().forgottenMillis() > millis;
   }
 
-  /// Returns whether an id is so old that the catalog may have discarded later changes. Leaderless
-  /// tables accept expired ids, so they would not reject it. Likewise, a migrated table may have
-  /// discarded the outcomes that it inherited.
+  /// Returns whether a write's client ID is so old that the catalog's history may have discarded
+  /// drops or renames that followed its grant. Leaderless tables accept expired IDs, so they would
+  /// not reject the write. Likewise, a migrated table may have discarded the outcomes that it
+  /// inherited.
   ///
   /// @param sentMillis the earliest time of the write's first attempt
   boolean predatesHistory(Call.Named named, long sentMillis) {
@@ -150,7 +156,8 @@ final class FormerTables {
           if (verdict == Verdict.USED) {
             context.reply(RepeatedWrite.UNKNOWN);
           } else if (verdict == Verdict.UNTRACKED) {
-            // The client's next numbers may be as low, so it needs another ID.
+            // The former table cannot tell whether it received this write number. The same may
+            // apply to the client's next numbers, so the client needs another ID.
             context.reply(EXPIRED);
           } else if (verdict == Verdict.UNKNOWN && needsVerdict) {
             context.reply(reply instanceof Reply.Changed ? EXPIRED : reply);
@@ -158,7 +165,8 @@ final class FormerTables {
               && !isFirst
               && reply instanceof Reply.Changed
               && sinceMillis == OperationId.grantedMillis(id.expires())) {
-            // The ID is later than the change, but its own numbers were discarded.
+            // The client ID was granted after the name changed, but the record of its write numbers
+            // was discarded.
             context.reply(EXPIRED);
           } else {
             dispatcher.steps().run(context.done(), next);
@@ -166,7 +174,8 @@ final class FormerTables {
         });
   }
 
-  /// Leaves at least half of the remaining time to the write.
+  /// Returns the deadline for an optional check of the former tables, which leaves at least half of
+  /// the call's remaining time to the write itself.
   private long reportDeadline(CallContext context) {
     long nanos = dispatcher.channels().withRoundTrips(REPORT_NANOS, REPORT_ROUND_TRIPS);
     long now = dispatcher.now();

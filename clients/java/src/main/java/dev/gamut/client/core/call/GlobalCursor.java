@@ -16,11 +16,12 @@ import dev.gamut.model.Table;
 import dev.gamut.model.internal.IndexOverflow;
 import org.jspecify.annotations.Nullable;
 
-/// The position of a query in the rows of a global index, which a migration rebuilds in a new
-/// table.
+/// The position at which a query continues in the table that stores a global index's rows. The
+/// position remains valid if a migration rebuilds the index in a new table.
 ///
 /// @param resume the token of the scan of the rows; null for the beginning
-/// @param other see [PageToken]
+/// @param other the position reached before a migration changed the key order; empty if none did.
+///   See [PageToken]
 record GlobalCursor(
     Table table, IndexSpec index, TableView rows, @Nullable Bytes resume, Bytes other) {
   /// Returns the position of a query's page token, which is null for the first page.
@@ -52,7 +53,8 @@ record GlobalCursor(
     return index.name() + index.fields();
   }
 
-  /// Returns whether a row is the one by which a query returns a document in its current state.
+  /// Returns whether an index row should yield its document. The row must be the first matching
+  /// entry of the document's current state, so that stale rows and duplicates are skipped.
   boolean returnsBy(Key row, Reply.Row document, IndexRange range) {
     Bytes entry = firstEntry(document.item(), range);
     return entry != null
@@ -60,14 +62,15 @@ record GlobalCursor(
         && !hasPassed(entry, document.key());
   }
 
-  /// Returns the entry by which a query returns a document, or null if it does not match.
+  /// Returns a document's first index entry in the queried range, or null if it has none.
   @Nullable Bytes firstEntry(Item document, IndexRange range) {
     Bytes stored =
         index.entriesOf(document).stream().filter(range::contains).findFirst().orElse(null);
     return stored == null ? IndexOverflow.firstOmitted(index, document, range) : stored;
   }
 
-  /// Returns whether an earlier page, in the other key order, covered an entry of a document.
+  /// Returns whether a document's index entry was already covered by a page from before a migration
+  /// changed the table's key order.
   private boolean hasPassed(Bytes entry, Key key) {
     return !other.isEmpty()
         && rows.encodedKey(IndexRows.row(entry, PageToken.inOtherOrder(table, key)))

@@ -67,7 +67,8 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
   private final Call.Query query;
   private final ReadTerms terms;
 
-  /// The table of the index when the query began. Another one may have its name by the end.
+  /// The table that stored the index's rows when the query began. A rebuilt index may have taken
+  /// its name by the time the query ends.
   private final TableView rowsView;
 
   private final GlobalCursor cursor;
@@ -82,7 +83,8 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
   private final boolean recordsHorizon;
   private IndexHeader before = new IndexHeader(null, null, 0);
 
-  /// Collects the header that was read after the latest rows, and the page, in parallel.
+  /// Waits for two parallel results: the page, and the index's header rows, which are reread after
+  /// the page's index rows to detect a concurrent rebuild.
   private ResponseCollector<Reply> result = new ResponseCollector<>(2, this::verify);
 
   private boolean isFromTable;
@@ -189,9 +191,10 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
     }
   }
 
-  /// A query without a level prefers the leaders, whose results are more recent. It guarantees only
-  /// `eventual`, so it falls back to any replica. The same applies to an `eventual` query of a
-  /// large table that has found no build, because the nearest follower may have missed it.
+  /// Returns whether the query first tries the leaders, and then any replica if they are
+  /// unavailable. That applies to a query without a level, which guarantees only `eventual` but
+  /// prefers recent results. It also applies to an `eventual` query that found the index unbuilt
+  /// and the table too large to scan, because the nearest follower may have missed the build.
   private boolean hasFallback() {
     return terms.level().equals(Level.OF_TABLE)
         || (terms.level().equals(Level.eventual()) && smallTable.isAbandoned());
@@ -223,7 +226,8 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
       askForNeed(session);
       return;
     }
-    // A cutover does not block the old index, but the table's leader rejects a get of any key.
+    // A migration may have replaced the table. Its old index would still respond, but the old
+    // table's leader rejects every get, so a get of an arbitrary key detects the cutover.
     ReadTerms probe = terms.with(terms.level(), within(Level.OF_TABLE).timeoutNanos());
     askTable(
         new Call.Get(table.table().name(), Key.of(index.name()), probe),
@@ -250,7 +254,9 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
     return within(readsAnyReplica() ? Level.eventual() : Level.OF_TABLE);
   }
 
-  /// Reading the state in a session directs its later reads of the table to the leaders.
+  /// Reads how far the index has advanced, and scans it if it has the required writes. A session
+  /// that does not record the index's horizon (the table writes that it may reflect) records this
+  /// read instead, which directs its later reads of the table to the leaders.
   private void readState() {
     SessionView session = terms.session();
     Level level = readsAnyReplica() ? Level.eventual() : Level.linearizable();
@@ -450,7 +456,8 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
     }
   }
 
-  /// Returns the page, unless a rebuild may have deleted some of its rows.
+  /// Delivers the page, unless the index's header shows that a rebuild has started during the query
+  /// and may have deleted some of the page's rows.
   private void verify(List<Reply> replies) {
     if (!(replies.getFirst() instanceof Reply.Page header)) {
       fail(replies.getFirst());

@@ -30,7 +30,8 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The changes of a table that a query requires its global index to include.
+/// Tracks which changes of a table a global index must include before it can serve a query, and
+/// supplies those that the index lacks.
 ///
 /// Another node replaces a failed index worker only when its lease has expired. If the index stalls
 /// or is slow to catch up, the query therefore reads the missing changes from the table's feed.
@@ -40,7 +41,8 @@ final class IndexBacklog {
   private static final int WAIT_MILLIS = 500;
   private static final int PAGE_BYTES = 256 << 10;
 
-  /// How long the query waits for an advancing index, and then reads before it checks it again.
+  /// The longest that a query waits for the index to advance before it reads the change feed
+  /// itself, and how long it reads the feed before it checks the index again.
   private static final long ROUND_NANOS = 2_000_000_000;
 
   private static final RarePath SHORT_PAGE = new RarePath("client.index-short-backlog");
@@ -51,7 +53,7 @@ final class IndexBacklog {
   private final LongSupplier timeoutNanos;
   private final Consumer<Reply.Row> changed;
 
-  /// The required log index of each partition.
+  /// For each partition of the table, the log index up to which the query must reflect its changes.
   private final Map<PartitionId, Long> needed = new TreeMap<>();
 
   /// The position up to which the query has read each partition's feed.
@@ -75,7 +77,8 @@ final class IndexBacklog {
     this.changed = changed;
   }
 
-  /// Requires what a session has observed or, without one, all acknowledged writes.
+  /// Determines the changes that the query must reflect: the writes that `session` has seen, or all
+  /// acknowledged writes if it is null.
   void require(@Nullable SessionView session, Runnable done, Consumer<Reply> failed) {
     List<PartitionId> unknown = new ArrayList<>();
     for (PartitionDescriptor partition : table.partitions()) {
@@ -117,7 +120,8 @@ final class IndexBacklog {
     long waitedNanos = elapsedNanos.getAsLong();
     ChangePosition position = requireNonNull(state.position());
     if (!position.equals(indexed)) {
-      // A distant query has no time to read the state twice.
+      // The first wait counts from the start of the query, because a client that is far from the
+      // nodes has no time to read the index's state twice.
       readAtNanos = Math.min(ROUND_NANOS, (indexed == null ? 0 : waitedNanos) + STALL_NANOS.get());
       indexed = position;
     }

@@ -22,9 +22,11 @@ import dev.gamut.model.internal.TableState;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Relates what a session has observed of a table to what its global index reflects.
+/// Provides session guarantees for queries on a global index. It derives from a session which
+/// writes the index must include, and records in the session which writes a query may have seen.
 final class IndexObservation {
-  /// More partitions would overflow the session's token.
+  /// The most partitions that a table may have for a query to record a position in each of them.
+  /// More would not fit in the session's token.
   private static final Limit PARTITIONS_MAX =
       new Limit("client.index-session-partitions", 64, 0, 2);
 
@@ -56,11 +58,15 @@ final class IndexObservation {
     return mayBeCopied ? null : seen.dots().stream().mapToLong(Dot::sequence).max().orElse(0);
   }
 
+  /// Records in a session that a query may have seen every write of the table that the global index
+  /// reflects, so that the session's later reads of the table are at least as recent.
+  ///
   /// @param state the index's state, read before its rows
   /// @param stored the index's horizon, read after its rows
   static void record(SessionView view, Table table, Item state, @Nullable Item stored)
       throws MalformedException {
-    // Observers of a call expect only the receipts of its requests.
+    // Bypass the wrappers that observe the call. They expect only receipts of real requests, and
+    // the receipts below are synthetic.
     SessionView session = view;
     while (session instanceof DelegatingSessionView observer) {
       session = requireNonNull(observer.session());
@@ -70,7 +76,8 @@ final class IndexObservation {
     Item latest = stored != null && stored.time().compareTo(state.time()) > 0 ? stored : state;
     for (PartitionDescriptor partition : table.partitions()) {
       long index = horizon.indexOf(partition.id());
-      // A mark that the token has dropped may be later.
+      // If the token has dropped the partition's mark, add none: the dropped one may have been
+      // later.
       boolean isTracked = session.markOf(partition.id()) != null;
       Receipt receipt =
           new Receipt(

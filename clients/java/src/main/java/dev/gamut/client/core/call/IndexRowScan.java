@@ -22,9 +22,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads a page of a global index's rows.
 ///
-/// The header shows that the leaders have all rows of a build, but a follower may still lack some,
-/// or have deleted them for the next build. An `eventual` page therefore counts only if its
-/// partition had a [seal][IndexRows#seals] at the time.
+/// The index's header rows show that the leaders have all rows of a build, but a follower may still
+/// lack some, or have deleted them for the next build. An `eventual` page therefore counts only if
+/// its partition had a [seal][IndexRows#seals] at the time: a row that exists only while the
+/// partition has all rows of a build.
 ///
 /// @param client submits calls to the table `rows`
 /// @param terms returns the terms of the next request

@@ -110,7 +110,7 @@ final class ItemCalls {
     if (!isOfTable || level.equals(Level.OF_TABLE)) {
       return terms;
     }
-    // Every table offers its own default level.
+    // Mark the level as not chosen by the caller, because a table always offers its default level.
     Intent intent = terms.intent() == Intent.EXPLICIT ? Intent.INTERNAL : terms.intent();
     return terms.with(level, terms.timeoutNanos()).withIntent(intent);
   }
@@ -138,8 +138,9 @@ final class ItemCalls {
     return SessionCheck.refusal(context.call(), requireNonNull(dispatcher.catalog().view()));
   }
 
-  /// Repeats a read whose level or quorum came from outdated settings. No node serves a read before
-  /// the client has fetched the last alteration, so the cached catalog shows this by now.
+  /// Delivers the reply to a read, or repeats the read if the table's default level or quorums have
+  /// changed since it was planned. Nodes reject a read until the client has fetched the table's
+  /// last alteration, so the cached catalog shows any such change by now.
   private void readAnswered(CallContext context, TableView planned, Reply reply) {
     TableView current = context.findTable(requireNonNull(dispatcher.catalog().view()));
     boolean isOver = reply instanceof Reply.Failed && dispatcher.now() >= context.deadlineNanos();
@@ -174,7 +175,8 @@ final class ItemCalls {
     }
   }
 
-  /// Repeats the items that a table rejected if other items have found that it was replaced.
+  /// Delivers the replies to a batch. If the table was replaced while the batch ran, the items that
+  /// the old table rejected are first repeated in the new one.
   private void collected(
       CallContext context, TableView planned, List<Call> calls, List<Reply> first) {
     TableView current = context.findTable(requireNonNull(dispatcher.catalog().view()));
@@ -424,7 +426,8 @@ final class ItemCalls {
     }
   }
 
-  /// Returns why a table would reject a global query's gets. A query without matches sends none.
+  /// Returns the error with which the table would reject the reads that fetch a global query's
+  /// documents, or null. It is checked in advance, because a query without matches fetches none.
   private static Reply.@Nullable Failed rejectionOfGets(ReadTerms terms, TableView table) {
     RequestShape get =
         RequestShape.of(

@@ -25,11 +25,12 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the writes of a key that migrations have hidden from a conflict log or loss report,
-/// because they went to the successors of its table.
+/// Finds the latest write of a key in the tables that have replaced a given table through
+/// migrations. The replaced table's record of lost values does not know of such writes.
 record LaterWrites(
     OperationDispatcher dispatcher, Catalog catalog, Key key, Nodes nodes, long deadlineNanos) {
-  /// A replica can leave between a read and the request that follows it.
+  /// How often to search for a current replica of the key. A replica that was found can leave the
+  /// partition before it is queried.
   private static final int READS_MAX = 2;
 
   /// Sends a request to one node.
@@ -99,7 +100,8 @@ record LaterWrites(
       if (reply instanceof Reply.Part(Result.MigrationState state)) {
         versions.add(state.at());
       } else if (reply instanceof Reply.Failed && !partition.isLeaderless()) {
-        // The others may lag. A leaderless table would then still have the tombstone.
+        // Without this replica the result is unreliable, because the others may lag. In a
+        // leaderless table that is harmless: a tombstone is retained while any replica lags.
         return null;
       }
     }

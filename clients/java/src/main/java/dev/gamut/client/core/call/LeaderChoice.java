@@ -37,7 +37,7 @@ final class LeaderChoice extends TimedTask {
   private final NodeId leader;
   private final Table table;
 
-  /// The partitions that the node does not lead yet, according to this round's responses.
+  /// The partitions that the chosen node does not lead yet, according to its latest responses.
   private List<PartitionDescriptor> waiting = new ArrayList<>();
 
   private final Set<Map.Entry<PartitionId, NodeId>> notifying = new HashSet<>();
@@ -45,7 +45,8 @@ final class LeaderChoice extends TimedTask {
   private boolean isRefreshing;
   private String trouble = "the node is not responding";
 
-  /// A missing privilege, which no further round can change.
+  /// The error for a missing privilege, which ends the call because a retry cannot succeed; null if
+  /// there was none.
   private Reply.@Nullable Failed forbidden;
 
   private LeaderChoice(
@@ -91,7 +92,9 @@ final class LeaderChoice extends TimedTask {
     return null;
   }
 
-  /// Repeats the choice to all replicas, because a request can be lost and a choice expires.
+  /// Tells every replica of the given partitions which node should lead, and asks that node whether
+  /// it does. Each poll repeats this, because a request can be lost and the replicas' record of the
+  /// choice expires.
   private void askOn(List<PartitionDescriptor> those) {
     for (PartitionDescriptor partition : those) {
       for (NodeId node : partition.replicas()) {
@@ -148,7 +151,8 @@ final class LeaderChoice extends TimedTask {
     }
   }
 
-  /// Runs in the background, because a failover does not require the catalog's majority.
+  /// Refreshes the catalog without waiting for the result, because a leadership transfer must also
+  /// work while the catalog has no majority.
   private void refreshCatalog() {
     if (!isRefreshing) {
       isRefreshing = true;
@@ -167,7 +171,7 @@ final class LeaderChoice extends TimedTask {
   public void fire(long nowNanos) {
     CatalogView view = requireNonNull(dispatcher.catalog().view());
     TableView named = context.findTable(view);
-    // A concurrent rename does not end the failover.
+    // If the table was renamed meanwhile, find it by its ID and continue the transfer.
     Table current = named == null ? view.catalog().table(table.id()) : named.table();
     if (current != null && placement(current).equals(placement(table))) {
       askOn(waiting);

@@ -12,12 +12,12 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Renews the lease of a claim that holds its lock, and tracks until when the lock is certainly
+/// Renews the lease on a lock that this client holds, and tracks until when the lock is certainly
 /// held. Used only on the client's event loop.
 ///
-/// The lease lasts at least from the sending of a request that found the claim alive. The leader
-/// starts counting later, but its clock may run faster, so the client ends the lease slightly
-/// early.
+/// A lease lasts at least its full duration from the sending of a request that the leader
+/// confirmed. The leader starts counting later, but its clock may run faster, so the client ends
+/// the lease slightly early.
 public final class LeaseKeeper {
   /// The clocks of the leader and the holder may drift apart by a lease divided by this.
   private static final int DRIFT_PARTS = 8;

@@ -23,7 +23,7 @@ final class LevelChain {
   private final Rung rung;
   private final List<String> skipped = new ArrayList<>();
 
-  /// Performs the read of one rung.
+  /// Performs the read at one of the alternative consistency levels.
   interface Rung {
     /// @param once the call with this rung's deadline and reply callback
     void read(ReadTerms terms, CallContext once);
@@ -46,7 +46,7 @@ final class LevelChain {
     left = left.subList(skipped.size(), left.size());
     long now = nanoClock.getAsLong();
     long time = timeFor(left, context.deadlineNanos() - now);
-    // The node validates all remaining rungs, so that an invalid one is rejected immediately.
+    // Send the remaining fallback levels too, so that the node rejects an invalid one immediately.
     ReadTerms once = terms.with(new Level(left), Math.max(1, time));
     rung.read(once, context.with(now + time, this::answered));
   }

@@ -28,8 +28,9 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Executes lock calls. A waiting claim long-polls the leader, which responds as soon as it grants
-/// the lock. Each poll is short, so that an unresponsive leader is detected soon.
+/// Executes lock calls. A waiting claim (one caller's request for a lock) long-polls the leader,
+/// which responds as soon as it grants the lock. Each poll is short, so that an unresponsive leader
+/// is detected soon.
 final class LockCalls {
   private static final long MILLI = 1_000_000;
 
@@ -39,11 +40,13 @@ final class LockCalls {
   /// The timeout for releasing a claim whose wait has expired.
   private static final long GIVE_UP_NANOS = 2_000 * MILLI;
 
-  /// A request can pass through two nodes to the leader, which finishes one round with its
-  /// followers before it starts the next. One more round trip allows for jitter.
+  /// The round trips that are added to the timeout of a lock request. A request can pass through
+  /// two nodes to the leader, which finishes one round with its followers before it starts the
+  /// next. One more round trip allows for jitter.
   private static final int ROUND_TRIPS = 6;
 
-  /// The time after the end of a wait in which its last renewal can find a new leader.
+  /// How long the last poll for a lock may continue after the caller's wait has expired, so that it
+  /// can find a new leader after a failover.
   private static final long FAILOVER_NANOS = 4_000 * MILLI;
 
   private static final int FAILOVER_ROUND_TRIPS = 18;
@@ -104,7 +107,8 @@ final class LockCalls {
       case LockCall.Renew(ClaimId claim, var unused) ->
           ask(context, table, new LockRequest.Renew(claim, 0));
       case LockCall.Release(ClaimId claim, var unused) -> {
-        // Callers allow a release little time, because the lease is the fallback.
+        // Callers give a release a short timeout, because the lease expires anyway. Extend it so
+        // that the request can reach a distant leader.
         long earliestNanos = dispatcher.channels().withRoundTrips(dispatcher.now(), ROUND_TRIPS);
         ask(
             context.with(Math.max(context.deadlineNanos(), earliestNanos), context.done()),
@@ -124,7 +128,7 @@ final class LockCalls {
             .spec(Bytes.EMPTY, question, ReadTerms.NONE, context.deadlineNanos())
             .until(context.cancellation()),
         reply -> {
-          // A restore drops a lock table whose fencing tokens are too low.
+          // The lock table can disappear: a restore drops it if its fencing tokens are too low.
           if (!OperationDispatcher.TABLE_DROPPED.equals(reply)) {
             context.reply(reply(reply, askedNanos));
           } else if (request instanceof LockRequest.Release) {
@@ -179,8 +183,9 @@ final class LockCalls {
     private boolean hasAskedAfterLateAnswer;
     private boolean isConfirmingGrant;
 
-    /// Whether another request waits with the same claim, because a gateway's caller has retried.
-    /// Neither knows which of them the caller is still waiting for.
+    /// Whether another request may be waiting with the same claim ID, because a gateway's caller
+    /// has retried. Neither request knows which of them the caller awaits, so this one must not
+    /// release the claim when it gives up.
     private boolean isShared;
 
     Acquisition(CallContext context, TableView table, LockCall.Acquire acquire) {
@@ -222,7 +227,8 @@ final class LockCalls {
           isShared |=
               pollMillis > 0 && answer.lock() != null && dispatcher.api() == ClientApi.GATEWAY;
           if (dispatcher.now() - questionNanos < pollMillis * MILLI / 2) {
-            // Two requests with one claim would otherwise displace each other without a pause.
+            // The poll ended early, as when another request with the same claim displaces it.
+            // Pause, or the two requests would displace each other in a tight loop.
             dispatcher.queue().set(this, questionNanos + pollMillis * MILLI);
           } else {
             waitOrGiveUp();
@@ -232,7 +238,8 @@ final class LockCalls {
       }
     }
 
-    /// Returns whether half of the lease remains, or as much as the distance to the leader allows.
+    /// Returns whether the response that granted the lock arrived soon enough to be used: within
+    /// half of the lease, or up to five sixths of it if the leader is distant.
     private boolean isGrantRecent() {
       long leaseNanos = claim.leaseMillis() * MILLI;
       long usualNanos =
@@ -284,7 +291,8 @@ final class LockCalls {
       }
     }
 
-    /// Renews the claim. The response is still needed if it arrives shortly after the deadline.
+    /// Renews the claim, and lets the leader wait up to `waitMillis` for the lock. The request may
+    /// outlast the call's deadline slightly, because its response may grant the lock.
     private void renew(long waitMillis) {
       pollMillis = waitMillis;
       long soon = dispatcher.now() + (waitMillis + POLL_MILLIS_MAX) * MILLI;
@@ -304,7 +312,8 @@ final class LockCalls {
       Reply busy =
           new Reply.LockIs(new LockAnswer(LockAnswer.State.BUSY, 0, others), dispatcher.now());
       if (isShared) {
-        // The other request may get the lock just before a release. The lease ends the claim.
+        // Do not release a claim that another request shares, because that request may just have
+        // obtained the lock. An abandoned claim expires with its lease.
         context.reply(busy);
         return;
       }

@@ -137,7 +137,8 @@ final class NameChange {
   }
 
   private void commit(CallContext step) {
-    // A repeat changes nothing, but unreachable nodes may have missed the earlier commit.
+    // Repeating a completed rename changes nothing, but unreachable nodes may have missed its
+    // commit, so its tables are checked too.
     Stream<Table> renamed =
         NameChanges.alreadyRenamed(change, catalog()).stream()
             .filter(table -> !NameSafety.isLockable(table.spec()));
@@ -174,7 +175,8 @@ final class NameChange {
         .orElse(null);
   }
 
-  /// A caller that allows the default time also gets the round trips to distant nodes.
+  /// Returns the call's deadline. Unless the caller chose a timeout below the default, the deadline
+  /// is extended by the round trips to distant nodes.
   private long deadlineNanos() {
     return context.call().timeoutNanos() < DEFAULT_TIMEOUT_NANOS
         ? context.deadlineNanos()

@@ -18,9 +18,12 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The rows that a global index omits, but a query needs. See [IndexOverflow] and [IndexBacklog].
+/// Computes the index rows that a query needs but a global index does not store: those of documents
+/// with too many entries ([IndexOverflow]), and those of changes that are not indexed yet
+/// ([IndexBacklog]).
 final class OverflowRows {
-  /// Marked documents can be large, so few are read at a time.
+  /// The number of header rows per page. Each can refer to a document that exceeds the index's
+  /// limits and must be fetched. Such documents can be large, so few are read at a time.
   private static final int PAGE_COUNT = 16;
 
   private static final int PAGE_BYTES = 32 << 10;
@@ -30,7 +33,8 @@ final class OverflowRows {
   private final Reads reads;
   private final TreeMap<Bytes, Reply.Row> rows = new TreeMap<>();
 
-  /// The requests of the query. A failure ends the query, and does not run the callback.
+  /// The reads that the query performs for this class. A failed read ends the query, and does not
+  /// run its callback.
   interface Reads {
     void scanRows(ScanRange range, PageRequest page, Consumer<Reply.Page> done);
 
@@ -48,7 +52,8 @@ final class OverflowRows {
     return new PageRequest(PAGE_COUNT, PAGE_BYTES, resume);
   }
 
-  /// Evaluates the documents that are marked on a page of [IndexRows#HEADER] and on all later ones.
+  /// Fetches the documents that the index lists as incompletely indexed, on this page of
+  /// [IndexRows#HEADER] and all later ones, and adds the rows of those that match the query.
   void load(Reply.Page header, Runnable done) {
     reads.getDocuments(
         header.rows().stream().filter(row -> IndexOverflow.isMarker(row.key().sortKey())).toList(),
@@ -62,7 +67,8 @@ final class OverflowRows {
         });
   }
 
-  /// Adds the row by which the query returns a document, if it matches, and returns its key.
+  /// Adds the index row for a document's first entry in the queried range, and returns the row's
+  /// key. Returns empty if the document does not match.
   Optional<Key> add(Reply.Row document) {
     Bytes entry = cursor.firstEntry(document.item(), range);
     if (entry == null) {

@@ -34,7 +34,8 @@ record PageToken(TableId table, PartitionBy order, Bytes other, Bytes inner) {
 
   /// Returns the contents of a token, or null if it is not wrapped.
   ///
-  /// @param subject distinguishes the reads of one table
+  /// @param subject identifies the index that is read, so that a token from another read of the
+  ///   table is rejected; empty for a scan
   static @Nullable PageToken read(Bytes token, Table table, String subject)
       throws MalformedException {
     ByteReader in = new ByteReader(token);
@@ -97,14 +98,15 @@ record PageToken(TableId table, PartitionBy order, Bytes other, Bytes inner) {
     return Token.of(Bytes.utf8(TableIdentity.of(table).table().value() + "/" + subject));
   }
 
-  /// Encodes a key in the order that its table does not have.
+  /// Encodes a key for range partitioning if its table is partitioned by hash, and vice versa.
   static Bytes inOtherOrder(Table table, Key key) {
     return key.encodedKey(
         table.spec().partitionBy() == PartitionBy.HASH ? PartitionBy.RANGE : PartitionBy.HASH);
   }
 
-  /// Returns where an index is read after a reordering, which affects only the order of the items
-  /// that have equal values.
+  /// Returns the index position at which a query resumes after a migration has changed the table's
+  /// key order. That order affects only items with equal indexed values, so the query restarts at
+  /// the first item with the values that it had reached.
   ///
   /// @param previous the position in the previous order, whose indexed values start at `offset`
   /// @param reached an earlier position in the current order; empty if there is none

@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
 /// A resume token is `format u8 · index varint · XXH64 of the range i64 · position of the last
 /// item`, so that a token from another query or a re-created index is rejected.
 ///
-/// A conversion keeps the index, but items with equal entries follow the table's key order, so a
-/// position must state its order; see [PageToken]. Format 2 means hash order, and format 3 range
-/// order. Releases up to 0.4.0 know only format 1, which does not state the order; it is still
-/// issued for hash tables that were never converted.
+/// A migration keeps the index but can change the table's key order, which also orders items with
+/// equal entries. A position must therefore state its order; see [PageToken]. Format 2 means hash
+/// order, and format 3 range order. Releases up to 0.4.0 know only format 1, which does not state
+/// the order; it is still issued for hash tables that were never migrated.
 record QueryPlan(TableView table, IndexSpec index, IndexRange range) {
   private static final int UNSTATED_ORDER = 1;
   private static final int HASH_ORDER = 2;
@@ -32,7 +32,8 @@ record QueryPlan(TableView table, IndexSpec index, IndexRange range) {
   /// Where a page starts.
   ///
   /// @param start empty for the beginning
-  /// @param other see [PageToken]
+  /// @param other the position reached before a migration changed the key order; empty if none did.
+  ///   See [PageToken]
   record Position(Bytes start, Bytes other) {}
 
   Bytes token(Bytes last, Bytes other) {

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 final class QueryRun {
   private static final Limit WIDTH = new Limit("client.query-width", 16, 1, 3);
 
-  /// The minimum size of a request to a partition. Most pages need a little from each.
+  /// The minimum number of bytes to request from a partition. Each is asked for only a share of the
+  /// page, because most pages need a little from every partition.
   private static final int SIZE_MIN = 4 << 10;
 
   private static final Limit COUNT_MIN = new Limit("client.query-rows-min", 16, 1, 2);
@@ -48,7 +49,8 @@ final class QueryRun {
   private boolean isDone;
   private @Nullable Bytes last;
 
-  /// See [PageToken].
+  /// The position that the query had reached before a migration changed the key order; empty if
+  /// none did. Matches before it were already returned. See [PageToken].
   private Bytes other = Bytes.EMPTY;
 
   /// The buffered matches and progress of one partition.

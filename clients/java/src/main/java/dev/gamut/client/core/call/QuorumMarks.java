@@ -22,7 +22,8 @@ final class QuorumMarks implements DelegatingSessionView {
   private final List<Response> responses = new ArrayList<>();
   private final List<Runnable> dependencies = new ArrayList<>();
 
-  /// A receipt that has its mark even if the session does not track the partition.
+  /// A replica's receipt and the writes that the replica had. The receipt includes its mark even if
+  /// the session's token has dropped the mark of the partition.
   private record Response(Receipt receipt, Frontier writes) {}
 
   QuorumMarks(SessionView session) {
@@ -54,7 +55,8 @@ final class QuorumMarks implements DelegatingSessionView {
     dependencies.add(() -> session.updateCausalPast(removed, added));
   }
 
-  /// Passes the responses to the session.
+  /// Records in the session the writes that any `readers` of the collected responses include
+  /// between them.
   void record(int readers) {
     int copies = receipts.size() - readers + 1;
     dependencies.forEach(Runnable::run);

@@ -66,14 +66,16 @@ final class QuorumPage {
   private EpochCheck epoch;
   private int waiting;
 
-  /// The number of pages from replicas that remain replicas in the next epoch.
+  /// The number of responses from replicas other than one that a joining node is replacing. If
+  /// these form a quorum, the partition's epoch need not be confirmed.
   private int lasting;
 
   /// The replicas that were responsive when the page was requested, and have not responded yet. The
-  /// page waits for others only until it has its quorum.
+  /// read waits for these even after it has a quorum, but not for the other replicas.
   private final List<NodeId> awaited = new ArrayList<>();
 
-  /// Ends that wait: a replica with an outdated catalog responds, but rejects every attempt.
+  /// A timer that ends the wait for the replicas in `awaited`. A replica with an outdated catalog
+  /// appears responsive, but rejects every attempt.
   private final TimedTask patience =
       new TimedTask() {
         @Override
@@ -83,14 +85,16 @@ final class QuorumPage {
         }
       };
 
-  /// The number of pages required. A rebuilding replica has no more than all the others together.
+  /// The number of replicas that must respond: the read quorum, or all usable replicas if rebuilds
+  /// leave fewer. A rebuilding replica has no write that all others lack.
   private int needed;
 
   private @Nullable QuorumMarks marks;
   private boolean checksSession;
   private boolean isDone;
 
-  /// Whether half of the time has passed without a quorum, as during a cutover.
+  /// Whether a first try, which gets half of the time, has failed to reach a quorum, as during a
+  /// cutover. The second try uses all the remaining time.
   private boolean isLate;
 
   /// The parameters of the page's requests.
@@ -160,7 +164,8 @@ final class QuorumPage {
     List.copyOf(pending).forEach(dispatcher::submit);
   }
 
-  /// A quorum can miss what a session wrote in another site or with fewer copies.
+  /// Returns whether the page must include the writes that the session has seen. A quorum alone can
+  /// miss those that the session wrote in another site or with fewer copies.
   private boolean needsSessionPast(PartitionDescriptor partition) {
     SessionView session = pageRead.terms().session();
     SessionMark mark = session == null ? null : session.markOf(partition.id());
@@ -203,7 +208,8 @@ final class QuorumPage {
         .orElse(order.getFirst());
   }
 
-  /// Omits rebuilding replicas, which reject scans, and the sites that have no others.
+  /// Returns a partition's replicas by site. Omits rebuilding replicas, which reject scans, and the
+  /// sites that have only such replicas, unless that would leave no site.
   static List<List<NodeId>> completeSites(TableSpec table, PartitionDescriptor partition) {
     List<List<NodeId>> sites = partition.sites(table);
     List<List<NodeId>> complete =
@@ -277,8 +283,8 @@ final class QuorumPage {
     }
   }
 
-  /// This failure can be permanent, so its remedy takes precedence over the errors of other
-  /// replicas.
+  /// Returns whether a replica has failed because it lacks writes that the session has seen. That
+  /// failure can be permanent, so it is reported in preference to the errors of other replicas.
   private boolean hasMissedSessionPast() {
     return failure instanceof Reply.Failed(Failure failed)
         && failed.message().contains(Result.Refused.BEHIND_SESSION.message());

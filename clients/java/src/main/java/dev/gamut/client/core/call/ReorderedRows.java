@@ -59,7 +59,8 @@ final class ReorderedRows {
     this.inNewOrder = new Lowest(countMax, sizeMax);
   }
 
-  /// Returns whether no earlier page has advanced in the new order.
+  /// Returns whether the scan can still return its rows in the original key order, because no
+  /// earlier page has advanced in the new order.
   boolean keepsOrder() {
     return start.next().equals(plan.from());
   }
@@ -83,6 +84,9 @@ final class ReorderedRows {
     return keepsOrder() || inNewOrder.end == null;
   }
 
+  /// Returns the page of selected rows, in the original key order if the whole range was read and
+  /// the scan still uses that order, and otherwise in the new order.
+  ///
   /// @param unread the first key that was not considered; null if all were
   Reply.Page page(@Nullable Bytes unread) {
     if (unread == null && keepsOrder()) {

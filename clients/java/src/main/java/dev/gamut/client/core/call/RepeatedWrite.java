@@ -16,16 +16,19 @@ import dev.gamut.wire.Operation;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Handles a write that its caller retries after another table has taken the name.
+/// Prevents a write from being applied twice if its caller retries it after another table has taken
+/// over the name of its table.
 ///
 /// [FormerTables] handles renames, drops and restores.
 ///
-/// The migration target of a leaderless table inherits the outcomes that the replicas retained, but
-/// only they know whether those were complete. They are queried first, and report that the write
-/// was applied, that it was not, or that they cannot tell. A write that provably began after the
-/// cutover needs no such lookup.
+/// The migration target of a leaderless table inherits the write outcomes that the old table's
+/// replicas retained, but only those replicas know whether the outcomes were complete. They are
+/// queried first, and report that the write was applied, that it was not, or that they cannot tell.
+/// A write that provably began after the cutover needs no such lookup.
 final class RepeatedWrite {
-  /// The minimum retention of a replaced table, which also exceeds the clock skew.
+  /// A retry is looked up in the replaced table if its first attempt was sent less than this long
+  /// after the cutover. It is the minimum retention of a replaced table, and exceeds the clock
+  /// skew.
   private static final long LOOKUP_WINDOW_MILLIS = 60_000;
 
   private static final long MARGIN_MILLIS = 2_000;
@@ -78,7 +81,8 @@ final class RepeatedWrite {
       return reply -> done.accept(isOfFormerTable(named, reply) ? UNKNOWN : reply);
     }
     if (named.age().isFirst() && named.write() instanceof Call.Transact) {
-      // Its other tables store the id if it was prepared, rejected, and started again.
+      // Even a first attempt can find its ID in use: the transaction may have been prepared in some
+      // tables, rejected because another was replaced, and restarted.
       long startMillis = earliestMillis(named.age());
       return reply ->
           done.accept(
@@ -96,7 +100,8 @@ final class RepeatedWrite {
                 : reply);
   }
 
-  /// Only the coordinator of a transaction knows its operation id. It takes a retry for a different
+  /// Returns whether a transaction's "operation ID reused" error may be due to the replacement of
+  /// one of its tables. Only the coordinator knows the ID, and it mistakes a retry for a different
   /// request if another of the tables has been replaced.
   private boolean isOfFormerTable(Call.Named named, Reply reply) {
     long grantedMillis = OperationId.grantedMillis(named.operation().expires());

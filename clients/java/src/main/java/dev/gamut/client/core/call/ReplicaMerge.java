@@ -146,7 +146,8 @@ final class ReplicaMerge {
         });
   }
 
-  /// Returns whether the other responsive nodes have every acknowledged write.
+  /// Returns whether the node that the call addresses can be omitted, because the partition's other
+  /// reachable nodes have every acknowledged write.
   private static boolean isDispensable(
       BackupCall.ListChangedKeys call, Table table, OperationDispatcher dispatcher) {
     PartitionDescriptor partition = table.locate(call.from());
@@ -278,11 +279,13 @@ final class ReplicaMerge {
     return new Reply.Page(rows, end);
   }
 
-  /// Returns a replica's item with everything that it supersedes in its context.
+  /// Returns a replica's item with its causal context extended by `known`, the writes that the
+  /// replica has seen. A merge then discards the values that this replica has already overwritten.
   private Item filled(@Nullable Item stored, Frontier known) {
     Item item = (stored == null ? Item.NOTHING : stored).fill(known);
     if (spec.quorums().conflict() == ConflictPolicy.COUNTER) {
-      // The item may be newer than `known`. A total includes the earlier totals of its origin.
+      // The item may be newer than `known`. A counter stores a running total for each origin, which
+      // supersedes that origin's earlier totals.
       for (Item.Sibling total : item.live()) {
         Dot dot = total.dot();
         if (dot.sequence() > 1) {

@@ -92,7 +92,8 @@ final class ReplicaRound extends TimedTask {
         reply -> responded.accept(hasVersion(reply, view.catalog().version())));
   }
 
-  /// A node with an older catalog may hold or reject the read for as long as it is isolated.
+  /// Returns whether the response to a probe shows that the node has the given catalog version. A
+  /// node with an older catalog may delay or reject the read for as long as it is isolated.
   private static boolean hasVersion(Reply reply, long version) {
     try {
       return reply instanceof Reply.Part(Result.CatalogResult(Bytes encoded))

@@ -11,9 +11,9 @@ import dev.gamut.wire.Result.EncodedChange;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/// Finds the position at which a reader resumes after a partition was restored from a backup. It
-/// follows all changes that are no newer than the last one read. Those were copied from the log
-/// that the reader has read; later ones were written after the restore.
+/// Finds the position at which a change feed reader resumes after a partition was restored from a
+/// backup. That position is after all changes that are no newer than the last one read, which were
+/// copied from the log that the reader has read. Later changes were written after the restore.
 ///
 /// The times in a log increase, so this is a binary search.
 final class RestoredLog {
@@ -21,10 +21,10 @@ final class RestoredLog {
   private final long readMillis;
   private final Consumer<Bytes> found;
 
-  /// The log index up to which the reader has all changes.
+  /// The lower bound of the binary search: the log index up to which the reader has all changes.
   private long known;
 
-  /// The log index after which all changes are new.
+  /// The upper bound of the binary search: the log index after which the reader has seen no change.
   private long end;
 
   /// @param changes reads the changes after a position
@@ -47,7 +47,8 @@ final class RestoredLog {
     try {
       PartitionPosition from = PartitionPosition.read(start);
       if (from.isOfReplica()) {
-        // The feed of a single replica may repeat changes anyway.
+        // In a leaderless partition, resume at the start: a replica's feed may repeat changes
+        // anyway.
         found.accept(start);
         return;
       }

@@ -94,7 +94,8 @@ public record ScanPlan(
   /// @param other the position in the original key order, see [ReorderedRows]; usually empty
   record Position(Bytes next, EmptyRanges searched, Bytes other) {}
 
-  /// Returns a token that outlives migrations. The plain token of a table's first form does.
+  /// Returns the resume token for a position, which remains valid across migrations. For a table
+  /// that was never migrated, the plain token suffices; otherwise it is wrapped in a `PageToken`.
   Bytes token(Position position) {
     boolean isMigrated = TableIdentity.recorded(table.table().spec()) != null;
     return isMigrated || !position.other().isEmpty()
@@ -124,7 +125,8 @@ public record ScanPlan(
     return out.i64(Token.of(range.encode())).raw(encodedKey).take();
   }
 
-  /// Advances a token to an encoded key of a table, unless a migration has made that inexact.
+  /// Returns a token that resumes a scan at `encodedKey`. Returns `token` unchanged if it is from
+  /// another table or from before a change of key order, because one key cannot replace it then.
   public static Bytes advance(Bytes token, Table table, ScanRange range, Bytes encodedKey) {
     try {
       PageToken wrapped = PageToken.readScan(token, table, "");
@@ -161,7 +163,8 @@ public record ScanPlan(
     return position;
   }
 
-  /// Decodes a plain token, whichever table issued it.
+  /// Decodes a resume token that is not wrapped in a `PageToken`, without checking which table
+  /// issued it.
   static Position read(Bytes token, ScanRange range, Bytes other) throws MalformedException {
     ByteReader in = new ByteReader(token);
     int format = in.u8();
@@ -188,7 +191,8 @@ public record ScanPlan(
     return identity.order() != order();
   }
 
-  /// Translates a position from the other key order. Within one partition key, the orders agree.
+  /// Translates a position from before a migration switched the table between hash and range order.
+  /// The items of one partition key have the same order in both.
   private Position reordered(Position position) throws MalformedException {
     Bytes next = position.next();
     Bytes partitionKey =

@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 /// catalog can change concurrently, so a step continues from the end of the partition that actually
 /// responded. A partition that was split or merged is thus read completely and only once.
 final class ScanRun {
-  /// The rows per request when those from before a reordering are skipped.
+  /// The minimum number of rows per request after a migration has changed the key order. Rows that
+  /// earlier pages returned are then read again and skipped, so a page needs more than it returns.
   private static final int FILTERED_COUNT_MIN = 1_000;
 
   private static final Limit SLOW_PAGE_NANOS =
@@ -63,10 +64,11 @@ final class ScanRun {
 
   private @Nullable ReorderedRows reordered;
 
-  /// The start of the first step that has not been planned; null if all have been.
+  /// The first encoded key of the scanned range that no `Step`, the read of one partition, has been
+  /// created for yet; null once the steps reach the end of the range.
   private @Nullable Bytes unplanned;
 
-  /// A range of encoded keys, and the progress of reading it.
+  /// The part of the scanned key range that lies in one partition, and the progress of reading it.
   private static final class Step {
     final Bytes start;
 
@@ -150,7 +152,8 @@ final class ScanRun {
     }
     Step head = steps.getFirst();
     for (Step step : List.copyOf(steps)) {
-      // A later step reads ahead only until it has items, because more may not fit on this page.
+      // A partition after the first is read ahead only until it has returned items, because more
+      // may not fit on this page.
       if (step.isOpen() && (step == head || step.items.isEmpty())) {
         request(step);
       }
@@ -160,8 +163,8 @@ final class ScanRun {
     }
   }
 
-  /// A slow page reads ahead as many partitions as it has exhausted. Otherwise a sparse table would
-  /// cost it a round trip for each partition.
+  /// Returns how many partitions to read concurrently. Once the page has taken long, that grows to
+  /// the number of partitions already finished, or a sparse table would cost a round trip for each.
   private int width() {
     boolean isSlow = SLOW_PAGE_NANOS.isExceededBy(dispatcher.now() - startNanos);
     return Math.max(plan.width(), isSlow ? Math.min(completedSteps, WIDTH_MAX) : 1);
@@ -224,7 +227,9 @@ final class ScanRun {
     dispatcher.submit(pending);
   }
 
-  /// With W = N, a single replica has every acknowledged write, but only in the current epoch.
+  /// Processes one replica's response. If the scan must see every acknowledged write while a node
+  /// is joining the partition, the epoch is confirmed first: with a write quorum of all replicas,
+  /// one replica has every such write only as long as the replica set is unchanged.
   private void checkEpoch(Step step, Reply reply) {
     Route by = step.inFlight == null ? null : step.inFlight.answeredBy;
     PartitionDescriptor partition = by == null ? null : by.descriptor();
@@ -281,7 +286,8 @@ final class ScanRun {
     }
   }
 
-  /// Moves the items of the leading steps to the page, in order.
+  /// Moves the buffered items to the page in key order, up to the first partition that has not been
+  /// read completely. Then ends the page or reads more.
   private void take() {
     while (!steps.isEmpty()) {
       Step head = steps.getFirst();
@@ -305,7 +311,8 @@ final class ScanRun {
     proceed();
   }
 
-  /// Moves a step's items to the page, and returns false if that has ended the page.
+  /// Moves the items that were read from one partition to the page, and returns false if that has
+  /// ended the page.
   private boolean takeItems(Step head) {
     for (Result.EncodedItem item : head.items) {
       if (isFull()) {
@@ -336,7 +343,8 @@ final class ScanRun {
     }
   }
 
-  /// Returns the first key after a step, or null if the range ends there.
+  /// Returns the first key after one partition's part of the scanned range, or null if the scan
+  /// ends there.
   private @Nullable Bytes keyAfter(Step step) {
     return step.to == null || step.to.equals(plan.to()) ? null : step.to;
   }
@@ -371,7 +379,8 @@ final class ScanRun {
     end(new Reply.Page(rows, next == null ? null : plan.token(position(next))));
   }
 
-  /// Returns the resume position, with the progress of the steps that were read concurrently.
+  /// Returns the resume position, including the later key ranges that concurrent reads have found
+  /// to be empty, so that the next page skips them.
   private ScanPlan.Position position(Bytes next) {
     for (Step step : steps.stream().limit(plan.width()).toList()) {
       if (step.start.compareTo(next) >= 0) {

@@ -17,8 +17,9 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/// Reads a small table for a query whose global index is not built. Even a short build takes many
-/// round trips, and a whole lease more if its worker fails.
+/// Reads all documents of a small table, so that a query can be answered while its global index is
+/// still being built. Even a short build takes many round trips, and if its worker fails, another
+/// takes over only after the worker's lease has expired.
 final class SmallTableScan {
   private static final Limit DELAY_NANOS =
       new Limit("client.index-build-wait-nanos", 500_000_000, 0, 20_000_000);

@@ -24,11 +24,11 @@ import org.jspecify.annotations.Nullable;
 final class SnapshotPlan {
   final Catalog catalog;
 
-  /// The partitions of the requested tables.
+  /// The partitions of the requested tables, in which the snapshot opens views.
   final List<Partition> viewed = new ArrayList<>();
 
-  /// The partitions that may coordinate a transaction on a viewed one: those of any transactional
-  /// table. Empty if no viewed table is transactional.
+  /// The partitions that may coordinate a transaction that involves a requested table, which are
+  /// those of all transactional tables. Empty if no requested table is transactional.
   final List<Partition> homes = new ArrayList<>();
 
   private final Map<NodeId, NodeStatus> statuses = new TreeMap<>();
@@ -43,7 +43,8 @@ final class SnapshotPlan {
       return SnapshotPlan.isTransactional(table);
     }
 
-    /// Returns whether its leader can delay writes, so that its view is consistent with others.
+    /// Returns whether the partition's leader can pause writes, so that its view is consistent with
+    /// those of other partitions.
     boolean canHold() {
       return table.spec().strategy() != StrategyKind.LOCAL && !table.name().equals(LocksTable.NAME);
     }
@@ -77,7 +78,8 @@ final class SnapshotPlan {
     return TransactionTables.fault(table.spec()) == null && !table.name().equals(LocksTable.NAME);
   }
 
-  /// Returns the viewed partitions and the homes, each once.
+  /// Returns the partitions of the requested tables and the possible transaction coordinators, each
+  /// once.
   List<Partition> all() {
     Map<PartitionId, Partition> all = new LinkedHashMap<>();
     Stream.concat(viewed.stream(), homes.stream()).forEach(each -> all.put(each.id(), each));

@@ -50,14 +50,16 @@ import org.jspecify.annotations.Nullable;
 /// repeated while another one may do better; the last one is returned with its gaps.
 /// `docs/internals/decisions/0050-consistent-snapshots.md` has the argument.
 final class SnapshotRun {
-  /// The timeout of a step without network latency. A hold lasts longer than the timeout of its
-  /// request, so a home that does not respond leaves the others time for the remaining steps.
+  /// The timeout of one step of an attempt, before network latency is added. A partition pauses its
+  /// writes for longer than the timeout of the request to pause, so one that does not respond
+  /// leaves the others time for the remaining steps.
   private static final long STEP_NANOS = 1_200_000_000;
 
   private static final long PROBE_NANOS_MAX = 10_000_000_000L;
   private static final long STATUS_NANOS_MAX = 5_000_000_000L;
 
-  /// Transactions run undisturbed between attempts. The pause doubles up to the maximum.
+  /// The first pause between attempts, which lets delayed transactions finish. The pause doubles up
+  /// to the maximum.
   private static final long PAUSE_NANOS_MIN = 300_000_000;
 
   private static final long PAUSE_NANOS_MAX = 2_400_000_000L;
@@ -74,7 +76,8 @@ final class SnapshotRun {
   private final long deadlineNanos;
   private final BiConsumer<Call, Consumer<Reply>> client;
 
-  /// Whether homes in other tables are waited for. They matter only if a transaction is in doubt.
+  /// Whether an attempt also waits for the leaders of partitions outside the requested tables.
+  /// Those matter only if they coordinate a transaction whose outcome a view leaves in doubt.
   private boolean awaitsHomes;
 
   private SnapshotRun(
@@ -106,7 +109,8 @@ final class SnapshotRun {
     long longest = 0;
     for (long cut = call.cut(); ; cut++) {
       long start = now();
-      // The last attempt accepts gaps, so it must start early enough to finish.
+      // The last attempt returns its snapshot even if some partitions have no consistent view, so
+      // it must start early enough to finish.
       boolean isLast = start + 2 * longest + pause + 4 * STEP_NANOS > deadlineNanos;
       Reply reply = attempt(cut, isLast);
       if (reply != null) {
@@ -118,7 +122,8 @@ final class SnapshotRun {
     }
   }
 
-  /// Returns null if another attempt may do better.
+  /// Makes one attempt to take the snapshot. Returns the reply to the call, or null if another
+  /// attempt may obtain consistent views of more partitions.
   private @Nullable Reply attempt(long cut, boolean isLast) {
     Reply newest = ask(new Call.GetCatalog(timeLeft()));
     if (!(newest instanceof Reply.CatalogIs(Catalog catalog))) {
@@ -135,7 +140,8 @@ final class SnapshotRun {
     return isForbidden && hasLostName(plan) ? null : reply;
   }
 
-  /// Privileges apply to names, so a user may be unable to read a table that was just replaced.
+  /// Returns whether a requested table was dropped, renamed or replaced since the plan was made.
+  /// Privileges apply to names, so that can explain why the user was denied access.
   private boolean hasLostName(SnapshotPlan plan) {
     return ask(new Call.GetCatalog(timeLeft())) instanceof Reply.CatalogIs(Catalog catalog)
         && plan.viewed.stream()
@@ -181,7 +187,7 @@ final class SnapshotRun {
     /// The first failure of each partition.
     private final Map<PartitionId, String> failures = new TreeMap<>();
 
-    /// Those of them that a retry will not cure.
+    /// The failed partitions that have too few available replicas, so that a retry will not help.
     private final Set<PartitionId> down = new TreeSet<>();
 
     private final Set<PartitionId> held = new TreeSet<>();
@@ -205,7 +211,8 @@ final class SnapshotRun {
       if (!areNeededLed() || SLOW_LEADER.isTaken()) {
         Reply statuses = noteStatuses(new BackupCall.ProbeMembers(timeLeft() / 4 + 1));
         if (needed().stream().anyMatch(each -> plan.outage(each.descriptor()) != null)) {
-          // An outage ends the call, so slow nodes get more time.
+          // A partition with too few available replicas is not retried, so give slow nodes more
+          // time to respond before concluding that.
           statuses =
               noteStatuses(new Call.GetStatus(Math.min(STATUS_NANOS_MAX, timeLeft() / 4 + 1)));
         }
@@ -215,8 +222,8 @@ final class SnapshotRun {
         probe(reachable(plan.all()));
       }
       if (probeNanos > STEP_NANOS / 2) {
-        // The first probe may have waited for a connection or an election, and would prolong the
-        // hold.
+        // Measure again. The first probe may have waited for a connection or an election, and its
+        // duration determines how long writes are paused.
         probe(reachable(plan.all()));
       }
       List<Partition> viewed = reachable(plan.viewed);
@@ -255,7 +262,8 @@ final class SnapshotRun {
       return reply;
     }
 
-    /// Returns whether the needed leaders respond promptly. Other homes that do not are not held.
+    /// Returns whether the leaders of all required partitions respond promptly to a probe. Any
+    /// other partition that does not respond is recorded as failed, and is left out of the attempt.
     private boolean areNeededLed() {
       long nanos = withRoundTrips(STEP_NANOS, 3);
       List<Partition> all = plan.all();
@@ -272,7 +280,8 @@ final class SnapshotRun {
       return areLed;
     }
 
-    /// Sends a step that has no effect, and that only a leader with a majority responds to.
+    /// Sends each partition a request that has no effect, and that only a leader with a majority
+    /// responds to.
     private List<Reply> sendProbes(List<Partition> all, long timeoutNanos) {
       Set<PartitionId> viewed = new TreeSet<>(ids(plan.viewed));
       PartitionId any = plan.viewed.getFirst().id();
@@ -314,14 +323,15 @@ final class SnapshotRun {
       }
     }
 
-    /// A hold also waits for decided transactions to finish, which takes another round.
+    /// Returns the timeout of one step. It allows for two rounds of replication, because a request
+    /// to pause writes also waits for decided transactions to finish.
     private long stepNanos() {
       return STEP_NANOS + 2 * probeNanos;
     }
 
-    /// Sends a step. It can outlast the call's deadline, because aborting would waste the hold. A
-    /// hold lasts for 5/3 of the timeout, which must fit the [PauseLimit] however slow the probe
-    /// was.
+    /// Sends one step's request to each partition, and waits for the replies. This can outlast the
+    /// call's deadline, because aborting would waste the pause of writes. That pause lasts for 5/3
+    /// of the request's timeout, and must fit the [PauseLimit] however slow the probe was.
     private List<Reply> send(List<Partition> partitions, Function<Partition, Operation> step) {
       long pauseNanos = withRoundTrips(PauseLimit.NANOS, PauseLimit.ROUND_TRIPS);
       long deadline = now() + Math.min(stepNanos(), pauseNanos / 5 * 3);
@@ -402,13 +412,15 @@ final class SnapshotRun {
       }
     }
 
-    /// A view may have writes that followed the rename, and must not show them under the old name.
+    /// Returns whether a partition's table was renamed during the attempt. Its view may then have
+    /// writes that followed the rename, and must not show them under the old name.
     private boolean isRenamed(Partition partition, SnapshotPlan after) {
       Table now = after.catalog.table(partition.table().id());
       return now != null && !now.name().equals(partition.table().name());
     }
 
-    /// Returns whether the plan has placeholders for split points that the user may read by now.
+    /// Returns whether the plan used placeholders for a table's split points, which were hidden
+    /// from the user, and the user has since been granted access to the real ones.
     private boolean isRevealed(Partition partition, SnapshotPlan after) {
       Table now = after.catalog.table(partition.table().name());
       return partition.table().hidesKeys() && now != null && !now.hidesKeys();

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 final class StatusRun {
   private static final long PROBE_NANOS = 1_500_000_000;
 
-  /// The timeout for a node that has not responded since it last failed to.
+  /// The shorter probe timeout for a node that is already considered unreachable.
   private static final long REPEATED_PROBE_NANOS = 250_000_000;
 
   private StatusRun() {}
@@ -39,7 +39,8 @@ final class StatusRun {
       dispatcher.sendToNode(
           channel,
           new Operation.GetStatus(),
-          // Callers choose a short timeout for unresponsive nodes, which distant ones would miss.
+          // Callers choose a short timeout so as not to wait for unresponsive nodes. Add the round
+          // trips, so that a distant node can still respond in time.
           dispatcher.channels().withRoundTrips(deadline, isNew ? 4 : 1),
           reply -> part.accept(ErrorMessages.statusOf(member, reply)));
     }

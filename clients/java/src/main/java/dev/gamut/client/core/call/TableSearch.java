@@ -32,10 +32,12 @@ final class TableSearch {
   /// start while the catalog has no leader.
   private boolean isNewest;
 
-  /// The [UndoMark#millis] of the table that had the name in the last search.
+  /// When a restore of the table was last undone ([UndoMark#millis]), as of the last search. An
+  /// undo invalidates earlier feed positions.
   private long undoneMillis;
 
-  /// The [Catalog#instance] in the last search.
+  /// The cluster's [Catalog#instance] as of the last search. Positions include it, so that a
+  /// position from another cluster is rejected.
   private long instance;
 
   private boolean acceptsTemporaryFeed;
@@ -74,7 +76,8 @@ final class TableSearch {
     return hasFailed;
   }
 
-  /// Lets the next search use the cached catalog, which has named the successor.
+  /// Lets the next search use the cached catalog, because it is for the table that has replaced the
+  /// one just read, and the cached catalog already lists that table.
   void continueInSuccessor() {
     isContinuing = true;
   }
@@ -143,7 +146,8 @@ final class TableSearch {
     if (!isOther && UndoMark.invalidates(position, undoneMillis)) {
       done.accept(gone());
     } else if (!isOther && fault != null && found.isCut()) {
-      // The reader asks the catalog leader before it accepts this.
+      // The table's feed cannot be read. If this is based on the cached catalog, the reader repeats
+      // the search with the leader's catalog before it reports the error.
       done.accept(Reply.Failed.of(Failure.Reason.BAD_REQUEST, fault));
     } else if ((isOther && isNewest)
         || (isFromStart && TableState.of(found).hasPredecessor() && found.isCut())) {
@@ -223,13 +227,15 @@ final class TableSearch {
         reply -> done.accept(reply instanceof Reply.PartitionChanges));
   }
 
-  /// Returns a position that stays valid until the next undo of a restore.
+  /// Returns a position extended by the cluster's instance ID and the time at which a restore was
+  /// last undone, so that another cluster, or this one after a further undo, rejects it.
   ChangePosition marked(ChangePosition position) {
     return InstanceMark.marked(UndoMark.marked(position, undoneMillis), instance);
   }
 
-  /// Passes on the reply to a read, and whether a restore was undone since the last search. A read
-  /// succeeds after an undo, but only once it has refreshed the client's cached catalog.
+  /// Returns a callback that passes the reply to a feed read to `done`, together with whether a
+  /// restore of the table was undone since the last search. A read succeeds after an undo only once
+  /// it has refreshed the client's cached catalog, so checking that catalog suffices.
   Consumer<Reply> detectingUndo(BiConsumer<Reply, Boolean> done) {
     return read -> {
       if (!(read instanceof Reply.PartitionChanges)) {

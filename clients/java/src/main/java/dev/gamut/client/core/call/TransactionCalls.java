@@ -112,8 +112,9 @@ final class TransactionCalls {
         });
   }
 
-  /// Makes a session as current as the conditions that may have failed. The response to an aborted
-  /// transaction has no positions of its participants, so their leaders are asked.
+  /// After an abort, advances the session to the current state of the keys whose conditions may
+  /// have failed, so that its next reads do not return older values. The response to an aborted
+  /// transaction has no log positions of its participants, so the keys are read from their leaders.
   private void observeAbort(
       CallContext context, Call.Transact transact, Reply reply, Runnable then) {
     SessionView session = transact.terms().session();
@@ -148,7 +149,8 @@ final class TransactionCalls {
           read.getValue(),
           found -> {
             if (!(found instanceof Reply.Read)) {
-              // Without a position, the partition becomes untracked.
+              // The leader's position is unknown, so drop the session's mark of the partition. Its
+              // later reads then go to the leader.
               session.sawTransaction(
                   PartitionId.CATALOG, Version.NONE.dot(), Map.of(read.getKey(), 0L));
             }
@@ -168,10 +170,11 @@ final class TransactionCalls {
     session.sawTransaction(home.id(), decided.dot(), origins);
   }
 
-  /// Selects the coordinator: the first written key, which minimizes the cost of a contended key.
-  /// If the tables differ in their replica counts, it selects one with the most replicas, so that a
-  /// node failure does not block the participants. For the same reason, a watched table coordinates
-  /// the batch of a local table.
+  /// Returns the index of the part whose partition coordinates the transaction. By default that is
+  /// the first write, which minimizes the cost of a contended key. If the tables differ in their
+  /// replica counts, a write to the one with the most replicas is selected, so that a node failure
+  /// does not block the participants. For the same reason, a batch of writes to a `local` table is
+  /// coordinated by a replicated table whose keys it watches.
   private static int selectCoordinator(Call.Transact transact, CatalogView view) {
     int home = transact.parts().indexOf(transact.home());
     boolean isLocal = spec(transact, view, home).strategy() == StrategyKind.LOCAL;
@@ -218,8 +221,9 @@ final class TransactionCalls {
     }
   }
 
-  /// Callers answer `unavailable` by sending the same request again. That is futile if they chose
-  /// its operation id, under which the abort is stored.
+  /// Returns the error for a transaction that was aborted because a partition was unavailable.
+  /// Callers respond to `UNAVAILABLE` by resending the request. That is futile if they chose the
+  /// operation ID, under which the abort is stored, so they receive `TRANSACTION_ABORTED` instead.
   private static Reply unavailable(String why, boolean isNamed) {
     return Reply.Failed.of(
         isNamed ? Failure.Reason.TRANSACTION_ABORTED : Failure.Reason.UNAVAILABLE,
@@ -232,7 +236,8 @@ final class TransactionCalls {
     private static final long SHORT_NANOS = 20_000_000;
     private static final long NANOS_MAX = 250_000_000;
 
-    /// Suffices for an attempt, because the coordinator shortens its waits to fit the deadline.
+    /// The remaining time that suffices for another attempt, before round trips are added. No more
+    /// is needed, because the coordinator shortens its waits to fit the deadline.
     private static final long ATTEMPT_NANOS = 1_000_000_000;
 
     private final CallContext context;

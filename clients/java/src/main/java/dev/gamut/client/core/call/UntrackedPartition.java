@@ -42,7 +42,8 @@ final class UntrackedPartition implements DelegatingSessionView {
     this.partition = partition;
   }
 
-  /// Returns the partition of a key, or null if a read with these terms needs no new mark.
+  /// Returns an instance for the partition of a key if the session's token has dropped that
+  /// partition's mark and a read with these terms needs it; otherwise null.
   static @Nullable UntrackedPartition find(TableView table, Bytes key, ReadTerms terms) {
     SessionView session = terms.session();
     TableSpec spec = table.table().spec();
@@ -63,7 +64,8 @@ final class UntrackedPartition implements DelegatingSessionView {
     return table.strategy().isOfSites() || table.quorums().sloppy();
   }
 
-  /// Reads one key from each replica for its receipt, and then runs one of the actions.
+  /// Rebuilds the session's mark from the receipts of a minimal read on each node of the partition.
+  /// Then runs `tracked`, or `failed` if too few nodes respond.
   void track(
       OperationDispatcher dispatcher,
       long deadlineNanos,
@@ -72,7 +74,8 @@ final class UntrackedPartition implements DelegatingSessionView {
     new Round(new EpochCheck(dispatcher, partition), deadlineNanos, tracked, failed).start();
   }
 
-  /// The reads of one epoch. In the next, other nodes form the quorum and hold the session's past.
+  /// One round of reads from the partition's nodes. It is repeated if the epoch changes, because
+  /// other nodes then form the quorum and store the writes that the session has seen.
   private final class Round {
     private final EpochCheck epoch;
     private final long deadlineNanos;
@@ -87,7 +90,8 @@ final class UntrackedPartition implements DelegatingSessionView {
     private final List<NodeId> holders;
     private final int quorum;
 
-    /// A replica that is being rebuilt has no more than all other nodes together.
+    /// The number of nodes that must respond: `quorum`, or all usable nodes if rebuilds leave
+    /// fewer. A rebuilding replica has no write that all other nodes lack.
     private final int needed;
 
     Round(EpochCheck epoch, long deadlineNanos, Runnable tracked, Consumer<Reply> failed) {

@@ -30,8 +30,9 @@ import java.util.stream.Stream;
 /// Reads from the node that opened a view. If that node fails or is slow, the other replicas of the
 /// partition are asked too, because they may have the same view. The first page is returned.
 ///
-/// If the opener has just failed, the others may open the view only after an election. The view is
-/// therefore lost only if it is still missing after a leader has applied all committed entries.
+/// If the node that opened the view has just failed, the other replicas may open it only after an
+/// election. The view is therefore lost only if it is still missing after a leader has applied all
+/// committed entries.
 final class ViewRead extends TimedTask {
   private static final long HEDGE_NANOS = 1_000_000_000;
   private static final RarePath EARLY_HEDGE = new RarePath("client.view-early-hedge");
@@ -84,7 +85,8 @@ final class ViewRead extends TimedTask {
     }
   }
 
-  /// Runs repeatedly, because a lagging replica opens the view late.
+  /// Sends the read to the other replicas that may have the view. This repeats, because a lagging
+  /// replica opens the view late.
   @Override
   public void fire(long nowNanos) {
     rounds++;
@@ -92,7 +94,8 @@ final class ViewRead extends TimedTask {
     ask(otherHolders().stream().filter(node -> !awaited.contains(node)).toList());
   }
 
-  /// The catalog no longer lists the replicas of a partition that a migration has replaced.
+  /// Returns the nodes that may have the view, other than the one that opened it. If a migration
+  /// has replaced the partition, the catalog no longer lists its replicas, so all members qualify.
   private List<NodeId> otherHolders() {
     CatalogView known = dispatcher.catalog().view();
     if (known == null) {
@@ -143,7 +146,8 @@ final class ViewRead extends TimedTask {
     if (isDone || awaitsLeader || !awaited.isEmpty()) {
       return;
     }
-    // Followers apply entries with a delay. Callers retry only if the opener was unavailable.
+    // Followers open the view with a delay, so ask them repeatedly. One round suffices if the node
+    // that opened the view was unavailable, because callers retry that error.
     boolean isRetried =
         failure instanceof Reply.Failed(Failure why) && why.reason() == Failure.Reason.UNAVAILABLE;
     long pauseNanos = rounds == 0 ? 0 : hedgeNanos();
@@ -159,7 +163,8 @@ final class ViewRead extends TimedTask {
     }
   }
 
-  /// Sends a linearizable read without an effect, unless the partition has been replaced.
+  /// Waits until the partition has a leader that has applied all committed entries, by sending a
+  /// linearizable read without an effect. Does nothing if a migration has replaced the partition.
   private void probeLeader() {
     hasProbedLeader = true;
     CatalogView known = requireNonNull(dispatcher.catalog().view());

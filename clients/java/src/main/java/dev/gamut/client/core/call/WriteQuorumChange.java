@@ -15,11 +15,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Completes an alteration of W, once the reachable nodes have applied it.
+/// Completes a call that alters a table's write quorum, once the reachable nodes have applied the
+/// catalog change.
 ///
 /// If all replicas are reachable, it waits for up to half of the remaining time until they have
-/// synchronized ([GuaranteedCopies]). If unreachable ones keep a lower W from applying, it forces
-/// that or reports the change as not in force.
+/// synchronized ([GuaranteedCopies]). If unreachable replicas keep a lower quorum from taking
+/// effect, a forced call applies it anyway, and any other reports the change as not in force.
 final class WriteQuorumChange extends TimedTask {
   private static final long POLL_NANOS = 50_000_000;
 

@@ -6,9 +6,10 @@ import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import org.jspecify.annotations.Nullable;
 
-/// The rows [IndexRows#STATE] and [IndexRows#HORIZON] of a global index; null if absent.
+/// The bookkeeping rows that a query reads to learn how current a global index is:
+/// [IndexRows#STATE] and [IndexRows#HORIZON]. Each is null if it does not exist.
 ///
-/// @param build see [IndexHorizon#build]
+/// @param build the number of the last completed build; see [IndexHorizon#build]
 public record IndexHeader(@Nullable Item state, @Nullable Item horizon, long build) {
   /// Extracts the rows from the first page of [IndexRows#HEADER].
   public static IndexHeader of(Reply.Page page) throws MalformedException {

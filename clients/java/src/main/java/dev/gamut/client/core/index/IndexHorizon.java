@@ -13,9 +13,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// For each partition of a table, the last log entry that the absence of a row from its global
-/// index can reflect. Rows are deleted before [IndexState] advances, so the worker stores this
-/// first.
+/// An upper bound on the table writes that a global index reflects, as a log index for each
+/// partition. A session that queries the index records it, because a missing row can reveal any of
+/// those writes. The index worker deletes rows before it advances [IndexState], so it stores this
+/// bound first.
 ///
 /// `format u8 = 1 · count LEB128 · (partition LEB128 · log index LEB128)… · build LEB128`. Build 0
 /// is omitted.

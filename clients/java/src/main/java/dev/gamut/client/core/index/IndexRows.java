@@ -18,23 +18,27 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The rows of a global index: one for each entry of each document. The partition key is the value
-/// of the first field, so that one partition has all rows of it. Behind it come the other fields,
-/// in their order, and the document's encoded key, which is the row's value as well.
+/// Defines the layout of the table that stores a global index, with one row for each index entry of
+/// each document. The partition key is the value of the first indexed field, so that one partition
+/// has all rows with that value. The sort key consists of the other fields and the document's
+/// encoded key, which is also the row's value.
 ///
-/// Where that is too long for a key the other fields are cut, and the encoded key is a hash. Who
-/// reads a row compares it with the document in any case.
+/// If the key would be too long, the other fields are truncated and the encoded key is replaced by
+/// its hash. That is safe because a query checks every row against its document.
 public final class IndexRows {
-  /// The row that says how far the index is, see [IndexState]. No value of a field begins so.
+  /// The key of the row that records which changes the index includes; see [IndexState]. No encoded
+  /// field value starts with a zero byte, so it cannot collide with an index entry.
   public static final Key STATE = Key.of(Bytes.wrap(new byte[] {0}));
 
-  /// The row that says how far the index is built.
+  /// The key of the row that records the progress of an index build.
   public static final Key PROGRESS = Key.of(Bytes.wrap(new byte[] {0, 1}));
 
-  /// The row with the [IndexHorizon].
+  /// The key of the row that stores the [IndexHorizon], an upper bound on the table writes that the
+  /// index reflects.
   public static final Key HORIZON = new Key(STATE.partitionKey(), Bytes.wrap(new byte[] {1}));
 
-  /// The rows that every query reads: [#STATE], [#HORIZON] and the markers of [IndexOverflow].
+  /// The range of bookkeeping rows that every query reads: [#STATE], [#HORIZON] and the rows that
+  /// identify incompletely indexed documents ([IndexOverflow]).
   public static final ScanRange HEADER =
       new ScanRange.Sorted(STATE.partitionKey(), Bytes.EMPTY, null);
 
@@ -85,7 +89,8 @@ public final class IndexRows {
     return Value.bytes(encodedKey);
   }
 
-  /// The rows that a query is about; null when they are not in one partition.
+  /// Returns the range of index rows that a query must scan, or null if the query does not fix the
+  /// value of the first field, so that its rows are not in one partition.
   public static @Nullable ScanRange range(IndexRange asked) {
     Bytes first = asked.firstValue();
     if (first == null) {

@@ -12,13 +12,15 @@ import dev.gamut.model.Value;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// How far a global index is. Stored as `format u8 = 1 · known millis, or the build, LEB128 ·
-/// position text`.
+/// Records which changes of its table a global index includes. Stored as `format u8 = 1 · known
+/// millis, or the build, LEB128 · position text`.
 ///
-/// @param position up to which it has the changes of its table; null while it is built
-/// @param knownMillis up to when those are, in milliseconds since 1970
-/// @param build tells one building from those before it, whose progress says nothing; 0 when it is
-///   built, and where an earlier release has begun
+/// @param position the position in the table's change feed up to which the index includes all
+///   changes; null while the index is being built
+/// @param knownMillis the time up to which the index includes all changes, in milliseconds since
+///   1970
+/// @param build identifies the running build, so that the progress of an earlier build is ignored;
+///   0 once the index is built, or if an earlier release started the build
 public record IndexState(@Nullable ChangePosition position, long knownMillis, long build) {
   private static final int FORMAT = 1;
 
@@ -49,7 +51,7 @@ public record IndexState(@Nullable ChangePosition position, long knownMillis, lo
     return Value.bytes(out.text(position == null ? "" : position.toString()).take());
   }
 
-  /// @param item that holds it; null when nobody has begun
+  /// @param item the row that stores the state; null if no build has started
   public static IndexState of(@Nullable Item item) throws MalformedException {
     if (item == null) {
       return building(0);

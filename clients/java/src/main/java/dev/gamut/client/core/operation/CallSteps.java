@@ -6,7 +6,8 @@ import dev.gamut.world.Steps;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Runs the steps of calls, so that an unexpected exception ends only the call that caused it.
+/// Runs the callbacks (steps) that make up calls, so that an unexpected exception ends only the
+/// call that caused it.
 ///
 /// Shared state, such as the catalog, client IDs and connections, belongs to no call. An exception
 /// there stops the client and fails all calls.
@@ -47,8 +48,8 @@ public final class CallSteps {
     }
   }
 
-  /// Runs one step of an operation. After its reply, only shared state is involved, so an exception
-  /// propagates.
+  /// Runs one callback of an operation, and ends the operation if the callback throws. Once the
+  /// operation has replied, an exception can concern only shared state, so it propagates.
   public void run(PendingOperation pending, Runnable step) {
     try {
       step.run();

@@ -11,7 +11,8 @@ public final class Cancellation {
   private boolean isCancelled;
   private boolean isLocal;
 
-  /// Returns a cancellation for a caller in this process. Retries do not wait for it to arrive.
+  /// Returns a cancellation for a caller in this process. Such a cancellation takes effect without
+  /// network delay, so retries do not pause to check for one.
   public static Cancellation local() {
     Cancellation cancellation = new Cancellation();
     cancellation.isLocal = true;
@@ -27,7 +28,8 @@ public final class Cancellation {
   }
 
   void add(PendingOperation write) {
-    // A lock request can poll indefinitely.
+    // Discard the previous operation if it has finished. A lock request can poll indefinitely, and
+    // the list would grow with each poll.
     if (!writes.isEmpty() && writes.getLast().isDone()) {
       writes.removeLast();
     }

@@ -28,8 +28,8 @@ public final class CatalogCache extends TimedTask {
   private @Nullable CatalogView view;
   private Consumer<Catalog> catalogListener = unused -> {};
 
-  /// The waiters that arrived before the current request was sent. `next` has the later ones, for
-  /// which its response may be too old.
+  /// The waiters that arrived before the current request was sent. `nextWaiters` has the later
+  /// ones, for which the response to that request may be too old.
   private List<CatalogWaiter> currentWaiters = new ArrayList<>();
 
   private List<CatalogWaiter> nextWaiters = new ArrayList<>();
@@ -43,8 +43,8 @@ public final class CatalogCache extends TimedTask {
 
   private int failures;
 
-  /// The number of consecutive nodes that have denied this client. A node that was unreachable may
-  /// not know its user yet.
+  /// The number of consecutive nodes that have denied this client access. One denial is not final,
+  /// because a node that was unreachable may not know the client's user yet.
   private int forbidden;
 
   private String lastError = "";
@@ -87,8 +87,8 @@ public final class CatalogCache extends TimedTask {
         sources.stream().map(RequestChannel::address).toList());
   }
 
-  /// Returns a failure if the search for each member has led to another cluster, or else null. One
-  /// reused address is not enough while any member responds.
+  /// Returns a failure if the attempts to connect to every known member have reached another
+  /// cluster, or else null. One reused address is not enough while any member responds.
   Reply.@Nullable Failed failureIfReplaced() {
     CatalogView known = view;
     return known != null && known.members().stream().allMatch(RequestChannel::hasMetOtherCluster)
@@ -101,7 +101,8 @@ public final class CatalogCache extends TimedTask {
     versionWanted = Math.max(versionWanted, version);
   }
 
-  /// Notes a node that has a newer catalog. The catalog leader may be distant or unreachable.
+  /// Makes the next refresh query a node that is known to have a newer catalog, instead of the
+  /// catalog leader, which may be distant or unreachable.
   void preferSource(RequestChannel node) {
     preferredSource = node;
   }

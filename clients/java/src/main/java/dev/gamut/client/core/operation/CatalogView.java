@@ -47,7 +47,8 @@ public final class CatalogView {
   private final Map<String, TableView> tables = new HashMap<>();
   private final Map<TableId, Long> generations = new HashMap<>();
 
-  /// By table name, the target of its migration or the staged table of its restore.
+  /// By table name, the table that is being prepared to take over that name: the target of a
+  /// migration, or the table that a restore is filling.
   private final Map<String, Table> successors = new HashMap<>();
 
   private final Map<TableId, Table> byId = new HashMap<>();
@@ -110,7 +111,7 @@ public final class CatalogView {
       }
     }
     catalog.history().events().forEach(this::addDeparture);
-    // Renames before catalog format 12 are recorded only in their tables.
+    // Renames from before catalog format 12 are recorded in the renamed table, not in the history.
     catalog.tables().values().stream().flatMap(FormerNames::events).forEach(this::addDeparture);
     catalogRoute = new Route(null, members, members, new Route.Nearness(near, false));
     if (older != null) {
@@ -139,7 +140,7 @@ public final class CatalogView {
     }
   }
 
-  /// Returns the events by which other tables have lost the name of an existing table.
+  /// Returns the history events in which earlier tables gave up a name that another table has now.
   public List<TableHistory.Event> departures(String name) {
     return departures.getOrDefault(name, List.of());
   }
@@ -183,13 +184,15 @@ public final class CatalogView {
     return tables.get(name);
   }
 
-  /// Returns a table of an operation that this catalog can [#locate].
+  /// Returns the table with an ID. It must exist in this catalog, as it does for any operation that
+  /// [#locate] has found a route for.
   Table table(TableId id) {
     return requireNonNull(byId.get(id));
   }
 
-  /// Returns whether a table that the session no longer lists may have replaced `table` in a later
-  /// catalog.
+  /// Returns whether the session may have used a table that replaces `table` in a later catalog.
+  /// This covers the tables that the session's token does not list by name, for lack of space or
+  /// because a client of an earlier release used them.
   public boolean mayBeOutdatedFor(SessionView session, @Nullable TableView table) {
     Table copy = table == null ? null : successors.get(table.table().name());
     SessionTables used = session.tables();
@@ -239,8 +242,9 @@ public final class CatalogView {
     return isIndexGone ? null : table.locate(where.encodedKey());
   }
 
-  /// Returns the route to a migrated leaderless table that may have applied a write. Only its
-  /// replicas know, unless the attempts that are still in flight are all rejected.
+  /// Returns the route on which to retry a write at a leaderless table that a migration has
+  /// replaced, or null if that is not needed. An earlier attempt may have been applied there, and
+  /// only that table's replicas can tell, unless the attempts in flight are all rejected.
   private @Nullable Route locateLookup(PendingOperation pending, PendingOperation.Where where) {
     Table former = catalog.table(where.id());
     if (former == null
@@ -263,7 +267,8 @@ public final class CatalogView {
     return pending.isOfLeaderless();
   }
 
-  /// Returns whether all attempts were rejected, and a migration has replaced a participant.
+  /// Returns whether a transaction must be planned again: all its attempts were rejected, and a
+  /// migration has replaced one of its tables other than the coordinator's.
   private boolean mustRestart(
       Submitted transaction, PendingOperation pending, PendingOperation.Where home) {
     return pending.latest != null
@@ -273,7 +278,8 @@ public final class CatalogView {
             .anyMatch(id -> !id.equals(home.id()) && TableState.of(table(id)).isReplaced());
   }
 
-  /// Returns whether the tables of a transaction still have the names by which it found them.
+  /// Returns whether all tables of a transaction still exist, and none has received its name by a
+  /// rename or restore since the transaction was first routed.
   private boolean areCurrent(List<Step> steps, PendingOperation pending) {
     if (pending.generation < 0) {
       pending.generation = Collections.max(generations.values());

@@ -16,7 +16,8 @@ final class ClientId {
   private final HybridTime expires;
   private final long expiresAtNanos;
 
-  /// Bit n is set when the number `n` (modulo the size) is finished, for numbers from `lowest`.
+  /// A ring buffer with a bit for each sequence number from `lowest` on, which is set once that
+  /// write has finished.
   private long[] finished = new long[4];
 
   private long lowest = 1;

@@ -21,7 +21,9 @@ import org.jspecify.annotations.Nullable;
 /// A client ID is also replaced if its unfinished sequence numbers spread too far. Partitions
 /// retain every outcome above the lowest unfinished number, so one stuck write would pin them all.
 public final class ClientIds extends TimedTask {
-  /// Half of the number of outcomes that a partition retains for one client.
+  /// The maximum distance between a client ID's lowest unfinished and next sequence numbers, at
+  /// which writes wait for a new ID. It is half of the outcomes that a partition retains per
+  /// client.
   private static final long SPREAD_MAX = 32_768;
 
   private static final Limit SPREAD_RENEWED =

@@ -31,7 +31,9 @@ public final class ConfinedBatches {
             .allMatch(route -> stays(dispatcher, scope, route, age));
   }
 
-  /// In doubt, a first attempt leaves and a retry stays, because it would then need every site.
+  /// Returns whether a write to one partition is expected to go to a replica within the scope. In
+  /// doubt, a first attempt is rejected, but a retry is admitted, because a retry without its scope
+  /// needs every site to respond.
   private static boolean stays(
       OperationDispatcher dispatcher, SiteScope scope, Route route, AttemptAge age) {
     SiteScope.Replicas site = scope.replicasOf(requireNonNull(route.descriptor()));

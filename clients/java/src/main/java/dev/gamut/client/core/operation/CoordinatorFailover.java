@@ -65,7 +65,9 @@ final class CoordinatorFailover {
     return chosen;
   }
 
-  /// A rejection in an earlier epoch may only mean that the client was behind.
+  /// Returns whether the operation's last attempt on a node is still unanswered, or was rejected
+  /// because the node could not serve it. A rejection in an earlier epoch does not count, because
+  /// it may only mean that the client's catalog was outdated.
   private static boolean hasFailed(RequestChannel node, Route route, OperationAttempt latest) {
     for (OperationAttempt each = latest; each != null; each = each.earlier) {
       if (each.peer == node) {
@@ -84,9 +86,10 @@ final class CoordinatorFailover {
         || (isConditional(attempt) && !attempt.followsOwnAttempt);
   }
 
-  /// Returns whether this is the first attempt of a counter write that has the caller's own ID, or
-  /// may read other replicas first. The lookup of a second attempt would make the replicas promise
-  /// not to execute it, and may then be inconclusive, as during a move or with a replica down.
+  /// Returns whether a second attempt should be postponed because it could leave the outcome
+  /// unknown. That applies to the first attempt of a counter write that has the caller's operation
+  /// ID, or that may read other replicas first. The lookup for a second attempt makes the replicas
+  /// promise not to execute the first, and may be inconclusive, as during a move or an outage.
   static boolean isHarmedByRetry(OperationAttempt attempt) {
     PendingOperation pending = attempt.pending;
     return pending.operation instanceof Operation.Write
@@ -129,8 +132,9 @@ final class CoordinatorFailover {
     return attempt.followsOwnAttempt && NOT_FOUND_YET.equals(result) && isConditional(attempt);
   }
 
-  /// After a failed lookup, only the earlier attempts can determine a write's outcome. Their nodes
-  /// may merely be waiting, as during a cutover, and any response keeps their connections open.
+  /// Probes the silent nodes that received earlier attempts of a write, after a later attempt has
+  /// failed to look those up. Only their responses can determine the outcome. The nodes may merely
+  /// be waiting, as during a cutover, and a response to the probe keeps their connections open.
   private static void probeEarlierCoordinators(OperationAttempt lookup) {
     if (!lookup.followsOwnAttempt || !lookup.pending.isOfLeaderless() || isConditional(lookup)) {
       return;
@@ -169,7 +173,8 @@ final class CoordinatorFailover {
       long nanos = Math.max(1, pending.dispatcher.now() - attempt.sentAtNanos());
       pending.blockedLookupNanos = Math.max(pending.blockedLookupNanos, nanos);
     }
-    // A node that forwarded the attempt can report an unknown outcome while it is still in transit.
+    // Retries are allowed again once the attempt has certainly ended. It may not have if it was
+    // forwarded: the forwarding node can report an unknown outcome while it is still in transit.
     pending.hasSoleAttempt &= attempt.isForwarded && !(result instanceof Result.Refused);
     return isBlocked && !pending.isCallersFirst() ? NOT_FOUND_YET : meant;
   }

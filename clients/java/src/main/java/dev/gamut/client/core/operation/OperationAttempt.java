@@ -54,7 +54,8 @@ final class OperationAttempt extends ChannelRequest {
   /// Whether the node is asked to forward the request to a node that can execute it.
   final boolean isForwarded;
 
-  /// Whether it was sent as a retry only because of this client's earlier attempts.
+  /// Whether the caller submitted the write as a first attempt, but an earlier attempt by this
+  /// client may have been applied when this one was sent.
   boolean followsOwnAttempt;
 
   /// Whether the node rejected it for a reason that may not apply to another replica.
@@ -63,7 +64,8 @@ final class OperationAttempt extends ChannelRequest {
   /// The operation ID with which it was sent.
   WriteName name = WriteName.NONE;
 
-  /// Whether the request omits a mark that its session has; see [#need].
+  /// Whether the request was sent without the session's mark of the partition, although the session
+  /// has one, so that only the leader serves it; see [#need].
   private boolean omitsMark;
 
   private CausalPast sentPast = CausalPast.EMPTY;
@@ -120,7 +122,9 @@ final class OperationAttempt extends ChannelRequest {
     }
   }
 
-  /// A node of release 0.5.0 would record [LongTtls#READABLE] alone as a use of the table.
+  /// Returns the code that describes the call for the node's table usage statistics. For reads, it
+  /// includes the flag [LongTtls#READABLE]. That flag is not sent alone while nodes of release
+  /// 0.5.0 may exist, because they would record it as a use of the table.
   private long use() {
     long code = pending.use().code();
     if (!(pending.operation instanceof Operation.Read
@@ -137,7 +141,8 @@ final class OperationAttempt extends ChannelRequest {
   private Envelope envelope(long requestId, long nowNanos) {
     SessionView session = pending.terms.session();
     PartitionId partition = route == null ? PartitionId.CATALOG : route.partition();
-    // Nodes recognize clients of release 0.5.0 by the absence of the format.
+    // These requests state the latest catalog format that this client reads. Nodes recognize
+    // clients of release 0.5.0 by its absence.
     boolean statesFormat =
         pending.operation.kind() == OperationKind.GET_CATALOG
             || (pending.operation instanceof CatalogChange change && change.removesName());
@@ -164,8 +169,8 @@ final class OperationAttempt extends ChannelRequest {
   }
 
   /// Returns the session state to send. If the table may have been replaced, a follower that has
-  /// missed the cutover satisfies the session's mark but lacks its later writes. The partition is
-  /// then sent as untracked, so that only the leader serves a `session` read.
+  /// missed the cutover satisfies the session's mark but lacks the session's later writes. The mark
+  /// is then omitted, so that only the leader serves a `session` read.
   private Bytes need(SessionView session, PartitionId partition) {
     Bytes need = session.needOf(partition);
     List<NodeId> holders = holders(session);
@@ -183,7 +188,8 @@ final class OperationAttempt extends ChannelRequest {
     }
   }
 
-  /// Appends the past that a write passes on to its readers, or that a `causal` read must see.
+  /// Appends to the encoded session state the writes that the session depends on (its causal past).
+  /// A write passes them on to its readers, and a `causal` read must see them.
   private Bytes withCausalPast(Bytes need, SessionView session) {
     CatalogView view = pending.dispatcher.catalog().view();
     if (need.isEmpty()
@@ -212,7 +218,8 @@ final class OperationAttempt extends ChannelRequest {
       session.enter(view.catalog().instance());
     }
     Receipt receipt = CausalPast.removeFrom(received);
-    // The node has not confirmed the gaps, and a concurrent read may have seen one of them.
+    // Keep the causal past that was sent if a gap (a write that the session had not seen) has
+    // closed since. The node has not confirmed such writes, and a concurrent read has seen one.
     boolean isCurrent = session.gaps().coversAll(sentGaps);
     session.updateCausalPast(isCurrent ? sentPast : CausalPast.EMPTY, CausalPast.of(received));
     recordHolders(receipt, received.seen().dots().contains(CausalPast.HAS_EARLIER_WRITE));
@@ -243,7 +250,8 @@ final class OperationAttempt extends ChannelRequest {
     if (table != null) {
       int exempt = GuaranteedCopies.assumedByExemptNodes(table.spec());
       int assumed = Math.max(exempt, GuaranteedCopies.assumedByReads(table.spec()));
-      // The coordinator of such a write knows whether a lowered W applies yet.
+      // For a write with the default quorum, use the table's configured quorum: the coordinator
+      // knows whether a recently lowered one applies yet.
       boolean isDefault =
           pending.operation instanceof Operation.Write && pending.terms.quorum() == 0;
       int quorum = isDefault ? Math.max(exempt, table.spec().quorums().write()) : assumed;
@@ -256,7 +264,9 @@ final class OperationAttempt extends ChannelRequest {
     }
   }
 
-  /// A cutover locks every replica of a leaderless table, so none of them misses it.
+  /// Returns whether a read that a follower could serve must go to the leader, because the session
+  /// may have seen writes that its mark does not cover: through a global index, or in a table that
+  /// has replaced this one. No leaderless replica misses a cutover, which locks all of them.
   private boolean needsLeader(SessionView session) {
     PendingOperation.Where where = pending.where;
     CatalogView view = pending.dispatcher.catalog().view();
@@ -274,7 +284,8 @@ final class OperationAttempt extends ChannelRequest {
         || hasReadGlobalIndex(session, view.catalog(), table.table());
   }
 
-  /// An item's absence from a global index can reflect a write to any partition of the table.
+  /// Returns whether the session may have queried a global index of the table. An item's absence
+  /// from that index can reflect a write to any partition, which the session's marks do not cover.
   private static boolean hasReadGlobalIndex(SessionView session, Catalog catalog, Table table) {
     for (IndexSpec index : table.indexes()) {
       Table rows = index.scope() == IndexSpec.Scope.GLOBAL ? catalog.tableOf(table, index) : null;
@@ -288,8 +299,9 @@ final class OperationAttempt extends ChannelRequest {
     return false;
   }
 
-  /// Returns the receipt as the session must record it. A node returns no mark if the read of an
-  /// untracked partition fell back to a weaker level, but this session does track the partition.
+  /// Returns the receipt with the mark that the session must record. If the request omitted the
+  /// session's mark and fell back to a weaker level, the node returns no mark, so one is derived
+  /// from the receipt's log position.
   private Receipt forSession(Receipt receipt) {
     if (staysUntracked()) {
       return receipt.seeing(SessionMark.NONE);
@@ -305,8 +317,9 @@ final class OperationAttempt extends ChannelRequest {
         SessionMark.of(partition.origin(), Math.max(receipt.position(), written)));
   }
 
-  /// The mark of one key must not replace the mark of a leaderless partition that the token has
-  /// dropped. Without a mark, reads ask all nodes of the partition.
+  /// Returns whether the session's full token has dropped the mark of this leaderless partition.
+  /// Reads then query enough nodes to do without it. The mark in a response must not be recorded,
+  /// because it covers one key and not everything that the session has seen.
   private boolean staysUntracked() {
     SessionView session = pending.terms.session();
     PartitionDescriptor partition = route == null ? null : route.descriptor();

@@ -26,10 +26,11 @@ public final class OperationDispatcher {
   public static final Reply TABLE_DROPPED =
       new Reply.Part(Result.Refused.of(Result.Reason.NOT_FOUND, "the table was dropped"));
 
-  /// After this time, an operation checks for cancellation before it is retried.
+  /// An operation that has run for this long since its last check pauses before its next attempt,
+  /// in case its caller has disconnected and the cancellation has not been processed yet.
   private static final long CANCELLATION_CHECK_NANOS = 300_000_000;
 
-  /// How long that check waits for a cancellation to arrive.
+  /// How long an operation pauses before an attempt, so that a pending cancellation can arrive.
   private static final long CANCELLATION_NANOS = 50_000_000;
 
   private final CallSteps steps;
@@ -82,12 +83,10 @@ public final class OperationDispatcher {
     return clientIds;
   }
 
-  /// Returns the handler for the results of attempts.
   RetryHandler retries() {
     return retries;
   }
 
-  /// Returns the handler for timeouts.
   TimeoutPolicy timeouts() {
     return timeouts;
   }
@@ -100,7 +99,7 @@ public final class OperationDispatcher {
     return config;
   }
 
-  /// Returns the interface that this client serves.
+  /// Returns the API through which callers use this client, such as the Java API or a gateway.
   public ClientApi api() {
     return api;
   }
@@ -297,8 +296,8 @@ public final class OperationDispatcher {
     CatalogView view = catalog.view();
     Route route = view == null ? null : view.locate(pending);
     if (route != null && latest != null && route.isSameAs(latest.route)) {
-      // Either the rejecting node and the catalog's source disagree, and will converge, or the node
-      // has no such replica and another node does.
+      // The refresh did not change the route. Either the rejecting node and the catalog's source
+      // disagree, and will converge, or the node has no such replica and another node does.
       route.avoidNode(latest.peer, nowNanos);
       scheduleRetry(pending, 0, nowNanos);
     } else {
@@ -360,8 +359,8 @@ public final class OperationDispatcher {
       return;
     }
     if (pending.operation instanceof Operation.OfTransaction && pending.outcome.outstanding() > 0) {
-      // It is not resent to a migration's target, but the coordinator that has it still reports the
-      // outcome.
+      // A transaction is not resent to a migration's target table. The coordinator that received it
+      // still reports the outcome, so wait for that.
       endWithoutRetry(pending);
       return;
     }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// earlier one. (jetcd, MongoDB and TiDB have each lost or duplicated writes by confusing the two.)
 /// A slow attempt is not lost: if its own response is a rejection, it was certainly not executed.
 public final class OutcomeTracker {
-  /// The consequence of an event.
+  /// What the end of an attempt means for its operation.
   enum Verdict {
     /// The response is the result of the operation.
     SETTLED,
@@ -28,9 +28,9 @@ public final class OutcomeTracker {
     FAILED,
     /// The outcome can no longer be determined; [#cause] returns the reason.
     UNKNOWN,
-    /// Another attempt may settle it.
+    /// Another attempt may determine the outcome.
     TRY_AGAIN,
-    /// An attempt that is still in flight may settle it.
+    /// An attempt that is still in flight may determine the outcome.
     WAIT
   }
 
@@ -129,8 +129,8 @@ public final class OutcomeTracker {
         || (reason == Reason.NOT_FOUND && !(operation instanceof CatalogChange));
   }
 
-  /// Records that a node could not determine the outcome. A retry with the same operation ID can,
-  /// unless the partition has discarded the outcome.
+  /// Records that a node could not determine the outcome. A retry with the same operation ID may
+  /// determine it, unless the partition has discarded the outcome.
   private Verdict unknown(Cause cause) {
     lost = cause;
     return cause.isFinal() ? Verdict.UNKNOWN : Verdict.TRY_AGAIN;

@@ -29,7 +29,7 @@ public final class PendingOperation extends CatalogWaiter {
     CATALOG,
     CLIENT_ID,
     ANSWER,
-    /// The time of its next attempt.
+    /// The operation is backing off until the time of its next attempt.
     RETRY,
     DONE
   }
@@ -57,7 +57,8 @@ public final class PendingOperation extends CatalogWaiter {
   /// The only replica that may receive the operation; null for any.
   final @Nullable NodeId replica;
 
-  /// The call that this operation belongs to, as its caller stated it.
+  /// The kind, condition, level and quorum of the call as its caller stated them, which can differ
+  /// from this operation's. They are reported to the node that serves it.
   private final RequestShape shape;
 
   State state = State.CATALOG;
@@ -70,10 +71,12 @@ public final class PendingOperation extends CatalogWaiter {
   /// The replicas to which the caller has confined all attempts; null for any.
   public @Nullable SiteScope scope;
 
-  /// For a transaction, the catalog's name generation at submission; -1 before that.
+  /// For a transaction, the catalog's highest name generation when it was first routed; -1 before
+  /// that. A table with a higher generation has received its name by a rename or restore since.
   long generation = -1;
 
-  /// The TTLs of the next attempt; null unless this is a write that has been routed.
+  /// The tables' default TTLs to apply in the next attempt; null unless this is a write that has
+  /// been routed.
   private @Nullable TableTtls ttls;
 
   /// The route of the partition that responded, for callers that need its key range.
@@ -117,22 +120,25 @@ public final class PendingOperation extends CatalogWaiter {
   /// Whether a node has rejected an attempt for lack of a quorum.
   boolean hasLackedQuorum;
 
-  /// Whether the last rejection was ignored because a later attempt was in flight. That attempt is
-  /// not hedged, or a distant client would never act on a rejection.
+  /// Whether the last rejection was ignored because a later attempt was in flight. No further
+  /// attempt is then sent in parallel, or a distant client would ignore every rejection.
   boolean hasIgnoredRejection;
 
-  /// Whether the catalog was refreshed after a node denied the operation.
+  /// Whether the catalog was refreshed after a node denied access, to check whether the table's
+  /// name now belongs to another table that the user may access.
   boolean hasVerifiedName;
 
   /// The longest time that a node took to report that it cannot look up this write's other
   /// attempts, so that a retry would fail; 0 if none has.
   long blockedLookupNanos;
 
-  /// Whether an attempt that must not be overtaken has had no response; see [#transitNanos].
+  /// Whether an unanswered attempt was sent that a node may execute without checking for
+  /// duplicates, so that no other attempt may be sent; see [#transitNanos].
   boolean hasSoleAttempt;
 
-  /// Whether a lookup was inconclusive. Counter replicas have then promised not to execute this
-  /// operation ID, so the write takes another one if none of its attempts was applied.
+  /// Whether a lookup of this write's earlier attempts was inconclusive. Replicas of a counter
+  /// table have then promised not to execute its operation ID, so the write takes a new ID if none
+  /// of its attempts was applied.
   boolean needsNewId;
 
   boolean retryCharged;
@@ -143,7 +149,8 @@ public final class PendingOperation extends CatalogWaiter {
   /// The most recent error, for the message after a timeout.
   String lastError = "";
 
-  /// Whether a replica lacked the session's past. Later errors must not hide the remedy for that.
+  /// Whether a replica rejected an attempt because it lacked writes that the session has seen. The
+  /// final error message then reports this even if other errors followed.
   boolean missedSessionPast;
 
   /// The reason for `lastError` if it was a rejection; otherwise null.
@@ -222,8 +229,9 @@ public final class PendingOperation extends CatalogWaiter {
     return new Spec(other, terms, deadlineNanos, location, name, age, null, cancellation, shape);
   }
 
-  /// Adopts the TTLs of the catalog that routes the next attempt. A write that may have been
-  /// applied adopts only recorded changes, because [#revertTtls] could not undo others.
+  /// Takes the tables' default TTLs from the catalog that routes the next attempt. A write that may
+  /// have been applied does so only if the catalog's history has changed, because [#revertTtls] can
+  /// undo only the changes that the history records.
   void adoptTtls(CatalogView view) {
     TableTtls known = ttls;
     if (where == null || !operation.changes() || (known != null && known.view() == view)) {
@@ -236,7 +244,8 @@ public final class PendingOperation extends CatalogWaiter {
     }
   }
 
-  /// Changes to the TTLs that an earlier attempt may have had, and returns whether there are any.
+  /// Switches to the default TTLs from before a recent alteration, which an earlier attempt may
+  /// have used. Returns false if there are no more to try.
   boolean revertTtls() {
     TableTtls earlier = ttls == null ? null : ttls.earlier(operation, table());
     ttls = earlier == null ? ttls : earlier;
@@ -253,7 +262,7 @@ public final class PendingOperation extends CatalogWaiter {
     return new TableUse(dispatcher.api(), Release.CURRENT, terms.intent(), shape);
   }
 
-  /// Whether it was last sent to a leaderless partition.
+  /// Returns whether the latest attempt was sent to a leaderless partition.
   boolean isOfLeaderless() {
     return latest != null && latest.route != null && latest.route.isLeaderless();
   }
@@ -313,8 +322,9 @@ public final class PendingOperation extends CatalogWaiter {
   /// Returns how long a first attempt has been in transit, during which another caller may have
   /// retried the write; 0 if that is irrelevant.
   ///
-  /// A node executes an attempt with a transit time without a lookup, however late it arrives. If
-  /// lookups are blocked, the client requests that, and in return does not overtake the attempt.
+  /// A node executes an attempt that states a transit time without a lookup of other attempts,
+  /// however late it arrives. If nodes have reported that lookups cannot complete, the client
+  /// states one for that reason, and in return sends no other attempt while this one is unanswered.
   long transitNanos(long nowNanos) {
     if (ageNanos(nowNanos) != 0) {
       return 0;

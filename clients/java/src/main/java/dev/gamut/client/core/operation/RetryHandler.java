@@ -30,7 +30,8 @@ final class RetryHandler {
   /// The number of consecutive leader hints that an operation follows before it backs off.
   private static final Limit HINTS_MAX = new Limit("client.leader-hints", 3, 1, 2);
 
-  /// The number of times that the backoff of a scout doubles; see [Route#isScout].
+  /// The maximum number of times that the backoff doubles for the few operations that search for a
+  /// leader on behalf of the others; see [Route#isScout].
   private static final int SCOUT_BACKOFFS_MAX = 3;
 
   private static final Result EXPIRED =
@@ -101,7 +102,8 @@ final class RetryHandler {
         && refused.reason() == Result.Reason.OPERATION_ID_REUSED;
   }
 
-  /// A node that was unreachable may not know a new user yet, so other nodes are tried first.
+  /// Returns whether a denial of access should be retried on another node, because a node that was
+  /// unreachable may not know a new user yet.
   private static boolean mayLackUser(PendingOperation pending, Result result) {
     return result instanceof Result.Refused refused
         && refused.reason() == Result.Reason.FORBIDDEN
@@ -110,8 +112,9 @@ final class RetryHandler {
         && pending.unknownUserRetries < FORBIDDEN_COUNT_MAX;
   }
 
-  /// The route to a table with hidden split points has no name generation, so the node cannot tell
-  /// whether the name now belongs to another table, for which the user may have the privilege.
+  /// Returns whether a denial of access may be due to an outdated catalog. If a table's split
+  /// points are hidden from the user, requests carry no epoch. The node then cannot tell the client
+  /// that the name now belongs to another table, which the user may be allowed to access.
   private static boolean mayUsePreviousName(OperationAttempt attempt, Result result) {
     return result instanceof Result.Refused refused
         && refused.reason() == Result.Reason.FORBIDDEN
@@ -188,7 +191,8 @@ final class RetryHandler {
     }
   }
 
-  /// Any node can forward a request, but is used for that only once it has responded again.
+  /// Probes all members if none is reachable. Any node can forward a request to a replica, but an
+  /// unreachable node is used for that only once it has responded again.
   private void findEntryNode(long nowNanos) {
     CatalogView view = catalog.view();
     if (view != null && view.members().stream().noneMatch(node -> node.isReachable(nowNanos))) {
@@ -278,8 +282,9 @@ final class RetryHandler {
     }
   }
 
-  /// A conflict listing needs every node, and its own concurrent pages can fill the request budget
-  /// of an idle one. Its retries are thus limited by backoff and deadline, not by the retry budget.
+  /// Handles the rejection of a request that only one node can serve. The request fails, unless it
+  /// belongs to a conflict listing and the node is overloaded. A listing needs every node, and its
+  /// own concurrent pages can overload an idle one, so it retries without the retry budget.
   private void rejectedByOnlyNode(PendingOperation pending, Result result) {
     boolean isListing =
         pending.operation instanceof Operation.GetConflicts
@@ -401,7 +406,8 @@ final class RetryHandler {
         return;
       }
       if (pending.operation instanceof Operation.Put put) {
-        // A client's own ID is never sent again after its only attempt has succeeded.
+        // An operation ID that this client assigned is never sent again after its only attempt has
+        // succeeded, so the session need not record it.
         boolean mayRepeat =
             attempt.name.isOfCaller() || attempt.earlier != null || !attempt.equals(pending.latest);
         if (mayRepeat
@@ -426,7 +432,8 @@ final class RetryHandler {
           each -> session.sawPut(pending.table(), each.encodedKey(), each.value().name()));
     }
 
-    /// The context lists the ID of a value unless every node has it.
+    /// Adds to `found` the values of an item whose puts a retry could execute again. The item's
+    /// causal context lists the operation ID of a value unless every node has that value.
     private static void collect(Bytes encodedKey, Item item, List<Found> found) {
       for (Item.Sibling value : item.siblings()) {
         if (NameDots.covers(item.context(), value.name())) {

@@ -34,7 +34,8 @@ public final class Route {
   private final @Nullable PartitionDescriptor descriptor;
   private final List<RequestChannel> replicas;
 
-  /// The replicas that store the whole partition, which excludes handoff nodes and rebuilds.
+  /// The replicas that store the whole partition, which excludes handoff nodes and replicas that
+  /// are being rebuilt.
   private final List<RequestChannel> completeReplicas;
 
   /// The replicas in the client's site, or all replicas if it has none. `far` has the others.
@@ -47,7 +48,7 @@ public final class Route {
 
   private final boolean isOfSites;
 
-  /// The complete replicas that are also in `near`.
+  /// The replicas that store the whole partition and are also in `near`, the client's site.
   private final List<RequestChannel> completeNear;
 
   /// All members of the cluster. Any of them can forward a request to a replica.
@@ -156,7 +157,8 @@ public final class Route {
     return other != null && partition().equals(other.partition()) && epoch() == other.epoch();
   }
 
-  /// Adopts the preferred replica of the route from an older catalog.
+  /// Copies the preferred replica from the same partition's route in an older catalog, so that a
+  /// catalog update does not lose track of the leader.
   void learnFrom(Route older) {
     if (rotation.contains(older.preferred)) {
       preferred = older.preferred;
@@ -168,8 +170,8 @@ public final class Route {
     return preferred.address();
   }
 
-  /// Records a leader hint. In a leaderless partition it applies only to the given operation, so
-  /// that the others stay in their site.
+  /// Records the node that a rejection has named as the leader. In a leaderless partition, this
+  /// applies only to the rejected operation, so that other operations stay in the client's site.
   void recordLeaderHint(PendingOperation pending, RequestChannel peer) {
     if (isLeaderless()) {
       pending.leader = peer;
@@ -200,7 +202,8 @@ public final class Route {
         || isOnlyEntry(pending, peer, nowNanos);
   }
 
-  /// Returns whether a node whose replica is joining or being rebuilt is the only one in reach.
+  /// Returns whether a node must forward the operation because its own replica is joining or being
+  /// rebuilt, and the client can reach no complete replica of the leaderless partition.
   private boolean isOnlyEntry(PendingOperation pending, RequestChannel peer, long nowNanos) {
     if (descriptor == null
         || !isLeaderless()
@@ -251,7 +254,8 @@ public final class Route {
       return only;
     }
     if (descriptor == null && pending.latest == null) {
-      // Any node names the catalog leader, and dialing across a network partition takes seconds.
+      // Start a catalog request at a node that is already connected or near. Any node can name the
+      // catalog leader, and dialing across a network partition takes seconds.
       RequestChannel open = next(nowNanos, peer -> peer.isOpen() && peer.isReachable(nowNanos));
       open =
           open != null

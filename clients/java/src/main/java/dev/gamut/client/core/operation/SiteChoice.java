@@ -24,7 +24,8 @@ final class SiteChoice {
   private static final Limit PAUSE_NANOS =
       new Limit("client.site-probe-nanos", 30_000_000_000L, 2_000_000_000, 10_000_000_000L);
 
-  /// The number of consecutive rounds in which another site must be nearer.
+  /// The number of consecutive rounds of probes in which another site must be nearer before the
+  /// client switches to it.
   private static final int ROUNDS = 3;
 
   /// Sites whose latencies differ by less than this count as equally near.

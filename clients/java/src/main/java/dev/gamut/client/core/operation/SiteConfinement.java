@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// Keeps the attempts of a [ConfinedCall] within its scope, and determines whether the attempts of
 /// any write have stayed in one site.
 final class SiteConfinement {
-  /// A longer timeout does not delay failover further.
+  /// The upper limit on the timeout from which `stays` derives how long a retry remains in its
+  /// site, so that a call with a long timeout still fails over soon.
   private static final long BUDGET_NANOS_MAX = 2_000_000_000L;
 
   private SiteConfinement() {}
@@ -44,14 +45,16 @@ final class SiteConfinement {
     return attempt.route != null && replicas(attempt.pending, attempt.route) != null;
   }
 
-  /// Returns whether an attempt may go to a node. One that forwards it could choose any site.
+  /// Returns whether a write's scope allows an attempt to be sent to a node. A node that would
+  /// forward the attempt is not allowed, because it could choose a replica in any site.
   static boolean permits(PendingOperation pending, Route route, RequestChannel peer, long now) {
     SiteScope.Replicas site = replicas(pending, route);
     return site == null
         || (channels(pending, site).contains(peer) && !route.mustForward(pending, peer, now));
   }
 
-  /// Continues with a write whose route has chosen a node that it may not use.
+  /// Handles a confined write for which routing chose a node outside its scope. The write is sent
+  /// to a permitted replica instead, rejected, or left to its attempts in flight.
   static void divert(PendingOperation pending, Route route, RequestChannel chosen, long now) {
     OperationDispatcher dispatcher = pending.dispatcher;
     List<RequestChannel> site = channels(pending, requireNonNull(replicas(pending, route)));
@@ -75,8 +78,9 @@ final class SiteConfinement {
     }
   }
 
-  /// A retry that leaves its site needs all sites from then on. It therefore leaves only for a
-  /// connected node, and first gives the site half of its time, or a quarter if it is silent.
+  /// Returns whether a retry should remain in its site instead of going to the node `chosen`. A
+  /// retry that leaves needs all sites from then on. It therefore leaves only for a connected node,
+  /// and only after half of its timeout, or a quarter if no replica of its site is reachable.
   private static boolean stays(
       PendingOperation pending, List<RequestChannel> site, RequestChannel chosen, long now) {
     if (site.isEmpty() || pending.ageNanos(now) == 0) {
@@ -88,7 +92,8 @@ final class SiteConfinement {
     return !(chosen.isOpen() && chosen.isReachable(now)) || (pending.leader == null && isEarly);
   }
 
-  /// Returns [dev.gamut.wire.Attempts#isOfSite] for an attempt that is being sent.
+  /// Returns whether all attempts of a write, including the one being sent, have stayed in one
+  /// site, so that a lookup needs no other site; see [dev.gamut.wire.Attempts#isOfSite].
   static boolean isOfSite(OperationAttempt attempt, long now) {
     PendingOperation pending = attempt.pending;
     Route route = attempt.route;

@@ -32,7 +32,8 @@ record TableTtls(CatalogView view, int undone) {
     };
   }
 
-  /// Returns the latest earlier TTLs that give an operation another form, or null.
+  /// Returns the default TTLs from before the most recent remaining alteration that affects the
+  /// operation's TTLs, or null if the catalog's history has no such alteration.
   @Nullable TableTtls earlier(Operation operation, TableId table) {
     List<Long> current = defaults(operation, table);
     for (int count = undone + 1; count <= view.catalog().history().events().size(); count++) {
@@ -44,7 +45,8 @@ record TableTtls(CatalogView view, int undone) {
     return null;
   }
 
-  /// Returns the table TTLs on which the fingerprint of an operation depends.
+  /// Returns the default TTLs that an operation uses. They are part of the fingerprint by which
+  /// nodes recognize a retry of it.
   private List<Long> defaults(@Nullable Operation operation, TableId table) {
     return switch (operation) {
       case Operation.Write write ->
@@ -72,7 +74,8 @@ record TableTtls(CatalogView view, int undone) {
     return resolved;
   }
 
-  /// The wire format encodes [dev.gamut.model.Value#FOREVER] as the absence of a TTL.
+  /// Gives a write without a TTL the table's default. [dev.gamut.model.Value#FOREVER] is sent as
+  /// the absence of a TTL.
   private Operation.Write resolveWrite(Operation.Write write, TableId table) {
     return write.withDefaultTtl(() -> ttlMillis(table));
   }

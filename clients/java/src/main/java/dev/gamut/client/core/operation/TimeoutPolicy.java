@@ -52,11 +52,13 @@ final class TimeoutPolicy {
     long first = hedgeNanos == 0 ? silence.quietNanos() : hedgeNanos;
     long waitNanos = Math.min(first, silence.quietNanos());
     if (route != null && route.isLeaderless() && pending.operation.isUnconditionalWrite()) {
-      // A node executes a write that is delayed for less without looking for other attempts.
+      // Do not send a second attempt sooner. A node executes a write that was delayed by less than
+      // this without looking for other attempts, so both could be executed.
       waitNanos = Math.max(waitNanos, Request.SENT_AGAIN_NANOS);
     }
     if (pending.operation.changes() && pending.isOfLeaderless() && pending.latest != null) {
-      // No response can come sooner, and a needless second attempt can be executed too.
+      // Add the round trip, because no response can arrive sooner, and a needless second attempt
+      // can be executed too.
       waitNanos += pending.latest.peer.roundTripNanos();
     }
     dispatcher.waitUntil(pending, nowNanos + waitNanos);
@@ -87,7 +89,8 @@ final class TimeoutPolicy {
     }
   }
 
-  /// Records that an attempt has settled its operation.
+  /// Records that an attempt has determined its operation's result, and refunds the retry budget
+  /// that a write with an uncertain outcome has used.
   ///
   /// A write with an uncertain outcome waits for the retry budget instead of failing. A caller that
   /// waits for such writes starts no others, and so earns no budget. The refund lets each of them
@@ -102,7 +105,9 @@ final class TimeoutPolicy {
     avoidOvertakenCoordinator(attempt, nowNanos);
   }
 
-  /// Otherwise a slow coordinator would get the requests back with its late response.
+  /// Routes later operations away from a node whose attempt is still unanswered after a later
+  /// attempt on another node has completed. Otherwise, the slow node's late response would make it
+  /// appear healthy and attract requests again.
   private void avoidOvertakenCoordinator(OperationAttempt winner, long nowNanos) {
     OperationAttempt slow = winner.earlier;
     if (slow != null
@@ -153,7 +158,8 @@ final class TimeoutPolicy {
       attempt.peer.suspect(nowNanos);
     } else if (waited >= silence.quietNanos()) {
       dispatcher.waitUntil(pending, pending.attemptAtNanos + dispatcher.channels().silentNanos());
-      // A rejected write can start again only at a moment when none of its attempts is in flight.
+      // After a rejection for lack of a quorum, send no parallel attempt. The write can start
+      // afresh only at a moment when none of its attempts is in flight.
       boolean isDraining = pending.hasLackedQuorum && !pending.outcome.isCertain();
       if (attempt.peer.isUnresponsiveFor(attempt) && !isDraining && !pending.hasIgnoredRejection) {
         sendToAnotherReplica(pending, attempt, budget, nowNanos);
@@ -186,8 +192,10 @@ final class TimeoutPolicy {
     dispatcher.send(pending, another, route, nowNanos);
   }
 
-  /// Returns whether an attempt must not be overtaken yet. A write whose lookups are blocked can
-  /// start again only between attempts, and a lookup can outlast the attempt timeout.
+  /// Returns whether to keep waiting for an attempt's response instead of sending another attempt.
+  /// If nodes cannot complete the lookup of a write's other attempts, the write can start afresh
+  /// only while none is in flight, and a node can take longer than the attempt timeout to reject
+  /// one.
   boolean awaitsRejection(OperationAttempt attempt, long nowNanos) {
     long lookupNanos = attempt.pending.blockedLookupNanos;
     return lookupNanos > 0
@@ -197,8 +205,9 @@ final class TimeoutPolicy {
             < PATIENT_TIMEOUTS * Math.max(lookupNanos, attemptNanos());
   }
 
-  /// Returns whether a write waits for its attempts at a replaced table. If they are rejected, it
-  /// can start again, whereas a convergent successor executes no retry of a conditional write.
+  /// Returns whether a write keeps waiting for its attempts at a table that a migration has
+  /// replaced, instead of being retried in the new table. If they are rejected, it can start
+  /// afresh, whereas a leaderless or multi-leader table executes no retry of a conditional write.
   boolean awaitsReplacedTable(PendingOperation pending, long nowNanos) {
     long waited = pending.latest == null ? 0 : nowNanos - pending.latest.sentAtNanos();
     return !pending.outcome.hasLostAttempt()
@@ -236,7 +245,8 @@ final class TimeoutPolicy {
   static final class Hedging {
     private static final RetryBudget.Config BUDGET = new RetryBudget.Config(0.02, 0, 10);
 
-    /// An earlier second request would cost more than it saves.
+    /// The minimum delay before a read is also sent to a second replica. Sending it sooner would
+    /// cost more than it saves.
     private static final long DELAY_NANOS_MIN = 1_000_000;
 
     private final RetryBudget budget;
