@@ -229,6 +229,7 @@ final class NullArgumentsTest {
         Map.entry(KeyRange.class, KeyRange.all()),
         Map.entry(Codec.class, Codec.text()),
         Map.entry(ClientOptions.class, ClientOptions.of("n1:7400")),
+        Map.entry(Call.PutMany.class, new Call.PutMany("carts", List.of(), 1)),
         Map.entry(Object.class, "text"),
         Map.entry(Class.class, String.class),
         Map.entry(Optional.class, Optional.empty()),

@@ -320,8 +320,8 @@ public sealed interface Call
     }
 
     @Override
-    public PutMany withTerms(WriteTerms other) {
-      return new PutMany(table, entries, other);
+    public PutMany withTerms(WriteTerms terms) {
+      return new PutMany(table, entries, terms);
     }
 
     @Override

@@ -318,8 +318,8 @@ public final class LocalIndexes {
     return new Store.Range(all.from(), all.to(), countMax, all.bytesMax());
   }
 
-  /// Returns the key range of an index's entries in a partition, like
-  /// [#entries(long, Bytes, Bytes, int)] but without a limit on their number.
+  /// Returns the key range of an index's entries in a partition, like [#entries(long, Bytes, Bytes,
+  /// int)] but without a limit on their number.
   public static Store.Range entries(
       PartitionDescriptor partition, long index, Bytes from, @Nullable Bytes to) {
     Bytes prefix = StoreKeys.index(partition, index);

@@ -98,9 +98,7 @@ final class TransactionCalls {
         reply -> {
           SessionView session = transact.terms().session();
           Version decided =
-              reply instanceof Reply.Written(Outcome outcome, var unused)
-                  ? outcome.written()
-                  : null;
+              reply instanceof Reply.Written written ? written.outcome().written() : null;
           if (session != null && decided != null) {
             recordInSession(session, partitions.get(home), decided, partitions);
           }
