@@ -87,7 +87,7 @@ public sealed interface Call
     WriteTerms terms();
 
     /// Returns the same write with other terms.
-    ItemWrite withTerms(WriteTerms other);
+    ItemWrite withTerms(WriteTerms terms);
 
     /// Returns the total size in bytes of the values that this write carries. Document changes are
     /// not values.
@@ -140,8 +140,8 @@ public sealed interface Call
     }
 
     @Override
-    public Put withTerms(WriteTerms other) {
-      return new Put(table, key, value, condition, other);
+    public Put withTerms(WriteTerms terms) {
+      return new Put(table, key, value, condition, terms);
     }
 
     @Override
@@ -163,8 +163,8 @@ public sealed interface Call
     }
 
     @Override
-    public Delete withTerms(WriteTerms other) {
-      return new Delete(table, key, condition, other);
+    public Delete withTerms(WriteTerms terms) {
+      return new Delete(table, key, condition, terms);
     }
 
     @Override
@@ -185,8 +185,8 @@ public sealed interface Call
     }
 
     @Override
-    public Update withTerms(WriteTerms other) {
-      return new Update(table, key, change, condition, other);
+    public Update withTerms(WriteTerms terms) {
+      return new Update(table, key, change, condition, terms);
     }
 
     @Override
@@ -240,8 +240,8 @@ public sealed interface Call
     }
 
     @Override
-    public Transact withTerms(WriteTerms other) {
-      return new Transact(parts, other);
+    public Transact withTerms(WriteTerms terms) {
+      return new Transact(parts, terms);
     }
 
     @Override
