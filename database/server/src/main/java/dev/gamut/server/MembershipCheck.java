@@ -15,7 +15,7 @@ import dev.gamut.node.NodeRemovedException;
 import dev.gamut.node.request.Mode;
 import dev.gamut.server.config.MemberAddress;
 import dev.gamut.server.config.NodeConfig;
-import dev.gamut.server.discovery.Identity;
+import dev.gamut.server.discovery.DiscoveryResult;
 import dev.gamut.wire.frame.ClusterMembership;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -101,9 +101,9 @@ final class MembershipCheck implements PeerEvents {
   ///
   /// The second node needs no record. It must not claim to have served, because the first would
   /// take that for a dispute if it had crashed before recording the join.
-  static void recordJoin(Path directory, Identity identity) throws IOException {
+  static void recordJoin(Path directory, DiscoveryResult identity) throws IOException {
     List<NodeId> nodes = identity.members().stream().map(MemberAddress::id).toList();
-    if (identity.kind() == Identity.Kind.JOINED && nodes.size() > 2) {
+    if (identity.kind() == DiscoveryResult.Kind.JOINED && nodes.size() > 2) {
       ClusterMembership now = MembershipFile.of(nodes).with(ClusterMembership.Standing.CHANGED);
       new MembershipFile(directory).write(new MembershipFile.Content(List.of(), now, null));
     }

@@ -11,7 +11,7 @@ import dev.gamut.server.config.FileDescriptorPlan;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.config.NodeOptions;
 import dev.gamut.server.discovery.Discovery;
-import dev.gamut.server.discovery.Identity;
+import dev.gamut.server.discovery.DiscoveryResult;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
@@ -104,10 +104,10 @@ final class NodeRunner {
           "this node was removed from a cluster: replace --single-node with --host and --seeds to"
               + " join it again, or add --new-cluster to create another one");
     }
-    Identity identity = new Discovery(settings, options, isNewCluster, wasRemoved).run(halt);
+    DiscoveryResult identity = new Discovery(settings, options, isNewCluster, wasRemoved).run(halt);
     if (options.isSingleNode()) {
       BootstrapFile.allow(data);
-    } else if (identity.kind() != Identity.Kind.CREATED) {
+    } else if (identity.kind() != DiscoveryResult.Kind.CREATED) {
       BootstrapFile.delete(data);
     }
     identity.write(settings);
@@ -115,8 +115,8 @@ final class NodeRunner {
     logIdentity(identity);
   }
 
-  private static void logIdentity(Identity identity) {
-    boolean isRecovered = identity.kind() == Identity.Kind.RECOVERED;
+  private static void logIdentity(DiscoveryResult identity) {
+    boolean isRecovered = identity.kind() == DiscoveryResult.Kind.RECOVERED;
     String help =
         "the node rebuilds its data from the other nodes; if its previous data directory still"
             + " exists, delete it";

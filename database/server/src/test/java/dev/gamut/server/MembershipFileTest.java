@@ -11,7 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Member;
 import dev.gamut.server.config.MemberAddress;
-import dev.gamut.server.discovery.Identity;
+import dev.gamut.server.discovery.DiscoveryResult;
 import dev.gamut.wire.frame.ClusterMembership;
 import dev.gamut.wire.frame.HandshakeResponse.Welcome;
 import dev.gamut.wire.frame.NodeIdentity;
@@ -103,7 +103,8 @@ final class MembershipFileTest {
             .toList();
     NodeId self = new NodeId(count);
     Path directory = Files.createDirectory(data.resolve(self.toString()));
-    MembershipCheck.recordJoin(directory, new Identity(Identity.Kind.JOINED, 1, self, members));
+    MembershipCheck.recordJoin(
+        directory, new DiscoveryResult(DiscoveryResult.Kind.JOINED, 1, self, members));
     MembershipFile.Content stored = new MembershipFile(directory).read();
     ClusterMembership known =
         stored == null ? nodes(IntStream.rangeClosed(1, count).toArray()) : stored.now();

@@ -5,7 +5,7 @@ import dev.gamut.client.Row;
 import dev.gamut.client.Snapshot;
 import dev.gamut.client.SnapshotSplit;
 import dev.gamut.model.Item;
-import dev.gamut.schema.Identifiers;
+import dev.gamut.schema.ColumnNames;
 import dev.gamut.schema.ItemRow;
 import dev.gamut.schema.Shape;
 import dev.gamut.schema.SqlType;
@@ -49,7 +49,7 @@ final class SchemaInference {
         Shape.FIELD_COUNT_MAX);
     return (StructType)
         sparkType(
-            new TableSchema(name -> false, Identifiers::foldUnicode)
+            new TableSchema(name -> false, ColumnNames::foldUnicode)
                 .ofItems(rows, ItemRow::isAdded));
   }
 

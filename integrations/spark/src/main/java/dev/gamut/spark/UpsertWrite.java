@@ -34,7 +34,7 @@ record UpsertWrite(SourceOptions options, StructType schema) implements Write, B
           new RowEncoder(options, schema),
           options.client().table(options.table()),
           options.connection().reloadsToken(),
-          new AbsentSortKeys(taskCount));
+          new SortKeyCollisions(taskCount));
     }
   }
 
@@ -58,7 +58,7 @@ record UpsertWrite(SourceOptions options, StructType schema) implements Write, B
 
   @Override
   public void commit(WriterCommitMessage[] messages) {
-    AbsentSortKeys.checkJob(messages);
+    SortKeyCollisions.checkJob(messages);
   }
 
   @Override
@@ -68,14 +68,15 @@ record UpsertWrite(SourceOptions options, StructType schema) implements Write, B
     private final RowEncoder encoder;
     private final Table table;
     private final boolean reloadsToken;
-    private final AbsentSortKeys absentSortKeys;
+    private final SortKeyCollisions absentSortKeys;
 
     /// Has only the last row of each key, so that a batch needs no consecutive round trips.
     private final Map<Key, Upserts.Write> batch = new LinkedHashMap<>();
 
     private long bytes;
 
-    Writer(RowEncoder encoder, Table table, boolean reloadsToken, AbsentSortKeys absentSortKeys) {
+    Writer(
+        RowEncoder encoder, Table table, boolean reloadsToken, SortKeyCollisions absentSortKeys) {
       this.encoder = encoder;
       this.table = table;
       this.reloadsToken = reloadsToken;

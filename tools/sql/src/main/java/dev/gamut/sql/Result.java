@@ -1,7 +1,7 @@
 package dev.gamut.sql;
 
+import dev.gamut.schema.ColumnNames;
 import dev.gamut.schema.Content;
-import dev.gamut.schema.Identifiers;
 import dev.gamut.schema.JsonValue;
 import dev.gamut.schema.JsonValue.FieldName;
 import dev.gamut.schema.JsonValue.JsonArray;
@@ -54,7 +54,7 @@ public record Result(List<Field> columns, Path file, long rowCount) {
           new Field(CastMacros.hide(described.get(0)), DuckDbTypes.parse(described.get(1)));
       SqlType type = encodedType(column.type(), encoding);
       String alias = "c" + columns.size();
-      String name = encoding == Encoding.PARQUET ? Identifiers.quote(column.name()) : alias;
+      String name = encoding == Encoding.PARQUET ? ColumnNames.quote(column.name()) : alias;
       values.add(
           "q." + alias + (type.equals(column.type()) ? "" : "::" + type.sql()) + " as " + name);
       aliases.add(alias);

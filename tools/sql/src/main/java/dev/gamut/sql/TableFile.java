@@ -7,8 +7,8 @@ import dev.gamut.backup.item.KeptValue;
 import dev.gamut.base.Text;
 import dev.gamut.model.Key;
 import dev.gamut.model.Value;
+import dev.gamut.schema.ColumnNames;
 import dev.gamut.schema.Content;
-import dev.gamut.schema.Identifiers;
 import dev.gamut.schema.ItemRow;
 import dev.gamut.schema.JsonValue;
 import dev.gamut.schema.JsonValue.FieldName;
@@ -151,7 +151,7 @@ public final class TableFile implements AutoCloseable {
   boolean assumeColumn(String name) {
     Field nulls = new Field(name, new Scalar("VARCHAR", Content.NULLS));
     return isEmpty()
-        && columns.fields().putIfAbsent(new FieldName(Identifiers.fold(name), 0), nulls) == null;
+        && columns.fields().putIfAbsent(new FieldName(ColumnNames.fold(name), 0), nulls) == null;
   }
 
   /// Returns the query that yields the rows.
@@ -162,7 +162,7 @@ public final class TableFile implements AutoCloseable {
     List<String> values = new ArrayList<>();
     for (Field field : columns.fields().values()) {
       SqlType type = typeOf.apply(field);
-      String name = Identifiers.quote(field.name());
+      String name = ColumnNames.quote(field.name());
       // An untyped NULL is a valid argument of any function.
       boolean isNull = type instanceof Scalar scalar && scalar.content() == Content.NULLS;
       String value = isEmpty ? "NULL" : "r." + name;
@@ -175,7 +175,7 @@ public final class TableFile implements AutoCloseable {
         columns.fields().values().stream()
             .map(
                 field ->
-                    Identifiers.quote(field.name())
+                    ColumnNames.quote(field.name())
                         + ": "
                         + SqlText.literal(field.type().inTransit().sql()))
             .collect(joining(", "));

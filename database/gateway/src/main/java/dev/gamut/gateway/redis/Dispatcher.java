@@ -34,7 +34,7 @@ final class Dispatcher {
   private final RedisSession session;
   private final RedisConnection connection;
   private final ServerCommands server;
-  private MultiBlock multi = new MultiBlock();
+  private ConnectionTransaction multi = new ConnectionTransaction();
 
   Dispatcher(RedisNode node, RedisSession session, RedisConnection connection) {
     this.node = node;
@@ -129,7 +129,7 @@ final class Dispatcher {
       case "time" -> done.accept(CommandTable.time(System.currentTimeMillis()));
       case "script" -> manageScripts(job.words(), done);
       case "unwatch" -> {
-        multi = new MultiBlock();
+        multi = new ConnectionTransaction();
         done.accept(Resp.OK);
       }
       default -> router.submit(session.table(), job, received.size(), done);
@@ -205,7 +205,7 @@ final class Dispatcher {
   }
 
   private void runOfTransaction(String name, RespReader.Received received, Consumer<Resp> done) {
-    MultiBlock current = multi;
+    ConnectionTransaction current = multi;
     switch (name) {
       case "watch" -> {
         if (current.isOpen()) {
@@ -221,20 +221,20 @@ final class Dispatcher {
       }
       case "exec" -> {
         RedisError.require(current.isOpen(), "EXEC without MULTI");
-        multi = new MultiBlock();
+        multi = new ConnectionTransaction();
         current.exec(
             router,
             session.table(),
             reply -> current.deferred.complete(reply, node.tables.loop(), done));
       }
       case "reset" -> {
-        multi = new MultiBlock();
+        multi = new ConnectionTransaction();
         session.reset();
         pubSub.clear(() -> done.accept(new Resp.Status("RESET")));
       }
       default -> {
         RedisError.require(current.isOpen() || name.equals("quit"), "DISCARD without MULTI");
-        multi = new MultiBlock();
+        multi = new ConnectionTransaction();
         done.accept(Resp.OK);
       }
     }

@@ -73,13 +73,14 @@ public final class Discovery {
   /// Returns the identity of the only node of a new cluster.
   ///
   /// @throws ConfigException if a member of an existing cluster dials this address first
-  private Identity ofSingleNode(FatalHandler fatal) throws IOException, InterruptedException {
+  private DiscoveryResult ofSingleNode(FatalHandler fatal)
+      throws IOException, InterruptedException {
     if (!isNewCluster) {
       listenForMembers(fatal);
     }
     MemberAddress only = settings.self();
-    return new Identity(
-        Identity.Kind.CREATED, Identity.randomClusterId(), only.id(), List.of(only));
+    return new DiscoveryResult(
+        DiscoveryResult.Kind.CREATED, DiscoveryResult.randomClusterId(), only.id(), List.of(only));
   }
 
   private void listenForMembers(FatalHandler fatal) throws IOException, InterruptedException {
@@ -110,7 +111,7 @@ public final class Discovery {
   }
 
   /// Blocks until the identity is known. The node's ports are open until then.
-  public Identity run(FatalHandler fatal) throws IOException {
+  public DiscoveryResult run(FatalHandler fatal) throws IOException {
     try {
       return options.isSingleNode() ? ofSingleNode(fatal) : fromSeeds(fatal);
     } catch (InterruptedException e) {
@@ -119,10 +120,10 @@ public final class Discovery {
     }
   }
 
-  private Identity fromSeeds(FatalHandler fatal) throws IOException, InterruptedException {
+  private DiscoveryResult fromSeeds(FatalHandler fatal) throws IOException, InterruptedException {
     try (var _ = ProbePort.open(settings, "discovering");
         var port = openPort(fatal)) {
-      Identity found = poll(port);
+      DiscoveryResult found = poll(port);
       while (found == null) {
         Thread.sleep(POLL);
         found = poll(port);
@@ -136,7 +137,7 @@ public final class Discovery {
     return founding.called(hello);
   }
 
-  private @Nullable Identity poll(UninitializedPort port) throws ConfigException {
+  private @Nullable DiscoveryResult poll(UninitializedPort port) throws ConfigException {
     Map<String, CompletableFuture<Probe>> pending = new TreeMap<>();
     seeds.forEach(seed -> pending.put(seed, port.probe(seed)));
     CompletableFuture<Probe> ownAddress = pending.computeIfAbsent(self, port::probe);
@@ -149,7 +150,7 @@ public final class Discovery {
           "give each node its own --host or --port, or wait for a stale DNS record to expire");
       return null;
     }
-    Identity created = founding.decide(probes, System.nanoTime());
+    DiscoveryResult created = founding.decide(probes, System.nanoTime());
     if (created != null) {
       return created;
     }

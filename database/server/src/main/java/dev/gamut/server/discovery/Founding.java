@@ -90,7 +90,7 @@ final class Founding {
   /// Returns this node's identity in a new cluster, or null if there is none yet.
   ///
   /// @param probes the state of every seed
-  synchronized @Nullable Identity decide(Map<String, Probe> probes, long nowNanos) {
+  synchronized @Nullable DiscoveryResult decide(Map<String, Probe> probes, long nowNanos) {
     hasSeenNode |= probes.values().stream().anyMatch(probe -> probe.state() == State.MEMBER);
     seeds.stream()
         .filter(seed -> isReady(seed, probes))
@@ -110,22 +110,23 @@ final class Founding {
       quietSinceNanos = nowNanos;
     }
     return self.equals(seeds.getFirst()) && nowNanos - quietSinceNanos >= QUIET_NANOS
-        ? identity(Identity.randomClusterId())
+        ? identity(DiscoveryResult.randomClusterId())
         : null;
   }
 
   /// A seed that has restarted since the others were ready must assume that their ports are laid
   /// out like its own.
-  private Identity identity(long cluster) {
-    int offset = httpPort - Identity.port(self);
+  private DiscoveryResult identity(long cluster) {
+    int offset = httpPort - DiscoveryResult.port(self);
     List<MemberAddress> members = new ArrayList<>();
     for (String seed : seeds) {
       int port =
-          httpPorts.getOrDefault(seed, Math.clamp((long) Identity.port(seed) + offset, 1, 0xffff));
-      members.add(Identity.member(new NodeId(members.size() + 1), seed, port));
+          httpPorts.getOrDefault(
+              seed, Math.clamp((long) DiscoveryResult.port(seed) + offset, 1, 0xffff));
+      members.add(DiscoveryResult.member(new NodeId(members.size() + 1), seed, port));
     }
-    return new Identity(
-        Identity.Kind.CREATED, cluster, new NodeId(seeds.indexOf(self) + 1), members);
+    return new DiscoveryResult(
+        DiscoveryResult.Kind.CREATED, cluster, new NodeId(seeds.indexOf(self) + 1), members);
   }
 
   /// Returns whether a seed has agreed to create a cluster with this node's seeds.

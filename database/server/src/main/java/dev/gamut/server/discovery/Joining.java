@@ -72,7 +72,7 @@ final class Joining implements AutoCloseable {
   }
 
   /// @throws ConfigException if the node's settings do not fit the cluster
-  Identity attempt() throws NotYetException, ConfigException {
+  DiscoveryResult attempt() throws NotYetException, ConfigException {
     Catalog catalog;
     try {
       catalog = newestCatalog();
@@ -107,12 +107,12 @@ final class Joining implements AutoCloseable {
     if (added == null) {
       throw new NotYetException("the cluster has not added this node yet");
     }
-    return Identity.ofMember(Identity.Kind.JOINED, catalog, added.id());
+    return DiscoveryResult.ofMember(DiscoveryResult.Kind.JOINED, catalog, added.id());
   }
 
   /// The catalog may need this node for its quorum. A member's copy can be stale, so it counts only
   /// if a member also dials this node under the same id.
-  private Identity recoverWithoutQuorum(NotYetException noQuorum) throws NotYetException {
+  private DiscoveryResult recoverWithoutQuorum(NotYetException noQuorum) throws NotYetException {
     if (!claims.isEmpty()) {
       Catalog catalog = ask(new Call.GetCatalog(TIMEOUT_NANOS), Reply.CatalogIs.class).catalog();
       Member known = memberAtOwnAddress(catalog);
@@ -123,7 +123,7 @@ final class Joining implements AutoCloseable {
     throw noQuorum;
   }
 
-  private static Identity recover(Catalog catalog, Member known) throws NotYetException {
+  private static DiscoveryResult recover(Catalog catalog, Member known) throws NotYetException {
     if (known.state() == Member.State.LOST) {
       throw new NotYetException(
           Text.format(
@@ -132,7 +132,7 @@ final class Joining implements AutoCloseable {
                   + " --cancel",
               known.id()));
     }
-    return Identity.ofMember(Identity.Kind.RECOVERED, catalog, known.id());
+    return DiscoveryResult.ofMember(DiscoveryResult.Kind.RECOVERED, catalog, known.id());
   }
 
   /// A node that has moved without its data would join as a new one, and leave a dead member

@@ -53,7 +53,7 @@ final class FoundingTest {
     return probes;
   }
 
-  private @Nullable Identity afterQuietPeriod(String name) {
+  private @Nullable DiscoveryResult afterQuietPeriod(String name) {
     assertNull(node(name).decide(probes(name), 0));
     assertNull(node(name).decide(probes(name), Founding.QUIET_NANOS - 1));
     return node(name).decide(probes(name), Founding.QUIET_NANOS);
@@ -82,7 +82,7 @@ final class FoundingTest {
     assertNull(node("b:1").decide(founder, 0));
     var _ = node("b:1").called(peer(1, 2, Standing.CONFIGURED));
     assertNull(node("b:1").decide(Map.of("a:1", new Probe(State.MEMBER, "", new UUID(1, 43))), 1));
-    Identity adopted = Objects.requireNonNull(node("b:1").decide(founder, 2));
+    DiscoveryResult adopted = Objects.requireNonNull(node("b:1").decide(founder, 2));
     assertEquals(42, adopted.cluster());
     assertEquals(new NodeId(2), adopted.node());
     assertEquals(

@@ -22,7 +22,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /// The transaction of a connection: the keys that it watches, and its commands since `MULTI`.
-final class MultiBlock {
+final class ConnectionTransaction {
   private static final long SIZE_MAX = 2L * RespReader.COMMAND_SIZE_MAX;
 
   /// By table, and then by key.
@@ -213,7 +213,7 @@ final class MultiBlock {
         && watched.entrySet().stream()
             .filter(each -> !each.getKey().equals(table))
             .flatMap(each -> each.getValue().values().stream())
-            .noneMatch(MultiBlock::isMissing);
+            .noneMatch(ConnectionTransaction::isMissing);
   }
 
   private void checkAfterward(JobRouter router, Resp result, Consumer<Resp> done) {

@@ -15,7 +15,7 @@ import java.util.List;
 ///
 /// @param members including this node. The initial members of a cluster must have equal lists,
 ///   because each derives the first version of the catalog from its own
-public record Identity(Kind kind, long cluster, NodeId node, List<MemberAddress> members) {
+public record DiscoveryResult(Kind kind, long cluster, NodeId node, List<MemberAddress> members) {
   /// How the node got its identity.
   public enum Kind {
     /// It is an initial member of a new cluster.
@@ -26,7 +26,7 @@ public record Identity(Kind kind, long cluster, NodeId node, List<MemberAddress>
     RECOVERED
   }
 
-  public Identity {
+  public DiscoveryResult {
     members = List.copyOf(members);
   }
 
@@ -34,13 +34,13 @@ public record Identity(Kind kind, long cluster, NodeId node, List<MemberAddress>
     return new SecureRandom().nextLong() | 1;
   }
 
-  static Identity ofMember(Kind kind, Catalog catalog, NodeId node) {
+  static DiscoveryResult ofMember(Kind kind, Catalog catalog, NodeId node) {
     List<MemberAddress> members =
         catalog.members().stream()
             .filter(each -> !each.address().isEmpty())
             .map(each -> member(each.id(), each.address(), port(each.httpAddress())))
             .toList();
-    return new Identity(kind, catalog.cluster().getLeastSignificantBits(), node, members);
+    return new DiscoveryResult(kind, catalog.cluster().getLeastSignificantBits(), node, members);
   }
 
   static MemberAddress member(NodeId id, String address, int httpPort) {

@@ -14,11 +14,11 @@ import org.apache.spark.sql.connector.write.WriterCommitMessage;
 /// distinct in Spark, but overwrite each other. Each task has one instance.
 ///
 /// A task compares the rows of a batch, and the driver compares hashes of the keys of all tasks.
-final class AbsentSortKeys {
+final class SortKeyCollisions {
   /// Limits the hashes of either kind that a job sends to the driver to 8 MiB.
   private static final int JOB_HASHES_MAX = 1 << 20;
 
-  private static final System.Logger LOG = System.getLogger(AbsentSortKeys.class.getName());
+  private static final System.Logger LOG = System.getLogger(SortKeyCollisions.class.getName());
   private static final String PROBLEM =
       "the sort key column has both null and empty values, which address the same item under one"
           + " key; replace one of them, for example with fillna, and write the rows again";
@@ -36,14 +36,14 @@ final class AbsentSortKeys {
     private final long[] empties;
     private final boolean isPartial;
 
-    Hashes(AbsentSortKeys task) {
+    Hashes(SortKeyCollisions task) {
       nulls = task.nulls.build().toArray();
       empties = task.empties.build().toArray();
       isPartial = Math.max(task.nullCount, task.emptyCount) > task.hashesMax;
     }
   }
 
-  AbsentSortKeys(int taskCount) {
+  SortKeyCollisions(int taskCount) {
     hashesMax = Math.ceilDiv(JOB_HASHES_MAX, taskCount);
   }
 
