@@ -19,6 +19,7 @@ import dev.gamut.simulation.workload.Focus;
 import dev.gamut.simulation.workload.Load;
 import dev.gamut.simulation.workload.RunParameters;
 import dev.gamut.simulation.workload.RunRecords;
+import dev.gamut.simulation.workload.SideWorkloads;
 import dev.gamut.simulation.workload.Workload;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.simulation.world.ProtocolSteps;
@@ -61,6 +62,7 @@ public final class ClusterRun implements Simulation {
   private final PairRecorder pairs;
   private final ConvergenceWait settling;
   private final History.Builder history = History.builder();
+  private final SideWorkloads sideWorkloads;
   private final Load load;
   private final List<NetworkPartition> clientPartitions = new ArrayList<>();
   private long faultyNanos;
@@ -181,7 +183,8 @@ public final class ClusterRun implements Simulation {
     this.pairs = new PairRecorder(world::nowNanos, cluster::latest);
     this.settling = new ConvergenceWait(world, cluster);
     var records = new RunRecords(history, cluster::mayLose, cluster, pairs, limits.replicas());
-    this.load = new Load(world, shape, table, records);
+    this.sideWorkloads = new SideWorkloads(world, shape, table, records);
+    this.load = new Load(world, shape, table, records, sideWorkloads);
     long seconds = world.entropy("run").between(10, 40) + shape.focus().extraSeconds();
     this.faultyNanos = seconds * SECOND;
   }
@@ -367,14 +370,14 @@ public final class ClusterRun implements Simulation {
     if (both != null) {
       return both;
     }
-    String torn = load.besideFault();
+    String torn = sideWorkloads.fault();
     if (torn != null) {
       return torn;
     }
     History whole = history.build();
     CheckResult result = LinearizabilityChecker.check(whole, Model.ITEM, Limits.ofSteps(STEPS_MAX));
     return switch (result.verdict()) {
-      case LINEARIZABLE -> load.checkContract();
+      case LINEARIZABLE -> sideWorkloads.checkContract();
       case NOT_LINEARIZABLE -> {
         LinearizabilityFailure wrong = new LinearizabilityFailure(whole, result, world.faults());
         misorder = wrong;

@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 /// Runs the workers that convert tables and maintain global indexes, as each node of a server does.
 /// When their [KillableClient] is killed, they release no lock and receive no further reply, and
 /// new workers start after a delay.
-final class BackgroundWorkers extends LogicalProcess {
+public final class BackgroundWorkers extends LogicalProcess {
   /// The journals of simulated nodes accept only small entries.
-  static final int ENTRY_BYTES = 2 << 10;
+  public static final int ENTRY_BYTES = 2 << 10;
 
   private static final long DOWNTIME_NANOS_MAX = 2 * SECOND;
 
@@ -30,7 +30,7 @@ final class BackgroundWorkers extends LogicalProcess {
 
   /// Lets a workload observe, change or delay the calls of the workers.
   @FunctionalInterface
-  interface Interceptor {
+  public interface Interceptor {
     Interceptor NONE = (call, answer, client) -> client.accept(call, answer);
 
     /// @param client of the workers that made the call; drops it if they have been killed
@@ -38,7 +38,7 @@ final class BackgroundWorkers extends LogicalProcess {
   }
 
   /// @param owner the name shown as the holder of the locks
-  BackgroundWorkers(
+  public BackgroundWorkers(
       Seat seat, RandomSource entropy, String owner, long leaseMillis, Interceptor interceptor) {
     super(seat, entropy);
     this.owner = owner;
@@ -48,19 +48,19 @@ final class BackgroundWorkers extends LogicalProcess {
   }
 
   /// Starts the workers. The table of the locks must exist.
-  void start() {
+  public void start() {
     workers = newWorkers();
     workers.start();
   }
 
   /// Stops the workers, which release their locks, and starts new ones after a delay.
-  void restartAfter(long nanos) {
+  public void restartAfter(long nanos) {
     stop();
     workers = newWorkers();
     later(nanos, workers::start);
   }
 
-  void stop() {
+  public void stop() {
     if (workers != null) {
       workers.close(() -> {});
       workers = null;

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// notices one that is missing, and one that comes twice.
 ///
 /// Some read as callers over HTTP do: each page with a reader of its own, through any node.
-final class ChangeFollower extends LogicalProcess {
+public final class ChangeFollower extends LogicalProcess {
   private static final long WAIT_NANOS = SECOND / 2;
   private static final long PAUSE_NANOS_MAX = 3 * SECOND;
 
@@ -41,7 +41,7 @@ final class ChangeFollower extends LogicalProcess {
   private boolean isFromStart;
 
   /// @param gateways through which pages are read; none for one reader that goes on
-  ChangeFollower(Seat seat, TableSpec table, List<ClientCore> gateways, RandomSource entropy) {
+  public ChangeFollower(Seat seat, TableSpec table, List<ClientCore> gateways, RandomSource entropy) {
     super(seat, entropy);
     this.table = table.name();
     this.gateways = gateways;
@@ -87,7 +87,7 @@ final class ChangeFollower extends LogicalProcess {
         : call;
   }
 
-  void begin() {
+  public void begin() {
     script(this::read);
   }
 

@@ -37,7 +37,7 @@ import java.util.Map;
 /// Each call may be refused, and what it finds depends on what the table is at that moment. Judged
 /// are the invariants of all tables: whatever happened, replicas are equal in the end, their
 /// indexes and changes fit their items, and nothing stays locked.
-final class ChangingTables extends LogicalProcess {
+public final class ChangingTables extends LogicalProcess {
   private static final List<String> TABLES = List.of("changing", "renewed");
   private static final List<String> FIELDS = List.of("n", "group", "list");
   private static final List<String> INDEXES = List.of("by-one", "by-two");
@@ -61,12 +61,12 @@ final class ChangingTables extends LogicalProcess {
   private ChangePosition position = ChangePosition.START;
 
   /// @param like the load's table
-  ChangingTables(Seat seat, TableSpec like, RandomSource entropy) {
+  public ChangingTables(Seat seat, TableSpec like, RandomSource entropy) {
     super(seat, entropy);
     this.like = like;
   }
 
-  void begin() {
+  public void begin() {
     script(
         () -> {
           TABLES.forEach(table -> create(drawn(table)));

@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 /// transfers balance. A restored leaderless table must contain every write that was acknowledged
 /// before the point started. The archiver is sometimes replaced by one that knows only the
 /// repository.
-final class ContinuousArchiver extends LogicalProcess {
+public final class ContinuousArchiver extends LogicalProcess {
   private final Supplier<ClientCore> client;
   private final Map<String, Supplier<Consumer<Map<Key, Item>>>> checks;
   private final MemoryRepository storage;
@@ -75,7 +75,7 @@ final class ContinuousArchiver extends LogicalProcess {
       Map<String, Consumer<Map<Key, Item>>> checks) {}
 
   /// @param checks by table name: returns the check of a backup that starts now
-  ContinuousArchiver(
+  public ContinuousArchiver(
       Seat seat, RandomSource entropy, Map<String, Supplier<Consumer<Map<Key, Item>>>> checks) {
     super(seat, entropy);
     this.client = KillableClient.of(seat, "archiver");
@@ -83,7 +83,7 @@ final class ContinuousArchiver extends LogicalProcess {
     this.storage = new MemoryRepository(entropy, entropy.chance(0.5) ? 0 : 0.05);
   }
 
-  void begin() {
+  public void begin() {
     script(
         () -> {
           while (load.isRunning()

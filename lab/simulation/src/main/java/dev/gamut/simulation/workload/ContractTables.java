@@ -35,7 +35,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Starts the [ContractLoad]s that the workloads of a run select, and their clients.
-final class ContractTables extends LogicalProcess {
+public final class ContractTables extends LogicalProcess {
   /// Pages can have a single item, and a call can need many of them from a distant site.
   private static final long FINAL_TIMEOUT_NANOS = 60 * SECOND;
 
@@ -45,7 +45,7 @@ final class ContractTables extends LogicalProcess {
   private final Map<String, String> feedStarts = new HashMap<>();
   private final List<ContractLoad> tables = new ArrayList<>();
 
-  ContractTables(Seat seat, RunParameters shape, ReplicaLimits limits) {
+  public ContractTables(Seat seat, RunParameters shape, ReplicaLimits limits) {
     super(seat, seat.process().machine().world().entropy("contract"));
     this.world = seat.process().machine().world();
     this.shape = shape;
@@ -53,7 +53,7 @@ final class ContractTables extends LogicalProcess {
   }
 
   /// Starts a load of the given duration on each table.
-  void start(List<String> addresses, long nanos) {
+  public void start(List<String> addresses, long nanos) {
     List<ConflictPolicy> policies = new ArrayList<>();
     if (shape.hasContractTable(world)) {
       policies.add(shape.quorums().conflict());
@@ -174,19 +174,19 @@ final class ContractTables extends LogicalProcess {
     }
   }
 
-  boolean areCreated() {
+  public boolean areCreated() {
     return tables.stream().allMatch(ContractLoad::isCreated);
   }
 
   /// Returns the checks that [ContinuousArchiver] needs, by table name.
-  Map<String, Supplier<Consumer<Map<Key, Item>>>> restorePointChecks() {
+  public Map<String, Supplier<Consumer<Map<Key, Item>>>> restorePointChecks() {
     Map<String, Supplier<Consumer<Map<Key, Item>>>> checks = new TreeMap<>();
     tables.forEach(table -> checks.put(table.table(), table::startRestorePoint));
     return checks;
   }
 
   /// Returns the violations of the first table that has any, or null.
-  @Nullable String check() {
+  public @Nullable String check() {
     return tables.stream()
         .map(ContractLoad::check)
         .filter(Objects::nonNull)

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// In the end, an acknowledged write must be present. If the table replicates asynchronously, the
 /// write may instead be reported as lost, or fall into a loss range of the cluster's status.
-final class DeposedLeaders extends LogicalProcess {
+public final class DeposedLeaders extends LogicalProcess {
   private static final String TABLE = "deposed";
 
   private static final long ISOLATION_NANOS_MAX = 6 * SECOND;
@@ -62,7 +62,7 @@ final class DeposedLeaders extends LogicalProcess {
 
   private record Acknowledged(Key key, Version version) {}
 
-  DeposedLeaders(Seat seat, SimulatedWorld world, RunRecords records, List<String> addresses) {
+  public DeposedLeaders(Seat seat, SimulatedWorld world, RunRecords records, List<String> addresses) {
     super(seat, world.entropy("deposed leaders"));
     this.world = world;
     this.records = records;
@@ -71,7 +71,7 @@ final class DeposedLeaders extends LogicalProcess {
   }
 
   /// Returns whether a run has this workload.
-  static boolean isIn(SimulatedWorld world, RunParameters shape) {
+  public static boolean isIn(SimulatedWorld world, RunParameters shape) {
     return (shape.focus() == Focus.FAILOVER || shape.focus() == Focus.SNAPSHOTS)
         && world.entropy("has deposed leaders").chance(0.6);
   }
@@ -95,7 +95,7 @@ final class DeposedLeaders extends LogicalProcess {
         .anyMatch(kind -> world.mix().rate(kind) > 0);
   }
 
-  void begin() {
+  public void begin() {
     load.finalChecks.start(this, this::run, this::check);
   }
 

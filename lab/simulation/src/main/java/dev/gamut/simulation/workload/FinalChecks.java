@@ -17,7 +17,7 @@ public final class FinalChecks {
   /// Runs a workload, and then repeats its check until it passes or the time is up.
   ///
   /// @param check returns what is wrong, which may be temporary, or null
-  void start(LogicalProcess process, Runnable workload, Supplier<@Nullable String> check) {
+  public void start(LogicalProcess process, Runnable workload, Supplier<@Nullable String> check) {
     String name = process.getClass().getSimpleName();
     pending.add(name);
     process.script(

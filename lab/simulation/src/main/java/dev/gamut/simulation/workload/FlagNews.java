@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A flag whose value rises, set by one client while all others watch. What a client knows never
 /// goes back, and when there are no faults it hears of a change within a second.
-final class FlagNews {
+public final class FlagNews {
   private static final String NAME = "rising";
   private static final long SECOND = 1_000_000_000L;
   private static final long LOOK_NANOS = SECOND / 10;
@@ -28,15 +28,15 @@ final class FlagNews {
   private long lastNanos;
 
   /// Who sets it.
-  final class Setter extends LogicalProcess {
+  public final class Setter extends LogicalProcess {
     /// When the load was still running last.
     private long stoppedNanos;
 
-    Setter(Seat seat, RandomSource entropy) {
+    public Setter(Seat seat, RandomSource entropy) {
       super(seat, entropy);
     }
 
-    void begin() {
+    public void begin() {
       script(this::set);
     }
 
@@ -62,7 +62,7 @@ final class FlagNews {
   private @Nullable Catalog newest;
 
   /// One of those who watch it.
-  final class Watcher extends LogicalProcess {
+  public final class Watcher extends LogicalProcess {
     private long known;
     private @Nullable Catalog last;
     private long lookedNanos;
@@ -74,11 +74,11 @@ final class FlagNews {
     /// the load.
     private long partitionedNanos;
 
-    Watcher(Seat seat) {
+    public Watcher(Seat seat) {
       super(seat, seat.entropy());
     }
 
-    void begin() {
+    public void begin() {
       seat.core().watchCatalog(this::hear);
       look();
     }

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// In a focused run, half of these indexes are built like that of a large table: in many pages,
 /// during writes, and by several workers in succession.
-final class GlobalIndexUser extends LogicalProcess {
+public final class GlobalIndexUser extends LogicalProcess {
   private static final String TABLE = "indexed";
   private static final List<String> FIELDS = List.of("group", "twin");
   private static final int GROUPS = 3;
@@ -51,7 +51,7 @@ final class GlobalIndexUser extends LogicalProcess {
   private static final long BUILD_START_NANOS = 2_500 * MILLI;
 
   /// The index as all clients of a run know it.
-  static final class SharedIndex {
+  public static final class SharedIndex {
     private String name = "by-group";
     private int made;
     private boolean hasSmallPages;
@@ -84,7 +84,7 @@ final class GlobalIndexUser extends LogicalProcess {
 
   private boolean isAnswered;
 
-  GlobalIndexUser(Seat seat, TableSpec like, SharedIndex index, RandomSource entropy) {
+  public GlobalIndexUser(Seat seat, TableSpec like, SharedIndex index, RandomSource entropy) {
     super(seat, entropy);
     this.index = index;
     this.table = Load.another(TABLE, like).withChanges(Duration.ofHours(1));
@@ -124,7 +124,7 @@ final class GlobalIndexUser extends LogicalProcess {
     return load.nowNanos() < index.buildingUntilNanos;
   }
 
-  void begin() {
+  public void begin() {
     script(this::use);
   }
 
@@ -175,7 +175,7 @@ final class GlobalIndexUser extends LogicalProcess {
   }
 
   /// What is wrong at the end; null for nothing.
-  @Nullable String fault() {
+  public @Nullable String fault() {
     return isAnswered
         ? null
         : "liveness: no query by a global index of " + name + " was answered after the end";

@@ -38,9 +38,9 @@ import org.jspecify.annotations.Nullable;
 /// checks every resulting catalog, and [OperatorTables] and the other workloads check the data.
 /// Commands that are meant to discard data go only to the operator's own tables, or to internal
 /// tables for which they must be rejected.
-final class HastyOperator extends Operator {
+public final class HastyOperator extends Operator {
   /// No node has this address.
-  static final String NOWHERE = "elsewhere:1";
+  public static final String NOWHERE = "elsewhere:1";
 
   /// No conversion or restore starts while the operator has this many tables, internal ones
   /// included.
@@ -53,7 +53,7 @@ final class HastyOperator extends Operator {
   /// False if [NodeOperator] does so: it must not see a lost node return.
   private final boolean drainsNodes;
 
-  HastyOperator(
+  public HastyOperator(
       Seat seat,
       RunParameters shape,
       RunRecords records,
@@ -69,7 +69,7 @@ final class HastyOperator extends Operator {
     own = new OperatorTables(seat, new TableSpecs(shape, entropy), mayBeLocal);
   }
 
-  void start() {
+  public void start() {
     script(() -> MigrationLoop.startJobs(this, "operator"));
     own.start();
     begin();

@@ -33,7 +33,7 @@ import java.util.TreeMap;
 /// A user who may write a table of its own, now and then read that of the load, and never write it,
 /// and who tries to all the time: with its token, and through the gateway of a node. None of that
 /// may succeed; and what it writes no other writes, so that a read which finds it is one too many.
-final class Intruder extends LogicalProcess {
+public final class Intruder extends LogicalProcess {
   private static final String NAME = "intruder";
   private static final String OWN = "notes";
   private static final long PAUSE_NANOS_MAX = 100 * MILLI;
@@ -49,7 +49,7 @@ final class Intruder extends LogicalProcess {
   private final List<ClientCore> ways;
   private boolean isKnown;
 
-  Intruder(Seat seat, TableSpec target, List<String> addresses, RandomSource entropy) {
+  public Intruder(Seat seat, TableSpec target, List<String> addresses, RandomSource entropy) {
     super(seat, entropy);
     this.target = target;
     nextNode = new NodeId(addresses.size() + 1);
@@ -66,7 +66,7 @@ final class Intruder extends LogicalProcess {
             client(process, config.withPrincipal(NAME), process.dialer(Caller.NODE)));
   }
 
-  void begin() {
+  public void begin() {
     script(this::use);
   }
 

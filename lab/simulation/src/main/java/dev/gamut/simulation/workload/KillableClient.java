@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 /// them, and the connections close. The replacement has a new client ID and no catalog. Pending
 /// calls end as those of a closed client do, with an unknown outcome if they may have been applied,
 /// so that the workload can record them in its history.
-final class KillableClient implements ClientNemesis.Victim {
+public final class KillableClient implements ClientNemesis.Victim {
   private final Seat seat;
   private final String name;
   private final Runnable onKilled;
@@ -43,7 +43,7 @@ final class KillableClient implements ClientNemesis.Victim {
     return () -> client.current.core;
   }
 
-  static Supplier<ClientCore> of(Seat seat, String name) {
+  public static Supplier<ClientCore> of(Seat seat, String name) {
     return of(seat, name, () -> {});
   }
 

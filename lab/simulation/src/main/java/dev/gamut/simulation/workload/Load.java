@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 public final class Load {
   private static final int FEW_KEYS = 20;
   private static final long SECOND = 1_000_000_000L;
-  static final long TIMEOUT_NANOS = 3 * SECOND;
+  public static final long TIMEOUT_NANOS = 3 * SECOND;
 
   private final SimulatedWorld world;
   private final RunParameters shape;
@@ -63,28 +63,39 @@ public final class Load {
   private final List<Bytes> encodedKeys = new ArrayList<>();
   private final Set<String> conditionalKeys = new LinkedHashSet<>();
   private Consumer<CatalogChange.MigrationStep> copyListener = _ -> {};
-  private final SideWorkloads operators;
-  final Throttle throttle;
+  private final Features features;
+  public final Throttle throttle;
   public final FinalChecks finalChecks = new FinalChecks();
   private final AcknowledgedWrites acknowledged = new AcknowledgedWrites();
 
   /// Null before the faulty phase.
-  @Nullable DirectedFaults faults;
+  public @Nullable DirectedFaults faults;
 
   private boolean running = true;
   private boolean areJobsSuspended;
   private boolean areOperatorsPaused;
   private boolean created;
   private long faultyNanos;
-  private @Nullable ContractTables contract;
   private long values;
   private long calls;
   private long succeeded;
   private long ended;
   private int processes;
 
+  /// The workloads of individual features, which share the clients of the basic load.
+  public interface Features {
+    /// Starts the workloads that run on the first client only. Precedes its [#startOnEachClient].
+    void startOnFirstClient(Seat seat, List<String> addresses, long faultyNanos);
+
+    /// Starts the workloads that run on every client.
+    void startOnEachClient(Seat seat, List<String> addresses);
+
+    /// Returns whether the tables that must exist before the faults begin have been created.
+    boolean areTablesCreated();
+  }
+
   /// A table beside that of the load which differs from it by its name alone.
-  static TableSpec another(String name, TableSpec like) {
+  public static TableSpec another(String name, TableSpec like) {
     TableSpec other =
         new TableSpec(
             name,
@@ -98,7 +109,7 @@ public final class Load {
     return kept == 0 ? other : other.withChanges(Duration.ofMillis(kept));
   }
 
-  public Load(SimulatedWorld world, RunParameters shape, TableSpec table, RunRecords records) {
+  public Load(SimulatedWorld world, RunParameters shape, TableSpec table, RunRecords records, Features features) {
     this.world = world;
     this.shape = shape;
     this.table = table;
@@ -111,7 +122,7 @@ public final class Load {
             && hasPaxos
             && !table.quorums().sloppy()
             && !isConditionalOnly;
-    this.operators = new SideWorkloads(world, shape, table, records);
+    this.features = features;
     this.throttle = new Throttle(world, shape);
     RandomSource uses = world.entropy("uses");
     for (int i = 0; i < shape.keys(); i++) {
@@ -173,29 +184,26 @@ public final class Load {
   /// How a client reaches nodes.
   ///
   /// @param way the interface that its calls come by
-  Connection.Dialer dialer(SimulatedProcess process, Feature way) {
+  public Connection.Dialer dialer(SimulatedProcess process, Feature way) {
     return records.pairs().heard(process.dialer(), way);
   }
 
   /// Returns the addresses of the cluster's current members.
-  List<String> memberAddresses() {
+  public List<String> memberAddresses() {
     return records.machines().latest().members().stream().map(member -> member.address()).toList();
   }
 
   /// Returns whether the main table exists, for which all members must have announced their sites.
-  boolean hasMainTable() {
+  public boolean hasMainTable() {
     return created;
   }
 
   private void begin(Seat seat, boolean creates, List<String> addresses) {
     if (creates) {
       create(seat.process(), seat.core());
-      ContractTables tables = new ContractTables(seat, shape, records.limits());
-      contract = tables;
-      tables.start(addresses, faultyNanos);
-      operators.begin(seat, addresses, tables);
+      features.startOnFirstClient(seat, addresses, faultyNanos);
     }
-    operators.beginEach(seat, addresses);
+    features.startOnEachClient(seat, addresses);
     for (int i = 0; i < shape.workers(); i++) {
       if (table.strategy().hasQuorums()) {
         new ConvergentWorker(seat).begin();
@@ -226,7 +234,7 @@ public final class Load {
   }
 
   public boolean created() {
-    return created && contract != null && contract.areCreated();
+    return created && features.areTablesCreated();
   }
 
   /// Lets workloads inject faults of their own.
@@ -244,7 +252,7 @@ public final class Load {
     areOperatorsPaused = true;
   }
 
-  boolean areOperatorsPaused() {
+  public boolean areOperatorsPaused() {
     return areOperatorsPaused;
   }
 
@@ -253,7 +261,7 @@ public final class Load {
     running = false;
   }
 
-  boolean isRunning() {
+  public boolean isRunning() {
     return running;
   }
 
@@ -299,7 +307,7 @@ public final class Load {
     return table.name();
   }
 
-  long nowNanos() {
+  public long nowNanos() {
     return world.nowNanos();
   }
 
@@ -311,16 +319,6 @@ public final class Load {
   /// be at it, and those of a batch run at once.
   History.Pending invoke(String key, String function, @Nullable Object argument) {
     return records.history().invoke(++processes, world.nowNanos(), key, function, argument);
-  }
-
-  /// What is wrong with the transactions and global indexes beside it; null for nothing.
-  public @Nullable String besideFault() {
-    return operators.fault();
-  }
-
-  /// Finishes the contract test after replicas have converged. Returns its violations, or null.
-  public @Nullable String checkContract() {
-    return contract == null ? null : contract.check();
   }
 
   /// Which writes a single-leader table has acknowledged.
@@ -343,7 +341,7 @@ public final class Load {
     return "v" + value + padding;
   }
 
-  int replicas() {
+  public int replicas() {
     return table.replicaCount();
   }
 
@@ -352,18 +350,18 @@ public final class Load {
     copyListener = listener;
   }
 
-  void copyProceeds(CatalogChange.MigrationStep step) {
+  public void copyProceeds(CatalogChange.MigrationStep step) {
     copyListener.accept(step);
   }
 
   /// Whether the run has a [Focus]. It then has few workloads, which should repeat their rare
   /// operations quickly.
-  boolean isFocused() {
+  public boolean isFocused() {
     return shape.focus() != Focus.NONE;
   }
 
   /// Whether copies take the place of tables.
-  boolean isConverted() {
+  public boolean isConverted() {
     return shape.isConverted(world);
   }
 
@@ -373,7 +371,7 @@ public final class Load {
   }
 
   /// The site that gave an answer, from 0; the only one where all replicas agree.
-  int siteOf(Receipt receipt) {
+  public int siteOf(Receipt receipt) {
     return shape.siteOf(receipt.servedBy());
   }
 
@@ -381,7 +379,7 @@ public final class Load {
     return Key.of(key).encodedKey(table.partitionBy());
   }
 
-  List<String> keys() {
+  public List<String> keys() {
     return keys;
   }
 

@@ -20,7 +20,7 @@ import java.util.Objects;
 /// and often in the last moment. It repeats requests whose answers were lost, and others too, and
 /// uses a claim for another lock. Now and then another node leads the locks just after a lease was
 /// renewed, and the holder cannot reach it.
-final class LockScript extends LogicalProcess {
+public final class LockScript extends LogicalProcess {
   private static final int LOCKS = 2;
   private static final long ANSWER_NANOS = 1_000 * MILLI;
 
@@ -30,13 +30,13 @@ final class LockScript extends LogicalProcess {
   private final LockUsers users;
   private final int process;
 
-  LockScript(Seat seat, RandomSource entropy, LockUsers users) {
+  public LockScript(Seat seat, RandomSource entropy, LockUsers users) {
     super(seat, entropy);
     this.users = users;
     this.process = users.newProcess();
   }
 
-  void begin() {
+  public void begin() {
     script(
         () -> {
           createLocks();

@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 /// A logical process that takes locks, holds them for a while and releases them. Now and then it is
 /// paused while it holds one, or forgets it as if it had died. What it writes under a lock is
 /// fenced. After the load has ended it takes each lock once more, and must get it.
-final class LockUser extends LogicalProcess {
+public final class LockUser extends LogicalProcess {
   private static final int LOCKS = 2;
   private static final String GUARDED = "guarded";
   private static final long LAST_WAIT_NANOS = 8_000 * MILLI;
@@ -33,14 +33,14 @@ final class LockUser extends LogicalProcess {
   private final Supplier<ClientCore> client;
   private boolean isLast;
 
-  LockUser(Seat seat, RandomSource entropy, LockUsers users) {
+  public LockUser(Seat seat, RandomSource entropy, LockUsers users) {
     super(seat, entropy);
     this.users = users;
     this.process = users.newProcess();
     this.client = KillableClient.of(seat, "lock user");
   }
 
-  void begin(TableSpec like) {
+  public void begin(TableSpec like) {
     TableSpec guarded = TableSpec.consensus(GUARDED).withPartitions(1);
     script(
         () -> {

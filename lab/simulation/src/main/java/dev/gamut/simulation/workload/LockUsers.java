@@ -13,7 +13,7 @@ import java.util.Map;
 /// What all clients saw of the locks, judged by the checker for such histories: who holds one
 /// counts until it gave it up, or until its lease had ended by its own clock, whether it could
 /// notice that or was paused.
-final class LockUsers {
+public final class LockUsers {
   private final History.Builder history = History.builder();
   private int processes;
 

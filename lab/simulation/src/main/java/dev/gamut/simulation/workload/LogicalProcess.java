@@ -23,30 +23,30 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /// One of those who share a simulated client, each with calls of its own.
-abstract class LogicalProcess {
-  static final long MILLI = 1_000_000;
-  static final long SECOND = 1_000 * MILLI;
+public abstract class LogicalProcess {
+  public static final long MILLI = 1_000_000;
+  public static final long SECOND = 1_000 * MILLI;
   private static final int GATEWAYS_MAX = 3;
 
-  final Seat seat;
-  final Load load;
-  final RandomSource entropy;
+  public final Seat seat;
+  public final Load load;
+  public final RandomSource entropy;
 
   /// Where the calls of a logical process go, and what those of the load are drawn by.
-  record Seat(Load load, SimulatedProcess process, ClientCore core, RandomSource entropy) {}
+  public record Seat(Load load, SimulatedProcess process, ClientCore core, RandomSource entropy) {}
 
   /// @param entropy of its own, so that the load is the same with and without it
-  LogicalProcess(Seat seat, RandomSource entropy) {
+  protected LogicalProcess(Seat seat, RandomSource entropy) {
     this.seat = seat;
     this.load = seat.load();
     this.entropy = entropy;
   }
 
-  static ClientCore client(SimulatedProcess process, ClientConfig config) {
+  protected static ClientCore client(SimulatedProcess process, ClientConfig config) {
     return client(process, config, process.dialer());
   }
 
-  static ClientCore client(
+  protected static ClientCore client(
       SimulatedProcess process, ClientConfig config, Connection.Dialer dialer) {
     return new ClientCore(
         process.loops().getFirst(),
@@ -59,7 +59,7 @@ abstract class LogicalProcess {
 
   /// Returns clients like those that nodes use for HTTP and gRPC requests. Each has its own node as
   /// the first seed.
-  static List<ClientCore> gateways(Seat seat, List<String> addresses) {
+  public static List<ClientCore> gateways(Seat seat, List<String> addresses) {
     List<ClientCore> clients = new ArrayList<>();
     for (int i = 0; i < Math.min(GATEWAYS_MAX, addresses.size()); i++) {
       List<String> ownFirst = new ArrayList<>(addresses);
@@ -73,28 +73,28 @@ abstract class LogicalProcess {
     return clients;
   }
 
-  final void submit(Call call, Consumer<Reply> answer) {
+  protected final void submit(Call call, Consumer<Reply> answer) {
     seat.core().submit(call, answer);
   }
 
   /// Reads the changes of a table, in all its partitions.
-  final ChangeReader follow(String table, ChangePosition from) {
+  protected final ChangeReader follow(String table, ChangePosition from) {
     return follow(seat.core(), table, from);
   }
 
-  final ChangeReader follow(ClientCore through, String table, ChangePosition from) {
+  protected final ChangeReader follow(ClientCore through, String table, ChangePosition from) {
     SimulatedProcess process = seat.process();
     return new ChangeReader(
         through::submit, process.loops().getFirst(), process.clock(), table, from, -1);
   }
 
-  final void later(long nanos, Runnable task) {
+  public final void later(long nanos, Runnable task) {
     SimulatedProcess process = seat.process();
     process.loops().getFirst().schedule(process.clock().monotonicNanos() + nanos, task);
   }
 
   /// Begins calls that follow each other, which [#await] and [#sleep] wait for.
-  final void script(Runnable calls) {
+  public final void script(Runnable calls) {
     seat.process()
         .steps()
         .start(
@@ -105,36 +105,36 @@ abstract class LogicalProcess {
             _ -> {});
   }
 
-  final Reply await(Call call) {
+  protected final Reply await(Call call) {
     return await(seat.core(), call);
   }
 
-  final Reply await(ClientCore through, Call call) {
+  protected final Reply await(ClientCore through, Call call) {
     return await(answer -> through.submit(call, answer));
   }
 
-  final <T> T await(Consumer<Consumer<T>> question) {
+  public final <T> T await(Consumer<Consumer<T>> question) {
     return seat.process().steps().await(question);
   }
 
   /// A read as the table gives it.
-  final Reply get(String table, Key key) {
+  protected final Reply get(String table, Key key) {
     return await(new Call.Get(table, key, ReadTerms.within(Load.TIMEOUT_NANOS)));
   }
 
-  final Reply change(CatalogChange change) {
+  protected final Reply change(CatalogChange change) {
     return await(new Call.Change(change, Load.TIMEOUT_NANOS));
   }
 
   /// Makes the table of the locks before the first of them does: with as many replicas as the load
   /// has, or more disks might lose what they have than it can bear.
-  final void createLocks() {
+  public final void createLocks() {
     create(LocksTable.spec().withReplicas(load.replicas()));
   }
 
   /// Creates a table, and retries while the load runs unless the definition is rejected. A workload
   /// without its table would check nothing.
-  final boolean create(TableSpec table) {
+  protected final boolean create(TableSpec table) {
     while (true) {
       Reply reply = await(new Call.CreateTable(table, Load.TIMEOUT_NANOS));
       boolean isRejected =
@@ -146,7 +146,7 @@ abstract class LogicalProcess {
     }
   }
 
-  final boolean create(String table, IndexSpec index) {
+  protected final boolean create(String table, IndexSpec index) {
     return isThere(change(new CatalogChange.CreateIndex(table, index)));
   }
 
@@ -158,16 +158,16 @@ abstract class LogicalProcess {
                 || failure.reason() == Failure.Reason.INDEX_EXISTS));
   }
 
-  final void sleep(long nanos) {
+  public final void sleep(long nanos) {
     String _ = await(done -> later(nanos, () -> done.accept("")));
   }
 
-  final void sleepUpTo(long nanosMax) {
+  public final void sleepUpTo(long nanosMax) {
     sleep(entropy.between(1, nanosMax));
   }
 
   /// Pauses for a random time, and then for as long as the [Throttle] requires.
-  final void awaitTurn(long pauseNanosMax) {
+  protected final void awaitTurn(long pauseNanosMax) {
     sleepUpTo(pauseNanosMax);
     long delayNanos = load.throttle.delayNanos();
     if (delayNanos > 0) {
@@ -176,7 +176,7 @@ abstract class LogicalProcess {
   }
 
   /// Takes a turn after each pause of a random time, while there is load.
-  final void takeTurns(long pauseNanosMax, Runnable turn) {
+  public final void takeTurns(long pauseNanosMax, Runnable turn) {
     while (load.isRunning()) {
       awaitTurn(pauseNanosMax);
       turn.run();

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// login expired, and then no order, never finds one later: the order would have been made on the
 /// strength of a login that was gone. And the session that has ordered finds its order, whatever
 /// replica answers.
-final class LoginUser extends LogicalProcess {
+public final class LoginUser extends LogicalProcess {
   private static final long TTL_MILLIS_MAX = 400;
   private static final long PAUSE_NANOS_MAX = 500 * MILLI;
 
@@ -31,14 +31,14 @@ final class LoginUser extends LogicalProcess {
   private int number;
 
   /// @param name of this process alone
-  LoginUser(Seat seat, String logins, String orders, String name, RandomSource entropy) {
+  public LoginUser(Seat seat, String logins, String orders, String name, RandomSource entropy) {
     super(seat, entropy);
     this.logins = logins;
     this.orders = orders;
     this.name = name;
   }
 
-  void begin(TableSpec like) {
+  public void begin(TableSpec like) {
     script(
         () -> {
           create(Load.another(logins, like));

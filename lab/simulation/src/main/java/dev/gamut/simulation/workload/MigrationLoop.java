@@ -11,7 +11,7 @@ import java.util.function.UnaryOperator;
 
 /// Converts the tables of one workload continually. [TableMigrator] runs the copy jobs, but its own
 /// conversions are spread over too many tables to reach these often.
-final class MigrationLoop extends Operator {
+public final class MigrationLoop extends Operator {
   private static final long LEASE_MILLIS = 2_000;
 
   private final List<String> tables;
@@ -21,7 +21,7 @@ final class MigrationLoop extends Operator {
   /// @param tables the first of which is converted most often
   /// @param targets draws the next definition of a table
   /// @param mergeSiblings runs when a conversion may be waiting for the application to merge
-  MigrationLoop(
+  public MigrationLoop(
       Seat seat,
       RandomSource entropy,
       List<String> tables,

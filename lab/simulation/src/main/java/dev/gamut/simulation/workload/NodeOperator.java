@@ -12,7 +12,7 @@ import java.util.List;
 
 /// An operator who adds nodes, drains others and removes them, thinks better of it, and replaces
 /// those that are gone with all that they had: only nodes whose disks may lose that anyhow.
-final class NodeOperator extends Operator {
+public final class NodeOperator extends Operator {
   private static final int NODES_MORE_MAX = 2;
   private static final int JOINED_MAX = 6;
 
@@ -21,7 +21,7 @@ final class NodeOperator extends Operator {
   private int joined;
 
   /// @param nodes that the cluster began with
-  NodeOperator(Seat seat, RunRecords records, int nodes, RandomSource entropy) {
+  public NodeOperator(Seat seat, RunRecords records, int nodes, RandomSource entropy) {
     super(seat, entropy, SECOND / 10, SECOND);
     this.records = records;
     this.nodes = nodes;

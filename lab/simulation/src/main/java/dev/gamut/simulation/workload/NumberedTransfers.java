@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// Each request adds 1 to keys that no other request uses. So a retry is never refused as a reused
 /// id, a request is never reported as both committed and aborted, a different request is never
 /// acknowledged, and in the end the keys of a request hold either all 1 or all nothing.
-final class NumberedTransfers extends LogicalProcess {
+public final class NumberedTransfers extends LogicalProcess {
   static final List<String> TABLES = List.of("payers", "payees");
 
   private static final long LIFETIME_MILLIS = 600_000;
@@ -60,13 +60,13 @@ final class NumberedTransfers extends LogicalProcess {
     }
   }
 
-  NumberedTransfers(Seat seat, TravellingTables travelling, String name, RandomSource entropy) {
+  public NumberedTransfers(Seat seat, TravellingTables travelling, String name, RandomSource entropy) {
     super(seat, entropy);
     this.travelling = travelling;
     this.name = name;
   }
 
-  void begin() {
+  public void begin() {
     script(
         () -> {
           TABLES.forEach(table -> create(travelling.drawn(table, entropy)));

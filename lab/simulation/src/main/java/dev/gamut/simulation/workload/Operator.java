@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /// Somebody who looks at the catalog now and then while there is load, and may change something.
-abstract class Operator extends LogicalProcess {
+public abstract class Operator extends LogicalProcess {
   private static final int FOCUSED_SPEEDUP = 3;
 
   private final long fromNanos;
@@ -39,7 +39,7 @@ abstract class Operator extends LogicalProcess {
   /// The load has ended.
   void end() {}
 
-  final void begin() {
+  public final void begin() {
     script(this::look);
   }
 
@@ -59,8 +59,8 @@ abstract class Operator extends LogicalProcess {
 
   /// An operator who has other replicas lead all the time: so leadership is handed over in the
   /// midst of whatever goes on, by leaders that are well.
-  static final class LeaderChooser extends Operator {
-    LeaderChooser(Seat seat, RandomSource entropy) {
+  public static final class LeaderChooser extends Operator {
+    public LeaderChooser(Seat seat, RandomSource entropy) {
       super(seat, entropy, 20 * MILLI, 1_500 * MILLI);
     }
 
@@ -85,13 +85,13 @@ abstract class Operator extends LogicalProcess {
   /// thinks better of it, or gives up the node that one comes from for lost: whether it lives or
   /// not, but only one whose disk may lose what it has anyhow, so that not too many lose it at a
   /// time.
-  static final class Mover extends Operator {
+  public static final class Mover extends Operator {
     private static final int CANCEL_PERCENT = 10;
     private static final int LOST_PERCENT = 40;
 
     private final Predicate<NodeId> mayLose;
 
-    Mover(Seat seat, Predicate<NodeId> mayLose, RandomSource entropy) {
+    public Mover(Seat seat, Predicate<NodeId> mayLose, RandomSource entropy) {
       super(seat, entropy, SECOND / 20, SECOND);
       this.mayLose = mayLose;
     }
@@ -138,10 +138,10 @@ abstract class Operator extends LogicalProcess {
   /// An operator who now and then writes off what a replica of a leaderless table has, whole as it
   /// may be, and has it rebuilt: on nodes alone whose disks may lose what they have anyhow, so that
   /// not too many lose it at a time.
-  static final class Rebuilder extends Operator {
+  public static final class Rebuilder extends Operator {
     private final Predicate<NodeId> mayLose;
 
-    Rebuilder(Seat seat, Predicate<NodeId> mayLose, RandomSource entropy) {
+    public Rebuilder(Seat seat, Predicate<NodeId> mayLose, RandomSource entropy) {
       super(seat, entropy, SECOND / 2, 4 * SECOND);
       this.mayLose = mayLose;
     }
@@ -162,17 +162,17 @@ abstract class Operator extends LogicalProcess {
   /// An operator who changes again and again how many replicas answer for the load's table, while
   /// some nodes know of it and others do not yet. Its promises hold all the while: the quorums
   /// overlap, and W exceeds the number of disks that may be damaged.
-  static final class TableAlterer extends Operator {
+  public static final class TableAlterer extends Operator {
     private final TableSpec created;
 
     /// @param created the table as it was at first
-    TableAlterer(Seat seat, TableSpec created, RandomSource entropy) {
+    public TableAlterer(Seat seat, TableSpec created, RandomSource entropy) {
       super(seat, entropy, 50 * MILLI, 3_000 * MILLI);
       this.created = created;
     }
 
     /// Whether such a table has something to alter.
-    static boolean isFor(TableSpec table) {
+    public static boolean isFor(TableSpec table) {
       return table.strategy() == StrategyKind.SINGLE_LEADER
           ? !table.acknowledgement().canLose()
           : table.strategy().hasQuorums()

@@ -125,7 +125,7 @@ public record RunParameters(
   }
 
   /// Whether replicas are moved about: wherever there is a node without one.
-  boolean isMoving() {
+  public boolean isMoving() {
     return strategy.isReplicated() && nodes > replicas * sites() && !serverTimes;
   }
 
@@ -146,17 +146,17 @@ public record RunParameters(
   }
 
   /// Whether a run has a kind of work beside the usual load.
-  boolean has(SimulatedWorld world, Workload kind) {
+  public boolean has(SimulatedWorld world, Workload kind) {
     return !serverTimes && !isLoadAlone(world) && beside.contains(kind);
   }
 
   /// Whether another table has a global index.
-  boolean hasGlobalIndex(SimulatedWorld world) {
+  public boolean hasGlobalIndex(SimulatedWorld world) {
     return strategy.ordersWrites() && has(world, Workload.GLOBAL_INDEX);
   }
 
   /// Whether somebody sets flags, and clients watch them.
-  boolean hasFlags(SimulatedWorld world) {
+  public boolean hasFlags(SimulatedWorld world) {
     return has(world, Workload.FLAGS);
   }
 
@@ -167,29 +167,29 @@ public record RunParameters(
   }
 
   /// Whether the contract test runs on a table like that of the basic load.
-  boolean hasContractTable(SimulatedWorld world) {
+  public boolean hasContractTable(SimulatedWorld world) {
     return beside.contains(Workload.CONTRACT)
         || has(world, Workload.INDEX_AND_EXPIRY)
         || has(world, Workload.TYPED_SCANS);
   }
 
   /// Whether an operator has other replicas lead all the time.
-  boolean hasChosenLeaders(SimulatedWorld world) {
+  public boolean hasChosenLeaders(SimulatedWorld world) {
     return strategy.ordersWrites() && replicas > 1 && has(world, Workload.CHOSEN_LEADERS);
   }
 
   /// Whether an operator changes how many replicas answer for the table.
-  boolean isAltered(SimulatedWorld world) {
+  public boolean isAltered(SimulatedWorld world) {
     return replicas > 1 && has(world, Workload.ALTERED_TABLE);
   }
 
   /// Whether an operator changes how many replicas tables have.
-  boolean isResized(SimulatedWorld world) {
+  public boolean isResized(SimulatedWorld world) {
     return strategy.canBeResized() && has(world, Workload.RESIZED_TABLES);
   }
 
   /// Whether there are tables that an operator takes through all strategies.
-  boolean hasTravellingTables(SimulatedWorld world) {
+  public boolean hasTravellingTables(SimulatedWorld world) {
     return has(world, Workload.CONVERTED_TABLES);
   }
 
@@ -199,12 +199,12 @@ public record RunParameters(
   }
 
   /// Whether all clients add to the same counters of another leaderless table.
-  boolean hasLeaderlessCounters(SimulatedWorld world) {
+  public boolean hasLeaderlessCounters(SimulatedWorld world) {
     return strategy.hasQuorums() && has(world, Workload.LEADERLESS_COUNTERS);
   }
 
   /// Whether all clients add to and remove from the same sets of another leaderless table.
-  boolean hasSets(SimulatedWorld world) {
+  public boolean hasSets(SimulatedWorld world) {
     return strategy.hasQuorums() && has(world, Workload.SETS);
   }
 
@@ -214,32 +214,32 @@ public record RunParameters(
   }
 
   /// Whether a process reads the tables of transactions as a backup does.
-  boolean hasBackups(SimulatedWorld world) {
+  public boolean hasBackups(SimulatedWorld world) {
     return has(world, Workload.BACKUPS);
   }
 
   /// Whether changes are followed as over HTTP, also those of transactions.
-  boolean hasChangesByPage(SimulatedWorld world) {
+  public boolean hasChangesByPage(SimulatedWorld world) {
     return strategy.ordersWrites() && has(world, Workload.CHANGES_BY_PAGE);
   }
 
   /// Whether all clients use tables that are altered, indexed and dropped meanwhile.
-  boolean hasChangingTables(SimulatedWorld world) {
+  public boolean hasChangingTables(SimulatedWorld world) {
     return has(world, Workload.CHANGING_TABLES);
   }
 
   /// Whether an operator asks for what must be refused.
-  boolean hasHastyOperator(SimulatedWorld world) {
+  public boolean hasHastyOperator(SimulatedWorld world) {
     return has(world, Workload.HASTY_OPERATOR);
   }
 
   /// Whether all clients take seats that expire, and follow who has them.
-  boolean hasSeats(SimulatedWorld world) {
+  public boolean hasSeats(SimulatedWorld world) {
     return strategy.ordersWrites() && has(world, Workload.SEATS);
   }
 
   /// Whether each client takes locks beside its other calls.
-  boolean hasLocks(SimulatedWorld world) {
+  public boolean hasLocks(SimulatedWorld world) {
     return strategy.ordersWrites() && has(world, Workload.LOCKS);
   }
 
@@ -257,7 +257,7 @@ public record RunParameters(
   }
 
   /// Whether an operator has replicas rebuilt.
-  boolean isRebuilding(RandomSource entropy) {
+  public boolean isRebuilding(RandomSource entropy) {
     return strategy.hasQuorums()
         && entropy.chance(focus == Focus.REPAIR ? 0.7 : 0.3)
         && !serverTimes;

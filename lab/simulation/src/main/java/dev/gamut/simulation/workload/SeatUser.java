@@ -17,7 +17,7 @@ import java.util.List;
 /// Holds seats for a moment, as shops do: whoever finds one free takes it, and it is free again by
 /// itself. Some are prolonged, some are bought together in one transaction, and all is followed. So
 /// items expire while they are changed, and their keys are taken again at once.
-final class SeatUser extends LogicalProcess {
+public final class SeatUser extends LogicalProcess {
   private static final String TABLE = "seats";
   private static final int SEATS = 4;
   private static final long HELD_MILLIS_MAX = 600;
@@ -26,17 +26,17 @@ final class SeatUser extends LogicalProcess {
   private final String name;
 
   /// @param like the load's table
-  SeatUser(Seat seat, TableSpec like, RandomSource entropy) {
+  public SeatUser(Seat seat, TableSpec like, RandomSource entropy) {
     super(seat, entropy);
     this.table = Load.another(TABLE, like).withChanges(Duration.ofHours(1));
     this.name = seat.process().machine().name();
   }
 
-  TableSpec table() {
+  public TableSpec table() {
     return table;
   }
 
-  void begin() {
+  public void begin() {
     script(
         () -> {
           create(table);

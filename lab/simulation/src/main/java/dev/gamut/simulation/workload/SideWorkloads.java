@@ -10,7 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Who else is at work while clients are.
-final class SideWorkloads {
+final class SideWorkloads implements Load.Features {
 
   /// Of each client, so that some collide where there is only one.
   private static final int TRANSACTION_USERS = 2;
@@ -26,6 +26,9 @@ final class SideWorkloads {
   private final @Nullable TransactionUsers transactions;
   private final @Nullable TravellingTables travelling;
   private final TypedCalls typed;
+
+  /// Null until the first client has started.
+  private @Nullable ContractTables contract;
 
   /// @param table of the load
   SideWorkloads(SimulatedWorld world, RunParameters shape, TableSpec table, RunRecords records) {
@@ -51,8 +54,21 @@ final class SideWorkloads {
     return travelled != null || transactions == null ? travelled : transactions.fault();
   }
 
-  /// Those of whom there is one.
-  void begin(Seat seat, List<String> addresses, ContractTables contract) {
+  /// Finishes the contract test after replicas have converged. Returns its violations, or null.
+  @Nullable String checkContract() {
+    return contract == null ? null : contract.check();
+  }
+
+  @Override
+  public boolean areTablesCreated() {
+    return contract != null && contract.areCreated();
+  }
+
+  @Override
+  public void startOnFirstClient(Seat seat, List<String> addresses, long faultyNanos) {
+    ContractTables tables = new ContractTables(seat, shape, records.limits());
+    contract = tables;
+    tables.start(addresses, faultyNanos);
     beginInSites(seat, addresses);
     if (shape.isMoving()) {
       new Operator.Mover(seat, records.mayLose(), world.entropy("moves")).begin();
@@ -91,7 +107,7 @@ final class SideWorkloads {
       new TransactionSnapshotReader(seat, world.entropy("backups")).begin();
     }
     if (shape.has(world, Workload.RESTORE_POINTS)) {
-      new ContinuousArchiver(seat, world.entropy("restore points"), contract.restorePointChecks())
+      new ContinuousArchiver(seat, world.entropy("restore points"), tables.restorePointChecks())
           .begin();
     }
     if (shape.hasFlags(world)) {
@@ -116,8 +132,8 @@ final class SideWorkloads {
     }
   }
 
-  /// Starts the workloads that run on every client.
-  void beginEach(Seat seat, List<String> addresses) {
+  @Override
+  public void startOnEachClient(Seat seat, List<String> addresses) {
     String client = seat.process().machine().name();
     if (shape.hasFlags(world)) {
       flags.new Watcher(seat).begin();

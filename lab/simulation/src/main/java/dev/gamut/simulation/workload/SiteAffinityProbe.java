@@ -19,7 +19,7 @@ import java.util.List;
 /// Checks site affinity during faults. A client may use another site only while it cannot reach its
 /// own, not merely because its own is slow or rejects a request. A site is certainly reachable if
 /// it responded a moment ago and no circuit breaker has opened.
-final class SiteAffinityProbe extends LogicalProcess {
+public final class SiteAffinityProbe extends LogicalProcess {
   private static final long ATTEMPT_TIMEOUT_NANOS = SECOND / 2;
 
   /// Less than the three quarters of an attempt after which a node counts as unresponsive.
@@ -32,7 +32,7 @@ final class SiteAffinityProbe extends LogicalProcess {
   /// Until when the client's site is certainly reachable.
   private long reachableUntilNanos;
 
-  SiteAffinityProbe(Seat seat, String table, int site, List<String> addresses, RandomSource own) {
+  public SiteAffinityProbe(Seat seat, String table, int site, List<String> addresses, RandomSource own) {
     super(seat, own);
     this.table = table;
     this.site = site;
@@ -52,7 +52,7 @@ final class SiteAffinityProbe extends LogicalProcess {
             Defects.ESCAPE);
   }
 
-  void begin() {
+  public void begin() {
     script(() -> takeTurns(200 * MILLI, this::read));
   }
 

@@ -4,14 +4,14 @@ import dev.gamut.base.RandomSource;
 
 /// Runs background workers on a further machine, as every server does. They take over a migration
 /// when the worker that holds its lock is paused or isolated for longer than the lease.
-final class StandbyWorker extends LogicalProcess {
+public final class StandbyWorker extends LogicalProcess {
   private static final long LEASE_MILLIS = 1_000;
 
-  StandbyWorker(Seat seat, RandomSource entropy) {
+  public StandbyWorker(Seat seat, RandomSource entropy) {
     super(seat, entropy);
   }
 
-  void begin(CutoverSignal cutovers) {
+  public void begin(CutoverSignal cutovers) {
     String owner = seat.process().machine().name();
     var workers =
         new BackgroundWorkers(seat, entropy, owner, LEASE_MILLIS, cutovers.interceptor(this));

@@ -17,7 +17,7 @@ import java.util.List;
 
 /// An operator who has tables replaced by copies with another strategy or other partitions, again
 /// and again, and now and then thinks better of it. Whoever uses them must not notice.
-final class TableMigrator extends Operator {
+public final class TableMigrator extends Operator {
   private static final int CANCEL_PERCENT = 20;
   private static final int PARTITIONS_MAX = 5;
   private static final long LEASE_MILLIS = 2_000;
@@ -29,7 +29,7 @@ final class TableMigrator extends Operator {
 
   private final TravellingTables travelling;
 
-  TableMigrator(Seat seat, TravellingTables travelling, RandomSource entropy) {
+  public TableMigrator(Seat seat, TravellingTables travelling, RandomSource entropy) {
     super(seat, entropy, SECOND / 4, 3 * SECOND);
     this.travelling = travelling;
     String owner = seat.process().machine().name();
@@ -38,7 +38,7 @@ final class TableMigrator extends Operator {
             seat, entropy, owner, LEASE_MILLIS, travelling.cutovers.interceptor(this));
   }
 
-  void start() {
+  public void start() {
     script(
         () -> {
           createLocks();

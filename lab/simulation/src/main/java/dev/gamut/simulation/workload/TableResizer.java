@@ -11,10 +11,10 @@ import java.util.Map;
 
 /// An operator who gives tables with one order of writes more replicas and fewer, all the time.
 /// None gets fewer than keep what was acknowledged when disks lose what they had.
-final class TableResizer extends Operator {
+public final class TableResizer extends Operator {
   private final int least;
 
-  TableResizer(Seat seat, int least, RandomSource entropy) {
+  public TableResizer(Seat seat, int least, RandomSource entropy) {
     super(seat, entropy, SECOND / 5, 3 * SECOND);
     this.least = least;
   }

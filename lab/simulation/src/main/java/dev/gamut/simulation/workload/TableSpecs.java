@@ -8,12 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Draws definitions of tables that lose no acknowledged write under the faults of a run.
-record TableSpecs(RunParameters shape, RandomSource entropy) {
+public record TableSpecs(RunParameters shape, RandomSource entropy) {
   private static final List<String> SPLIT_POINTS =
       List.of("k1", "k2", "k3", "k4", "k5", "k6", "k7");
 
   /// Returns a consensus table, or a single-leader table with synchronous replication.
-  TableSpec ordered(String name) {
+  public TableSpec ordered(String name) {
     TableSpec kind =
         entropy.chance(0.5)
             ? TableSpec.consensus(name)
@@ -24,20 +24,20 @@ record TableSpecs(RunParameters shape, RandomSource entropy) {
   /// Returns a table with majority quorums that keeps siblings.
   ///
   /// @param allowsMultiLeader whether it may be multi-leader, if the run has several sites
-  TableSpec withQuorums(String name, boolean allowsMultiLeader) {
+  public TableSpec withQuorums(String name, boolean allowsMultiLeader) {
     boolean isMultiLeader = allowsMultiLeader && shape.sites() > 1 && entropy.chance(0.7);
     TableSpec kind = isMultiLeader ? TableSpec.multiLeader(name) : TableSpec.leaderless(name);
     return kind.withReplicas(shape.replicas());
   }
 
   /// Returns an ordered table, which may be local if the run's table is.
-  TableSpec orderedOrLocal(String name) {
+  public TableSpec orderedOrLocal(String name) {
     boolean isLocal = shape.strategy() == StrategyKind.LOCAL && entropy.chance(0.5);
     return isLocal ? TableSpec.local(name) : ordered(name);
   }
 
   /// Partitions a table by hash, or by range among keys that start with `k0` to `k7`.
-  TableSpec partitioned(TableSpec kind, int partitionsMax) {
+  public TableSpec partitioned(TableSpec kind, int partitionsMax) {
     int count = (int) entropy.between(1, partitionsMax);
     if (entropy.chance(0.5)) {
       return kind.withPartitions(count);

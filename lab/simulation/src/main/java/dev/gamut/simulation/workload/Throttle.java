@@ -8,7 +8,7 @@ import dev.gamut.simulation.world.SimulatedWorld;
 /// Slowing each process would remove the contention between them. Instead, all processes work at
 /// their full rate during a burst, and then pause together until the average is within the limit.
 /// Liveness is checked after the faults, under uninterrupted load.
-final class Throttle {
+public final class Throttle {
   private static final long MILLI = LogicalProcess.MILLI;
 
   /// Requests per second, multiplied by the number of replicas that process each of them.
@@ -51,7 +51,7 @@ final class Throttle {
   }
 
   /// Returns how long a process must wait before its next call, which is 0 during a burst.
-  long delayNanos() {
+  public long delayNanos() {
     long nanos = burstStartNanos - world.nowNanos();
     return nanos > 0 ? nanos + entropy.between(0, 10 * MILLI) : 0;
   }

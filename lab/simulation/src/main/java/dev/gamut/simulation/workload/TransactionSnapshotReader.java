@@ -27,7 +27,7 @@ import java.util.function.Supplier;
 ///
 /// Meanwhile this process commits transactions on the bank whose coordinator is in another table.
 /// They follow each other closely, so that a fault often strikes between a decision and its finish.
-final class TransactionSnapshotReader extends LogicalProcess {
+public final class TransactionSnapshotReader extends LogicalProcess {
   private static final long PAUSE_NANOS_MAX = 2 * SECOND;
   private static final int MARKS = 4;
   private static final List<Key> TALLIES = List.of(Key.of("k1-tally"), Key.of("k7-tally"));
@@ -41,7 +41,7 @@ final class TransactionSnapshotReader extends LogicalProcess {
   /// If it is killed, its holds and views remain until they expire.
   private final Supplier<ClientCore> backup;
 
-  TransactionSnapshotReader(Seat seat, RandomSource entropy) {
+  public TransactionSnapshotReader(Seat seat, RandomSource entropy) {
     super(seat, entropy);
     backup = KillableClient.of(seat, "backup");
     for (int i = 0; i < MARKS; i++) {
@@ -49,7 +49,7 @@ final class TransactionSnapshotReader extends LogicalProcess {
     }
   }
 
-  void begin() {
+  public void begin() {
     script(() -> takeTurns(10 * MILLI, this::commit));
     script(
         () -> {

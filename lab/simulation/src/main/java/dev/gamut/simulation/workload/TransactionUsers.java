@@ -37,9 +37,9 @@ import org.jspecify.annotations.Nullable;
 /// with plain reads and appends among them. New lists begin all the time, so that many find none.
 /// And they move money between accounts: whoever reads all finds the same sum, and none below zero.
 /// Some note that in a table that is dropped now and then, and whose partitions decide it.
-final class TransactionUsers {
-  static final List<String> TABLES = List.of("bank", "lists");
-  static final String BANK = TABLES.getFirst();
+public final class TransactionUsers {
+  public static final List<String> TABLES = List.of("bank", "lists");
+  public static final String BANK = TABLES.getFirst();
   private static final IndexSpec INDEX = new IndexSpec("by-money", List.of("money"));
   private static final String PASSING = "passing";
   private static final int ACCOUNTS = 4;
@@ -58,12 +58,12 @@ final class TransactionUsers {
   private int appended;
 
   /// @param like the load's table
-  TransactionUsers(TableSpec like) {
+  public TransactionUsers(TableSpec like) {
     this.like = like;
   }
 
   /// What is wrong with all that was read and written; null for nothing.
-  @Nullable String fault() {
+  public @Nullable String fault() {
     try {
       Judgement judgement =
           TransactionChecker.check(
@@ -95,7 +95,7 @@ final class TransactionUsers {
 
   /// Money moves in transactions, so at each moment all accounts together have what they began
   /// with.
-  static void checkMoney(List<Reply.Row> rows) {
+  public static void checkMoney(List<Reply.Row> rows) {
     long sum = 0;
     int accounts = 0;
     for (Reply.Row row : rows) {
@@ -112,16 +112,16 @@ final class TransactionUsers {
   }
 
   /// One client's part.
-  final class User extends LogicalProcess {
+  public final class User extends LogicalProcess {
     /// Sends the commits, which are the only calls that leave a protocol unfinished.
     private final Supplier<ClientCore> client;
 
-    User(Seat seat, RandomSource entropy) {
+    public User(Seat seat, RandomSource entropy) {
       super(seat, entropy);
       client = KillableClient.of(seat, "transaction user");
     }
 
-    void begin() {
+    public void begin() {
       script(
           () -> {
             TABLES.forEach(table -> create(Load.another(table, like)));

@@ -41,9 +41,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Each key has one writer, who therefore knows what it holds. A key is left alone once that is in
 /// doubt, and looked at again in the end.
-final class TravellingTables {
-  static final String VALUES = "journeys";
-  static final String NUMBERS = "tallies";
+public final class TravellingTables {
+  public static final String VALUES = "journeys";
+  public static final String NUMBERS = "tallies";
 
   private static final long LIFETIME_MILLIS = 600_000;
   private static final long SHORT_LIFETIME_MILLIS = 10_000;
@@ -51,7 +51,7 @@ final class TravellingTables {
   /// Outlasts the run, whatever its clocks show.
   private static final long LONG_TTL_MILLIS = Duration.ofDays(3_000).toMillis();
 
-  final CutoverSignal cutovers = new CutoverSignal();
+  public final CutoverSignal cutovers = new CutoverSignal();
   private final SimulatedWorld world;
   private final RunParameters shape;
 
@@ -73,7 +73,7 @@ final class TravellingTables {
     boolean wasRepeated;
   }
 
-  TravellingTables(SimulatedWorld world, RunParameters shape) {
+  public TravellingTables(SimulatedWorld world, RunParameters shape) {
     this.world = world;
     this.shape = shape;
   }
@@ -84,7 +84,7 @@ final class TravellingTables {
         || NumberedTransfers.TABLES.contains(table);
   }
 
-  @Nullable String fault() {
+  public @Nullable String fault() {
     return fault;
   }
 
@@ -144,7 +144,7 @@ final class TravellingTables {
   }
 
   /// One who writes keys of its own.
-  abstract class Writer extends LogicalProcess {
+  public abstract class Writer extends LogicalProcess {
     private final String name;
     private long sequence;
     private Reply.@Nullable Granted client;
@@ -165,7 +165,7 @@ final class TravellingTables {
       this.name = name;
     }
 
-    final void begin(String table) {
+    public final void begin(String table) {
       load.finalChecks.start(
           this,
           () -> {
@@ -240,12 +240,12 @@ final class TravellingTables {
   }
 
   /// Adds 1 to a number of its own again and again.
-  final class Counter extends Writer {
+  public final class Counter extends Writer {
     private Key key = newKey();
     private long least;
     private long most;
 
-    Counter(Seat seat, String name) {
+    public Counter(Seat seat, String name) {
       super(seat, name);
     }
 
@@ -294,13 +294,13 @@ final class TravellingTables {
   }
 
   /// Replaces and deletes a value of its own, by what it has read of it.
-  final class Author extends Writer {
+  public final class Author extends Writer {
     private final Map<Key, Expected> own = new LinkedHashMap<>();
     private Key key = Key.of("none");
     private Expected held = new Expected();
     private int written;
 
-    Author(Seat seat, String name) {
+    public Author(Seat seat, String name) {
       super(seat, name);
       leaveKey();
     }

@@ -19,7 +19,7 @@ import java.util.List;
 /// Applications that use the blocking Java API, unmodified, in virtual time. Each client process
 /// has one [Gamut], which its [TypedUser]s share. In runs with conversions, their tables are
 /// converted to every strategy that supports their calls.
-final class TypedCalls {
+public final class TypedCalls {
   private final SimulatedWorld world;
   private final RunParameters shape;
   private final TableSpecs specs;
@@ -38,7 +38,7 @@ final class TypedCalls {
   private final List<String> tables = new ArrayList<>();
   private int clients;
 
-  TypedCalls(SimulatedWorld world, RunParameters shape) {
+  public TypedCalls(SimulatedWorld world, RunParameters shape) {
     this.world = world;
     this.shape = shape;
     entropy = world.entropy("typed calls");
@@ -64,7 +64,7 @@ final class TypedCalls {
     }
   }
 
-  void start(Seat seat, List<String> addresses) {
+  public void start(Seat seat, List<String> addresses) {
     if (tables.isEmpty()) {
       return;
     }
