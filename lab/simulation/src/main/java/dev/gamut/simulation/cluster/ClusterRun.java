@@ -19,7 +19,6 @@ import dev.gamut.simulation.workload.Focus;
 import dev.gamut.simulation.workload.Load;
 import dev.gamut.simulation.workload.RunParameters;
 import dev.gamut.simulation.workload.RunRecords;
-import dev.gamut.simulation.workload.SideWorkloads;
 import dev.gamut.simulation.workload.Workload;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.simulation.world.ProtocolSteps;

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 /// On conditional keys, clients compete in Paxos rounds, and their calls enter the linearizability
 /// history. The other keys receive the volume of writes that replication, repair and tombstone
 /// collection need to reach their invariants. The results of such calls are checked on the tables
-/// of [ContractLoad].
+/// of [dev.gamut.simulation.workload.contract.ContractLoad].
 final class ConvergentWorker extends CallSequence {
   private final ItemSteps steps;
   private final ItemHistory history;
