@@ -1,8 +1,12 @@
 package dev.gamut.simulation.cluster;
 
+import dev.gamut.base.RandomSource;
+import dev.gamut.client.core.call.ClientCore;
+import dev.gamut.model.TableSpec;
 import dev.gamut.simulation.workload.Focus;
 import dev.gamut.simulation.workload.Load;
 import dev.gamut.simulation.workload.LogicalProcess;
+import dev.gamut.simulation.workload.LogicalProcess.Seat;
 import dev.gamut.simulation.workload.RunParameters;
 import dev.gamut.simulation.workload.RunRecords;
 import dev.gamut.simulation.workload.Workload;
@@ -31,16 +35,13 @@ import dev.gamut.simulation.workload.table.SeatUser;
 import dev.gamut.simulation.workload.transaction.LoginUser;
 import dev.gamut.simulation.workload.transaction.TransactionUsers;
 import dev.gamut.simulation.workload.typed.TypedCalls;
-import dev.gamut.base.RandomSource;
-import dev.gamut.client.core.call.ClientCore;
-import dev.gamut.model.TableSpec;
-import dev.gamut.simulation.workload.LogicalProcess.Seat;
 import dev.gamut.simulation.world.SimulatedWorld;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Who else is at work while clients are.
+/// Starts the feature workloads that a run selects beside its basic [Load], and reports the
+/// violations that they find.
 final class SideWorkloads implements Load.Features {
 
   /// Of each client, so that some collide where there is only one.

@@ -11,8 +11,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// The turns of a logical process of the load: one call after the other, with a pause before each.
-/// Most are about one item; some are batches, and some scan.
+/// The base class of the basic load's workers, which make one call at a time with a pause before
+/// each. Most calls access one item; the others are batches and scans.
 abstract class CallSequence extends LogicalProcess {
   static final int BATCH_MAX = 4;
   private static final int SINGLE = 85;

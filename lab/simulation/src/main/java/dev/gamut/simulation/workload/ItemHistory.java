@@ -6,8 +6,8 @@ import dev.gamut.model.Outcome;
 import java.util.HashMap;
 import java.util.Map;
 
-/// What a logical process did to items and saw of them, as it enters the history that must be
-/// linearizable: an operation on one key each.
+/// Records the item operations of one logical process in the history that must be linearizable.
+/// Each operation has one key.
 final class ItemHistory {
   private final Load load;
   private final Map<String, ItemSteps.Seen> seen = new HashMap<>();

@@ -36,7 +36,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Clients of the real library under a random load, and the history of what they saw.
+/// Runs the basic random load through the production client library, and records its history. It
+/// also owns the client machines and the state that all workloads share.
 public final class Load {
   private static final int FEW_KEYS = 20;
   private static final long SECOND = 1_000_000_000L;
@@ -109,7 +110,12 @@ public final class Load {
     return kept == 0 ? other : other.withChanges(Duration.ofMillis(kept));
   }
 
-  public Load(SimulatedWorld world, RunParameters shape, TableSpec table, RunRecords records, Features features) {
+  public Load(
+      SimulatedWorld world,
+      RunParameters shape,
+      TableSpec table,
+      RunRecords records,
+      Features features) {
     this.world = world;
     this.shape = shape;
     this.table = table;

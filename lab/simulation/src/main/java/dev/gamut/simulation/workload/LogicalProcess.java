@@ -22,7 +22,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// One of those who share a simulated client, each with calls of its own.
+/// The base class of workloads: an actor that makes its own calls through a simulated client, which
+/// it shares with other logical processes.
 public abstract class LogicalProcess {
   public static final long MILLI = 1_000_000;
   public static final long SECOND = 1_000 * MILLI;

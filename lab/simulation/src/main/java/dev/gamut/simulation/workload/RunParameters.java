@@ -14,7 +14,7 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Set;
 
-/// What a run is made of, drawn by its seed.
+/// The parameters of a run's cluster, table and workloads, drawn from its seed.
 ///
 /// @param keys that the load uses; few, so that operations meet
 /// @param workers logical processes of each client, each with one operation under way

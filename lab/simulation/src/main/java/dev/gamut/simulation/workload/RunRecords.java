@@ -9,7 +9,7 @@ import dev.gamut.node.statemachine.ReplicaLimits;
 import dev.gamut.simulation.pairs.PairRecorder;
 import java.util.function.Predicate;
 
-/// Where a load records what its clients see.
+/// The recorders and cluster information that a run provides to its workloads.
 ///
 /// @param history of a table with one order of writes
 /// @param mayLose which nodes' disks may lose what they had synced

@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Kinds of work that a run can have beside its usual load. Each is drawn by itself, so that any
-/// two meet in some runs; whether the run's table allows it, [RunParameters] says.
+/// The optional workloads that a run can have beside its basic load. Each is drawn separately, so
+/// that any two occur together in some runs. [RunParameters] decides whether the run's table allows
+/// it.
 public enum Workload {
   ALTERED_TABLE,
   /// Followers of changes read each page anew, and through any node, as callers over HTTP do.

@@ -1,7 +1,5 @@
 package dev.gamut.simulation.workload.backup;
 
-import dev.gamut.simulation.workload.KillableClient;
-import dev.gamut.simulation.workload.LogicalProcess;
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.archive.Archiver;
 import dev.gamut.backup.item.ItemLines;
@@ -29,6 +27,8 @@ import dev.gamut.model.FencingTokens;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.Table;
+import dev.gamut.simulation.workload.KillableClient;
+import dev.gamut.simulation.workload.LogicalProcess;
 import dev.gamut.wire.BackupChange;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,7 +1,5 @@
 package dev.gamut.simulation.workload.backup;
 
-import dev.gamut.simulation.workload.Load;
-import dev.gamut.simulation.workload.LogicalProcess;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.BackupCall;
@@ -10,6 +8,8 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.client.snapshot.ClusterClient;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
+import dev.gamut.simulation.workload.Load;
+import dev.gamut.simulation.workload.LogicalProcess;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -3,7 +3,6 @@ package dev.gamut.simulation.workload.backup;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
-import dev.gamut.simulation.workload.transaction.TransactionUsers;
 import dev.gamut.backup.item.ExportedItem;
 import dev.gamut.backup.item.KeptValue;
 import dev.gamut.backup.repository.Manifest;
@@ -14,6 +13,7 @@ import dev.gamut.base.Version;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
+import dev.gamut.simulation.workload.transaction.TransactionUsers;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

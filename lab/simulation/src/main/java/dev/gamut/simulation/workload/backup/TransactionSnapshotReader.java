@@ -1,9 +1,5 @@
 package dev.gamut.simulation.workload.backup;
 
-import dev.gamut.simulation.workload.KillableClient;
-import dev.gamut.simulation.workload.Load;
-import dev.gamut.simulation.workload.LogicalProcess;
-import dev.gamut.simulation.workload.transaction.TransactionUsers;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.RandomSource;
@@ -18,6 +14,10 @@ import dev.gamut.model.DocumentChange;
 import dev.gamut.model.Key;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Value;
+import dev.gamut.simulation.workload.KillableClient;
+import dev.gamut.simulation.workload.Load;
+import dev.gamut.simulation.workload.LogicalProcess;
+import dev.gamut.simulation.workload.transaction.TransactionUsers;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,8 +1,5 @@
 package dev.gamut.simulation.workload.contract;
 
-import dev.gamut.simulation.workload.LogicalProcess;
-import dev.gamut.simulation.workload.RunParameters;
-import dev.gamut.simulation.workload.Workload;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
 import dev.gamut.contract.Plan;
@@ -23,6 +20,9 @@ import dev.gamut.model.Key;
 import dev.gamut.node.statemachine.ReplicaLimits;
 import dev.gamut.simulation.contract.Keys;
 import dev.gamut.simulation.event.FaultKind;
+import dev.gamut.simulation.workload.LogicalProcess;
+import dev.gamut.simulation.workload.RunParameters;
+import dev.gamut.simulation.workload.Workload;
 import dev.gamut.simulation.world.SimulatedWorld;
 import java.util.ArrayList;
 import java.util.EnumSet;

@@ -1,10 +1,5 @@
 package dev.gamut.simulation.workload.contract;
 
-import dev.gamut.simulation.workload.Load;
-import dev.gamut.simulation.workload.LogicalProcess;
-import dev.gamut.simulation.workload.RunParameters;
-import dev.gamut.simulation.workload.Workload;
-import dev.gamut.simulation.workload.operator.HastyOperator;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
 import dev.gamut.client.ClientOptions;
@@ -23,6 +18,11 @@ import dev.gamut.node.statemachine.ReplicaLimits;
 import dev.gamut.simulation.contract.IteratingDriver;
 import dev.gamut.simulation.contract.JavaDriver;
 import dev.gamut.simulation.pairs.Feature;
+import dev.gamut.simulation.workload.Load;
+import dev.gamut.simulation.workload.LogicalProcess;
+import dev.gamut.simulation.workload.RunParameters;
+import dev.gamut.simulation.workload.Workload;
+import dev.gamut.simulation.workload.operator.HastyOperator;
 import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.wire.CatalogChange;
@@ -183,7 +183,8 @@ public final class ContractTables extends LogicalProcess {
     return tables.stream().allMatch(ContractLoad::isCreated);
   }
 
-  /// Returns the checks that [dev.gamut.simulation.workload.backup.ContinuousArchiver] needs, by table name.
+  /// Returns the checks that [dev.gamut.simulation.workload.backup.ContinuousArchiver] needs, by
+  /// table name.
   public Map<String, Supplier<Consumer<Map<Key, Item>>>> restorePointChecks() {
     Map<String, Supplier<Consumer<Map<Key, Item>>>> checks = new TreeMap<>();
     tables.forEach(table -> checks.put(table.table(), table::startRestorePoint));

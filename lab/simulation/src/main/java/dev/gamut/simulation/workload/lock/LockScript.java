@@ -1,7 +1,5 @@
 package dev.gamut.simulation.workload.lock;
 
-import dev.gamut.simulation.workload.Load;
-import dev.gamut.simulation.workload.LogicalProcess;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.RandomSource;
 import dev.gamut.client.core.Call;
@@ -12,6 +10,8 @@ import dev.gamut.model.lock.ClaimId;
 import dev.gamut.model.lock.LockAnswer;
 import dev.gamut.model.lock.LocksTable;
 import dev.gamut.simulation.event.FaultKind;
+import dev.gamut.simulation.workload.Load;
+import dev.gamut.simulation.workload.LogicalProcess;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;

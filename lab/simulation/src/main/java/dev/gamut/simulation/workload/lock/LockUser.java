@@ -1,8 +1,5 @@
 package dev.gamut.simulation.workload.lock;
 
-import dev.gamut.simulation.workload.KillableClient;
-import dev.gamut.simulation.workload.Load;
-import dev.gamut.simulation.workload.LogicalProcess;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.RandomSource;
 import dev.gamut.checker.history.History;
@@ -20,6 +17,9 @@ import dev.gamut.model.Value;
 import dev.gamut.model.lock.Claim;
 import dev.gamut.model.lock.ClaimId;
 import dev.gamut.model.lock.LockAnswer;
+import dev.gamut.simulation.workload.KillableClient;
+import dev.gamut.simulation.workload.Load;
+import dev.gamut.simulation.workload.LogicalProcess;
 import java.util.function.Supplier;
 
 /// A logical process that takes locks, holds them for a while and releases them. Now and then it is

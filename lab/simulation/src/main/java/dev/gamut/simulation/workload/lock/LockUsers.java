@@ -10,9 +10,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// What all clients saw of the locks, judged by the checker for such histories: who holds one
-/// counts until it gave it up, or until its lease had ended by its own clock, whether it could
-/// notice that or was paused.
+/// Records the lock operations of all clients, and checks that history with [LockChecker]. A client
+/// counts as the holder until it releases the lock or its lease ends by its own clock, even if it
+/// is paused and cannot notice that.
 public final class LockUsers {
   private final History.Builder history = History.builder();
   private int processes;

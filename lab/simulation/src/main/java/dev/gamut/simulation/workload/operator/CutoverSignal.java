@@ -1,8 +1,8 @@
 package dev.gamut.simulation.workload.operator;
 
-import dev.gamut.simulation.workload.LogicalProcess;
 import dev.gamut.client.core.Call;
 import dev.gamut.simulation.workload.BackgroundWorkers.Interceptor;
+import dev.gamut.simulation.workload.LogicalProcess;
 import dev.gamut.wire.CatalogChange;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,12 +1,12 @@
 package dev.gamut.simulation.workload.operator;
 
-import dev.gamut.simulation.workload.BackgroundWorkers;
-import dev.gamut.simulation.workload.LogicalProcess;
 import dev.gamut.base.RandomSource;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
+import dev.gamut.simulation.workload.BackgroundWorkers;
 import dev.gamut.simulation.workload.BackgroundWorkers.Interceptor;
+import dev.gamut.simulation.workload.LogicalProcess;
 import dev.gamut.wire.CatalogChange;
 import java.util.List;
 import java.util.function.UnaryOperator;

@@ -1,6 +1,5 @@
 package dev.gamut.simulation.workload.operator;
 
-import dev.gamut.simulation.workload.RunRecords;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.RandomSource;
 import dev.gamut.client.core.Failure;
@@ -8,11 +7,12 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.simulation.workload.RunRecords;
 import dev.gamut.wire.CatalogChange;
 import java.util.List;
 
-/// An operator who adds nodes, drains others and removes them, thinks better of it, and replaces
-/// those that are gone with all that they had: only nodes whose disks may lose that anyhow.
+/// An operator who adds, drains, removes and replaces nodes, and sometimes cancels a drain. It
+/// gives up the data only of nodes whose disks may lose data anyway.
 public final class NodeOperator extends Operator {
   private static final int NODES_MORE_MAX = 2;
   private static final int JOINED_MAX = 6;

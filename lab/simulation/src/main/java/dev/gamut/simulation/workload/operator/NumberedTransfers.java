@@ -1,7 +1,5 @@
 package dev.gamut.simulation.workload.operator;
 
-import dev.gamut.simulation.workload.Load;
-import dev.gamut.simulation.workload.LogicalProcess;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.RandomSource;
 import dev.gamut.client.core.Call;
@@ -16,6 +14,8 @@ import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
+import dev.gamut.simulation.workload.Load;
+import dev.gamut.simulation.workload.LogicalProcess;
 import dev.gamut.wire.CatalogChange;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,7 +62,8 @@ public final class NumberedTransfers extends LogicalProcess {
     }
   }
 
-  public NumberedTransfers(Seat seat, TravellingTables travelling, String name, RandomSource entropy) {
+  public NumberedTransfers(
+      Seat seat, TravellingTables travelling, String name, RandomSource entropy) {
     super(seat, entropy);
     this.travelling = travelling;
     this.name = name;

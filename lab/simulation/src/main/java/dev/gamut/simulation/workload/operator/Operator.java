@@ -1,7 +1,5 @@
 package dev.gamut.simulation.workload.operator;
 
-import dev.gamut.simulation.workload.Load;
-import dev.gamut.simulation.workload.LogicalProcess;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.RandomSource;
 import dev.gamut.client.core.Call;
@@ -16,12 +14,15 @@ import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableSpec;
+import dev.gamut.simulation.workload.Load;
+import dev.gamut.simulation.workload.LogicalProcess;
 import dev.gamut.wire.CatalogChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/// Somebody who looks at the catalog now and then while there is load, and may change something.
+/// The base class of simulated administrators, who read the catalog at random intervals while the
+/// load runs and may then send a command.
 public abstract class Operator extends LogicalProcess {
   private static final int FOCUSED_SPEEDUP = 3;
 

@@ -1,9 +1,5 @@
 package dev.gamut.simulation.workload.operator;
 
-import dev.gamut.simulation.workload.BackgroundWorkers;
-import dev.gamut.simulation.workload.Load;
-import dev.gamut.simulation.workload.LogicalProcess;
-import dev.gamut.simulation.workload.TableSpecs;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
@@ -18,6 +14,10 @@ import dev.gamut.model.TableId;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
+import dev.gamut.simulation.workload.BackgroundWorkers;
+import dev.gamut.simulation.workload.Load;
+import dev.gamut.simulation.workload.LogicalProcess;
+import dev.gamut.simulation.workload.TableSpecs;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.RestoreStep;
 import java.time.Duration;

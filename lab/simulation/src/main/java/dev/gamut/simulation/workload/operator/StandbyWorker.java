@@ -1,8 +1,8 @@
 package dev.gamut.simulation.workload.operator;
 
+import dev.gamut.base.RandomSource;
 import dev.gamut.simulation.workload.BackgroundWorkers;
 import dev.gamut.simulation.workload.LogicalProcess;
-import dev.gamut.base.RandomSource;
 
 /// Runs background workers on a further machine, as every server does. They take over a migration
 /// when the worker that holds its lock is paused or isolated for longer than the lease.

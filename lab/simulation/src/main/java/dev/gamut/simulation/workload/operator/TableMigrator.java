@@ -1,7 +1,5 @@
 package dev.gamut.simulation.workload.operator;
 
-import dev.gamut.simulation.workload.BackgroundWorkers;
-import dev.gamut.simulation.workload.Load;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.RandomSource;
 import dev.gamut.client.core.Call;
@@ -14,11 +12,13 @@ import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.internal.TableState;
+import dev.gamut.simulation.workload.BackgroundWorkers;
+import dev.gamut.simulation.workload.Load;
 import dev.gamut.wire.CatalogChange;
 import java.util.List;
 
-/// An operator who has tables replaced by copies with another strategy or other partitions, again
-/// and again, and now and then thinks better of it. Whoever uses them must not notice.
+/// An operator who repeatedly migrates tables to another strategy or partitioning, and sometimes
+/// cancels a migration. The clients of those tables must not be affected.
 public final class TableMigrator extends Operator {
   private static final int CANCEL_PERCENT = 20;
   private static final int PARTITIONS_MAX = 5;

@@ -9,8 +9,8 @@ import dev.gamut.wire.CatalogChange;
 import java.util.List;
 import java.util.Map;
 
-/// An operator who gives tables with one order of writes more replicas and fewer, all the time.
-/// None gets fewer than keep what was acknowledged when disks lose what they had.
+/// An operator who continually changes the replica counts of tables with ordered writes. Each table
+/// keeps enough replicas to preserve acknowledged writes when disks lose data.
 public final class TableResizer extends Operator {
   private final int least;
 

@@ -1,8 +1,5 @@
 package dev.gamut.simulation.workload.operator;
 
-import dev.gamut.simulation.workload.Load;
-import dev.gamut.simulation.workload.LogicalProcess;
-import dev.gamut.simulation.workload.RunParameters;
 import com.google.errorprone.annotations.FormatMethod;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.RandomSource;
@@ -28,6 +25,9 @@ import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.model.internal.SequenceWindow;
+import dev.gamut.simulation.workload.Load;
+import dev.gamut.simulation.workload.LogicalProcess;
+import dev.gamut.simulation.workload.RunParameters;
 import dev.gamut.simulation.world.SimulatedWorld;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,8 +39,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Two tables that [TableMigrator] takes through all strategies, and what must hold of them under
-/// every one: `journeys` has values, and `tallies` numbers that are added to.
+/// Checks that two tables keep their data while [TableMigrator] converts them to every strategy:
+/// `journeys` holds values, and `tallies` holds counters.
 ///
 /// Each key has one writer, who therefore knows what it holds. A key is left alone once that is in
 /// doubt, and looked at again in the end.

@@ -1,10 +1,5 @@
 package dev.gamut.simulation.workload.probe;
 
-import dev.gamut.simulation.workload.Focus;
-import dev.gamut.simulation.workload.Load;
-import dev.gamut.simulation.workload.LogicalProcess;
-import dev.gamut.simulation.workload.RunParameters;
-import dev.gamut.simulation.workload.RunRecords;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Version;
 import dev.gamut.client.core.Call;
@@ -22,6 +17,11 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.nemesis.DirectedFaults;
+import dev.gamut.simulation.workload.Focus;
+import dev.gamut.simulation.workload.Load;
+import dev.gamut.simulation.workload.LogicalProcess;
+import dev.gamut.simulation.workload.RunParameters;
+import dev.gamut.simulation.workload.RunRecords;
 import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.wire.LossRange;
 import dev.gamut.wire.NodeStatus;
@@ -67,7 +67,8 @@ public final class DeposedLeaders extends LogicalProcess {
 
   private record Acknowledged(Key key, Version version) {}
 
-  public DeposedLeaders(Seat seat, SimulatedWorld world, RunRecords records, List<String> addresses) {
+  public DeposedLeaders(
+      Seat seat, SimulatedWorld world, RunRecords records, List<String> addresses) {
     super(seat, world.entropy("deposed leaders"));
     this.world = world;
     this.records = records;

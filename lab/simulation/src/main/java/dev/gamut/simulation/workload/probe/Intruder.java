@@ -1,7 +1,5 @@
 package dev.gamut.simulation.workload.probe;
 
-import dev.gamut.simulation.workload.Load;
-import dev.gamut.simulation.workload.LogicalProcess;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Invariant;
@@ -24,6 +22,8 @@ import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.User;
 import dev.gamut.model.Value;
+import dev.gamut.simulation.workload.Load;
+import dev.gamut.simulation.workload.LogicalProcess;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.CatalogChange.SetUser;
 import dev.gamut.wire.RestoreStep;
@@ -32,9 +32,10 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// A user who may write a table of its own, now and then read that of the load, and never write it,
-/// and who tries to all the time: with its token, and through the gateway of a node. None of that
-/// may succeed; and what it writes no other writes, so that a read which finds it is one too many.
+/// Checks authorization by continually attempting forbidden writes to the load's table, with its
+/// own token and through the gateway of a node. This user may write a table of its own, and at
+/// times read that of the load. No forbidden write may succeed; their values are unique, so a read
+/// that returns one reveals it.
 public final class Intruder extends LogicalProcess {
   private static final String NAME = "intruder";
   private static final String OWN = "notes";

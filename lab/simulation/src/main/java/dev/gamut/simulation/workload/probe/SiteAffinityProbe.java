@@ -1,6 +1,5 @@
 package dev.gamut.simulation.workload.probe;
 
-import dev.gamut.simulation.workload.LogicalProcess;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.RandomSource;
 import dev.gamut.channel.ChannelStatus;
@@ -14,6 +13,7 @@ import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.Receipt;
 import dev.gamut.resilience.CircuitBreaker;
+import dev.gamut.simulation.workload.LogicalProcess;
 import dev.gamut.simulation.world.SimulatedProcess;
 import java.util.List;
 
@@ -33,7 +33,8 @@ public final class SiteAffinityProbe extends LogicalProcess {
   /// Until when the client's site is certainly reachable.
   private long reachableUntilNanos;
 
-  public SiteAffinityProbe(Seat seat, String table, int site, List<String> addresses, RandomSource own) {
+  public SiteAffinityProbe(
+      Seat seat, String table, int site, List<String> addresses, RandomSource own) {
     super(seat, own);
     this.table = table;
     this.site = site;

@@ -1,6 +1,5 @@
 package dev.gamut.simulation.workload.table;
 
-import dev.gamut.simulation.workload.LogicalProcess;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.RandomSource;
 import dev.gamut.base.Version;
@@ -13,6 +12,7 @@ import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.TableSpec;
+import dev.gamut.simulation.workload.LogicalProcess;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +42,8 @@ public final class ChangeFollower extends LogicalProcess {
   private boolean isFromStart;
 
   /// @param gateways through which pages are read; none for one reader that goes on
-  public ChangeFollower(Seat seat, TableSpec table, List<ClientCore> gateways, RandomSource entropy) {
+  public ChangeFollower(
+      Seat seat, TableSpec table, List<ClientCore> gateways, RandomSource entropy) {
     super(seat, entropy);
     this.table = table.name();
     this.gateways = gateways;

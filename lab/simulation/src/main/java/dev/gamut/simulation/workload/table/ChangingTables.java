@@ -1,7 +1,5 @@
 package dev.gamut.simulation.workload.table;
 
-import dev.gamut.simulation.workload.Load;
-import dev.gamut.simulation.workload.LogicalProcess;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.RandomSource;
 import dev.gamut.base.Text;
@@ -26,15 +24,16 @@ import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.User;
 import dev.gamut.model.Value;
+import dev.gamut.simulation.workload.Load;
+import dev.gamut.simulation.workload.LogicalProcess;
 import dev.gamut.wire.CatalogChange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// Two tables that all clients use in every way, while their options and indexes change and they
-/// are dropped and made anew: so everything that a table can have meets everything that is done to
-/// it.
+/// Exercises table features concurrently with schema changes. All clients use two tables in every
+/// way, while their options and indexes change and they are dropped and recreated.
 ///
 /// Each call may be refused, and what it finds depends on what the table is at that moment. Judged
 /// are the invariants of all tables: whatever happened, replicas are equal in the end, their

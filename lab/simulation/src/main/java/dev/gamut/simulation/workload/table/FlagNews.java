@@ -1,18 +1,18 @@
 package dev.gamut.simulation.workload.table;
 
-import dev.gamut.simulation.workload.LogicalProcess;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.RandomSource;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Flag;
+import dev.gamut.simulation.workload.LogicalProcess;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.wire.CatalogChange;
 import org.jspecify.annotations.Nullable;
 
-/// A flag whose value rises, set by one client while all others watch. What a client knows never
-/// goes back, and when there are no faults it hears of a change within a second.
+/// Checks the propagation of a flag that one client increases while all clients watch it. The value
+/// that a client sees never decreases, and without faults a change arrives within a second.
 public final class FlagNews {
   private static final String NAME = "rising";
   private static final long SECOND = 1_000_000_000L;
@@ -71,8 +71,8 @@ public final class FlagNews {
     /// When its machine went on after a pause, as users of locks have them.
     private long awakeNanos;
 
-    /// When its machine was last seen partitioned. A partition that [dev.gamut.simulation.workload.lock.LockScript] starts can outlast
-    /// the load.
+    /// When its machine was last seen partitioned. A partition that
+    /// [dev.gamut.simulation.workload.lock.LockScript] starts can outlast the load.
     private long partitionedNanos;
 
     public Watcher(Seat seat) {

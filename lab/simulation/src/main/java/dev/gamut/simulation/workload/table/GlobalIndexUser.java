@@ -1,8 +1,5 @@
 package dev.gamut.simulation.workload.table;
 
-import dev.gamut.simulation.workload.BackgroundWorkers;
-import dev.gamut.simulation.workload.Load;
-import dev.gamut.simulation.workload.LogicalProcess;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.RandomSource;
 import dev.gamut.base.Text;
@@ -22,6 +19,9 @@ import dev.gamut.model.Outcome;
 import dev.gamut.model.SessionToken;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
+import dev.gamut.simulation.workload.BackgroundWorkers;
+import dev.gamut.simulation.workload.Load;
+import dev.gamut.simulation.workload.LogicalProcess;
 import dev.gamut.wire.CatalogChange;
 import java.time.Duration;
 import java.util.HashMap;
@@ -31,8 +31,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Writes documents that nobody else writes, and looks for them by a global index: each is found
-/// under what the session has written last, and under nothing else.
+/// Checks global indexes by querying for documents that only this process writes. Each must be
+/// found under the value that the session wrote last, and under no other.
 ///
 /// Each client keeps the index, too, as the nodes do, and leaves it to others now and then while
 /// writes of it are under way. Now and then one of them drops it and makes another one, by another

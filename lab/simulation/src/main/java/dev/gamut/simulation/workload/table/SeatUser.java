@@ -1,7 +1,5 @@
 package dev.gamut.simulation.workload.table;
 
-import dev.gamut.simulation.workload.Load;
-import dev.gamut.simulation.workload.LogicalProcess;
 import dev.gamut.base.RandomSource;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
@@ -12,13 +10,16 @@ import dev.gamut.model.Key;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
+import dev.gamut.simulation.workload.Load;
+import dev.gamut.simulation.workload.LogicalProcess;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Holds seats for a moment, as shops do: whoever finds one free takes it, and it is free again by
-/// itself. Some are prolonged, some are bought together in one transaction, and all is followed. So
-/// items expire while they are changed, and their keys are taken again at once.
+/// Exercises expiry concurrently with writes, by reserving seats that become free again after a
+/// short time. Some reservations are extended, some are bought together in one transaction, and the
+/// change feed is consumed. Items therefore expire while they are changed, and their keys are
+/// reused at once.
 public final class SeatUser extends LogicalProcess {
   private static final String TABLE = "seats";
   private static final int SEATS = 4;

@@ -1,7 +1,5 @@
 package dev.gamut.simulation.workload.transaction;
 
-import dev.gamut.simulation.workload.Load;
-import dev.gamut.simulation.workload.LogicalProcess;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.RandomSource;
 import dev.gamut.client.core.Call;
@@ -16,13 +14,15 @@ import dev.gamut.model.Outcome;
 import dev.gamut.model.SessionToken;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
+import dev.gamut.simulation.workload.Load;
+import dev.gamut.simulation.workload.LogicalProcess;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Logs in for a moment, and orders while the login is there, in one transaction. Whoever finds the
-/// login expired, and then no order, never finds one later: the order would have been made on the
-/// strength of a login that was gone. And the session that has ordered finds its order, whatever
-/// replica answers.
+/// Checks transactions that depend on an expiring item. It writes a short-lived login, and places
+/// an order in a transaction that requires the login. A reader that finds the login expired, and
+/// then no order, must never find the order later. The session that placed an order must find it on
+/// any replica.
 public final class LoginUser extends LogicalProcess {
   private static final long TTL_MILLIS_MAX = 400;
   private static final long PAUSE_NANOS_MAX = 500 * MILLI;

@@ -1,8 +1,5 @@
 package dev.gamut.simulation.workload.transaction;
 
-import dev.gamut.simulation.workload.KillableClient;
-import dev.gamut.simulation.workload.Load;
-import dev.gamut.simulation.workload.LogicalProcess;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.RandomSource;
 import dev.gamut.base.Version;
@@ -27,6 +24,9 @@ import dev.gamut.model.Level;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
+import dev.gamut.simulation.workload.KillableClient;
+import dev.gamut.simulation.workload.Load;
+import dev.gamut.simulation.workload.LogicalProcess;
 import dev.gamut.wire.CatalogChange;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -34,7 +34,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Transactions of all clients over two tables.
+/// Checks the isolation and atomicity of transactions that all clients run over two tables.
 ///
 /// They append numbers to lists, and what they read and wrote is judged as strictly serializable,
 /// with plain reads and appends among them. New lists begin all the time, so that many find none.

@@ -1,11 +1,5 @@
 package dev.gamut.simulation.workload.typed;
 
-import dev.gamut.simulation.workload.Load;
-import dev.gamut.simulation.workload.LogicalProcess;
-import dev.gamut.simulation.workload.RunParameters;
-import dev.gamut.simulation.workload.TableSpecs;
-import dev.gamut.simulation.workload.Workload;
-import dev.gamut.simulation.workload.operator.MigrationLoop;
 import dev.gamut.base.RandomSource;
 import dev.gamut.client.ClientOptions;
 import dev.gamut.client.Documents;
@@ -13,7 +7,13 @@ import dev.gamut.client.Gamut;
 import dev.gamut.client.core.ClientConfig;
 import dev.gamut.model.TableSpec;
 import dev.gamut.simulation.pairs.Feature;
+import dev.gamut.simulation.workload.Load;
+import dev.gamut.simulation.workload.LogicalProcess;
 import dev.gamut.simulation.workload.LogicalProcess.Seat;
+import dev.gamut.simulation.workload.RunParameters;
+import dev.gamut.simulation.workload.TableSpecs;
+import dev.gamut.simulation.workload.Workload;
+import dev.gamut.simulation.workload.operator.MigrationLoop;
 import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.wire.ClientApi;

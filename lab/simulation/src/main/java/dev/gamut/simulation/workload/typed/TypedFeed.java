@@ -1,6 +1,5 @@
 package dev.gamut.simulation.workload.typed;
 
-import dev.gamut.simulation.workload.Load;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.Text;
 import dev.gamut.client.ChangeConsumer;
@@ -13,6 +12,7 @@ import dev.gamut.client.TransactionTable;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
+import dev.gamut.simulation.workload.Load;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

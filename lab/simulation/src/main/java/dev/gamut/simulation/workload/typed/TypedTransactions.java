@@ -1,10 +1,10 @@
 package dev.gamut.simulation.workload.typed;
 
-import dev.gamut.simulation.workload.Load;
 import dev.gamut.base.Invariant;
 import dev.gamut.client.Documents;
 import dev.gamut.client.TransactionTable;
 import dev.gamut.model.Key;
+import dev.gamut.simulation.workload.Load;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package dev.gamut.simulation.workload.typed;
 
-import dev.gamut.simulation.workload.LogicalProcess;
 import dev.gamut.base.RandomSource;
 import dev.gamut.client.Gamut;
 import dev.gamut.client.GamutException;
 import dev.gamut.model.TableSpec;
+import dev.gamut.simulation.workload.LogicalProcess;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
