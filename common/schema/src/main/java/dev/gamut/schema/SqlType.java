@@ -64,7 +64,7 @@ public sealed interface SqlType {
       case MapOf(SqlType key, SqlType value) -> "MAP(" + key.sql() + ", " + value.sql() + ")";
       case Struct struct ->
           struct.fields().values().stream()
-              .map(field -> ColumnNames.quote(field.name()) + " " + field.type().sql())
+              .map(field -> SqlIdentifiers.quote(field.name()) + " " + field.type().sql())
               .collect(joining(", ", "STRUCT(", ")"));
     };
   }

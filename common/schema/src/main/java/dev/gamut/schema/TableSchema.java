@@ -58,7 +58,7 @@ public final class TableSchema {
 
   /// @param isExpanded the fields whose objects must be structs, because a query expands them
   public TableSchema(Predicate<String> isExpanded) {
-    this(isExpanded, ColumnNames::fold);
+    this(isExpanded, SqlIdentifiers::fold);
   }
 
   /// @param fold returns the form in which the query engine compares names

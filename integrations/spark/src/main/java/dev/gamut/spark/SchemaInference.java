@@ -5,9 +5,9 @@ import dev.gamut.client.Row;
 import dev.gamut.client.Snapshot;
 import dev.gamut.client.SnapshotSplit;
 import dev.gamut.model.Item;
-import dev.gamut.schema.ColumnNames;
 import dev.gamut.schema.ItemRow;
 import dev.gamut.schema.Shape;
+import dev.gamut.schema.SqlIdentifiers;
 import dev.gamut.schema.SqlType;
 import dev.gamut.schema.TableSchema;
 import java.io.ByteArrayInputStream;
@@ -49,7 +49,7 @@ final class SchemaInference {
         Shape.FIELD_COUNT_MAX);
     return (StructType)
         sparkType(
-            new TableSchema(name -> false, ColumnNames::foldUnicode)
+            new TableSchema(name -> false, SqlIdentifiers::foldUnicode)
                 .ofItems(rows, ItemRow::isAdded));
   }
 

@@ -1,6 +1,6 @@
 package dev.gamut.sql;
 
-import dev.gamut.schema.ColumnNames;
+import dev.gamut.schema.SqlIdentifiers;
 import dev.gamut.sql.SqlText.Token;
 import java.sql.SQLException;
 import java.util.List;
@@ -29,7 +29,8 @@ final class EmptyFiles implements AutoCloseable {
       int last = lastOfFile(tokens, i);
       if (last < tokens.size() && token.start() >= copied) {
         String schema = SCHEMA + count++;
-        String table = schema + "." + ColumnNames.quote(token.text().replaceAll(".*/|\\..*", ""));
+        String table =
+            schema + "." + SqlIdentifiers.quote(token.text().replaceAll(".*/|\\..*", ""));
         int end = tokens.get(last).end();
         database.execute("create schema " + schema);
         try {

@@ -2,7 +2,7 @@ package dev.gamut.sql;
 
 import static dev.gamut.sql.Statement.findFirst;
 
-import dev.gamut.schema.ColumnNames;
+import dev.gamut.schema.SqlIdentifiers;
 import dev.gamut.sql.SqlText.Token;
 import java.util.HashMap;
 import java.util.List;
@@ -28,7 +28,7 @@ final class EvaluatedQueries {
     String sql = statement.sql();
     List<Token> tokens = SqlText.tokens(sql);
     String query = statement.query();
-    return switch (ColumnNames.fold(tokens.getFirst().text())) {
+    return switch (SqlIdentifiers.fold(tokens.getFirst().text())) {
       case "describe", "desc", "show", "explain" -> "";
       case "create" -> findFirst(tokens, 0, "view") < findFirst(tokens, 0, "as") ? "" : query;
       case "insert" -> {
@@ -48,7 +48,7 @@ final class EvaluatedQueries {
               ? "select " + from(sql, tokens, findFirst(tokens, 0, "=", "to") + 1)
               : "";
       case "execute" -> {
-        String body = prepared.get(ColumnNames.fold(tokens.get(1).text()));
+        String body = prepared.get(SqlIdentifiers.fold(tokens.get(1).text()));
         yield body == null
             ? sql
             : of(Statement.of(Parameters.bindPrepared(body, Parameters.list(sql, tokens, 2))));

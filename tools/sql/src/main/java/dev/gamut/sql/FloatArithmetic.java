@@ -1,6 +1,6 @@
 package dev.gamut.sql;
 
-import dev.gamut.schema.ColumnNames;
+import dev.gamut.schema.SqlIdentifiers;
 import dev.gamut.sql.SqlText.Token;
 import java.util.HashSet;
 import java.util.List;
@@ -41,7 +41,7 @@ final class FloatArithmetic {
     boolean hasUncastField = false;
     boolean hasOperator = false;
     for (int i = 0; i < tokens.size(); i++) {
-      String word = ColumnNames.fold(tokens.get(i).text());
+      String word = SqlIdentifiers.fold(tokens.get(i).text());
       boolean isCast =
           (i + 1 < tokens.size() && tokens.get(i + 1).is(":"))
               || (i >= 2 && tokens.get(i - 2).is("cast"));
@@ -55,11 +55,11 @@ final class FloatArithmetic {
     node.forEach(this::collectAliases);
     JsonNode columns = node.path(node.has("aliases") ? "aliases" : "column_name_alias");
     if (!columns.isEmpty() && (node.has("table_name") || usesFloat(node))) {
-      columns.forEach(name -> floats.add(ColumnNames.fold(name.asString(""))));
+      columns.forEach(name -> floats.add(SqlIdentifiers.fold(name.asString(""))));
     }
     for (JsonNode item : node.path("select_list")) {
       if (!item.path("alias").asString("").isEmpty() && usesFloat(item)) {
-        floats.add(ColumnNames.fold(item.path("alias").asString("")));
+        floats.add(SqlIdentifiers.fold(item.path("alias").asString("")));
       }
     }
   }
@@ -68,7 +68,7 @@ final class FloatArithmetic {
     String function = node.path("function_name").asString("");
     JsonNode operands = node.path("children");
     // The parser takes the x of x.add(1) for a schema.
-    String receiver = ColumnNames.fold(node.path("schema").asString(""));
+    String receiver = SqlIdentifiers.fold(node.path("schema").asString(""));
     boolean isSign = node.path("is_operator").asBoolean(false) && operands.size() == 1;
     return (arithmetic.contains(function)
             && !isSign
@@ -89,7 +89,7 @@ final class FloatArithmetic {
       case "COLUMN_REF" ->
           node.path("column_names")
               .valueStream()
-              .anyMatch(name -> floats.contains(ColumnNames.fold(name.asString())));
+              .anyMatch(name -> floats.contains(SqlIdentifiers.fold(name.asString())));
       default ->
           !node.path("function_name").asString("").equals("count")
               && node.valueStream().anyMatch(this::usesFloat);

@@ -2,8 +2,8 @@ package dev.gamut.sql;
 
 import static java.util.Objects.requireNonNullElse;
 
-import dev.gamut.schema.ColumnNames;
 import dev.gamut.schema.Content;
+import dev.gamut.schema.SqlIdentifiers;
 import dev.gamut.sql.SqlText.Token;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -117,11 +117,11 @@ final class ImplicitCasts {
     List<Token> tokens = SqlText.tokens(query);
     for (int i = tokens.size() - 2; i >= 2; i--) {
       Token field = tokens.get(i);
-      String function = ColumnNames.fold(tokens.get(i - 2).text());
+      String function = SqlIdentifiers.fold(tokens.get(i - 2).text());
       if (tokens.get(i - 1).is("(")
           && tokens.get(i + 1).is(")")
           && (NUMERIC.contains(function) || AVERAGES.contains(function))
-          && isMixed(fields.getOrDefault(ColumnNames.fold(field.text()), Content.PLAIN))) {
+          && isMixed(fields.getOrDefault(SqlIdentifiers.fold(field.text()), Content.PLAIN))) {
         cast.insert(field.end(), ")").insert(field.start(), CastMacros.PREFIX + "numeric(");
       }
     }
@@ -140,7 +140,7 @@ final class ImplicitCasts {
   private void collectAliases(JsonNode node) {
     node.forEach(this::collectAliases);
     for (JsonNode item : node.path("select_list")) {
-      String alias = ColumnNames.fold(item.path("alias").asString(""));
+      String alias = SqlIdentifiers.fold(item.path("alias").asString(""));
       Content content = contentOf(item);
       if (content != null && !alias.isEmpty()) {
         fields.merge(alias, content, Content::join);
@@ -155,14 +155,14 @@ final class ImplicitCasts {
       Content content = null;
       for (JsonNode name : expression.path("column_names")) {
         Content parent = content != null && content.isJson() ? content : null;
-        content = fields.getOrDefault(ColumnNames.fold(name.asString("")), parent);
+        content = fields.getOrDefault(SqlIdentifiers.fold(name.asString("")), parent);
       }
       return content;
     }
     JsonNode arguments = expression.path("children");
     if (expression.path("type").asString("").equals("ARRAY_EXTRACT")) {
       // A member of a struct, or else an element of a list or map.
-      String member = ColumnNames.fold(arguments.at("/1/value/value").asString(""));
+      String member = SqlIdentifiers.fold(arguments.at("/1/value/value").asString(""));
       return fields.containsKey(member) ? fields.get(member) : contentOf(arguments.path(0));
     }
     String function = functionOf(expression);
@@ -439,11 +439,11 @@ final class ImplicitCasts {
   }
 
   private static String functionOf(JsonNode expression) {
-    return ColumnNames.fold(expression.path("function_name").asString(""));
+    return SqlIdentifiers.fold(expression.path("function_name").asString(""));
   }
 
   static String nameOf(JsonNode reference) {
     JsonNode path = reference.path("column_names");
-    return ColumnNames.fold(path.path(path.size() - 1).asString(""));
+    return SqlIdentifiers.fold(path.path(path.size() - 1).asString(""));
   }
 }

@@ -1,6 +1,6 @@
 package dev.gamut.sql;
 
-import dev.gamut.schema.ColumnNames;
+import dev.gamut.schema.SqlIdentifiers;
 import dev.gamut.sql.SqlText.Token;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -29,7 +29,7 @@ final class InlinedDefinitions {
     String sql = statement.sql();
     List<Token> tokens = SqlText.tokens(sql);
     if (tokens.getFirst().is("drop") || tokens.getFirst().is("alter")) {
-      tokens.forEach(token -> views.remove(ColumnNames.fold(token.text())));
+      tokens.forEach(token -> views.remove(SqlIdentifiers.fold(token.text())));
     }
     String name = statement.created();
     int as = Statement.find(tokens, 0, "as");
@@ -61,7 +61,7 @@ final class InlinedDefinitions {
     StringBuilder result = new StringBuilder(expanded);
     Map<String, String> tables = new LinkedHashMap<>();
     for (int i = 0; i < tokens.size(); i++) {
-      String name = ColumnNames.fold(tokens.get(i).text());
+      String name = SqlIdentifiers.fold(tokens.get(i).text());
       Definition view = enclosing.contains(name) ? null : views.get(name);
       if (view != null) {
         tables.computeIfAbsent(name, _ -> commonTable(name, view, enclosing));
@@ -80,13 +80,13 @@ final class InlinedDefinitions {
   private static int startOfName(List<Token> tokens, int index) {
     return index >= 2
             && tokens.get(index - 1).is(".")
-            && DEFAULT_QUALIFIERS.contains(ColumnNames.fold(tokens.get(index - 2).text()))
+            && DEFAULT_QUALIFIERS.contains(SqlIdentifiers.fold(tokens.get(index - 2).text()))
         ? startOfName(tokens, index - 2)
         : index;
   }
 
   private String commonTable(String name, Definition view, Set<String> enclosing) {
-    return ColumnNames.quote(name)
+    return SqlIdentifiers.quote(name)
         + (view.parameters().isEmpty() ? "" : "(" + String.join(", ", view.parameters()) + ")")
         + (" as (" + inline(view.body(), with(enclosing, name)) + ")");
   }
@@ -96,7 +96,7 @@ final class InlinedDefinitions {
     StringBuilder result = new StringBuilder();
     int copied = 0;
     for (int i = 0; i + 1 < tokens.size(); i++) {
-      String name = ColumnNames.fold(tokens.get(i).text());
+      String name = SqlIdentifiers.fold(tokens.get(i).text());
       Definition macro = enclosing.contains(name) ? null : macros.get(name);
       if (macro == null
           || tokens.get(i).start() < copied

@@ -2,10 +2,10 @@ package dev.gamut.sql;
 
 import dev.gamut.base.Json;
 import dev.gamut.base.Text;
-import dev.gamut.schema.ColumnNames;
 import dev.gamut.schema.Content;
 import dev.gamut.schema.JsonValue.FieldName;
 import dev.gamut.schema.NumberRange;
+import dev.gamut.schema.SqlIdentifiers;
 import dev.gamut.schema.SqlType;
 import dev.gamut.schema.SqlType.Field;
 import dev.gamut.schema.SqlType.ListOf;
@@ -146,7 +146,7 @@ final class LoadedTables implements AutoCloseable {
   List<String> floatFields() {
     return fields().stream()
         .filter(each -> each.content() == Content.FLOATS)
-        .map(each -> ColumnNames.fold(each.field().name()))
+        .map(each -> SqlIdentifiers.fold(each.field().name()))
         .toList();
   }
 
@@ -195,7 +195,7 @@ final class LoadedTables implements AutoCloseable {
   }
 
   private static String viewOf(String table) {
-    return "memory.main." + ColumnNames.quote(table);
+    return "memory.main." + SqlIdentifiers.quote(table);
   }
 
   /// Changes the views so that a statement that failed with this error may succeed: an empty table
@@ -243,7 +243,8 @@ final class LoadedTables implements AutoCloseable {
   Fields contents() {
     Fields contents = new Fields();
     for (Located each : fields()) {
-      contents.add(ColumnNames.fold(each.field().name()), each.content(), each.scalar().numbers());
+      contents.add(
+          SqlIdentifiers.fold(each.field().name()), each.content(), each.scalar().numbers());
     }
     return contents;
   }

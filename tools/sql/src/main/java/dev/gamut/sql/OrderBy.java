@@ -3,7 +3,7 @@ package dev.gamut.sql;
 import static dev.gamut.sql.ImplicitCasts.is;
 import static dev.gamut.sql.ImplicitCasts.nameOf;
 
-import dev.gamut.schema.ColumnNames;
+import dev.gamut.schema.SqlIdentifiers;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -83,7 +83,7 @@ final class OrderBy {
       position = is(item, "STAR") ? 0 : position;
       boolean isAlias =
           key.path("column_names").size() == 1
-              && nameOf(key).equals(ColumnNames.fold(item.path("alias").asString("")));
+              && nameOf(key).equals(SqlIdentifiers.fold(item.path("alias").asString("")));
       if (isAlias || position == i + 1) {
         return item;
       }

@@ -1,6 +1,6 @@
 package dev.gamut.sql;
 
-import dev.gamut.schema.ColumnNames;
+import dev.gamut.schema.SqlIdentifiers;
 import dev.gamut.sql.SqlText.Token;
 import java.util.HashMap;
 import java.util.List;
@@ -35,7 +35,7 @@ final class Parameters {
     for (int i = 0; i < Math.min(parameters.size(), arguments.size()); i++) {
       if (!NAMED.matcher(arguments.get(i)).matches()) {
         Token name = SqlText.tokens(parameters.get(i)).getFirst();
-        values.put(ColumnNames.fold(name.text()), arguments.get(i));
+        values.put(SqlIdentifiers.fold(name.text()), arguments.get(i));
       }
     }
     values.putAll(named("", arguments));
@@ -47,7 +47,7 @@ final class Parameters {
     for (String element : elements) {
       Matcher named = NAMED.matcher(element);
       if (named.matches()) {
-        values.put(prefix + ColumnNames.fold(named.group(1)), named.group(2));
+        values.put(prefix + SqlIdentifiers.fold(named.group(1)), named.group(2));
       }
     }
     return values;
@@ -59,7 +59,8 @@ final class Parameters {
     int position = 0;
     boolean isLabel = false;
     for (Token token : SqlText.tokens(sql)) {
-      String value = values.get(token.is("?") ? "$" + ++position : ColumnNames.fold(token.text()));
+      String value =
+          values.get(token.is("?") ? "$" + ++position : SqlIdentifiers.fold(token.text()));
       if (value != null && !isLabel && (!token.isQuoted() || sql.charAt(token.start()) == '"')) {
         bound.append(sql, copied, token.start()).append("(" + value + ")");
         copied = token.end();

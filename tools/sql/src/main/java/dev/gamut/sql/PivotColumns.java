@@ -1,6 +1,6 @@
 package dev.gamut.sql;
 
-import dev.gamut.schema.ColumnNames;
+import dev.gamut.schema.SqlIdentifiers;
 import dev.gamut.sql.SqlText.Token;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -36,7 +36,7 @@ final class PivotColumns {
             in == next || (in + 2 < next && Statement.startsQuery(tokens.get(in + 2)));
         if (isDynamic && tokens.get(from).start() >= copied) {
           result.append(query, copied, tokens.get(in - 1).end());
-          result.append(" in ").append(ColumnNames.quote(types.removeFirst()));
+          result.append(" in ").append(SqlIdentifiers.quote(types.removeFirst()));
           copied = tokens.get(next - 1).end();
         }
         from = next + 1;

@@ -1,6 +1,6 @@
 package dev.gamut.sql;
 
-import dev.gamut.schema.ColumnNames;
+import dev.gamut.schema.SqlIdentifiers;
 import dev.gamut.sql.SqlText.Token;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -29,12 +29,12 @@ final class QueriedNames {
     for (int i = 0; i < tokens.size(); i++) {
       Token token = tokens.get(i);
       List<Token> rest = tokens.subList(i + 1, tokens.size());
-      words.add(ColumnNames.fold(token.text()));
+      words.add(SqlIdentifiers.fold(token.text()));
       if (rest.size() < 2) {
         continue;
       }
       if (rest.get(0).is(".") && rest.get(1).is("*")) {
-        expanded.add(ColumnNames.fold(token.text()));
+        expanded.add(SqlIdentifiers.fold(token.text()));
       } else if (token.is("unnest") && rest.get(0).is("(")) {
         addUnnested(rest.subList(1, rest.size()));
       } else if (token.is("columns") && rest.get(0).is("(")) {
@@ -54,7 +54,7 @@ final class QueriedNames {
       next += 2;
     }
     if (next < argument.size() && (argument.get(next).is(")") || argument.get(next).is(","))) {
-      expanded.add(ColumnNames.fold(argument.get(next - 1).text()));
+      expanded.add(SqlIdentifiers.fold(argument.get(next - 1).text()));
     }
   }
 
@@ -74,7 +74,7 @@ final class QueriedNames {
 
   /// Returns whether the statement has this word, or a `columns` expression that matches it.
   boolean contains(String name) {
-    return words.contains(ColumnNames.fold(name))
+    return words.contains(SqlIdentifiers.fold(name))
         || patterns.stream().anyMatch(pattern -> pattern.matcher(name).find());
   }
 
@@ -84,7 +84,7 @@ final class QueriedNames {
 
   /// Returns whether the statement turns the members of this field into columns, as `name.*` does.
   boolean expands(String name) {
-    return expanded.contains(ColumnNames.fold(name));
+    return expanded.contains(SqlIdentifiers.fold(name));
   }
 
   /// Returns whether the statement selects columns by a condition that only DuckDB can evaluate.

@@ -4,8 +4,8 @@ import static java.util.stream.Collectors.joining;
 
 import dev.gamut.base.Text;
 import dev.gamut.client.snapshot.ClusterSnapshot.ViewLostException;
-import dev.gamut.schema.ColumnNames;
 import dev.gamut.schema.Content;
+import dev.gamut.schema.SqlIdentifiers;
 import dev.gamut.sql.SqlText.Token;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -96,7 +96,7 @@ public final class Queries implements AutoCloseable {
   /// A write would only reach DuckDB's memory, while it appears to change the cluster. The tables
   /// are views, which also stops the writes that this check does not recognize.
   private static void rejectWrite(List<Token> tokens, boolean isLast) {
-    String first = ColumnNames.fold(tokens.getFirst().text());
+    String first = SqlIdentifiers.fold(tokens.getFirst().text());
     boolean createsTable =
         first.equals("create")
             && tokens.stream().limit(4).anyMatch(word -> word.is("table") || word.is("index"))
@@ -115,7 +115,7 @@ public final class Queries implements AutoCloseable {
     List<Token> tokens = SqlText.tokens(statement);
     Definition used = withDefinitions(tokens);
     QueriedNames names = new QueriedNames(used.statements());
-    boolean isWrite = WRITES.contains(ColumnNames.fold(tokens.getFirst().text()));
+    boolean isWrite = WRITES.contains(SqlIdentifiers.fold(tokens.getFirst().text()));
     JsonNode tree = parser.parse(statement);
     Statement parts = Statement.of(statement);
     Set<String> needed = namedTables(tree, tokens);
@@ -139,8 +139,8 @@ public final class Queries implements AutoCloseable {
         // A view, macro or query_table() uses a table that the statement does not name.
         String table = SqlErrors.missingTable(e);
         if (table == null
-            || !tables.contains(ColumnNames.fold(table))
-            || !needed.add(ColumnNames.fold(table))) {
+            || !tables.contains(SqlIdentifiers.fold(table))
+            || !needed.add(SqlIdentifiers.fold(table))) {
           throw e;
         }
       }
@@ -150,7 +150,7 @@ public final class Queries implements AutoCloseable {
   private Definition withDefinitions(List<Token> tokens) {
     Definition all = new Definition(new HashSet<>(Set.of(tokens)), new Fields());
     for (String word :
-        tokens.stream().map(each -> ColumnNames.fold(each.text())).distinct().toList()) {
+        tokens.stream().map(each -> SqlIdentifiers.fold(each.text())).distinct().toList()) {
       Definition definition = definitions.get(word);
       if (definition != null) {
         all.statements().addAll(definition.statements());
@@ -165,8 +165,8 @@ public final class Queries implements AutoCloseable {
     Set<String> names = new TreeSet<>();
     collectTables(tree, Set.of(), names);
     for (int i = 1; tree.isMissingNode() && i < tokens.size(); i++) {
-      if (BEFORE_TABLE.contains(ColumnNames.fold(tokens.get(i - 1).text()))) {
-        names.add(ColumnNames.fold(tokens.get(i).text()));
+      if (BEFORE_TABLE.contains(SqlIdentifiers.fold(tokens.get(i - 1).text()))) {
+        names.add(SqlIdentifiers.fold(tokens.get(i).text()));
       }
     }
     return names;
@@ -177,13 +177,13 @@ public final class Queries implements AutoCloseable {
   private static void collectTables(JsonNode node, Set<String> outer, Set<String> names) {
     Set<String> hidden = new HashSet<>(outer);
     if (node.path("type").asString("").equals("RECURSIVE_CTE_NODE")) {
-      hidden.add(ColumnNames.fold(node.path("cte_name").asString("")));
+      hidden.add(SqlIdentifiers.fold(node.path("cte_name").asString("")));
     }
     for (JsonNode expression : node.path("cte_map").path("map")) {
       collectTables(expression.path("value"), hidden, names);
-      hidden.add(ColumnNames.fold(expression.path("key").asString()));
+      hidden.add(SqlIdentifiers.fold(expression.path("key").asString()));
     }
-    String name = ColumnNames.fold(node.path("table_name").asString(""));
+    String name = SqlIdentifiers.fold(node.path("table_name").asString(""));
     if (!hidden.contains(name)) {
       names.add(name);
     }
@@ -317,7 +317,7 @@ public final class Queries implements AutoCloseable {
     }
     return statement.withQuery(
         names.stream()
-            .map(name -> ColumnNames.quote(CastMacros.hide(name)))
+            .map(name -> SqlIdentifiers.quote(CastMacros.hide(name)))
             .collect(joining(", ", query + "(", ")")));
   }
 
@@ -329,7 +329,7 @@ public final class Queries implements AutoCloseable {
       String values =
           rows.rows().stream().map(row -> SqlText.literal(row.get(column))).collect(joining(", "));
       columns.append(i == 0 ? "select " : ", ").append("unnest([").append(values);
-      columns.append("]::varchar[]) as ").append(ColumnNames.quote(rows.names().get(i)));
+      columns.append("]::varchar[]) as ").append(SqlIdentifiers.quote(rows.names().get(i)));
     }
     return columns.toString();
   }

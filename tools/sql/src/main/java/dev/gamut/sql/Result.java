@@ -1,6 +1,5 @@
 package dev.gamut.sql;
 
-import dev.gamut.schema.ColumnNames;
 import dev.gamut.schema.Content;
 import dev.gamut.schema.JsonValue;
 import dev.gamut.schema.JsonValue.FieldName;
@@ -9,6 +8,7 @@ import dev.gamut.schema.JsonValue.JsonObject;
 import dev.gamut.schema.JsonValue.JsonString;
 import dev.gamut.schema.JsonValue.Member;
 import dev.gamut.schema.NumberRange;
+import dev.gamut.schema.SqlIdentifiers;
 import dev.gamut.schema.SqlType;
 import dev.gamut.schema.SqlType.Field;
 import dev.gamut.schema.SqlType.ListOf;
@@ -54,7 +54,7 @@ public record Result(List<Field> columns, Path file, long rowCount) {
           new Field(CastMacros.hide(described.get(0)), DuckDbTypes.parse(described.get(1)));
       SqlType type = encodedType(column.type(), encoding);
       String alias = "c" + columns.size();
-      String name = encoding == Encoding.PARQUET ? ColumnNames.quote(column.name()) : alias;
+      String name = encoding == Encoding.PARQUET ? SqlIdentifiers.quote(column.name()) : alias;
       values.add(
           "q." + alias + (type.equals(column.type()) ? "" : "::" + type.sql()) + " as " + name);
       aliases.add(alias);

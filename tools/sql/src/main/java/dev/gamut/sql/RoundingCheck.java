@@ -1,6 +1,6 @@
 package dev.gamut.sql;
 
-import dev.gamut.schema.ColumnNames;
+import dev.gamut.schema.SqlIdentifiers;
 import dev.gamut.sql.SqlText.Token;
 import java.sql.SQLException;
 import java.util.HashMap;
@@ -93,7 +93,7 @@ final class RoundingCheck {
     Set<String> floats = new HashSet<>(loaded.floatFields());
     List<Token> tokens = SqlText.tokens(sql);
     for (Token token : tokens) {
-      floats.addAll(storedFloats.getOrDefault(ColumnNames.fold(token.text()), Set.of()));
+      floats.addAll(storedFloats.getOrDefault(SqlIdentifiers.fold(token.text()), Set.of()));
     }
     JsonNode tree = parser.parseQuery(floats.isEmpty() ? "" : sql);
     return new FloatArithmetic(tree, tokens, floats, definitions.macroNames());

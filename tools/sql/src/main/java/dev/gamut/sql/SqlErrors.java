@@ -1,7 +1,7 @@
 package dev.gamut.sql;
 
 import dev.gamut.base.NameSuggestions;
-import dev.gamut.schema.ColumnNames;
+import dev.gamut.schema.SqlIdentifiers;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -65,7 +65,7 @@ final class SqlErrors {
     for (String table : tables) {
       String unquoted = "(?is).*(?<![\\w\"'-])" + Pattern.quote(table) + "(?![\\w\"'-]).*";
       if (message.contains("syntax error") && table.contains("-") && statement.matches(unquoted)) {
-        return "Put the table name in double quotes: " + ColumnNames.quote(table) + ".";
+        return "Put the table name in double quotes: " + SqlIdentifiers.quote(table) + ".";
       }
     }
     if (message.startsWith(LossyCasts.ROUNDS_DECIMAL)) {

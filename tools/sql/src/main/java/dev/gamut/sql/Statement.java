@@ -1,6 +1,6 @@
 package dev.gamut.sql;
 
-import dev.gamut.schema.ColumnNames;
+import dev.gamut.schema.SqlIdentifiers;
 import dev.gamut.sql.SqlText.Token;
 import java.util.List;
 import java.util.Set;
@@ -46,7 +46,7 @@ record Statement(String prefix, String query, String suffix, @Nullable String cr
     } else if (first.is("create") || first.is("prepare")) {
       int as = find(tokens, 0, "as");
       int name = Math.min(as, find(tokens, 0, "(")) - 1;
-      created = ColumnNames.fold(tokens.get(name).text());
+      created = SqlIdentifiers.fold(tokens.get(name).text());
       if (tokens.subList(0, name).stream().anyMatch(word -> word.is("table") || word.is("view"))) {
         start = as + 1;
       }
@@ -61,7 +61,7 @@ record Statement(String prefix, String query, String suffix, @Nullable String cr
   }
 
   static boolean startsQuery(Token token) {
-    return QUERIES.contains(ColumnNames.fold(token.text()));
+    return QUERIES.contains(SqlIdentifiers.fold(token.text()));
   }
 
   /// Returns the index of a word outside parentheses, or the number of tokens.

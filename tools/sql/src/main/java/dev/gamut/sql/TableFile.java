@@ -7,13 +7,13 @@ import dev.gamut.backup.item.KeptValue;
 import dev.gamut.base.Text;
 import dev.gamut.model.Key;
 import dev.gamut.model.Value;
-import dev.gamut.schema.ColumnNames;
 import dev.gamut.schema.Content;
 import dev.gamut.schema.ItemRow;
 import dev.gamut.schema.JsonValue;
 import dev.gamut.schema.JsonValue.FieldName;
 import dev.gamut.schema.JsonValue.JsonObject;
 import dev.gamut.schema.Shape;
+import dev.gamut.schema.SqlIdentifiers;
 import dev.gamut.schema.SqlType;
 import dev.gamut.schema.SqlType.Field;
 import dev.gamut.schema.SqlType.Scalar;
@@ -151,7 +151,7 @@ public final class TableFile implements AutoCloseable {
   boolean assumeColumn(String name) {
     Field nulls = new Field(name, new Scalar("VARCHAR", Content.NULLS));
     return isEmpty()
-        && columns.fields().putIfAbsent(new FieldName(ColumnNames.fold(name), 0), nulls) == null;
+        && columns.fields().putIfAbsent(new FieldName(SqlIdentifiers.fold(name), 0), nulls) == null;
   }
 
   /// Returns the query that yields the rows.
@@ -162,7 +162,7 @@ public final class TableFile implements AutoCloseable {
     List<String> values = new ArrayList<>();
     for (Field field : columns.fields().values()) {
       SqlType type = typeOf.apply(field);
-      String name = ColumnNames.quote(field.name());
+      String name = SqlIdentifiers.quote(field.name());
       // An untyped NULL is a valid argument of any function.
       boolean isNull = type instanceof Scalar scalar && scalar.content() == Content.NULLS;
       String value = isEmpty ? "NULL" : "r." + name;
@@ -175,7 +175,7 @@ public final class TableFile implements AutoCloseable {
         columns.fields().values().stream()
             .map(
                 field ->
-                    ColumnNames.quote(field.name())
+                    SqlIdentifiers.quote(field.name())
                         + ": "
                         + SqlText.literal(field.type().inTransit().sql()))
             .collect(joining(", "));

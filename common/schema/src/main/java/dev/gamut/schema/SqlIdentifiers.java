@@ -1,8 +1,8 @@
 package dev.gamut.schema;
 
 /// The rules for the names of columns and struct fields.
-public final class ColumnNames {
-  private ColumnNames() {}
+public final class SqlIdentifiers {
+  private SqlIdentifiers() {}
 
   /// Returns a name as a quoted SQL identifier.
   public static String quote(String name) {
