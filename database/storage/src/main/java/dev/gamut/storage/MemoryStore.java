@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 /// A crash or a close ends this object: its answers under way never come and every further call is
 /// a defect of the caller, as with a process that is gone. [#reopen] is the next process.
 public final class MemoryStore implements Store {
+  /// A callback that starts the next read would overflow the stack if every read completed at once.
+  private static final int NESTED_READS_MAX = 200;
+
   /// When a flush that was begun completes.
   public enum Flushing {
     /// Before the call returns.
@@ -69,6 +72,7 @@ public final class MemoryStore implements Store {
   private long lateAnswers;
   private int viewsOpen;
   private boolean readsLate;
+  private int nestedReads;
   private Condition condition = new Condition.Healthy();
   private boolean stalled;
   private boolean ended;
@@ -106,8 +110,17 @@ public final class MemoryStore implements Store {
   /// A late answer may or may not hold what was written meanwhile: in turn, it does and does not.
   private <T extends @Nullable Object> void answer(Supplier<T> read, Consumer<T> answer) {
     checkOpen();
+    if (nestedReads == NESTED_READS_MAX) {
+      later(() -> answer.accept(read.get()));
+      return;
+    }
     if (!readsLate) {
-      answer.accept(read.get());
+      nestedReads++;
+      try {
+        answer.accept(read.get());
+      } finally {
+        nestedReads--;
+      }
       return;
     }
     T early = read.get();

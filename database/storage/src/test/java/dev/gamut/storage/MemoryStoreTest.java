@@ -84,6 +84,25 @@ final class MemoryStoreTest {
     }
   }
 
+  @Test
+  void aLongChainOfReadsDoesNotOverflowTheStack() {
+    Store store = new Subject(loop, Flushing.NEXT_TURN).open();
+    int[] left = {100_000};
+    readRepeatedly(store, left);
+    loop.runUntil(() -> left[0] == 0);
+    assertEquals(0, left[0]);
+  }
+
+  private static void readRepeatedly(Store store, int[] left) {
+    store.get(
+        Bytes.EMPTY,
+        _ -> {
+          if (--left[0] > 0) {
+            readRepeatedly(store, left);
+          }
+        });
+  }
+
   /// Opens a store again after its end.
   private static final class Subject {
     private final TestLoop loop;
