@@ -1,6 +1,5 @@
 package dev.gamut.backup.repository;
 
-import dev.gamut.backup.BackupException;
 import dev.gamut.backup.repository.Manifest.Region;
 import dev.gamut.backup.repository.Manifest.SavedFences;
 import dev.gamut.backup.repository.Manifest.TableBackup;

@@ -7,7 +7,6 @@ import dev.gamut.jobs.lease.JobContext;
 import dev.gamut.jobs.lease.LeasedJob;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
 import dev.gamut.model.internal.TableState;
 import java.util.function.BiConsumer;
@@ -15,7 +14,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Online migration: copies a table that is in use into a target table, which then replaces it (see
-/// [TableCopy]). Every node runs a worker, but only the holder of the migration's lock copies
+/// [dev.gamut.model.TableCopy]). Every node runs a worker, but only the holder of the migration's lock copies
 /// ([MigrationJob]).
 ///
 ///     backfill   copy all items with their versions, a few partitions at a time, and save the
