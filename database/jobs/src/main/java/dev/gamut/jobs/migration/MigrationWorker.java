@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Online migration: copies a table that is in use into a target table, which then replaces it (see
-/// [dev.gamut.model.TableCopy]). Every node runs a worker, but only the holder of the migration's lock copies
-/// ([MigrationJob]).
+/// [dev.gamut.model.TableCopy]). Every node runs a worker, but only the holder of the migration's
+/// lock copies ([MigrationJob]).
 ///
 ///     backfill   copy all items with their versions, a few partitions at a time, and save the
 ///                progress
