@@ -9,6 +9,7 @@ import dev.gamut.base.Text;
 import dev.gamut.base.Version;
 import dev.gamut.model.Item;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.node.statemachine.Command;
 import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.node.strategy.replica.ReplicaObserver;
@@ -21,6 +22,8 @@ import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.storage.MemoryStore;
 import dev.gamut.storage.disk.DiskFault;
 import dev.gamut.storage.disk.MemoryDisk;
+import dev.gamut.wire.MigrationRequest;
+import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -349,7 +352,7 @@ public final class RaftInvariants {
           entry.index(),
           partition);
       Applied mine =
-          new Applied(entry.index(), entry.term(), entry.payload().hashCode(), result.hashCode());
+          new Applied(entry.index(), entry.term(), entry.payload().hashCode(), hash(entry, result));
       Applied first = seat.group.appliedAt(entry.index());
       if (first == null) {
         seat.group.applies(mine);
@@ -483,5 +486,15 @@ public final class RaftInvariants {
           index,
           floor == null ? 0 : floor);
     }
+  }
+
+  /// Returns the hash of the part of a result on which replicas must agree. Where a page of fencing
+  /// tokens ends depends on the replica's cache, and reading one changes no state.
+  private static int hash(LogEntry entry, Result result) {
+    return result instanceof Result.MigrationState page
+            && Command.of(entry).operation()
+                instanceof Operation.MigrationOperation(MigrationRequest.ReadFences _)
+        ? page.at().hashCode()
+        : result.hashCode();
   }
 }
