@@ -56,10 +56,11 @@ import org.jspecify.annotations.Nullable;
 /// replicas could then diverge. A request between nodes is checked only if it specifies a user. A
 /// forwarded request for a table does, because the forwarding node may have missed a revocation.
 public final class Access {
-  /// The principal of a caller that an interface has not authenticated. It may only connect.
+  /// The principal (user name) of a caller whose identity has not been established, for example by
+  /// a gateway. Such a caller may only connect.
   public static final String UNAUTHENTICATED = "?";
 
-  /// The principal of an administrator that an interface has authenticated by certificate.
+  /// The principal (user name) of an administrator whom a gateway has authenticated by certificate.
   public static final String ADMINISTRATOR = "!";
 
   private static final Result.Refused UNAUTHENTICATED_PRINCIPAL =
@@ -132,13 +133,15 @@ public final class Access {
 
   /// Returns whether a principal may read a table, which is also required to see its status.
   ///
-  /// @param principal authenticated by an interface; empty for a caller with all privileges
+  /// @param principal the user name that a gateway has authenticated; empty for a caller with all
+  ///     privileges
   /// @param table a table name, or [User#ALL_TABLES]
   public boolean mayRead(String principal, String table) {
     return may(principal, Right.READ, GlobalIndex.ownerOf(table));
   }
 
-  /// Returns whether a principal that an interface has authenticated has a privilege on a table.
+  /// Returns whether a principal, the user name that a gateway has authenticated, has a privilege
+  /// on a table.
   public boolean may(String principal, Right right, String table) {
     User user = users.get(principal);
     return isTrusted(principal) || (user != null && user.may(right, table));
@@ -214,9 +217,10 @@ public final class Access {
     };
   }
 
-  /// Returns the response to a request that [#check] has rejected. Privileges refer to names, so a
-  /// caller that addresses a table by its previous name is told to refresh its catalog instead: it
-  /// may well have the privilege on the table that has the name now.
+  /// Returns the error to send for a request that has failed authorization. If the caller addressed
+  /// a table by an outdated name, the error tells it to refresh its catalog instead. Privileges
+  /// refer to names, so the caller may well have the privilege on the table that currently has that
+  /// name.
   public Result.Refused response(Request request, Result.Refused rejection) {
     // A caller sends epoch 0 for a table that its own catalog already shows as unreadable.
     boolean isOutdated =
@@ -365,17 +369,18 @@ public final class Access {
     };
   }
 
-  /// Returns whether a user with the backup role is setting a flag that the role may set: the
-  /// record of the last backup, or the cluster's instance id if it has none yet.
+  /// Returns whether a user with the backup role is setting a catalog flag that this role may set:
+  /// the record of the last backup, or the cluster's instance ID if it has none yet.
   private boolean recordsBackup(User user, Flag flag) {
     return user.mayBackUp()
         && (flag.name().equals(LastBackup.FLAG)
             || (!hasInstance && flag.name().startsWith(LastBackup.INSTANCE_PREFIX)));
   }
 
-  /// Checks the read privilege for a step of a snapshot. A step that only holds back transactions
-  /// on a list of partitions (its scope) needs the privilege on those. It reveals nothing of the
-  /// partition that it is sent to, and delays only transactions that involve the scope.
+  /// Checks the read privilege for one request of a snapshot. A request that only delays the
+  /// transactions of listed partitions needs the privilege on those partitions, and not on the one
+  /// that receives it, because it reveals nothing of the receiver. Any other request needs the
+  /// privilege on the receiving partition.
   private Result.@Nullable Refused checkSnapshotStep(
       User user, PartitionId partition, Operation.SnapshotOperation step) {
     if (!step.isScoped() || step.step().opensView()) {
@@ -395,8 +400,8 @@ public final class Access {
     return refused == null ? checkPrivilege(user, Right.ADMINISTER, to) : refused;
   }
 
-  /// Checks the privilege for a step of a restore, which is generally to administer the names under
-  /// which the restored tables are published.
+  /// Checks the privilege for a step of a restore. Most steps require the privilege to administer
+  /// the tables that are being restored, under their final names.
   private Result.@Nullable Refused checkRestore(User user, RestoreStep step) {
     return switch (step) {
       case RestoreStep.Stage stage -> checkPrivilege(user, Right.ADMINISTER, stage.wanted().name());
@@ -422,8 +427,9 @@ public final class Access {
     return refused;
   }
 
-  /// Checks the privilege for a migration request from a user. Users may load restored tables,
-  /// which [RestoreCheck] limits to those that are not yet published.
+  /// Checks the privilege for a [MigrationRequest] from a user. Nodes send these requests to copy a
+  /// table, but a restore, which runs as a user, also loads its tables with them. [RestoreCheck]
+  /// limits such loads to tables that are not yet visible to applications.
   private Result.@Nullable Refused checkRestoreLoad(
       User user, PartitionId partition, MigrationRequest step) {
     TableId table = tableOf(partition);

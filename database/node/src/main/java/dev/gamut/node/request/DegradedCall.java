@@ -15,13 +15,14 @@ import dev.gamut.wire.Result;
 import dev.gamut.wire.TableUse;
 import org.jspecify.annotations.Nullable;
 
-/// Applies the degradations that a table has configured for overload: rejecting scans, or serving
-/// reads at the eventual level. The receipt of a degraded read reports the weaker consistency level
-/// as a second choice.
+/// Applies the measures that a table has configured for overload (degradations): rejecting scans,
+/// or serving reads at the eventual consistency level. The receipt of such a read reports that a
+/// weaker level was used as a fallback.
 public final class DegradedCall {
   private DegradedCall() {}
 
-  /// Returns why the active degradation rejects a call, or null if it does not.
+  /// Returns the error for a request that its table is configured to reject during overload, such
+  /// as a scan, or null if the request may proceed.
   public static Result.@Nullable Refused rejection(NodeCall call, Degradation degradation) {
     return degradation.scansAreOff() && isApplicationScan(call.request())
         ? Result.Refused.lasting(
@@ -42,15 +43,17 @@ public final class DegradedCall {
     return !RedisItems.isInternal(scan) && (use == null || !isMaintenance(use));
   }
 
-  /// Returns whether a scan is maintenance: it comes from a node, or is a client's internal scan,
-  /// such as the survey of a table before a migration. Redis also marks its key listings as
-  /// internal, but those serve the application.
+  /// Returns whether a scan is maintenance work, which continues during overload: it comes from a
+  /// node, or is a client's internal scan, such as the analysis of a table before a migration.
+  /// Redis key listings are also marked as internal, but do not count, because they serve the
+  /// application.
   private static boolean isMaintenance(TableUse use) {
     return use.api() == ClientApi.NODE
         || (use.intent() == Intent.INTERNAL && use.api() != ClientApi.REDIS);
   }
 
-  /// Returns the call, downgraded to an eventual read if the active degradation requires it.
+  /// Returns the call, downgraded to an eventual read if the node is overloaded and the call's
+  /// table is configured to degrade in that way.
   public static NodeCall of(NodeCall call, Degradation degradation, Replica replica) {
     Envelope envelope = call.request().envelope();
     boolean isDowngraded =

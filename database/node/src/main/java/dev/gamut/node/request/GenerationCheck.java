@@ -9,9 +9,10 @@ import dev.gamut.wire.Result;
 import dev.gamut.wire.TransactionRequest;
 import org.jspecify.annotations.Nullable;
 
-/// Rejects a client's request if it was planned before the last alteration of one of its tables, or
-/// that table is locked for a drop or rename ([TableHistory.Fence]). Clients take the TTL, default
-/// level and quorums from a cached catalog, which must therefore include the last alteration.
+/// Rejects a request that a client built from outdated table settings, or whose table is locked for
+/// a drop or rename ([TableHistory.Fence]). Clients take the TTL, default consistency level and
+/// quorums from a cached catalog, so that catalog must include the last alteration of each table in
+/// the request.
 public final class GenerationCheck {
   private static final Result.Refused LOCKED =
       Result.Refused.forNow(

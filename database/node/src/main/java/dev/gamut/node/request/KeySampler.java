@@ -30,9 +30,9 @@ final class KeySampler {
   /// The maximum number of sampled partitions. Beyond it, a new one replaces the least busy one.
   private static final Limit PARTITIONS_MAX = new Limit("request.sampled-partitions", 64, 1, 3);
 
-  /// The size above which a key is long. A partition's samples keep only [#LONG_KEYS_MAX] distinct
-  /// long keys, which bounds the memory of a loop at about 4 MB. A hot key is likely to be among
-  /// them.
+  /// The size above which a sampled key counts as long. A partition's samples retain only
+  /// [#LONG_KEYS_MAX] distinct long keys, which limits the samples of an event loop to about 4 MB.
+  /// A hot key is likely to be among those retained.
   private static final Limit KEY_SIZE_MAX = new Limit("request.sampled-key-bytes", 256, 1, 12);
 
   private static final int LONG_KEYS_MAX = 2;
@@ -50,8 +50,9 @@ final class KeySampler {
   private static final class Second {
     private final long number;
 
-    /// The 90th percentile of the keys written in the preceding seconds; empty if there are none. A
-    /// write above it counts as an append.
+    /// The 90th percentile, in key order, of the keys written in the preceding seconds; empty if
+    /// there are none. A write to a higher key counts as an append, which indicates that keys are
+    /// written in ascending order.
     private final Bytes highest;
 
     private final List<Sample> samples = new ArrayList<>(SAMPLES_PER_SECOND);

@@ -9,9 +9,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Maps the partitions that migrations have replaced since this node started to their successor
-/// tables. The catalog forgets these partitions, but their open snapshot views remain readable with
-/// the privileges on the successor. Immutable.
+/// Maps each partition that a migration has replaced since this node started to the table that has
+/// its items now. The catalog no longer lists such a partition, but a snapshot may still read it,
+/// and is then authorized by the privileges on that table. Immutable.
 ///
 /// @param successors the table that now has the items of each partition
 public record MigratedPartitions(Map<PartitionId, TableId> successors) {

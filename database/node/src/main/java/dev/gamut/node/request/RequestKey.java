@@ -5,7 +5,7 @@ import dev.gamut.model.TableId;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.TransactionRequest;
 
-/// Selects the key under which a request is reported as slow or as load on a hot key.
+/// Selects the key that represents a request in the reports of slow requests and hot keys.
 final class RequestKey {
   private RequestKey() {}
 

@@ -27,8 +27,9 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Checks requests against restores and renames: that the caller knows the current names of its
-/// tables, that applications do not write staged tables, and that a restore loads valid items.
+/// Validates requests that involve restored or renamed tables. Callers must use current table
+/// names, applications must not write to a table that a restore is still loading, and a restore
+/// must load valid items.
 public final class RestoreCheck {
   static final Result.Refused RENAMED =
       Result.Refused.of(Result.Reason.STALE_EPOCH, "the table was renamed or replaced");
@@ -105,15 +106,18 @@ public final class RestoreCheck {
     return isOutdated && !Defect.SERVE_BY_PREVIOUS_NAME.isPlanted() ? RENAMED : null;
   }
 
-  /// Returns whether a request is one with which a restore loads a table before publishing it. It
-  /// comes from a user, unlike the same request in a migration, so replicas must not receive it
-  /// unchecked.
+  /// Returns whether a request is of a kind with which a restore loads data into a table. In a
+  /// migration such requests come from nodes, but in a restore they come from a user, so they must
+  /// be validated before a replica receives them.
   static boolean isLoad(MigrationRequest request) {
     return request instanceof MigrationRequest.ForTarget
         && !(request instanceof MigrationRequest.Announce);
   }
 
-  /// Returns the privilege with which a user may send a request, or null if only nodes may.
+  /// Returns the privilege that a user needs to send a migration request, or null if only nodes may
+  /// send it.
+  ///
+  /// @param mayBeRestored whether the request's table may be one that a restore is loading
   static @Nullable Right rightFor(MigrationRequest request, boolean mayBeRestored) {
     return switch (request) {
       case MigrationRequest.ReadFences _ -> Right.READ;
@@ -186,8 +190,8 @@ public final class RestoreCheck {
     }
   }
 
-  /// Validates the state that a restore loads, which may contain fencing tokens but no outcomes of
-  /// earlier writes.
+  /// Validates the partition state other than items that a restore loads. It may contain the
+  /// fencing tokens of locks, but no stored outcomes of earlier writes.
   private static void checkFences(Bytes state) throws MalformedException {
     ByteReader page = new ByteReader(state);
     ByteReader fences = new ByteReader(page.bytes());

@@ -14,11 +14,11 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Records when each table last served each kind of request ([TableUse]), to show which of them a
-/// migration could break. Confined to one event loop.
+/// Records when each table last served each kind of request ([TableUse]), so that users can see
+/// which of their requests a migration could break. Confined to one event loop.
 public final class TableUses {
-  /// The maximum number of distinct uses recorded for a table. Clients choose the codes that
-  /// identify uses, so their number needs a bound.
+  /// The maximum number of distinct kinds of request that are recorded for a table. Clients choose
+  /// the code that identifies each kind, so their number needs a bound.
   static final int USES_MAX = 256;
 
   private final Map<TableId, LastUses> tables = new HashMap<>();
@@ -69,7 +69,8 @@ public final class TableUses {
     return tables.computeIfAbsent(table, _ -> new LastUses());
   }
 
-  /// Moves the uses of each migrated table to the table that replaced it.
+  /// Transfers the record of served requests from each migrated table to the table that has
+  /// replaced it.
   public void follow(Map<TableId, TableSpec> specs) {
     specs.forEach(
         (id, spec) -> {

@@ -87,10 +87,13 @@ public final class WriteCheck {
         : Result.Refused.of(Result.Reason.BAD_REQUEST, fault);
   }
 
-  /// Returns why a batch of writes is invalid at the partition that coordinates it, or null. A
-  /// table without transactions may coordinate only writes to that partition, because dropping the
-  /// table does not wait for its unfinished transactions. Any other table may also coordinate a
-  /// batch whose first step writes to a `local` table.
+  /// Returns why a batch of writes is invalid at the partition that coordinates it (`home`), or
+  /// null.
+  ///
+  /// A batch may read other tables, but normally writes only the coordinator's table. As an
+  /// exception, its first step may write to a `local` table if the coordinator's table supports
+  /// transactions. Other tables cannot coordinate such a write, because dropping them does not wait
+  /// for their unfinished transactions.
   public static Result.@Nullable Refused checkBatch(
       TransactionRequest.Batch batch,
       PartitionDescriptor home,
@@ -121,8 +124,9 @@ public final class WriteCheck {
     return fault;
   }
 
-  /// Returns whether the table `home` may coordinate a write to another table, which must be
-  /// `local`. An unknown table passes here, and is reported when its partition is located.
+  /// Returns whether the table `home` may coordinate a batch that writes to the table `written`.
+  /// That requires `home` to support transactions, and `written` to be a `local` table. An unknown
+  /// `written` (null) passes here, and is reported when its partition is located.
   private static boolean mayDecideFor(@Nullable TableSpec written, TableSpec home) {
     return TransactionTables.fault(home) == null
         && (written == null || written.strategy() == StrategyKind.LOCAL);
@@ -159,8 +163,8 @@ public final class WriteCheck {
         && lock.equals(GlobalIndex.lockOf(table.name()));
   }
 
-  /// Returns the operation with the current size limit of each table applied to its document
-  /// updates, regardless of the limit that the sender knew.
+  /// Returns the operation with each document update limited to the current maximum value size of
+  /// its table. The limit that the client sent is ignored, because it may be outdated.
   ///
   /// @param home the table of the request's partition
   public static Operation withSizeLimits(

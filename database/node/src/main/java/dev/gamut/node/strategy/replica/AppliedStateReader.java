@@ -39,8 +39,8 @@ public final class AppliedStateReader {
   /// loop.
   private static final int EXAMINED_MAX = 2_000;
 
-  /// The factor by which a scan raises its page limits before it reads again, when it has found
-  /// only tombstones and expired items.
+  /// The factor by which a scan raises its page limits before it reads the store again, after a
+  /// page that contained only tombstones and expired items.
   private static final int WIDENING = 16;
 
   private static final Result DATA_DISCARDED =
@@ -97,8 +97,9 @@ public final class AppliedStateReader {
             : new ChangeFeedReader(host, feed, FeedProgress.ofLog(applied.position()));
   }
 
-  /// Sets the record of recent deletions. With it, the receipt for a missing key can report the
-  /// key's last write, as Redis commands request with [dev.gamut.wire.Intent#REVALIDATE].
+  /// Sets the record of recently deleted keys. It lets the receipt for a missing key report the
+  /// version of the key's last write, which Redis commands use to detect concurrent changes
+  /// ([dev.gamut.wire.Intent#REVALIDATE]).
   void reportRemovals(RecentRemovals history) {
     removals = history;
   }
@@ -128,7 +129,8 @@ public final class AppliedStateReader {
       BooleanSupplier isDiscarded,
       Frontier known) {}
 
-  /// Returns the guarantee for a read of a partition that has a single log.
+  /// Creates the [Guarantee] for a read of an ordered partition: the consistency level that the
+  /// read satisfies, the replicas that responded, and the log position that it reflects.
   public Guarantee guarantee(Level.Kind level, Supplier<List<NodeId>> answered, long position) {
     return new Guarantee(
         level,
@@ -165,8 +167,9 @@ public final class AppliedStateReader {
     }
   }
 
-  /// Responds to a read. If a linearizable read omits an expired item that a future leader might
-  /// still consider live, the item is first deleted through the log.
+  /// Sends the response to a read. If a linearizable read omits an expired item, that item may
+  /// first have to be deleted through the log. Otherwise a future leader whose clock is behind
+  /// could return the item again.
   ///
   /// @param expired the omitted item that expired last; null if no expired item was omitted
   private void answer(
@@ -343,7 +346,8 @@ public final class AppliedStateReader {
   }
 
   /// Responds to an incremental backup's request for changed keys with a page of all stored keys.
-  /// This serves a handoff node, which has no change feed, and stores only recent changes.
+  /// Used on a handoff node, which has no change feed, but stores only recently written keys
+  /// anyway.
   private void allKeys(NodeCall call, ReadChangedKeys request, Guarantee guarantee) {
     host.store()
         .scan(
@@ -475,9 +479,10 @@ public final class AppliedStateReader {
             result instanceof Result.Found(Item item) ? item.deadlineMillis() - expiry.now() : 0);
   }
 
-  /// Returns what a read adds to the client's session token. A possibly stale read of an ordered
-  /// partition (one without peer origins) adds nothing if the token has dropped its mark for the
-  /// partition, because the dropped mark may be later than this replica's log position.
+  /// Returns the position that a read adds to the client's session token.
+  ///
+  /// A token can drop its position for a partition. A possibly stale read of an ordered partition
+  /// then adds nothing, because this replica's log position may be earlier than the dropped one.
   private SessionMark seen(NodeCall call, Guarantee guarantee) {
     SessionNeed need = call.sessionNeed();
     boolean mayBeStale =

@@ -55,11 +55,13 @@ public final class Applier {
   /// delay its results indefinitely.
   private int batchEntriesMax;
 
-  /// The number of log entries to apply before the next `exclusively` task may start: those that
-  /// were queued when the last one ended. A series of tasks therefore cannot starve the log.
+  /// The number of log entries to apply before the next task that needs exclusive access to the
+  /// store, such as an index build, may start. These are the entries that were queued when the
+  /// previous task ended, so a series of tasks cannot starve the log.
   private int entriesBeforeTask;
 
-  /// The callbacks of [#close(Runnable)] that wait for the current entry.
+  /// The callbacks to run once the applier has stopped. They wait here if [#close(Runnable)] is
+  /// called while an entry is being applied.
   private final ArrayDeque<Runnable> closing = new ArrayDeque<>(0);
 
   private boolean applyingEntry;
@@ -79,12 +81,14 @@ public final class Applier {
   /// Can delay a batch of applied entries before it is written to the store, for example until the
   /// causal dependencies of its writes are durable.
   public interface Gate {
-    /// Returns whether the batch must wait, and if so, calls `resume` in a later turn.
+    /// Returns whether a batch of applied entries must wait before it is written to the store. If
+    /// so, calls `resume` in a later event loop iteration, once the batch may be written.
     boolean holds(List<Applied> batch, Runnable resume);
   }
 
-  /// Returns the applier for a partition whose writes one log orders. It activates the pending
-  /// causal dependencies of writes before it stores them.
+  /// Returns the applier for a partition whose writes one log orders. Before it stores a write that
+  /// has causal dependencies, it makes sure that readers of the write will inherit them
+  /// ([PendingDependencies]).
   public static Applier ordered(
       ReplicaHost host,
       StateMachine machine,
@@ -122,8 +126,9 @@ public final class Applier {
     return checkpoints.flushed(store.flushedSequence());
   }
 
-  /// Returns the last position at or below an index up to which the log may be truncated, or null
-  /// if there is none.
+  /// Returns the last position at or below `index` up to which the log may be truncated, or null if
+  /// there is none. Only a sample of the applied positions is retained, so the result may be lower
+  /// than `index`.
   @Nullable
   public AppliedPosition truncate(long index) {
     long limit = Defect.COMPACT_UNFLUSHED.isPlanted() ? position.index() : flushed().index();
@@ -146,7 +151,7 @@ public final class Applier {
     pump();
   }
 
-  /// Stops applying and announcing entries.
+  /// Stops applying log entries and reporting their results.
   public void close() {
     closed = true;
     queue.clear();
@@ -274,8 +279,9 @@ public final class Applier {
     listener.applied(announced);
   }
 
-  /// A sparse sample of applied positions. They are the candidates for truncating the log, and show
-  /// how far the store has flushed.
+  /// Retains a sparse sample of the log positions that a replica has applied (checkpoints), each
+  /// with the sequence number of its store batch. They show up to which position the store has
+  /// flushed, and the log is truncated only at one of them.
   private static final class Checkpoints {
     /// The minimum number of entries between two checkpoints.
     private static final Limit STEP = new Limit("replica.checkpoint-distance", 64, 1, 8);
@@ -320,7 +326,8 @@ public final class Applier {
       }
     }
 
-    /// The last position known to survive a crash.
+    /// Returns the last sampled log position that survives a crash, given the sequence number of
+    /// the last batch that the store has flushed.
     AppliedPosition flushed(long flushedSequence) {
       if (newestSequence <= flushedSequence) {
         flushed = newest;

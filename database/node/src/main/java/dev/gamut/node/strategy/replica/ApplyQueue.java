@@ -11,7 +11,8 @@ import java.util.List;
 /// Queues the log entries that wait for an [Applier], and prefetches the store keys that the first
 /// of them will read. An entry's prefetched values are retained until it has been applied.
 final class ApplyQueue {
-  /// No further entry is prefetched beyond this many keys. An entry counts as at least one key.
+  /// The number of store keys prefetched for queued log entries beyond which no further entry is
+  /// prefetched. An entry counts as at least one key.
   private static final Limit KEYS_AHEAD_MAX = new Limit("replica.prefetched-keys", 256, 1, 4);
 
   private record Prefetched(LogEntry entry, int keys, Store.Prefetch prefetch) {}
@@ -61,7 +62,7 @@ final class ApplyQueue {
     current = Store.Prefetch.NONE;
   }
 
-  /// Starts the reads for the next entries.
+  /// Starts to read the store keys that the next queued log entries will need.
   void prefetch() {
     while (!rest.isEmpty() && !KEYS_AHEAD_MAX.isReachedBy(keysAhead)) {
       LogEntry entry = rest.remove();

@@ -221,9 +221,10 @@ public final class ChangeFeedReader {
     }
   }
 
-  /// Finds the frontier (set of seen writes) for a consumer's position just after log entry
-  /// `index`: the one that is stored with the next change, or the replica's current one if no
-  /// change follows. Another replica uses it to find where the consumer resumes.
+  /// Finds the set of writes that this leaderless replica had seen just after log entry `index`.
+  /// That set is stored with the next change, or is the replica's current one if no change follows.
+  /// It becomes part of the consumer's position, so that another replica can find where the
+  /// consumer resumes.
   private void seenAfter(long index, Consumer<Frontier> found) {
     Frontier seen = progress.seen();
     if (progress.origin() == 0) {

@@ -20,7 +20,8 @@ public final class ChangeRetention {
 
   /// The replica's log, in which the retention period is recorded.
   public interface Log {
-    /// Returns whether the log needs a retention entry, and this replica can append one.
+    /// Returns whether the change feed's retention period has to be recorded in the log, and this
+    /// replica can append that entry.
     boolean isDue();
 
     /// Logs a retention period.

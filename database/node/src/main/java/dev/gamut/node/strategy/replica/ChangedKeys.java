@@ -88,9 +88,10 @@ public final class ChangedKeys {
         });
   }
 
-  /// Validates a backup's position `after`, and passes the position from which to read to `then`.
-  /// Responds through `callback` instead if changes are not tracked, or if the position is empty,
-  /// invalid, or from a history that this replica lost when its disk was rolled back.
+  /// Validates the position `after` at which an incremental backup wants to resume, and passes the
+  /// position from which to read to `then`. Responds through `callback` instead if there is nothing
+  /// to read from: changes are not tracked, the position is empty or invalid, or a rollback of this
+  /// replica's disk has lost the history that contains it.
   private void start(Bytes after, Consumer<Result> callback, Consumer<PartitionPosition> then) {
     if (!isTracked || after.isEmpty()) {
       callback.accept(
@@ -125,9 +126,12 @@ public final class ChangedKeys {
         });
   }
 
-  /// Returns the position from which a backup resumes: its witness (the change that was checked to
-  /// detect a disk rollback), if that precedes the requested position. The feed had no change
-  /// between the two, but may have some after a rollback to the witness.
+  /// Returns the position from which an incremental backup resumes reading changes.
+  ///
+  /// The backup's position identifies an earlier change (its witness), which the replica checks to
+  /// detect a rollback of its disk. A rollback to exactly that change goes undetected, and may have
+  /// put new changes between it and the requested position. Reading therefore resumes right after
+  /// the witness.
   private PartitionPosition afterWitness(TrackedPosition requested) {
     PartitionPosition position = requested.position();
     long verified = Math.max(requested.witnessIndex(), from.getAsLong());
@@ -176,8 +180,9 @@ public final class ChangedKeys {
         });
   }
 
-  /// Collects the changed keys from a page of feed records. Stops after the record with which their
-  /// number reaches `countMax`, or at the last position that this instance covers.
+  /// Collects the changed keys from a page of change feed records. Stops after the record that
+  /// brings the number of keys to `countMax`, or at the position that the feed had when this reader
+  /// was created.
   private TrackedChanges keys(Store.Page page, int countMax) {
     SortedSet<Bytes> keys = new TreeSet<>();
     PartitionPosition last = null;

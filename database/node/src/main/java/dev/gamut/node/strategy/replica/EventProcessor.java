@@ -7,7 +7,8 @@ import java.util.ArrayDeque;
 public abstract class EventProcessor<E> {
   private final ArrayDeque<E> waiting = new ArrayDeque<>();
 
-  /// The size of the queue, so that the common case does not touch the queue's memory.
+  /// The number of queued events. It duplicates the queue's size so that the common case, an empty
+  /// queue, does not access the queue's memory.
   private int waitingCount;
 
   private boolean running;

@@ -80,7 +80,9 @@ public final class Expiry {
     return Math.max(host.wallMillis(), clock.earliestMillis(nanos));
   }
 
-  /// Returns whether every future leader will also consider the item expired.
+  /// Returns whether every future leader will also consider an expired item expired, even if its
+  /// clock is behind. That is so once the timestamp of the last applied log entry has reached the
+  /// item's deadline. Always true for a replica without a common log.
   boolean isSettled(Item expired) {
     return partition == null || expired.deadlineMillis() <= logTime.get().millis();
   }

@@ -6,8 +6,9 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.model.PartitionPosition;
 
 /// Protects a change feed consumer of a leaderless or multi-leader table when it fails over to
-/// another replica. The floor is an upper bound on the writes that the consumer has received; until
-/// the new replica reaches it, that replica's feed can contain older states. Immutable.
+/// another replica. The floor is an upper bound on the writes that the consumer has received. Until
+/// the new replica has applied all of these, its feed can contain older values than the consumer
+/// has already seen. Immutable.
 ///
 /// The floor is encoded as extra dots in the frontier of a feed position, after a gap, where
 /// release 0.5.0 ignores them: each origin's last dot is one above the floor, and origin 0 has the
@@ -20,7 +21,8 @@ public record FeedFloor(Frontier dots, long failoverMillis) {
 
   private static final long TIME = 0;
 
-  /// Decodes the floor from an encoded position in a leaderless replica's change feed.
+  /// Decodes the floor, an upper bound on the writes that a consumer has received, from the
+  /// consumer's position in a leaderless replica's change feed.
   public static FeedFloor of(Bytes position) throws MalformedException {
     Frontier stored = PartitionPosition.readFrontier(position);
     Frontier dots = stored.bases();

@@ -134,8 +134,8 @@ final class IndexReader {
       this.bytesLeft = FULL_PAGE.isTaken() ? 1 : Math.min(query.sizeMax(), Limits.PAGE_SIZE_MAX);
     }
 
-    /// Processes entries in a loop until a read has to wait for the disk. Its callback resumes the
-    /// loop.
+    /// Reads the items to which the scanned index entries point, until a read has to wait for the
+    /// disk. The callback of that read calls this method again.
     void run() {
       if (running) {
         return;
@@ -229,8 +229,8 @@ final class IndexReader {
       }
     }
 
-    /// Returns whether an entry is the item's first in the range, so that the item is returned
-    /// once.
+    /// Returns whether `entry` is the first of an item's index entries (`all`) in the queried
+    /// range. Only that entry produces a match, so that the item is returned once.
     private boolean isFirst(Bytes entry, Set<Bytes> all) {
       for (Bytes each : all) {
         if (each.compareTo(query.from()) >= 0) {

@@ -23,7 +23,7 @@ public final class ItemMaintenance {
   private static final int ITEMS_MAX = 256;
   private static final Limit BYTES_MAX = new Limit("replica.index-build-bytes", 256 << 10, 1, 500);
 
-  /// About how much the deletion of an expired item writes.
+  /// The estimated number of bytes that deleting an expired item writes, for pacing.
   private static final int DELETE_BYTES = 128;
 
   private final ReplicaHost host;
@@ -38,8 +38,9 @@ public final class ItemMaintenance {
   /// start from the first record.
   private @Nullable Bytes expiryScanFrom;
 
-  /// The applier that has an unfinished page of maintenance work, if any. This is not a flag,
-  /// because installing a Raft snapshot replaces the applier and abandons its page.
+  /// The applier on which a page of maintenance work is in progress; null if there is none. A
+  /// boolean would not suffice, because installing a Raft snapshot replaces the applier, and the
+  /// old one never finishes its page.
   private @Nullable Applier busyApplier;
 
   /// Deletes expired items.
@@ -69,7 +70,8 @@ public final class ItemMaintenance {
     indexes.onWork(this::run);
   }
 
-  /// Starts a page of work if any is due. Called periodically, and when the indexes have new work.
+  /// Starts to build the next part of a missing index, or to delete expired items, if either is
+  /// due. Called periodically, and when the indexes have new work.
   public void run() {
     Applier applier = appliers.get();
     boolean isDue = indexes.nextExpiryMillis() <= now.getAsLong();
@@ -87,7 +89,8 @@ public final class ItemMaintenance {
         });
   }
 
-  /// One page of work, during which no entry is applied.
+  /// One bounded step of an index build or of the search for expired items. No log entry is applied
+  /// while it runs.
   private final class Page {
     private final Applier applier;
     private final Runnable done;

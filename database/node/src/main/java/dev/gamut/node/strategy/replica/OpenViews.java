@@ -35,13 +35,15 @@ import org.jspecify.annotations.Nullable;
 /// change a view, and neither does the deletion of its replica, so it outlives a move or migration.
 /// It ends when it is closed or idle for some minutes, or when its table is dropped.
 ///
-/// A view that the log has opened is a *standby* until it is used. Its snapshot may have been
-/// closed without this node's knowledge, so it delays neither other snapshots nor a drain.
+/// A log entry opens a snapshot's view on every replica, so that the snapshot survives a failover.
+/// Such a view is a *standby* until a client uses it. Its snapshot may have been closed without
+/// this node's knowledge, so a standby delays neither other snapshots nor the node's shutdown.
 public final class OpenViews {
   private static final int COUNT_MAX = 100;
 
-  /// The number of views that each user's backups may have open on a partition even when it has
-  /// reached [#COUNT_MAX], so that other snapshots cannot block a backup.
+  /// The number of views that each user's backups may open on a partition even if the partition
+  /// already has the maximum number of views ([#COUNT_MAX]), so that other snapshots cannot block a
+  /// backup.
   private static final int RESERVED_COUNT = 10;
 
   private static final Limit CLOSED_COUNT_MAX =
@@ -66,7 +68,8 @@ public final class OpenViews {
   private final LongSupplier nanos;
   private final Map<PartitionId, Map<Long, OpenView>> open = new TreeMap<>();
 
-  /// Views that were closed before this node had applied the entry that opens them.
+  /// The IDs of views that a client closed before this node had applied the log entry that opens
+  /// them. That entry then opens no view.
   private final LinkedHashSet<Long> closedEarly = new LinkedHashSet<>();
 
   private boolean isClosed;
@@ -127,8 +130,9 @@ public final class OpenViews {
     open.computeIfAbsent(view.partition.id(), _ -> new TreeMap<>()).put(id, view);
   }
 
-  /// Returns whether to open the view that a log entry of this age requests. False if the view has
-  /// already been closed, would have expired as idle, or this event loop is stopping.
+  /// Returns whether a log entry that requests view `id`, and was written `ageMillis` ago, should
+  /// still open it. Returns false if the view has already been closed, would have expired as idle,
+  /// or this event loop is stopping.
   boolean mayBeInUse(long id, long ageMillis) {
     return !isClosed && !closedEarly.remove(id) && ageMillis < IDLE_NANOS / 1_000_000;
   }
@@ -240,7 +244,7 @@ public final class OpenViews {
         });
   }
 
-  /// Adds the items of the view to a page of changed keys.
+  /// Reads from a view the items for a page of changed keys, and responds with them.
   private static void readItems(
       OpenView view, ReadViewChanges request, TrackedChanges changed, Consumer<Result> answer) {
     List<Bytes> keys =
@@ -266,9 +270,9 @@ public final class OpenViews {
         });
   }
 
-  /// On the first page of changed items, moves a last item that alone exceeds the requested size to
-  /// the next page. This keeps first pages small, because the backup archiver requests those of
-  /// many partitions at once.
+  /// Removes the last item from a backup's first page of changed items if that item alone exceeds
+  /// the requested page size. The next page returns it instead. First pages must be small, because
+  /// the backup archiver requests those of many partitions concurrently.
   private static Store.Page withoutOversizedItem(Store.Page page, ReadViewChanges request) {
     List<Store.Entry> entries = page.entries();
     if (!request.from().isEmpty()

@@ -9,8 +9,9 @@ import dev.gamut.wire.TransactionRequest;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Delays a batch of an ordered partition's writes until their causal dependencies are activated,
-/// so that whoever reads a write inherits its dependencies. See [PendingDependencies].
+/// Delays a batch of an ordered partition's writes until readers are certain to inherit their
+/// causal dependencies, which are the writes that their sessions had seen. See
+/// [PendingDependencies].
 record OrderedDependencyGate(PendingDependencies pending) implements Applier.Gate {
   @Override
   public boolean holds(List<Applier.Applied> batch, Runnable resume) {

@@ -141,7 +141,8 @@ public final class OrderedItems {
     }
   }
 
-  /// Logs the change feed's retention period if necessary. The leader calls this before each write.
+  /// Records the change feed's retention period in the log, if the log does not have the current
+  /// one. The leader calls this before each write.
   public void syncRetention() {
     if (retention != null) {
       retention.check();

@@ -3,8 +3,9 @@ package dev.gamut.node.strategy.replica;
 import dev.gamut.model.WriteName;
 import java.util.List;
 
-/// Tracks the causal dependencies of writes that no replica is known to have applied. Before a
-/// replica stores such a write, it must activate them, which makes readers inherit them. See
+/// Tracks the causal dependencies of writes that no replica is known to have applied. A write's
+/// dependencies are the writes that its session had seen. Before a replica stores the write, it
+/// must activate them, so that sessions that read the write also depend on them. See
 /// `docs/internals/protocols/causality.md`.
 public interface PendingDependencies {
   PendingDependencies NONE =
@@ -26,6 +27,7 @@ public interface PendingDependencies {
   /// Makes readers inherit the causal dependencies of the `applied` writes. Returns false, without
   /// calling `done`, if none of these writes has pending dependencies.
   ///
-  /// @param done called in a later turn, once the change is durable and precedes all peer frames
+  /// @param done called in a later event loop iteration, once the change is durable and peers will
+  ///     receive it before any later message
   boolean activate(List<WriteName> applied, Runnable done);
 }

@@ -10,8 +10,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Finds where a consumer of another replica's change feed resumes in this replica's feed: as late
-/// as possible without skipping a change. That is the last change before which this replica had
-/// seen nothing that the consumer has not. Some changes may be delivered again.
+/// as possible without skipping a change. The consumer can skip a prefix of the feed if it has seen
+/// every write that this replica had seen at the end of that prefix. Some changes may be delivered
+/// again.
 final class PositionSearch {
   private final Store store;
   private final ChangeFeed feed;

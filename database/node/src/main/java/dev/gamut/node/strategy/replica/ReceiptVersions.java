@@ -19,9 +19,10 @@ import org.jspecify.annotations.Nullable;
 final class ReceiptVersions {
   private ReceiptVersions() {}
 
-  /// Returns the version that a receipt reports for a missing key: that of its last write, or an
-  /// upper bound, so that a Redis command can detect that the key was created and deleted again.
-  /// Other requests get no version. See [Intent#REVALIDATE].
+  /// Returns the version that a receipt reports for a missing key. If a Redis command is checking
+  /// the key for concurrent changes ([Intent#REVALIDATE]), this is the version of the key's last
+  /// write, or an upper bound on it. The command can then detect that the key was created and
+  /// deleted again. Other requests get no version.
   ///
   /// @param expired the key's item, if it is still stored
   /// @param position the last applied log index
@@ -64,7 +65,8 @@ final class ReceiptVersions {
     };
   }
 
-  /// Returns the highest version, so that a session's next write gets a later timestamp.
+  /// Returns the highest version among the items that a read returns. The receipt reports it, so
+  /// that the session's next write gets a later timestamp.
   private static Version latest(Stream<Item> items) {
     return items
         .flatMap(item -> item.siblings().stream())

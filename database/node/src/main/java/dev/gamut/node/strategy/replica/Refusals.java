@@ -35,8 +35,9 @@ public final class Refusals {
 
   private Refusals() {}
 
-  /// Returns the response to a write that must not be logged, or null if it may be. An entry that
-  /// ends a transaction is always admitted, because the transaction holds locks.
+  /// Checks a write before it is appended to the log. Returns the response that rejects it, or null
+  /// if it may be appended. An entry that ends a transaction is always accepted, because it
+  /// releases locks.
   ///
   /// @param unappliedCount the size of `unapplied`
   /// @param unapplied the calls that are in the log but not applied

@@ -23,13 +23,13 @@ import java.util.Map;
 public interface Replica {
   PartitionDescriptor descriptor();
 
-  /// Returns the epoch of the descriptor.
+  /// Returns the version of the partition's replica set that this replica uses.
   default long epoch() {
     return descriptor().epoch();
   }
 
-  /// Adopts a new descriptor in which this node still participates. The change has taken effect
-  /// once [#descriptor] returns it.
+  /// Switches to a new descriptor of the partition, such as a changed replica set that still
+  /// includes this node. The change has taken effect once [#descriptor] returns the new descriptor.
   default void reconfigure(PartitionDescriptor next) {
     throw new IllegalStateException("replicas of " + next.id() + " do not move");
   }
@@ -84,7 +84,8 @@ public interface Replica {
   default void addFigures(Map<String, Long> metrics) {}
 
   /// Records the leader's confirmation that every write acknowledged before `requestedNanos` is in
-  /// the log at or before `position`.
+  /// the log at or before `position`. A replica that has applied that position therefore knows how
+  /// stale its data can be.
   default void confirmed(long position, long requestedNanos) {}
 
   /// Returns what the partition provides to reads at a consistency level, or why it cannot serve

@@ -17,8 +17,9 @@ public final class ReplicaDataRemoval {
   /// Deletes a replica's data, and calls `done` once later reads and writes see the deletion. It
   /// waits while the store is stalled.
   ///
-  /// If a repair of the store has lost some of these keys, it also waits for a flush. A crash would
-  /// otherwise mark them as lost again, and the next replica here would be considered damaged.
+  /// If a repair of the store has marked some of the replica's keys as lost, this also waits until
+  /// the deletion is flushed. Otherwise a crash would restore that mark, and the partition's next
+  /// replica on this node would be considered damaged.
   ///
   /// @param isWanted checked before each attempt, because another replica may have started
   public static void remove(

@@ -83,8 +83,9 @@ public interface ReplicaHost {
   /// Runs a task once all that this replica appended so far is durable; tasks run in order.
   void onceDurable(Runnable task);
 
-  /// Runs a task just before the event loop next submits a batch to the journal, which may be
-  /// never. Entries that the task appends share the sync of that batch.
+  /// Runs a task just before the event loop next submits a batch to the journal, so that the
+  /// entries that the task appends share that batch's sync. This does not cause a batch, so the
+  /// task may never run.
   void beforeNextSync(Runnable task);
 
   /// Reads log entries. The result is empty if the first one no longer exists.
@@ -126,7 +127,8 @@ public interface ReplicaHost {
   /// keeps the total for all replicas small compared with the journal's capacity.
   long entriesKeptMax();
 
-  /// Returns the limits on the replica's retained state and page sizes.
+  /// Returns the limits on the size of a page of results, and on the state that the replica retains
+  /// besides items, such as its change feed and the outcomes of recent writes.
   default ReplicaLimits limits() {
     return ReplicaLimits.DEFAULT;
   }
@@ -137,14 +139,14 @@ public interface ReplicaHost {
   /// @param bytes its current size
   long dotLogBytesMax(long bytes);
 
-  /// Returns whether the journal has space for data that peers could resend if it were dropped. If
-  /// not, its remaining space is reserved for entries that free space. Also false while too many
-  /// entries wait for the store.
+  /// Returns whether the journal has space for data that could be dropped safely, because peers can
+  /// resend it. Returns false if the remaining space is reserved for entries that free space, or if
+  /// too many entries are waiting to be written to the store.
   boolean hasDiskSpace();
 
-  /// Returns whether a follower may append entries of this size to the journal. On a full disk, the
-  /// last of the journal's reserved space is only for the catalog, through which the node learns of
-  /// dropped tables and so can free space.
+  /// Returns whether a follower may append entries of this size to the journal. When the disk is
+  /// full, the last reserved space is available only to the catalog's replica, because the node
+  /// must learn of dropped tables to free space.
   default boolean mayAppend(long bytes) {
     return true;
   }
@@ -183,8 +185,9 @@ public interface ReplicaHost {
     return false;
   }
 
-  /// Returns whether a peer has confirmed that it knows of no later state of this node's disk,
-  /// which would show that the disk was rolled back, for example to an old copy.
+  /// Returns whether a peer has confirmed that it has seen no later state of this node's disk than
+  /// the current one. A later state would show that the disk was rolled back, for example to an old
+  /// copy.
   default boolean hasConfirmedDisk(NodeId peer) {
     return false;
   }
@@ -201,13 +204,15 @@ public interface ReplicaHost {
   /// Writes a significant event to the node's log, formatted by [dev.gamut.base.LogLine].
   void event(String message);
 
-  /// Converts a timestamp from `wallMillis`, which is an upper bound on the time, to what the wall
-  /// clock actually read at that moment, for reports to users.
+  /// Converts a timestamp to the time that the wall clock showed when it was taken, for reports to
+  /// users. The two can differ, because timestamps come from `wallMillis`, which is an upper bound
+  /// on the time.
   default long timeOfDay(long stampMillis) {
     return stampMillis;
   }
 
-  /// Reports that all replicas of the group started empty, so that none has lost data.
+  /// Reports that all replicas of the Raft group started empty. The group is therefore new, and
+  /// this replica's empty log does not mean that it has lost data.
   default void groupIsNew() {}
 
   /// Makes the node serve the partition with `successor`, after the current replica has closed

@@ -40,24 +40,27 @@ public interface ReplicaObserver {
   /// A replica starts, with its recovered state or in order to be rebuilt.
   void started(PartitionId partition, RecoveredState found);
 
-  /// An entry is submitted to the journal. An existing index overwrites the log from there on.
+  /// Reports that an entry was submitted to the journal. If its index already exists, it overwrites
+  /// the log from that index on.
   void appended(PartitionId partition, LogEntry entry);
 
   /// The journal reports a write as durable: entries as in [#appended], and the term and vote, or
   /// null if the write does not include them.
   void durable(PartitionId partition, List<LogEntry> entries, @Nullable Ballot ballot);
 
-  /// A restart of the log after a position is submitted to the journal. The position is that of a
-  /// snapshot, or 0 for an empty log.
+  /// Reports that the replica has asked the journal to discard its log and continue after the given
+  /// position. The position is that of a Raft snapshot, or 0 for an empty log.
   void restarted(PartitionId partition, long index, long term);
 
-  /// The journal reports a restart of the log as durable. Earlier writes became durable before it.
+  /// Reports that the journal has durably discarded the replica's log, which continues after the
+  /// given position. All earlier journal writes are durable too.
   void restartedDurably(PartitionId partition, long index, long term);
 
-  /// An entry's changes are in the store, with this result.
+  /// Reports that a log entry was applied with this result, and that its changes are in the store.
   void applied(PartitionId partition, LogEntry entry, Result result);
 
-  /// A replica's log specifies these voters from this index on, unless the entry is overwritten.
+  /// Reports that a replica's log specifies these Raft voters from this index on, unless the entry
+  /// is overwritten.
   void members(PartitionId partition, long index, Voters voters);
 
   /// A replica is closed, and its node deletes all its state.
@@ -122,6 +125,7 @@ public interface ReplicaObserver {
   /// A leaderless replica has found that another replica is inconsistent with it.
   void differs(PartitionId partition, String description);
 
-  /// Returns the observer of the irreversible steps that no replicated log records.
+  /// Returns the observer of irreversible actions that appear in no replicated log, such as
+  /// acknowledging a write or discarding tombstones.
   StepObserver steps();
 }

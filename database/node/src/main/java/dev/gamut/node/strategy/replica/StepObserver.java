@@ -10,14 +10,17 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.lock.ClaimId;
 import java.util.Map;
 
-/// Observes the irreversible steps of a node's replicas that appear in no replicated log, so that a
-/// simulation can check their preconditions. A server has none.
+/// Observes the irreversible actions of a node's replicas that appear in no replicated log, such as
+/// acknowledging a write or discarding tombstones, so that a simulation can check their
+/// preconditions. A server has no observer.
 public interface StepObserver {
   /// The state of a leaderless replica or handoff node, all of which is durable in its log.
   ///
   /// @param unlisted the highest dot of each origin that is applied but may be missing from `seen`
-  /// @param lockedFor the last cutover attempt for which it was locked as a source; 0 for none
-  /// @param openedFor the last cutover attempt for which it was opened as a target; 0 for none
+  /// @param lockedFor the last cutover attempt that locked it, as a replica of the migrated table;
+  ///     0 for none
+  /// @param openedFor the last cutover attempt that opened it, as a replica of the target table; 0
+  ///     for none
   record LeaderlessProgress(Frontier seen, Frontier unlisted, long lockedFor, long openedFor) {}
 
   /// One key of one Paxos acceptor.

@@ -14,7 +14,8 @@ public record StrategySettings(
     int snapshotChunkBytes,
     ConsistencyCheckConfig comparing,
     GarbageCollectionConfig collecting) {
-  /// Returns these settings for a partition whose leader may acknowledge uncommitted writes.
+  /// Returns a copy of these settings for a single-leader partition, whose leader may acknowledge
+  /// writes before they are committed.
   public StrategySettings reportingTails() {
     return new StrategySettings(
         raft.reportingTails(), votersMax, entriesKept, snapshotChunkBytes, comparing, collecting);

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// Opens views of one replica's items, and passes them to the [OpenViews] of its event loop.
 ///
 /// A snapshot's view is opened by a log entry, so that every replica has the same one and the
-/// snapshot survives a failover. A backup can start again, so only the leader opens its view.
+/// snapshot survives a failover. A backup's view is opened only on the leader, because a backup can
+/// start again after a failover.
 public final class ViewOpener {
   private static final Result.Refused NOT_LOGGED =
       Result.Refused.of(
@@ -37,9 +38,10 @@ public final class ViewOpener {
   private final LongSupplier position;
   private final @Nullable ChangeFeed feed;
 
-  /// A random number that identifies this run of the replica, and is mixed into each view's
-  /// `state`. Another replica, or this one after a restore of its disk, may have other items at the
-  /// same log position, so their views must not compare as equal.
+  /// A random number that identifies this replica instance, and is added to the number that
+  /// identifies each view's data. Views of different instances must not compare as equal, because
+  /// another replica, or this one after a restore of its disk, may have other items at the same log
+  /// position.
   private final long incarnation;
 
   private long lastId;
@@ -61,7 +63,8 @@ public final class ViewOpener {
 
   /// Pauses transactions while views of several partitions are opened.
   public interface SnapshotBarrier {
-    /// Executes a snapshot step, after the replica has applied all acknowledged writes.
+    /// Executes one request of a snapshot: to delay commit decisions, open a view, or resume
+    /// decisions. Called after the replica has applied all acknowledged writes.
     ///
     /// @param view opens a view and responds. It receives the coordinators of the transactions that
     ///   were prepared here during the snapshot ([Result.ViewDetails#homes])

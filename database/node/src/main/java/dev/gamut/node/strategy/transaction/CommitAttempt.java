@@ -34,7 +34,8 @@ final class CommitAttempt {
   private final TransactionCoordinator coordinator;
   private final TransactionId id;
 
-  /// A random number that identifies the attempt; 0 while a node may not support `Release`
+  /// A random number that identifies this commit attempt, so that participants can release its
+  /// locks on request. It is 0 if the cluster may include a node that does not support `Release`
   /// requests.
   private final long number;
 
@@ -76,16 +77,17 @@ final class CommitAttempt {
     return TransactionRequest.AwaitTurn.of(id.request(), steps);
   }
 
-  /// Returns whether this attempt can be abandoned for a retry without leaving locks behind: either
-  /// all nodes support `Release` requests, or only dropped or replaced partitions (`isRemoved`) may
-  /// have locked keys for it.
+  /// Returns whether this commit attempt can be abandoned for a retry without leaving locks behind.
+  /// That is true if all nodes support requests to release locks. It is also true if every
+  /// partition that may hold locks for the attempt has been dropped or replaced (`isRemoved`).
   boolean canRestart(Predicate<PartitionId> isRemoved) {
     return number != 0 || holders.stream().allMatch(isRemoved);
   }
 
   /// Releases the participants' locks for an attempt that cannot commit, and runs `done` once they
-  /// have confirmed that, or after a timeout. The wait is needed because, after a cutover, the
-  /// client's retry has another transaction ID and would conflict with these locks.
+  /// have confirmed that, or after a timeout. The client must not retry before then: after a
+  /// migration's cutover, its retry has another transaction ID, and would conflict with these
+  /// locks.
   ///
   /// @param done may run more than once
   void restart(Runnable done) {
@@ -109,7 +111,8 @@ final class CommitAttempt {
     }
   }
 
-  /// Proposes the commit once the leadership is confirmed, unless the attempt is released first.
+  /// Runs `propose` to log the commit decision, once a majority has confirmed that the coordinator
+  /// still leads. Does nothing if this attempt's locks are released first.
   void commit(Runnable propose) {
     proposal = propose;
     if (mayCommit() && !isReleased) {
@@ -130,9 +133,9 @@ final class CommitAttempt {
     }
   }
 
-  /// Asks a participant to release its locks if this attempt has been released. Call this after
-  /// each response to a prepare: an earlier release request may have arrived before the prepare,
-  /// and so left its locks in place.
+  /// Asks a participant again to release its locks, if the coordinator has abandoned this commit
+  /// attempt. Call this after each response to a prepare request, because the first release request
+  /// may have overtaken the prepare, and so had no effect.
   void releaseIfEnded(PartitionId participant) {
     if (isReleased && number != 0) {
       send(participant, RETRY_COUNT_MAX);

@@ -26,8 +26,9 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// Delays the commit decisions of a transaction coordinator (home), so that views of several
-/// partitions can be opened one after the other and still contain the same transactions.
+/// Delays the commit decisions of a transaction coordinator while a snapshot opens its views, so
+/// that views of several partitions can be opened one after the other and still contain the same
+/// transactions. This delay is called a hold, and a coordinator's partition is called a home.
 ///
 ///     hold      decide no transaction that involves a viewed partition, and respond once the
 ///               viewed partitions have finished those that were decided before
@@ -38,10 +39,10 @@ import java.util.function.Function;
 ///
 /// A hold belongs to one term: another leader does not know it, and rejects the next step.
 final class DecisionHold implements ViewOpener.SnapshotBarrier {
-  /// The minimum duration of a hold, during which a snapshot delays commit decisions. A hold
-  /// expires in case its client has failed. Between the minimum and the maximum, its duration is
-  /// proportional to the timeout of its request, which the client derives from measured round
-  /// trips.
+  /// The minimum time for which a snapshot may delay commit decisions. The delay expires so that a
+  /// failed client cannot block transactions. Between the minimum and the maximum, the time is
+  /// proportional to the timeout of the snapshot's request, which the client derives from measured
+  /// round trips.
   private static final long HOLD_NANOS_MIN = 2_000_000_000;
 
   private static final long HOLD_NANOS_MAX = 20_000_000_000L;
@@ -78,7 +79,8 @@ final class DecisionHold implements ViewOpener.SnapshotBarrier {
   /// @param homes the coordinators of the transactions that were prepared here at any time during
   ///   the hold
   /// @param waiting hold requests that have no response yet
-  /// @param pauseMark see [WritePause#start]; [Long#MAX_VALUE] if writes continue
+  /// @param pauseMark the number of writes that had arrived when the snapshot paused writes
+  ///     ([WritePause#start]); [Long#MAX_VALUE] if it does not pause them
   private record Hold(
       Set<PartitionId> scope,
       Expiry expiry,
@@ -90,10 +92,13 @@ final class DecisionHold implements ViewOpener.SnapshotBarrier {
     }
   }
 
-  /// The timer that ends a snapshot's hold on commit decisions if its client does not. The request
-  /// that opens the view extends it once, because a retried hold request has little time left, and
-  /// the client may have waited for other coordinators. Only a client that is more distant than the
-  /// nodes extends it beyond their [PauseLimit].
+  /// The timer that resumes commit decisions if the client of the snapshot that delays them fails
+  /// to do so.
+  ///
+  /// The request that opens the snapshot's view extends the timer once: the first request may have
+  /// been a retry with little time left, and the client may have waited for other coordinators
+  /// since. The total delay exceeds [PauseLimit] only if the client's round trips are longer than
+  /// those between nodes.
   private final class Expiry {
     private final long snapshotId;
     private final long startNanos = host.monotonicNanos();
@@ -132,9 +137,9 @@ final class DecisionHold implements ViewOpener.SnapshotBarrier {
     state.locks().onPrepared(this::recordHomes);
   }
 
-  /// Starts or extends a snapshot's hold on commit decisions when one of its requests reaches the
-  /// leader. The hold starts before leadership is confirmed, so that every decision that it does
-  /// not delay is part of the state that the request sees.
+  /// Starts or extends a snapshot's delay of commit decisions when one of its requests reaches the
+  /// leader. The delay starts on arrival, before leadership is confirmed. Every decision is
+  /// therefore either delayed, or included in the state that the request then sees.
   void arrived(NodeCall call, Operation.SnapshotOperation snapshot) {
     long now = host.monotonicNanos();
     long timeoutNanos = call.deadlineNanos() - call.arrivedNanos();
@@ -233,14 +238,16 @@ final class DecisionHold implements ViewOpener.SnapshotBarrier {
     return !holds.isEmpty() && holds.values().stream().anyMatch(hold -> hold.views(partitions));
   }
 
-  /// Records that a decision is applied, or will not be applied in this term.
+  /// Records that a proposed commit decision involving these partitions has been applied, or will
+  /// not be applied in this term. Snapshots that were waiting for it may then proceed.
   void decided(Set<PartitionId> partitions) {
     proposed.remove(partitions);
     answerSettledHolds();
   }
 
-  /// Responds to each snapshot's waiting hold requests once the partitions that it reads have
-  /// finished all transactions that this coordinator has decided. Its views can then be opened.
+  /// Responds to the snapshots that are waiting to open their views. A snapshot gets its response
+  /// once the partitions that it reads have finished every transaction that this coordinator has
+  /// decided.
   void answerSettledHolds() {
     if (holds.isEmpty()) {
       return;
@@ -277,8 +284,8 @@ final class DecisionHold implements ViewOpener.SnapshotBarrier {
     decisions.forEach(each -> decide(each.partitions(), each.propose()));
   }
 
-  /// Ends the holds of all snapshots, so that the delayed decisions and writes proceed. Called when
-  /// the term has changed or the replica is closing.
+  /// Stops delaying commit decisions and writes for any snapshot. Called when the term has changed
+  /// or the replica is closing.
   void end() {
     List.copyOf(holds.keySet()).forEach(this::release);
   }

@@ -17,9 +17,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/// Submits a leader's transaction entries to its partition's log. Requests that end a transaction
-/// are retried until they are applied, so duplicates of an entry in flight are rejected. A node
-/// whose disk is full would have no space for them.
+/// Submits a leader's transaction entries to its partition's log. It rejects an entry that ends a
+/// transaction if an identical one is in flight. Such requests are retried until they are applied,
+/// and a node whose disk is full would have no space for the duplicates.
 final class LeaderLog {
   private static final long TIMEOUT_NANOS = 1_000_000_000;
 

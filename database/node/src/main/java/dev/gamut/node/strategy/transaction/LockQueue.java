@@ -73,10 +73,12 @@ public final class LockQueue {
   private List<WaitingWrite> writes = new ArrayList<>();
   private final Map<TransactionId, Turn> turns = new LinkedHashMap<>();
 
-  /// Transactions whose prepare entry is in flight.
+  /// The transactions whose prepare entry is proposed but not yet applied, and the keys that it
+  /// will lock.
   private final Map<TransactionId, List<KeyUse>> locking = new HashMap<>();
 
-  /// Transactions whose finish entry is in flight.
+  /// The transactions whose finish entry, which releases their locks, is proposed but not yet
+  /// applied.
   private final Set<TransactionId> ending = new HashSet<>();
 
   private boolean isReplaced;
@@ -227,9 +229,9 @@ public final class LockQueue {
     return !holders(id, keys).isEmpty();
   }
 
-  /// Queues a transaction, and responds once its keys are reserved for it (its turn). A transaction
-  /// that has read a key that another is about to write gets a collision immediately, because it
-  /// has to read again in any case.
+  /// Queues a transaction, and responds once its keys are reserved for it. If it has read a key
+  /// that another transaction is about to write, it receives a conflict immediately, because it has
+  /// to read that key again in any case.
   void await(TransactionId id, List<KeyUse> keys, long untilNanos, Consumer<Result> answer) {
     Turn known = turns.get(id);
     if (isReplaced) {
@@ -274,19 +276,20 @@ public final class LockQueue {
     return locking.containsKey(id);
   }
 
-  /// Records that the prepare entry was applied or has failed.
+  /// Records that a transaction's prepare entry, which locks its keys, has been applied or has
+  /// failed. Removes the transaction from the queue, and resumes the waiters.
   void locked(TransactionId id) {
     locking.remove(id);
     leave(id);
   }
 
-  /// Records that a finish entry is about to be proposed. Call [#leave] after proposing it, to
-  /// resume the waiters.
+  /// Records that the entry that releases a transaction's locks is about to be proposed, so that
+  /// they stop blocking later requests. Call [#leave] after proposing it, to resume the waiters.
   void ending(TransactionId id) {
     ending.add(id);
   }
 
-  /// Records that the finish entry was applied or has failed.
+  /// Records that the entry that releases a transaction's locks has been applied or has failed.
   void ended(TransactionId id) {
     ending.remove(id);
   }

@@ -18,9 +18,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Resolves orphaned locks on a participant's leader by querying the transaction's coordinator
-/// (home). A coordinator that does not know the transaction aborts it, so locks remain only while
-/// the coordinator has no leader.
+/// Resolves transaction locks that have been held for too long on a participant's leader, by asking
+/// the transaction's coordinator for the outcome. A coordinator that does not know the transaction
+/// aborts it, so locks remain only while the coordinator has no leader.
 final class OrphanedLocks {
   /// How long a transaction may stay prepared before its coordinator is queried.
   private static final Limit RESOLVE_AFTER_NANOS =

@@ -85,11 +85,13 @@ final class PendingTransaction {
   /// The latest error from each partition.
   private final Map<PartitionId, Result.Refused> lastErrors = new HashMap<>();
 
-  /// The log positions of the participants' locks, for the client's session. A replica that has
-  /// applied its position cannot return a value from before the transaction.
+  /// The log position at which each participant locked its keys. These are added to the client's
+  /// session token, because a replica that has applied such a position cannot return a value from
+  /// before the transaction.
   private SessionMark locked = SessionMark.NONE;
 
-  /// Why the client must send the transaction again, unless another participant aborts it.
+  /// The error that makes the client send the transaction again; null if no participant requires
+  /// that. It is ignored if another participant aborts the transaction.
   private Result.@Nullable Refused restartReason;
 
   private boolean isOutdated;
@@ -254,9 +256,9 @@ final class PendingTransaction {
     return parts.getOrDefault(partition, List.of()).getFirst().table();
   }
 
-  /// Ends a transaction that could not reserve its keys, normally by aborting it. If a cutover is
-  /// blocking it, no abort is stored and the client retries, so that it can commit if the cutover
-  /// fails.
+  /// Ends a transaction that could not reserve its keys, normally by aborting it. If a migration's
+  /// cutover has locked the table, the client is told to retry instead. No abort is stored then, so
+  /// that the retry can commit if the cutover fails.
   private void stopWaiting(Outcome.Aborted abortCause) {
     if ((isBlockedByCutover || coordinator.state.locks().isAllLocked()) && !hasOutcome()) {
       restart(IN_CUTOVER);
@@ -344,9 +346,10 @@ final class PendingTransaction {
     }
   }
 
-  /// Returns whether this transaction must abort, instead of waiting, when a Redis command has
-  /// locked a participant. To prevent deadlocks, a large Redis command that holds locks waits only
-  /// for partitions with a higher ID than its coordinator's.
+  /// Returns whether this transaction must abort, instead of waiting, when it finds `participant`
+  /// locked by a Redis command. This applies only if the transaction itself belongs to a large
+  /// Redis command, which already holds locks. To prevent deadlocks, it waits only for partitions
+  /// with a higher ID than its coordinator's.
   private boolean yieldsTo(PartitionId participant) {
     return participant.compareTo(coordinator.partition()) < 0
         && RedisItems.advancesCommit(parts.getOrDefault(coordinator.partition(), List.of()));
@@ -492,8 +495,9 @@ final class PendingTransaction {
     return coordinator.state.locks().isAllLocked() ? IN_CUTOVER : result;
   }
 
-  /// Rejects this attempt because its replica no longer leads, unless it has passed a decision to
-  /// the log, which then responds. A rejected attempt never continues, even in a later term.
+  /// Rejects this transaction because its coordinator has lost leadership, and releases its locks.
+  /// It never continues afterward, even in a later term. Does nothing if a decision has already
+  /// been submitted to the log, because the result of that entry becomes the response.
   void abandon(Result.Refused abortCause) {
     if (decision != null) {
       return;

@@ -61,9 +61,9 @@ public final class TransactionCoordinator {
       new Limit("transaction.maintenance-interval", ofMillis(100), ofMillis(10), ofMillis(300));
   private static final int OUTDATED_COUNT_MAX = 10_000;
 
-  /// How long a new leader allows clients to resend their commits before it aborts transactions
-  /// that it does not know. A client can wait for the former leader for one attempt timeout, by
-  /// default a second.
+  /// How long a new leader waits before it aborts prepared transactions that it does not know, so
+  /// that their clients can resend the commit request. A client first waits for the former leader
+  /// until its attempt times out, by default for a second.
   private static final long RESEND_NANOS = 1_200_000_000;
 
   private static final Result.Refused UNFINISHED =
@@ -107,7 +107,8 @@ public final class TransactionCoordinator {
   /// The transactions that all participants have finished, but whose commit record still exists.
   private final TreeSet<TransactionId> finished = new TreeSet<>();
 
-  /// The latest transactions that were rejected because they address a replaced table.
+  /// The most recent transactions that were rejected because a migration has replaced one of their
+  /// tables. Each is rejected for that reason only once.
   private final SequencedSet<TransactionId> outdated = new LinkedHashSet<>();
 
   Consumer<Runnable> confirmLeadership = Runnable::run;
@@ -241,9 +242,9 @@ public final class TransactionCoordinator {
             }));
   }
 
-  /// Returns whether a stored "prepared" result may come from an attempt with another coordinator,
-  /// before a migration. That attempt may have been rolled back, so this coordinator must not rely
-  /// on it.
+  /// Returns whether a participant's stored result for a prepare request may belong to an earlier
+  /// attempt at the transaction, which had another coordinator before a migration. That attempt's
+  /// locks may have been released, so the result does not prove that the participant is prepared.
   private boolean isOfEarlierAttempt(
       Result result, TransactionRequest.Prepare prepare, TransactionId id) {
     Version written = result instanceof Result.Written(Outcome outcome) ? outcome.written() : null;
@@ -252,8 +253,9 @@ public final class TransactionCoordinator {
         && (!prepare.fingerprints().isEmpty() || written.dot().origin() != descriptor.origin());
   }
 
-  /// Reports to a participant the decision on a transaction that it has prepared. A commit counts
-  /// only if it was decided for this exact [TransactionId], and not merely under its operation ID.
+  /// Responds to a participant that asks whether a transaction that it has prepared has committed.
+  /// The commit must be recorded for this exact [TransactionId], because a different transaction
+  /// may have used the same operation ID.
   private void resolve(NodeCall call, TransactionId id) {
     log.submitEnding(
         InternalCall.of(
@@ -309,9 +311,9 @@ public final class TransactionCoordinator {
     others.locate(request, next::located);
   }
 
-  /// Returns the ID of a transaction, from its operation ID and checksum. A leader of release 0.5.0
-  /// may have logged the transaction in command format 1, which has another checksum. A retry then
-  /// adopts the ID of that attempt.
+  /// Returns the ID of a transaction, which consists of its operation ID and a checksum of its
+  /// request. If a leader of release 0.5.0 has already logged the transaction, returns the ID from
+  /// that attempt, because that release's command format (1) gives another checksum.
   private TransactionId identify(OperationId operation, TransactionRequest.Commit request) {
     TransactionRequest.Commit asked = request.asAsked();
     if (asked.equals(request)) {
@@ -350,8 +352,8 @@ public final class TransactionCoordinator {
     return isClosed;
   }
 
-  /// Unregisters a transaction. Returns true only once, to the caller that must respond to its
-  /// clients.
+  /// Removes a transaction from those that this leader is coordinating. Returns true only for the
+  /// first call, whose caller must then respond to the transaction's clients.
   boolean unregister(TransactionId id, PendingTransaction transaction) {
     return deciding.remove(id, transaction);
   }
@@ -392,8 +394,9 @@ public final class TransactionCoordinator {
     schedule();
   }
 
-  /// Schedules a check of any unfinished transactions, and responds to the snapshots that no longer
-  /// have to wait for one. Called when entries were applied, or leadership may have changed.
+  /// Reacts to newly applied entries, or to a possible change of leadership. Schedules a check of
+  /// the unfinished transactions, and responds to the snapshots that were waiting for transactions
+  /// that have since finished.
   public void applied() {
     if (!state.prepared().isEmpty() || !state.decided().isEmpty() || !queue.isEmpty()) {
       schedule();

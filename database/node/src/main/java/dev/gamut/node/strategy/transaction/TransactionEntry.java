@@ -52,7 +52,8 @@ final class TransactionEntry implements LoggedCall {
     reportPosition(original);
   }
 
-  /// Reports this entry's log position to a call whose response may have to wait for more replicas.
+  /// Passes this entry's log position to the client's call, so that the response can wait until as
+  /// many replicas have the entry as the table requires.
   void reportPosition(NodeCall call) {
     if (index != 0 && call instanceof LoggedCall logged) {
       logged.appended(index, term, time);

@@ -61,10 +61,10 @@ final class TransactionResults {
     return isRemoved ? Result.Refused.ALTERED : null;
   }
 
-  /// Returns whether the outcome that is stored under the operation ID belongs to this same
-  /// transaction, logged in the other command format (that of release 0.5.0 or the current one),
-  /// which has another checksum. A new leader can receive a retry before it has applied the earlier
-  /// decision.
+  /// Returns whether a retried transaction has already been decided under another checksum. Release
+  /// 0.5.0 and the current release log a transaction in different formats, so its checksums differ,
+  /// and the retry would look like another transaction with the same operation ID. This can happen
+  /// when a new leader receives the retry before it has applied the decision.
   static boolean isDecidedInOtherFormat(Request request, TransactionId id, RetryMatcher retries) {
     return request.operation() instanceof Operation.OfTransaction(TransactionRequest.Commit commit)
         && IntStream.of(commit.checksum(), commit.asAsked().checksum())

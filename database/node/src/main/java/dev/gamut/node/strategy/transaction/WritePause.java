@@ -4,11 +4,12 @@ import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Delays the writes to a partition from a snapshot's first request (its hold) until the
-/// partition's view is open, so that views that are opened at different times are consistent.
+/// Delays the writes to a partition from a snapshot's first request until the partition's view is
+/// open, so that views that are opened at different times are consistent.
 ///
-/// Every hold precedes every view, so each write in any view arrived before the last hold. All
-/// writes that precede it were acknowledged by then, and are in their views too.
+/// A snapshot pauses all of its partitions before it opens any view, so each write in a view
+/// arrived before the last pause started. The writes that precede such a write had been
+/// acknowledged by then, so they are in their partitions' views too.
 ///
 /// A write waits only for the pauses that started before it arrived, so overlapping snapshots
 /// cannot starve it. Admission control bounds the waiting writes.
