@@ -26,7 +26,8 @@ loops: null
 logFormat: json
 # Web origins that may use the HTTP API (CORS).
 allowedOrigins: []
-# Further environment variables, as in a container's `env`.
+# Further environment variables, as in a container's `env`. They can set any other option of
+# `gamut serve`, such as GAMUT_LOG_FILE for --log-file.
 extraEnv: []
 # A Secret with the key of encrypted backups, mounted at /etc/gamut/backup.
 backupKeySecret: ""

@@ -14,6 +14,8 @@ public record LogConfig(Path file, int fileMebibytesMax, int filesMax) {
   static final int FILE_MEBIBYTES_MAX = 1024;
   static final int FILES_MIN = 2;
   static final int FILES_MAX = 20;
+  static final int FILE_MEBIBYTES_DEFAULT = 16;
+  static final int FILES_DEFAULT = 8;
 
   public LogConfig {
     require(
@@ -31,7 +33,7 @@ public record LogConfig(Path file, int fileMebibytesMax, int filesMax) {
 
   /// Eight files of 16 MiB.
   public static LogConfig of(Path file) {
-    return new LogConfig(file, 16, 8);
+    return new LogConfig(file, FILE_MEBIBYTES_DEFAULT, FILES_DEFAULT);
   }
 
   public long fileBytesMax() {

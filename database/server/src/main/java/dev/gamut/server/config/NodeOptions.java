@@ -29,6 +29,11 @@ public final class NodeOptions {
 
   private static final int DEFAULT_PORT = 7400;
   private static final String IN_CONTAINER = "GAMUT_IN_CONTAINER";
+
+  /// Specifies the file to use if it exists and the node has no other source of its identity. The
+  /// systemd unit sets it, so that one unit serves nodes with seeds and nodes with a file.
+  private static final String DEFAULT_CONFIG = "GAMUT_DEFAULT_CONFIG";
+
   private static final String CONTAINER_CONFIG = "/etc/gamut/node.json";
 
   private static final Pattern WITH_PORT = Pattern.compile("([^:]+|\\[.*]):([1-9][0-9]{0,4})");
@@ -53,7 +58,7 @@ public final class NodeOptions {
       }
     }
     values.remove(Setting.SINGLE_NODE, "false");
-    applyDefaults(values, !environment.getOrDefault(IN_CONTAINER, "").isEmpty());
+    applyDefaults(values, environment);
     List<String> sources =
         List.of(Setting.CONFIG, Setting.SEEDS, Setting.SINGLE_NODE).stream()
             .filter(values::containsKey)
@@ -71,12 +76,15 @@ public final class NodeOptions {
     return value.startsWith("tcp://");
   }
 
-  private static void applyDefaults(Map<Setting, String> values, boolean isInContainer)
+  private static void applyDefaults(Map<Setting, String> values, Map<String, String> environment)
       throws ConfigException {
+    boolean isInContainer = !environment.getOrDefault(IN_CONTAINER, "").isEmpty();
     boolean isSingle = values.containsKey(Setting.SINGLE_NODE);
     boolean discovers = isSingle || values.containsKey(Setting.SEEDS);
-    if (isInContainer && !discovers && Files.exists(Path.of(CONTAINER_CONFIG))) {
-      values.putIfAbsent(Setting.CONFIG, CONTAINER_CONFIG);
+    String file = environment.getOrDefault(DEFAULT_CONFIG, isInContainer ? CONTAINER_CONFIG : "");
+    // A file in an unreadable directory may exist, and reading it reports the missing permission.
+    if (!discovers && !file.isBlank() && !Files.notExists(Path.of(file))) {
+      values.putIfAbsent(Setting.CONFIG, Setting.CONFIG.normalize(DEFAULT_CONFIG, file));
     }
     if (values.containsKey(Setting.CONFIG)) {
       return;
@@ -208,7 +216,16 @@ public final class NodeOptions {
     List<String> seeds = seeds();
     Fields fields = hasIdentity() ? Fields.read(file()) : placeholder(seeds);
     if (fields.node() instanceof ObjectNode root) {
+      if (has(Setting.LOG_FILE) && !root.has("log")) {
+        override(root, Setting.LOG_FILE_SIZE, Integer.toString(LogConfig.FILE_MEBIBYTES_DEFAULT));
+        override(root, Setting.LOG_FILE_COUNT, Integer.toString(LogConfig.FILES_DEFAULT));
+      }
       values.forEach((setting, value) -> override(root, setting, value));
+      for (Setting limit : List.of(Setting.LOG_FILE_SIZE, Setting.LOG_FILE_COUNT)) {
+        if (has(limit) && !root.path("log").has("file")) {
+          throw new ConfigException(limit.flag() + " requires --log-file");
+        }
+      }
       if (acceptsPlain() && !root.path("tls").has("folder")) {
         throw new ConfigException("--tls-accept-plain requires --tls");
       }

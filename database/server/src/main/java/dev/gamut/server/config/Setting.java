@@ -27,6 +27,9 @@ public enum Setting {
   REDIS_PORT(Type.INTEGER, "redis.port"),
   REDIS_DATABASES(Type.LIST, "redis.databases"),
   ALLOWED_ORIGINS(Type.LIST, "allowedOrigins"),
+  LOG_FILE(Type.PATH, "log.file"),
+  LOG_FILE_SIZE(Type.INTEGER, "log.fileMebibytesMax"),
+  LOG_FILE_COUNT(Type.INTEGER, "log.filesMax"),
   LOG_FORMAT(Type.TEXT, "logFormat"),
   SHUTDOWN_DELAY(Type.TEXT, "shutdownDelay");
 
@@ -129,7 +132,8 @@ public enum Setting {
 
   private String integer(String source, String text) throws ConfigException {
     if (!text.matches("[0-9]{1,9}")) {
-      throw invalid(source, text, this == MEMORY ? "a number of MiB, without a unit" : "a number");
+      boolean isSize = this == MEMORY || this == LOG_FILE_SIZE;
+      throw invalid(source, text, isSize ? "a number of MiB, without a unit" : "a number");
     }
     return text;
   }

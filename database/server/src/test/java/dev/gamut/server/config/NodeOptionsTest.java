@@ -9,13 +9,19 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 final class NodeOptionsTest {
   private static final String FILE =
@@ -65,6 +71,66 @@ final class NodeOptionsTest {
   }
 
   @Test
+  void everyKeyExceptTheIdentityHasAnOption() throws IOException {
+    Set<String> keys = new TreeSet<>();
+    for (String key : validKeys("{\"?\": 0}")) {
+      String probe = key.equals("nodes") ? "[{\"?\": 0}]" : "{\"?\": 0}";
+      ObjectNode root = (ObjectNode) JsonMapper.shared().readTree(FILE);
+      root.set(key, JsonMapper.shared().readTree(probe));
+      List<String> nested = validKeys(root.toString());
+      if (nested.isEmpty()) {
+        keys.add(key);
+      }
+      nested.forEach(name -> keys.add(key + "." + name));
+    }
+    Arrays.stream(Setting.values()).map(Setting::key).forEach(keys::remove);
+    // A node with --seeds discovers these.
+    assertEquals(Set.of("clusterId", "nodeId", "nodes.id"), keys);
+  }
+
+  /// Returns the keys that the error about an invalid file lists as valid, if any.
+  private List<String> validKeys(String json) throws IOException {
+    Path file = Files.writeString(folder.resolve("invalid.json"), json);
+    var error = assertThrows(ConfigException.class, () -> NodeConfigFile.read(file));
+    String[] parts = String.valueOf(error.getMessage()).split("valid fields are ", 2);
+    return parts.length == 1 ? List.of() : List.of(parts[1].split(", ", -1));
+  }
+
+  @Test
+  void aLogFileHasDefaultLimitsUnlessTheFileOrAnOptionSetsThem() throws IOException {
+    Path log = folder.resolve("node.log");
+    Map<String, String> environment = Map.of("GAMUT_LOG_FILE", log.toString());
+    assertEquals(LogConfig.of(log), options("SINGLE_NODE=1", environment).read().log());
+    assertEquals(
+        new LogConfig(log, 1, 3),
+        options("SINGLE_NODE=1 LOG_FILE_SIZE=1 LOG_FILE_COUNT=3", environment).read().log());
+    String limits =
+        "\"log\": {\"file\": \"x\", \"fileMebibytesMax\": 2, \"filesMax\": 4}, \"loops\"";
+    Path file = Files.writeString(folder.resolve("config.json"), FILE.replace("\"loops\"", limits));
+    assertEquals(new LogConfig(log, 2, 4), options("CONFIG=" + file, environment).read().log());
+  }
+
+  @Test
+  void theSystemdUnitUsesSeedsOrElseTheConfigurationFile() throws IOException {
+    Map<String, String> unit = new TreeMap<>();
+    for (String line : Files.readAllLines(Path.of("../../tools/launcher/gamut.service"))) {
+      if (line.startsWith("Environment=")) {
+        String[] parts = line.replace("/etc/gamut", folder.toString()).split("=", 3);
+        unit.put(parts[1], parts[2]);
+      }
+    }
+    assertTrue(options("HOST=a SEEDS=a,b,c", unit).discoversIdentity());
+
+    Path file = Files.writeString(folder.resolve("node.json"), FILE);
+    assertEquals(NodeConfigFile.read(file), NodeOptions.of(Map.of(), unit).read());
+    assertTrue(options("HOST=a SEEDS=a,b,c", unit).discoversIdentity());
+
+    Path other = Files.writeString(folder.resolve("other.json"), FILE.replace("500", "600"));
+    unit.put("GAMUT_CONFIG", other.toString());
+    assertEquals(600, NodeOptions.of(Map.of(), unit).read().memoryMebibytes());
+  }
+
+  @Test
   void aContainerListensEverywhereAndIgnoresServiceLinks() throws IOException {
     Map<String, String> environment =
         Map.of("GAMUT_IN_CONTAINER", "1", "GAMUT_PORT", "tcp://10.0.0.1:7400");
@@ -107,6 +173,8 @@ final class NodeOptionsTest {
           SINGLE_NODE=1 SHUTDOWN_DELAY=soon      | a duration such as 5s
           SINGLE_NODE=1 TLS_ACCEPT_PLAIN=true    | requires --tls
           SINGLE_NODE=1 REDIS_DATABASES=jobs     | requires --redis-port
+          SINGLE_NODE=1 LOG_FILE_COUNT=3         | --log-file-count requires --log-file
+          SINGLE_NODE=1 LOG_FILE_SIZE=1M         | must be a number of MiB, without a unit
           """)
   void anInvalidSettingIsNamed(String flags, String expected) {
     String message =

@@ -127,6 +127,24 @@ final class ServeOptions {
   private @Nullable String allowedOrigins;
 
   @Option(
+      names = "--log-file",
+      paramLabel = "FILE",
+      description = "Log to this file, and rotate it. Default: standard output.")
+  private @Nullable String logFile;
+
+  @Option(
+      names = "--log-file-size",
+      paramLabel = "MIB",
+      description = "The size in MiB at which the log file is rotated. Default: 16.")
+  private @Nullable String logFileSize;
+
+  @Option(
+      names = "--log-file-count",
+      paramLabel = "N",
+      description = "Number of log files to retain, including the current one. Default: 8.")
+  private @Nullable String logFileCount;
+
+  @Option(
       names = "--log-format",
       paramLabel = "FORMAT",
       description = "The log format: text or json. Default: text.")
@@ -160,6 +178,9 @@ final class ServeOptions {
     put(flags, Setting.TLS, tls);
     put(flags, Setting.TLS_ACCEPT_PLAIN, tlsAcceptPlain ? "true" : null);
     put(flags, Setting.ALLOWED_ORIGINS, allowedOrigins);
+    put(flags, Setting.LOG_FILE, logFile);
+    put(flags, Setting.LOG_FILE_SIZE, logFileSize);
+    put(flags, Setting.LOG_FILE_COUNT, logFileCount);
     put(flags, Setting.LOG_FORMAT, logFormat);
     put(flags, Setting.SHUTDOWN_DELAY, shutdownDelay);
     return flags;
