@@ -5,10 +5,10 @@ import dev.gamut.model.Catalog;
 import dev.gamut.node.shard.Shard;
 import java.util.function.Supplier;
 
-/// Detects when a node has applied the catalog up to a version that a quorum has confirmed since
-/// the node started. Until then, it may lack changes that were made while it was down. At most one
-/// request to the leader is in flight, and none is sent once a version is confirmed. Runs on the
-/// first loop.
+/// Detects when a restarted node has caught up with the catalog, and so lacks no change that was
+/// made while it was down. That is when it has applied a version that a quorum confirmed as current
+/// after the node started. At most one request for that version is in flight, and none is sent once
+/// it is known. Runs on the first loop.
 final class CatalogLatch {
   private static final long UNCONFIRMED = Long.MAX_VALUE;
   private static final long PAUSE_NANOS = 50_000_000L;

@@ -162,8 +162,9 @@ final class CatalogProposals {
             (result, _) -> first.run(() -> callback.accept(result))));
   }
 
-  /// Returns the catalog version in the leader's response, or empty if it is malformed. The leader
-  /// sends no catalog if its version equals `known`, the one in the request, unless that is 0.
+  /// Returns the catalog version in the leader's response, or empty if the response is malformed.
+  /// An empty response means that the leader has version `known`, which the request specified. The
+  /// leader always sends its catalog if `known` is 0.
   private static OptionalLong versionOf(Bytes encoded, long known) {
     try {
       return OptionalLong.of(encoded.isEmpty() ? known : Catalog.decode(encoded).version());

@@ -77,7 +77,8 @@ final class ClockMonitor {
     }
   }
 
-  /// Records that a peer's process has exited. Its clock may be set before the next one starts.
+  /// Records that a peer's process has exited, so that its clock is queried again on the next
+  /// contact. The clock may be changed before the peer restarts.
   void peerExited(NodeId peer) {
     queried.remove(peer);
   }

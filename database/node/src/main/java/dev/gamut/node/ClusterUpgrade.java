@@ -42,8 +42,9 @@ final class ClusterUpgrade {
     proposals.propose(new CatalogChange.RaiseClusterVersion(instance, target));
   }
 
-  /// Returns a retryable rejection of catalog changes while a new cluster has yet to raise its
-  /// cluster version, so that its first table gets the current formats. Otherwise returns null.
+  /// Returns a retryable error for catalog changes while a new cluster has yet to raise its cluster
+  /// version, and otherwise null. The delay ensures that the cluster's first table is created with
+  /// the current formats.
   Result.@Nullable Refused check() {
     if (isRaised() || !isUnused() || others().stream().anyMatch(this::isOlder)) {
       return null;

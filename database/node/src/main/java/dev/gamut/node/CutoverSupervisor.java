@@ -42,16 +42,18 @@ final class CutoverSupervisor {
   private static final long TIMEOUT_NANOS = 1_000_000_000;
   private static final long PAUSE_NANOS = 50_000_000;
 
-  /// The round trips between the catalog entry that starts a cutover attempt and its first lock.
-  /// They count against the attempt's time limit.
+  /// The number of round trips between the catalog entry that starts a cutover attempt and the
+  /// locking of its first partition. They are added to the attempt's time limit, which counts from
+  /// that entry.
   private static final int ROUND_TRIPS_BEFORE_LOCK = 2;
 
-  /// How far the default time limit of a cutover may be below the [PauseLimit], so that the catalog
-  /// does not change with every measurement of the round trip.
+  /// How far the default time limit of a cutover may fall below its ideal value, derived from
+  /// [PauseLimit], before it is updated. The tolerance keeps the catalog from changing with every
+  /// measurement of the round trip.
   private static final long LIMIT_SLACK_MILLIS = 400;
 
-  /// A cutover attempt is aborted if an unreachable node was last reached less than this long
-  /// before the attempt started, because the attempt may have been prepared with that node.
+  /// A cutover attempt is aborted if a node that is now unreachable was still reachable this
+  /// shortly before the attempt started, because the attempt may depend on that node.
   private static final long RECENT_FAILURE_NANOS = 5_000_000_000L;
 
   private static final RarePath STEP_RETRIED = new RarePath("catalog.cutover-step-retried");
@@ -59,8 +61,8 @@ final class CutoverSupervisor {
   private final Shard first;
   private final CatalogProposals proposals;
 
-  /// The IDs of the cutover attempts, and of the locks for a drop or rename of a table, whose
-  /// expiry this catalog leader has scheduled.
+  /// The IDs of the locks for which this catalog leader has scheduled a timeout: those of cutover
+  /// attempts, and those taken to drop or rename a table.
   private final Set<Long> expiring = new HashSet<>();
 
   /// For each failed cutover attempt, the partitions that have yet to release its locks.
@@ -83,8 +85,9 @@ final class CutoverSupervisor {
     this.catalog = catalog;
   }
 
-  /// Expires cutover attempts and locks, unlocks the partitions of failed attempts, and cleans up
-  /// replaced tables. Called on the catalog leader after each catalog change, and periodically.
+  /// Aborts the cutover attempts and releases the table locks that have timed out, unlocks the
+  /// partitions of failed attempts, and cleans up replaced tables. Called on the catalog leader
+  /// after each catalog change, and periodically.
   void advance(Catalog latest) {
     logFailures(latest);
     catalog = latest;
@@ -265,9 +268,9 @@ final class CutoverSupervisor {
     }
   }
 
-  /// Drops the tables left behind by migrations that would keep a node from being drained or
-  /// declared lost. The catalog leader calls this just before it proposes `change`, so the drops
-  /// precede it in the log.
+  /// Drops the tables that migrations have replaced, if they would keep `change` from draining a
+  /// node or declaring it lost. The catalog leader calls this just before it proposes `change`, so
+  /// the drops precede it in the log.
   void prepareFor(CatalogChange change, Catalog latest) {
     if (change instanceof CatalogChange.SetMemberState(NodeId node, Member.State state)) {
       for (Table table : ReplacedTables.blocking(latest, node, state)) {

@@ -99,9 +99,10 @@ final class DroppedTables {
 
   /// Returns whether a partition has permanently lost its majority.
   ///
-  /// The catalog does not advance the moves of a dropped table, so it does not know how far the
-  /// Raft group's membership change has progressed. If that makes a difference, the group is lost
-  /// only if it remains without a leader although all its remaining nodes are running.
+  /// If a replica was moving when the table was dropped, the catalog does not know which voters the
+  /// Raft group has now. If only some of the possible sets of voters have lost their majority, the
+  /// partition counts as lost once it has long had no leader although all its remaining nodes are
+  /// running.
   private boolean isLost(Catalog catalog, PartitionDescriptor partition) {
     List<List<NodeId>> groups = possibleGroups(partition);
     long lost = groups.stream().filter(group -> !hasMajority(catalog, group)).count();

@@ -53,7 +53,8 @@ final class ForeignDataRemoval {
     known.put(PartitionId.CATALOG, CatalogStateMachine.descriptor(catalog.members()));
   }
 
-  /// Starts the removal of foreign data on every shard.
+  /// Starts to delete, from every shard's store, the partitions that belong to other shards or to
+  /// dropped tables.
   ///
   /// @param catalog at least as new as any that this node knew before it started
   static void start(Shards shards, Catalog catalog) {
@@ -79,9 +80,10 @@ final class ForeignDataRemoval {
     }
   }
 
-  /// Finds foreign partitions by reading one record per partition and key space, starting at
-  /// `from`. The metadata alone is not enough: a replica that has applied no entry has none, but
-  /// can have other records, such as the progress of an index build.
+  /// Finds the partitions in this store that belong to other shards, by reading one record per
+  /// partition and key space, starting at `from`. It reads every key space, because a replica that
+  /// has applied no entry has no metadata, but can have other records, such as the progress of an
+  /// index build.
   private void seek(Bytes from) {
     nextSeek = from;
     if (isSeeking) {

@@ -17,12 +17,14 @@ import java.util.function.Predicate;
 /// rises when a replica moves or is rebuilt, and a request with another epoch is normally rejected.
 ///
 /// Replicas that are partitioned from the catalog leader cannot enter the new epoch. They serve
-/// such a client as they serve one with an older catalog, with a quorum of their own epoch. A scan
-/// can count their pages, because no replica is filled or rebuilt in an epoch that it missed.
+/// such a client as they serve one with an older catalog, with a quorum of their own epoch. Their
+/// pages can count toward a scan's quorum, because their data is complete: no replica is filled or
+/// rebuilt in an epoch that it missed.
 final class LaterEpochs {
   private LaterEpochs() {}
 
-  /// Returns whether a request has a later epoch than the replica, and is served regardless.
+  /// Returns whether a leaderless replica serves a request although it specifies a later epoch than
+  /// the replica knows. That is allowed only while some node of the partition is unreachable.
   static boolean admits(Request request, PartitionDescriptor partition, Shard shard) {
     TableSpec table = shard.specOf(partition.table());
     ReplicaHost host = shard.hosts().get(partition.id());
@@ -44,8 +46,9 @@ final class LaterEpochs {
     };
   }
 
-  /// Returns whether this node reaches enough nodes to serve a request in its own epoch. If not, a
-  /// rejection directs the client to the replicas that have the new epoch.
+  /// Returns whether this node reaches enough replicas to serve a request in the epoch that it
+  /// knows. If not, the request is rejected, so that the client tries the replicas that have the
+  /// new epoch.
   private static boolean hasQuorum(
       Request request,
       TableSpec table,

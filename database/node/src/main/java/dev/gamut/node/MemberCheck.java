@@ -138,8 +138,9 @@ final class MemberCheck {
     }
   }
 
-  /// Stops treating this node as lost if it has applied `newest`, the leader's catalog version, and
-  /// is not lost there. A merely newer catalog could predate the change that declared it lost.
+  /// Makes a node that was declared lost serve again, if that declaration has been canceled. The
+  /// node must have applied `newest`, the leader's catalog version, and not be lost in it. Just any
+  /// later catalog is not enough, because it could still predate the declaration.
   private void resumeIfCanceled(OptionalLong newest) {
     if (isLost
         && newest.isPresent()

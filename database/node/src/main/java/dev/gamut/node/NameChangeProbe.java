@@ -18,18 +18,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// Keeps unreachable nodes from serving a table under a name that it has lost, by delaying a drop,
-/// rename or restore. The change proceeds once the nodes that have sent nothing since its arrival
-/// could form no quorum of its tables. Only clients up to release 0.5.0 need this; later ones probe
-/// the nodes themselves. Runs on the first loop.
+/// Delays the drop, rename or restore of a table until no unreachable nodes could go on serving the
+/// table under its old name. The change proceeds once the nodes that have sent nothing since it
+/// arrived are too few to form a quorum of its tables. Only clients up to release 0.5.0 need this,
+/// because later ones probe the nodes themselves. Runs on the first loop.
 ///
 /// @param proceed passes the request to the catalog's replica
 record NameChangeProbe(
     Shard first, AppliedCatalog catalog, MemberLiveness liveness, Consumer<NodeCall> proceed) {
   private static final long POLL_NANOS = 50_000_000;
 
-  /// How long a change waits for silent nodes before it is rejected. This is less than the time
-  /// after which a client sends the request again.
+  /// How long a request to drop, rename or restore a table waits for unresponsive nodes before it
+  /// is rejected. This is less than the time after which a client sends the request again.
   private static final long WAIT_NANOS = 500_000_000;
 
   /// Takes over an older client's request to drop, rename or restore a table, and delays it until

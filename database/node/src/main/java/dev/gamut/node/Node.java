@@ -429,8 +429,9 @@ public final class Node {
     return leads;
   }
 
-  /// Returns this node's leadership weight: 2 for each table partition that it leads, and 1 for the
-  /// catalog, which thus only breaks ties. All loops must share one thread.
+  /// Returns a measure of how much leadership this node holds: 2 for each table partition that it
+  /// leads, and 1 for the catalog, which thus only breaks ties between nodes. All loops must share
+  /// one thread.
   public int leadershipWeight() {
     int weight = 0;
     for (Shard shard : shards.all()) {

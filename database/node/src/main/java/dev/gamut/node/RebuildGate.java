@@ -60,8 +60,8 @@ record RebuildGate(NodeContext node, MemberLiveness liveness) {
     return true;
   }
 
-  /// Returns the partition of a rebuild, or null if it does not, or no longer, have the leaderless
-  /// replica that the rebuild discards.
+  /// Returns the partition whose leaderless replica a rebuild request discards, or null if the
+  /// catalog does not list that replica, for example because it has already been rebuilt.
   private @Nullable PartitionDescriptor awaited(CatalogChange.RebuildReplica rebuild) {
     PartitionDescriptor partition = node.catalog().partition(rebuild.partition());
     return partition != null

@@ -18,19 +18,21 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Remembers the sequence numbers of the latest writes that one loop has passed to its replicas. A
-/// write can still be in flight when [SequenceReports] reads their applied state.
+/// Remembers the write numbers of the latest writes that one event loop has passed to its replicas.
+/// When a table is dropped or renamed, [SequenceReports] must report every write that it may have
+/// applied. The replicas' applied state is not enough, because a write can still be in flight.
 final class ReceivedSequences {
   private static final Limit WRITERS_MAX = new Limit("catalog.received-writers", 8_192, 1, 4);
   private static final int IN_DOUBT_MAX = 8_192;
 
   private final LinkedHashMap<Writer, Writes> recent = new LinkedHashMap<>(16, 0.75f, true);
 
-  /// The writes of clients that were evicted from `recent` while some had no definite outcome, and
-  /// so may yet be applied.
+  /// The clients that were evicted from `recent` while some of their writes had no definite
+  /// outcome. Those writes may yet be applied.
   private final LinkedHashSet<Writes> inDoubt = new LinkedHashSet<>();
 
-  /// For each table, the expiry times of the client IDs that did not fit into [#inDoubt]. See
+  /// For each table, the expiration times of the client IDs whose write numbers were discarded
+  /// because [#inDoubt] was full. A retry from such a client may repeat an applied write. See
   /// [InheritedWrites#EVICTED_IDS].
   private final Map<TableId, SequenceWindow> evicted = new HashMap<>();
 
@@ -40,8 +42,8 @@ final class ReceivedSequences {
     final Writer writer;
     SequenceWindow used = SequenceWindow.EMPTY;
 
-    /// The write numbers received since `pending` was last 0. They include those of all writes that
-    /// have no definite outcome.
+    /// The client's write numbers that were received since all of its writes last had a definite
+    /// outcome. They include the numbers of all writes that have none yet.
     SequenceWindow unsettled = SequenceWindow.EMPTY;
 
     /// The number of calls without a definite outcome.

@@ -7,10 +7,10 @@ import dev.gamut.node.shard.Shard;
 import dev.gamut.wire.CatalogChange;
 import java.util.function.Supplier;
 
-/// Tells the catalog that this node accepts its newly assigned replicas
-/// ([dev.gamut.model.PendingReplicas]), which it may not start before. A node with an empty disk
-/// can thus tell a new replica from one that it has lost. Repeats the proposal until the catalog
-/// has applied it. Runs on the first loop.
+/// Notifies the catalog that this node accepts its newly assigned replicas
+/// ([dev.gamut.model.PendingReplicas]). A replica may start only after that, so a node with an
+/// empty disk can tell a new replica, which is not yet accepted, from one that it has lost. The
+/// proposal is repeated until the catalog has applied it. Runs on the first loop.
 final class ReplicaAcceptance {
   private static final long RETRY_NANOS = 200_000_000L;
 
@@ -21,8 +21,8 @@ final class ReplicaAcceptance {
   private Loop.Timer retry = () -> {};
   private boolean isClosed;
 
-  /// The lowest origin among this node's unaccepted replicas at the last call of `follow`, or
-  /// `Long.MAX_VALUE` if there were none.
+  /// The lowest origin (replica ID) among the replicas that the catalog has assigned to this node
+  /// and the node has yet to accept, or `Long.MAX_VALUE` if there are none. Updated by `follow`.
   private long fromOrigin = Long.MAX_VALUE;
 
   ReplicaAcceptance(

@@ -54,12 +54,14 @@ final class ReplicaRegistry {
   private static final String REMOVED_MESSAGE =
       " was removed from the cluster: stop its service, and delete its data directory";
 
-  /// How quickly the leader must confirm that this node's catalog is the newest, for a Raft replica
-  /// to be removed. No Raft group can add the replica back and make it a voter within this time.
+  /// A Raft replica is removed only if the catalog leader confirms within this time that this
+  /// node's catalog is the newest. The time is too short for a Raft group to add the replica back
+  /// and make it a voter meanwhile.
   private static final long CONFIRMATION_NANOS = 100_000_000L;
 
-  /// After this many consecutive confirmations of the catalog that took longer than
-  /// `CONFIRMATION_NANOS`, the last is accepted anyway. Between distant sites, none is faster.
+  /// The number of consecutive times that the catalog leader may take longer than
+  /// `CONFIRMATION_NANOS` to confirm that this node's catalog is the newest. The last such
+  /// confirmation is accepted anyway, because between distant sites none is faster.
   private static final int SLOW_CONFIRMATIONS_MAX = 5;
 
   /// The delay before checking again whether this node has the newest catalog.
@@ -238,8 +240,9 @@ final class ReplicaRegistry {
     registerAndStart(entry);
   }
 
-  /// Returns whether this node was removed from the cluster. A catalog from before it joined does
-  /// not list it either, but has not assigned its ID yet.
+  /// Returns whether a catalog shows that this node was removed from the cluster: it does not list
+  /// the node, but has already assigned the node's ID. A catalog from before the node joined has
+  /// not.
   private boolean wasRemoved(Catalog catalog) {
     return catalog.member(self) == null && self.compareTo(catalog.nextNode()) < 0;
   }
@@ -316,9 +319,9 @@ final class ReplicaRegistry {
     }
   }
 
-  /// Returns whether a replica that the catalog no longer assigns to this node may be removed. This
-  /// node may lag behind a version that added a Raft replica back, and the group then relies on it.
-  /// So a Raft replica is removed only under a catalog that is confirmed to be the newest.
+  /// Returns whether a replica that the catalog no longer assigns to this node may be removed. A
+  /// Raft replica may only once the leader has confirmed that this catalog is the newest, because a
+  /// later version may have added it back, and its group would then rely on it.
   private boolean mayRemove(RegisteredReplica entry) {
     long version = node.catalog().get().version();
     if (!entry.kind.ordersWrites() || version == newestVersion) {

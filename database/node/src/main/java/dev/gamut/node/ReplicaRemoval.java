@@ -39,10 +39,12 @@ final class ReplicaRemoval {
     this.recovered = recovered;
   }
 
-  /// Deletes the leftover data of replicas that were removed before this process started. Most is
-  /// deleted at the first call, whose catalog comes from the store, so that no restart finds an
-  /// older one. A later catalog may have added a Raft replica back, so those are deleted only if
-  /// `isNewest` confirms that the catalog is the newest.
+  /// Deletes the leftover data of replicas that were removed before this process started.
+  ///
+  /// The first call deletes most of it. That call's catalog comes from the store, so no restart can
+  /// find an older catalog that still lists those replicas. Raft replicas are deleted only once
+  /// `isNewest` confirms that the catalog is the newest, because a later one may have added them
+  /// back.
   void sweep(Catalog catalog, Set<PartitionId> wanted, boolean isNewest) {
     if (!swept) {
       swept = true;
@@ -61,8 +63,9 @@ final class ReplicaRemoval {
     }
   }
 
-  /// Returns whether the catalog knows the partitions of all these replicas. If not, a replica of a
-  /// dropped table still uses the store, and its data must not be deleted yet.
+  /// Returns whether the catalog lists the partitions of all these running replicas. If not, a
+  /// replica of a dropped table still uses the store, so the data of dropped tables must not be
+  /// deleted yet.
   private static boolean describesAll(Catalog catalog, Set<PartitionId> replicas) {
     Set<PartitionId> known = catalog.partitionsWithReplicas().keySet();
     return replicas.stream().allMatch(id -> id.equals(PartitionId.CATALOG) || known.contains(id));
@@ -72,9 +75,9 @@ final class ReplicaRemoval {
     return sweptOrdered;
   }
 
-  /// Deletes the leftover data of a removed replica. The journal retains the marker of the removal
-  /// while the partition exists: a crash can lose the deletion from the store, and only the marker
-  /// makes the next start repeat it.
+  /// Deletes the leftover data of a removed replica. While the partition exists, the journal
+  /// retains a record that the replica was removed. A crash can lose the deletion from the store,
+  /// and that record makes the next start repeat it.
   private void deleteRemains(PartitionId id, Catalog catalog) {
     PartitionDescriptor partition = catalog.partitionsWithReplicas().get(id);
     if (partition != null) {

@@ -54,8 +54,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Routes an admitted request to the replica of its partition, forwards it, or rejects it.
 final class Router {
-  /// The leader's rejection of a write that could commit only with a replica whose disk is full.
-  /// Followers accept every entry, so the leader must protect the space they reserve for deletes.
+  /// The error for a write that could reach a quorum only with a replica whose disk is full. Such a
+  /// replica reserves its last space for deletes. A follower cannot choose which log entries it
+  /// accepts, so the leader must reject other writes on its behalf.
   private static final Result.Refused NO_QUORUM_WITH_SPACE =
       Result.Refused.forNow(
           Result.Reason.READ_ONLY,
@@ -118,9 +119,10 @@ final class Router {
     }
   }
 
-  /// Delays or rejects a write while the replicas' stores are under pressure, and then dispatches
-  /// the request. Only the replica that executes a write delays it, not one that redirects it. The
-  /// checks of [#dispatch] come later, because the catalog can change while the write waits.
+  /// Dispatches a request, but first delays or rejects it if it is a write and the replicas' stores
+  /// cannot keep up. Only the replica that executes a write delays it, not one that redirects it.
+  /// The checks of [#dispatch] follow the delay, because the catalog can change while the write
+  /// waits.
   private void pace(NodeCall call, Shard shard) {
     Request request = call.request();
     Backpressure backpressure = shard.load().backpressure();
@@ -237,8 +239,8 @@ final class Router {
   }
 
   /// Returns whether a replica of a dropped table may have been moved out of its Raft group. The
-  /// catalog does not advance the moves of a dropped table, so such a replica keeps running, but
-  /// never learns who leads the group.
+  /// catalog never completes the replica moves of a dropped table, so such a replica keeps running.
+  /// It cannot redirect clients, because it never learns who leads the group.
   private static boolean mayHaveLeftGroup(Replica replica, Shard shard) {
     PartitionDescriptor descriptor = replica.descriptor();
     return descriptor.peers().move() != null
@@ -384,9 +386,10 @@ final class Router {
     };
   }
 
-  /// Returns whether a table that a migration has replaced still serves a request. It retains only
-  /// its change feed, the transactions that other tables have yet to finish, and the outcomes with
-  /// which leaderless replicas deduplicate retried writes.
+  /// Returns whether a request may still be served by a table that a migration has replaced. Such a
+  /// table serves its change feed, the steps that finish transactions, migration requests and
+  /// node-level reads. A leaderless one also receives writes, so that it can respond to retries
+  /// with their stored outcomes.
   private static boolean isForReplaced(NodeCall call, PartitionDescriptor descriptor) {
     Operation operation = call.request().operation();
     return (operation instanceof Operation.ReadChanges && !operation.equals(FeedEnd.REQUEST))

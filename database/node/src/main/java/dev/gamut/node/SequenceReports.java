@@ -32,10 +32,10 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps a retried write from being applied twice after its table is dropped, renamed or replaced.
-/// Reports the write numbers that this node has seen in such a table to [FormerWrites], and tells
-/// clients whether the former table may have applied a write. Runs on the first loop, except for
-/// [#record].
+/// Prevents a retried write from being applied twice after its table is dropped, renamed or
+/// replaced. This node reports the write numbers that it has seen in such a table to the catalog's
+/// group ([FormerWrites]). It also tells clients whether the former table may have applied a given
+/// write. Runs on the first loop, except for [#record].
 final class SequenceReports {
   private static final int PAGE_BYTES = 64 << 10;
   private static final long RESEND_NANOS = 500_000_000;
@@ -88,8 +88,8 @@ final class SequenceReports {
     former = state;
   }
 
-  /// Records that all replicas have started after this node's startup. Reports that were collected
-  /// earlier count as incomplete.
+  /// Records that all replicas have started after this node's startup. Reports of write numbers
+  /// that were collected before then count as incomplete, because they may have missed a replica.
   void serve() {
     isServing = true;
   }
@@ -121,10 +121,11 @@ final class SequenceReports {
     }
   }
 
-  /// Returns whether a client's query about a former write should stop waiting for a peer's report:
-  /// the peer is down, or is unreachable and the query is about to time out. The client must learn
-  /// before its deadline that it needs a new ID, and that the former table may have applied the
-  /// write.
+  /// Returns whether to stop waiting for a peer to report the write numbers that it saw in a
+  /// dropped or renamed table, and respond to the client that asks about one of them. That is so if
+  /// the peer is down, or is unreachable and the request is about to time out. The client must
+  /// learn before its deadline that the former table may have applied its write, and that it needs
+  /// a new ID.
   private boolean cannotReport(NodeId peer, NodeCall call) {
     long leftNanos = call.deadlineNanos() - first.monotonicNanos();
     return liveness.isDown(peer)

@@ -17,8 +17,9 @@ final class AppliedItems {
   private final Store store;
   private final TableId table;
 
-  /// The last change to each key in the pending batch. Never iterated. Each lookup first indexes
-  /// the changes that were added since the previous one.
+  /// The last change to each key in the batch that has yet to be written to the store. Each lookup
+  /// first adds the changes that the batch has received since the previous lookup. Never iterated,
+  /// so its order does not matter.
   private final Map<Bytes, Batch.Change> last = new HashMap<>();
 
   private int indexedCount;

@@ -34,16 +34,20 @@ import org.jspecify.annotations.Nullable;
 /// If one log orders the writes, all replicas have the same feed, snapshots include it, and a
 /// consumer can resume at any replica. Otherwise each replica has its own feed, and records with
 /// each change the writes that it had seen before, from which a consumer of another replica finds
-/// its position. A new replica that is built from others starts its feed afterward. The recent
-/// items that it received until then are its *backfill*, to which `FeedTransfer` adds the deletes.
-/// The backfill serves consumers that read from the start, and those of replicas that have left.
+/// its position.
+///
+/// A new replica first copies the items of other replicas, and only then starts its feed. It
+/// records the recently written ones among the copied items as its *backfill*, to which
+/// `FeedTransfer` adds the recent deletes. The backfill serves consumers that read from the start,
+/// and consumers whose replica has left.
 public final class ChangeFeed {
   private static final int STRETCHES = 8;
 
-  /// A feed that records only keys is limited to the size limit shifted right by this many bits.
+  /// The size limit of a feed that records only keys is the normal limit divided by 2 to this
+  /// power.
   private static final int KEYS_PARTS_BITS = 3;
 
-  /// One record is limited to the feed's size limit shifted right by this many bits: 1 MiB by
+  /// The size limit of one record is the feed's size limit divided by 2 to this power: 1 MiB by
   /// default.
   private static final int RECORD_PARTS_BITS = 10;
 
@@ -53,8 +57,9 @@ public final class ChangeFeed {
 
   private static final String STATE = "changes";
 
-  /// Placeholders for `backfillSince` before and while `FeedTransfer` copies the changed keys from
-  /// other replicas' feeds. No consumer ever reaches these frontiers.
+  /// Special values of `backfillSince`, for a new replica that has yet to copy, or is copying, the
+  /// recently changed keys from other replicas' feeds (`FeedTransfer`). They contain a write that
+  /// does not exist, so no consumer's position covers them.
   private static final Frontier UNTRANSFERRED = Frontier.ofRange(Long.MAX_VALUE, 1, 1);
 
   private static final Frontier TRANSFERRING = Frontier.ofRange(Long.MAX_VALUE, 1, 2);
@@ -67,13 +72,13 @@ public final class ChangeFeed {
   /// The changes of the entry that is being applied.
   private final List<ItemChange> pending = new ArrayList<>();
 
-  /// The index after which client changes start. In a table that was filled from another one, the
-  /// copied items precede it.
+  /// Supplies the log index after which the changes come from clients. If a migration or restore
+  /// filled the table, the entries up to that index only copied items.
   private LongSupplier begin = () -> 0;
 
   private long retentionMillis;
 
-  /// The log time at which this feed started, if other replicas may have older changes; otherwise
+  /// The log time at which this feed started, if other replicas may have older changes, or else
   /// 0. During the backfill, the time at which a key first left the store ([#collected]).
   private long sinceMillis;
 
@@ -83,8 +88,9 @@ public final class ChangeFeed {
   /// backfill); 0 to record none. Not stored.
   private long backfillMillis;
 
-  /// The writes after which every changed key is in the backfill or the feed; null if the backfill
-  /// has omitted or dropped a change.
+  /// The writes that a consumer must have seen for this replica to have every key that has changed
+  /// since, either in its feed or among the items recorded while it was built (its backfill). Null
+  /// if the backfill has omitted or dropped a change.
   private @Nullable Frontier backfillSince;
 
   /// The log time at which the feed started to record only keys, for backups; otherwise 0.
@@ -97,8 +103,8 @@ public final class ChangeFeed {
   private long bytes;
   private boolean changed;
 
-  /// The retention period that the catalog specifies, which the log may not have applied. Not
-  /// stored.
+  /// The retention period that the catalog specifies. It takes effect only once a log entry has set
+  /// it. Not stored.
   private long wantedMillis;
 
   /// How long backups need the changed keys to be retained. Not stored.
@@ -126,9 +132,9 @@ public final class ChangeFeed {
     trackingMillis = millis;
   }
 
-  /// Returns the retention period that the catalog requires, for consumers and backups together.
-  /// Backups extend a table's own feed only to their minimum period, because its records contain
-  /// values and are large.
+  /// Returns the retention period that the catalog requires, for consumers and backups together. If
+  /// the table has a change feed, backups extend its retention only up to their minimum tracking
+  /// period, because its records contain values and are large.
   public long wantedMillis() {
     return wantedMillis == 0
         ? trackingMillis
@@ -184,7 +190,8 @@ public final class ChangeFeed {
     begin = index;
   }
 
-  /// Returns the index after which client changes start, even if the first ones have expired.
+  /// Returns the log index after which the changes come from clients, rather than from a migration
+  /// or restore that filled the table. The changes after that index may have expired.
   public long begin() {
     return begin.getAsLong();
   }
@@ -194,8 +201,8 @@ public final class ChangeFeed {
     return Math.max(from(), begin());
   }
 
-  /// Makes a new replica record the items that it receives before its feed starts (its backfill),
-  /// if they are at most the given age. An age of 0 ends that.
+  /// Makes a new replica record the items that it copies from other replicas before its feed starts
+  /// (its backfill), if they were written at most `millis` ago. A value of 0 stops the recording.
   public void backfill(long millis) {
     backfillMillis = millis;
   }
@@ -208,16 +215,19 @@ public final class ChangeFeed {
     return backfillMillis;
   }
 
-  /// Returns whether the first version of an item that a new replica receives is too old to be
-  /// recorded in the feed's backfill.
+  /// Returns whether an item that a new replica receives for the first time is too old to be
+  /// recorded as a change. While it copies its items from other replicas, a new replica records
+  /// only the recently written ones.
   public boolean omits(Item state, LogEntry entry) {
     return (backfillSince == null || UNTRANSFERRED.equals(backfillSince))
         && !hasShortHistory()
         && state.time().millis() < entry.time().millis() - backfillMillis;
   }
 
-  /// Records that a key has left the store, which stops the backfill from omitting old items. The
-  /// key's next version would look like its first, although the backfill may contain its delete.
+  /// Records that a key was removed from the store while this new replica is copying its items.
+  /// From then on, every copied item is recorded as a change, however old. A later version of the
+  /// removed key would otherwise be omitted as an old, first version, although the feed may contain
+  /// the key's delete.
   public void collected(LogEntry entry) {
     if (isBackfilling() && !hasShortHistory()) {
       sinceMillis = entry.time().millis();
@@ -225,8 +235,9 @@ public final class ChangeFeed {
     }
   }
 
-  /// Records that the replica has no items yet, so that its backfill sees every item that arrives
-  /// and can become complete.
+  /// Records that this new replica has no items yet. Every item that it copies from other replicas
+  /// therefore passes through this feed, so that its record of recent changes (the backfill) can
+  /// become complete.
   public void startBackfill() {
     if (isBackfilling() && from == 0 && backfillSince == null) {
       backfillSince = UNTRANSFERRED;
@@ -234,7 +245,8 @@ public final class ChangeFeed {
     }
   }
 
-  /// Returns whether the backfill lacks only the keys from the feeds of other replicas.
+  /// Returns whether this new replica's record of recent changes (its backfill) will be complete
+  /// once it has copied the changed keys from the feeds of other replicas.
   public boolean awaitsTransfer() {
     return isBackfilling() && isUntransferred();
   }
@@ -243,11 +255,11 @@ public final class ChangeFeed {
     return UNTRANSFERRED.equals(backfillSince) || TRANSFERRING.equals(backfillSince);
   }
 
-  /// Records that a page of changed keys has arrived from another replica's feed. From the first
-  /// page on, the backfill omits no item for its age.
+  /// Records that this new replica has received a page of changed keys from another replica's feed.
+  /// From the first page on, it records every item that it receives, however old.
   ///
-  /// @param since the new [#backfillSince] on the last page, otherwise null. The backfill then
-  ///   expires as a whole
+  /// @param since on the last page, the new [#backfillSince], after which all records so far expire
+  ///     together; otherwise null
   public void advanceBackfill(@Nullable Frontier since) {
     if (awaitsTransfer()) {
       backfillSince = since == null ? TRANSFERRING : since;
@@ -260,7 +272,9 @@ public final class ChangeFeed {
     }
   }
 
-  /// Returns the writes after which every changed key is in the backfill or the feed, or null.
+  /// Returns the writes that a consumer must have seen for this replica to have every key that has
+  /// changed since, in its feed or among the items recorded while it was built. Returns null if
+  /// there is no such guarantee.
   public @Nullable Frontier backfillSince() {
     return recordsValues() && !isUntransferred() ? backfillSince : null;
   }

@@ -37,8 +37,8 @@ final class ClientOutcomes {
 
   final long id;
 
-  /// Whether [DeduplicationTable] has yet to save the record of this client's newest outcomes. Such
-  /// clients form a linked list through `changedBefore`.
+  /// Whether this client's newest outcomes have changed since [DeduplicationTable] last saved them.
+  /// The changed clients form a linked list through `changedBefore`.
   boolean isChanged;
 
   @Nullable ClientOutcomes changedBefore;
@@ -92,8 +92,8 @@ final class ClientOutcomes {
     return SequenceWindow.unionOf(windows);
   }
 
-  /// Returns the sequence numbers of the client's writes, without the transactions that were
-  /// aborted or only prepared; see [Command#isUntimedPrepare].
+  /// Returns the sequence numbers of the client's writes that have a stored outcome. It omits
+  /// aborted transactions, and those that were only prepared ([Command#isUntimedPrepare]).
   SequenceWindow appliedWindow() {
     return window(
         outcome ->
@@ -106,8 +106,10 @@ final class ClientOutcomes {
     return new HybridTime(expires);
   }
 
-  /// Returns whether a client id has expired. The ids of the first releases do not contain their
-  /// grant time, so they expire by log time.
+  /// Returns whether a client ID has expired. Its expiration time is compared with `grantedMillis`,
+  /// the latest time at which any ID that has written here was granted. The IDs of the first
+  /// releases do not contain their grant time, so they are compared with the log time, `now`,
+  /// instead.
   static boolean isExpired(HybridTime expires, HybridTime now, long grantedMillis) {
     return OperationId.grantedMillis(expires) == 0
         ? expires.compareTo(now) <= 0
@@ -225,7 +227,8 @@ final class ClientOutcomes {
     eachOlder(older);
   }
 
-  /// Returns the lowest sequence number of the newest `count` outcomes, or 0 if none are older.
+  /// Returns the lowest sequence number among the newest `count` outcomes, or 0 if the client has
+  /// at most `count` outcomes.
   long lowestOfNewest(int count) {
     return count() > count ? numbers[to - count] : 0;
   }

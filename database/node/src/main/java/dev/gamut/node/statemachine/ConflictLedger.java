@@ -54,8 +54,9 @@ public final class ConflictLedger {
   private static final Limit STRETCHES = new Limit("state.conflict-stretches", 64, 20_000, 500_000);
   private static final String STATE = "conflicts";
 
-  /// The number of retention windows' worth of values above which the wall clock alone decides
-  /// their expiry. Reached only if restarts keep every process from running for a whole window.
+  /// If the ledger holds more than this many retention periods of values, the wall clock alone
+  /// decides when they expire. A value is normally also retained until this process has held it for
+  /// a whole period, which frequent restarts could prevent indefinitely.
   private static final int WINDOWS_MAX = 4;
 
   /// The maximum number of lost values examined for one page, so that a search for one key cannot
@@ -150,8 +151,9 @@ public final class ConflictLedger {
     changed = true;
   }
 
-  /// Records the deletes and expiring writes of a leaderless item whose key has a lost value, so
-  /// that the ledger can show that the key was written again.
+  /// Reports a change to a leaderless item. If its key has a value in the ledger, records any write
+  /// that leaves no lasting trace, such as a delete or a write with a TTL. The ledger can then show
+  /// that the key was written again after the loss.
   public void changed(Bytes encodedKey, Item before, Item after, Store.Batch batch) {
     if (watches.isWatched(encodedKey)) {
       watches.writes().changed(encodedKey, before, after, writeAhead.batchFor(batch));
@@ -161,8 +163,8 @@ public final class ConflictLedger {
     }
   }
 
-  /// Records a delete in a single-leader partition if its key has or may get a lost write, so that
-  /// the ledger can show that the key was deleted afterward.
+  /// Records a delete in a single-leader partition, if a write to its key has been reported as lost
+  /// or may yet be. The ledger can then show that the key was deleted after the lost write.
   ///
   /// @param isIncomplete whether earlier writes of any key may still be reported as lost
   void deleted(Bytes encodedKey, HybridTime time, boolean isIncomplete, Store.Batch batch) {
@@ -173,8 +175,8 @@ public final class ConflictLedger {
     }
   }
 
-  /// Deletes the records of later writes to lost values' keys, once no value in the ledger needs
-  /// them.
+  /// Deletes the records that show which keys were written again after they lost a value, once the
+  /// lost values concerned have left the ledger.
   void trimWatches(Store.Batch batch) {
     watches.dropBelow(isEmpty() ? next : stretches.getFirst().first(), batch);
   }
@@ -221,8 +223,9 @@ public final class ConflictLedger {
     return (nowNanos() - stretch.sinceNanos()) / 1_000_000;
   }
 
-  /// Returns whether this process has held a stretch of values for at most the retention window, by
-  /// monotonic time, so that a wrong wall clock must not expire it.
+  /// Returns whether this process has held a group of consecutive lost values for no longer than
+  /// the retention period, by the monotonic clock. Such values must not expire, because the wall
+  /// clock may be wrong.
   private boolean isRecent(Stretch stretch) {
     return !isReplicated() && heldMillis(stretch) <= bounds.windowMillis();
   }
@@ -233,7 +236,8 @@ public final class ConflictLedger {
     return stretches.stream().filter(this::isRecent).mapToLong(Stretch::first).min().orElse(next);
   }
 
-  /// Deletes the oldest stretch of values from the ledger.
+  /// Deletes the oldest group of consecutive values that expire together (a stretch) from the
+  /// ledger.
   private void drop(Store.Batch batch) {
     Stretch oldest = stretches.removeFirst();
     // The newest value has the lowest key.
@@ -243,7 +247,8 @@ public final class ConflictLedger {
     changed = true;
   }
 
-  /// Deletes the expired stretches, and adds the state record to a batch if it has changed.
+  /// Deletes the expired values from the ledger, and adds the ledger's state record to a batch if
+  /// it has changed.
   public void save(Store.Batch batch) {
     if (!stretches.isEmpty()) {
       long now = witness.wallMillis().getAsLong();
@@ -282,8 +287,8 @@ public final class ConflictLedger {
         });
   }
 
-  /// Watches for later writes to the keys of the ledger entries that release 0.5.0 has added,
-  /// because that release did not watch them.
+  /// Starts to record later deletes of the keys whose lost values release 0.5.0 added to the
+  /// ledger. That release did not record them.
   private void watchOlderEntries(Runnable done) {
     if (watches.nextEntry() >= next) {
       done.run();
@@ -466,9 +471,11 @@ public final class ConflictLedger {
     }
   }
 
-  /// Returns a page in which the lost values whose keys were written later are marked, given each
-  /// key's latest write. For a single-leader partition, that write is a delete and replaces the
-  /// value's `winner`.
+  /// Returns a copy of a page of lost values that shows which of their keys were written again
+  /// later.
+  ///
+  /// @param latest the latest write of each key. In a single-leader partition it is a delete, and
+  ///     is reported as the lost value's `winner`
   Result withLaterWrites(Result.ConflictsResult page, Map<Bytes, Version> latest) {
     List<Result.ConflictEntry> entries = new ArrayList<>();
     for (Result.ConflictEntry entry : page.conflicts()) {

@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// [ConflictLedger]. Nothing else shows that an absent key was written after it lost a value. A
 /// Bloom filter holds the watched keys, and a false positive costs only an unneeded record.
 ///
-/// Watched keys and records go to the current one of two generations. The other one is deleted, and
-/// becomes the current one, when all ledger entries from before the last exchange have expired.
+/// A Bloom filter cannot remove keys, so there are two generations of watched keys and records. New
+/// ones go to the current generation. When all ledger entries that need the older generation have
+/// expired, it is emptied and becomes the current one.
 ///
 /// All store keys start with the key of a ledger entry number that is never used or read. Release
 /// 0.5.0 therefore accepts them in a snapshot, and ignores them.
@@ -30,10 +31,12 @@ final class ConflictWatches {
   /// One bit for each of the two generations of watched keys, set if the generation is not empty.
   private int used;
 
-  /// The number of the first conflict log entry whose key the current generation watches.
+  /// The number of the first conflict log entry whose key is watched by the current generation, the
+  /// one of the two key filters that receives new keys.
   private long firstEntry;
 
-  /// The conflict log entries below this number have been passed to `add`.
+  /// The number of the next conflict log entry to consider for watching. All earlier ones have been
+  /// passed to `add`.
   private long nextEntry = 1;
 
   private boolean isChanged;
@@ -58,8 +61,8 @@ final class ConflictWatches {
     return generations.get(current);
   }
 
-  /// Returns whether the key of a lost value must be watched. That is so if the value is marked as
-  /// having no later write, which an unrecorded delete would make false.
+  /// Returns whether later deletes of a lost value's key must be recorded. They must if the value
+  /// is marked as having no later write, because an unrecorded delete would make that mark false.
   static boolean isNeededBy(LostValue value) {
     return LostValue.Absence.of(value.lost()) == LostValue.Absence.UNCHANGED;
   }
@@ -81,20 +84,21 @@ final class ConflictWatches {
         || generations.getLast().keys().mayContain(encodedKey);
   }
 
-  /// Returns the current generation's store of removed writes, which receives all new records.
+  /// Returns the store in which new deletes and expirations of watched keys are recorded.
   RemovedWrites writes() {
     return useCurrent().writes();
   }
 
-  /// Reads the version of a key's latest removed write in either generation, or `floor` if that is
-  /// later. See [RemovedWrites#find].
+  /// Reads the version of the latest recorded delete or expired write of a key, and passes it to
+  /// `done`, or `floor` if that is later. See [RemovedWrites#find].
   void find(Bytes encodedKey, Version floor, Consumer<Version> done) {
     RemovedWrites first = generations.getFirst().writes();
     RemovedWrites second = generations.getLast().writes();
     first.find(encodedKey, floor, latest -> second.find(encodedKey, latest, done));
   }
 
-  /// Deletes the generations of watched keys that only conflict log entries below `number` need.
+  /// Deletes the watched keys and recorded deletes that only the conflict log entries below
+  /// `number` need. They are deleted a whole generation at a time.
   void dropBelow(long number, Store.Batch batch) {
     while (used != 0 && number >= firstEntry) {
       current = 1 - current;

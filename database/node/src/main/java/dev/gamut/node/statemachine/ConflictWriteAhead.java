@@ -23,8 +23,8 @@ public final class ConflictWriteAhead {
     this.saveState = saveState;
   }
 
-  /// Returns the key of the empty record which shows that the conflict log was written ahead, so
-  /// that the rebuilt replica can inherit that log after a restart.
+  /// Returns the store key of a flag which records that the conflict log is durable in the store,
+  /// independently of the journal. After a restart, the flag lets a rebuilt replica keep that log.
   public static Bytes flushedKey(PartitionDescriptor partition) {
     return StoreKeys.state(partition, "rebuild");
   }

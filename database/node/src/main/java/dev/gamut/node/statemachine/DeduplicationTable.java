@@ -51,8 +51,9 @@ public final class DeduplicationTable {
   /// The maximum number of outcomes that a partition retains for one client.
   public static final int PER_CLIENT_MAX = 65_536;
 
-  /// The number of a client's outcome slots, at most a quarter of them, that are reserved for
-  /// writes which report earlier writes as finished and so free their slots. See [#rejection].
+  /// The number of outcomes, out of a client's maximum and at most a quarter of it, that are
+  /// reserved for writes which report earlier writes as finished. Such writes free capacity, so
+  /// they must not be rejected for lack of it. See [#rejection].
   private static final int RESERVED_MAX = 64;
 
   static final int FORMAT = 2;
@@ -60,10 +61,12 @@ public final class DeduplicationTable {
   /// The approximate size of an outcome that is encoded for another partition.
   private static final int WRITTEN_SIZE = 40;
 
-  /// The chunk number in the key of the record that holds a client's state and newest outcomes.
+  /// The special chunk number in the store key of the record that holds a client's state and newest
+  /// outcomes. Its older outcomes are in chunks with ordinary numbers.
   private static final long NEWEST = -1;
 
-  /// An id that no client has. The expiry field of its record stores [#grantedMillis].
+  /// An ID that no client has. The table stores [#grantedMillis] in the expiry field of this ID's
+  /// record.
   private static final long NO_CLIENT = 0;
 
   private final Bytes prefix;
@@ -76,7 +79,8 @@ public final class DeduplicationTable {
   /// The log time of the last applied entry.
   private long logMillis;
 
-  /// The latest grant time of any client id that has written to this partition.
+  /// The latest time at which the catalog granted any client ID that has written to this partition.
+  /// Client IDs expire by this time, rather than by the partition's clock.
   private long grantedMillis;
 
   /// The head of the linked list of clients whose record of newest outcomes must be saved or
@@ -115,8 +119,9 @@ public final class DeduplicationTable {
   }
 
   /// Returns the outcome to report instead of applying a command, or null to apply it. A
-  /// transaction ignores a stored outcome without a fingerprint. Its own outcome would have one, so
-  /// that outcome belongs to a write of an earlier release whose id was reused.
+  /// transaction ignores a stored outcome that has no fingerprint. Its own outcome would have one,
+  /// so the stored outcome belongs to a different write, which an earlier release applied under the
+  /// same ID.
   @Nullable Outcome find(Command command, HybridTime now) {
     Outcome known = find(command.id(), now);
     boolean belongsToOtherWrite =
@@ -155,9 +160,9 @@ public final class DeduplicationTable {
   /// Returns the outcome to report instead of appending a write to the log, or null to append it.
   ///
   /// Once a client has the maximum number of outcomes, each of its writes fails when it is applied,
-  /// even one that reports all others as finished. That cannot change, because all releases must
-  /// apply a log identically. The leader therefore reserves the last slots for writes that free
-  /// some.
+  /// even one that would free outcomes by reporting earlier writes as finished. That rule must
+  /// stay, because all releases must apply a log identically. When a client is close to the
+  /// maximum, the leader therefore accepts only writes that free outcomes.
   ///
   /// @param unappliedMax an upper bound of `unapplied`
   /// @param unapplied counts the client's unapplied writes in the log; rarely called
@@ -252,8 +257,9 @@ public final class DeduplicationTable {
     }
   }
 
-  /// Advances the latest grant time of any client id, by which clients expire, but not beyond the
-  /// log time. Otherwise an id that a caller has made up could expire all other clients.
+  /// Advances the time by which client IDs expire, to the time at which a writing client's ID was
+  /// granted. It never exceeds the log time, because an ID that a caller has made up could
+  /// otherwise expire all other clients.
   private void advanceGrantTime(long millis) {
     long capped = Math.min(millis, logMillis);
     if (capped > grantedMillis) {
@@ -305,7 +311,8 @@ public final class DeduplicationTable {
     return WriteName.NONE;
   }
 
-  /// Imports the writes of a client that a leaderless replica has recorded.
+  /// Imports the outcomes of one client's writes from a leaderless table that a migration replaces
+  /// with this one.
   void adopt(
       CallerWrites caller,
       Function<CallerWrites.Write, InheritedOutcome> outcome,

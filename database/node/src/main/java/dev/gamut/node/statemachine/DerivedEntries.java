@@ -17,15 +17,17 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Computes and writes one kind of entries that a replica derives from the items of its partition:
-/// those of an index, or the *notes* of when items expire.
+/// Computes and writes the entries that a replica derives from its items, either for one index or
+/// for expiration. The latter are called *notes*: they order items by their expiration time.
 ///
 /// An index entry changes in the same batch as its item, so the two always agree. A note is only a
 /// hint to check an item at a certain time. It remains when the item is overwritten, so a write
-/// need not read the old item. Its time is rounded to an eighth of the time to live, so that a
-/// frequently renewed item has few notes. It is rounded up unless that could delay reclamation by
-/// more than [#NOTE_DELAY_MILLIS_MAX]. Otherwise it is rounded down, and the note is replaced by a
-/// precise one when it is due.
+/// need not read the old item.
+///
+/// A note's time is rounded to an eighth of the time to live, so that a frequently renewed item has
+/// few notes. It is rounded up unless that could delay reclamation by more than
+/// [#NOTE_DELAY_MILLIS_MAX]. Otherwise it is rounded down, and the note is replaced by a precise
+/// one when it is due.
 public final class DerivedEntries {
   /// The index id under which expiry notes are stored. Real indexes have higher ids.
   static final long EXPIRY = 0;
@@ -35,32 +37,35 @@ public final class DerivedEntries {
       new Limit("state.expiry-delay-millis", 1 << 15, 1, 100);
   private static final int FORMAT = 1;
 
-  /// The progress record of a build that has not started.
+  /// The stored progress of an index build that has not started.
   static final Bytes NOTHING_BUILT = new ByteWriter(3).u8(FORMAT).bool(false).varint(0).take();
 
   private final @Nullable IndexSpec spec;
 
-  /// The encoded key before which the build has written the entries of all items; null once the
-  /// build is complete.
+  /// The encoded key up to which (exclusive) the index build has processed the existing items; null
+  /// once the build is complete.
   private @Nullable Bytes builtTo;
 
   private long itemCount;
 
-  /// Whether the entries of the last page that was built have yet to reach the store.
+  /// Whether the index build has produced entries for a page of items, and the store has yet to
+  /// accept them.
   private boolean hasUnwrittenPage;
 
-  /// Whether this process has marked a document as having too many entries for the index
-  /// ([IndexOverflow]). The marker may not be stored yet.
+  /// Whether this process has written an [IndexOverflow] marker, which identifies a document that
+  /// has too many entries for the index. The marker may not be in the store yet, so queries cannot
+  /// rely on an earlier search that found none.
   private boolean hasAddedMarker;
 
-  /// Increases whenever the stored entries may have been replaced, which invalidates an earlier
-  /// search for `IndexOverflow` markers.
+  /// A counter that increases whenever the stored index entries may have been replaced. That
+  /// invalidates an earlier finding that the index has no `IndexOverflow` markers, which identify
+  /// documents with too many entries.
   private long generation;
 
   private long generationWithoutMarkers = -1;
 
-  /// The encoded key from which items may lack their `IndexOverflow` marker, which release 0.5.0
-  /// did not write; usually null.
+  /// The encoded key from which the items must still be checked for having too many index entries;
+  /// usually null. Release 0.5.0 built indexes without marking such items (`IndexOverflow`).
   private @Nullable Bytes unmarkedFrom;
 
   private DerivedEntries(@Nullable IndexSpec spec, @Nullable Bytes builtTo) {
@@ -127,8 +132,9 @@ public final class DerivedEntries {
     return hasAddedMarker || generationWithoutMarkers != generation;
   }
 
-  /// Returns the action to run if a search for `IndexOverflow` markers that starts now finds none.
-  /// The action lets later queries skip the search.
+  /// Starts a search for the markers of documents that have too many index entries
+  /// (`IndexOverflow`). Returns an action to run if the search finds none, which lets later queries
+  /// skip it.
   public Runnable searchMarkers() {
     long searched = generation;
     return () -> generationWithoutMarkers = searched;
@@ -163,11 +169,12 @@ public final class DerivedEntries {
     return StoreKeys.derivedEntry(partition, id(), Bytes.concat(entry, encodedKey));
   }
 
-  /// Writes the entries of an item, except those that are already stored.
+  /// Writes the index entries or expiry notes of an item, except those that are already stored.
   ///
-  /// The value of an entry is the item's preceding entry. A query that also covers that one has
-  /// already returned the item, and need not read it again. The value is empty for an item with
-  /// siblings, because one of them may expire before the others.
+  /// An item can have several entries, and each stores the preceding one as its value. If a query's
+  /// range also covers that preceding entry, the query has already returned the item, and need not
+  /// read it again. The value is empty for an item with siblings, because one of them may expire
+  /// before the others.
   void put(
       PartitionDescriptor partition,
       Entries next,
@@ -262,8 +269,9 @@ public final class DerivedEntries {
     return NOTE_DELAY_MILLIS_MAX.isExceededBy(step) ? before : before + step;
   }
 
-  /// Returns new expiry notes, close to the actual expiration, for the values of an item whose
-  /// rounded first note is due although they have not expired yet.
+  /// Returns new expiry notes for the values of an item that were checked before they expired,
+  /// because the time of their first note was rounded down. The new notes are due shortly after the
+  /// actual expiration.
   static Entries preciseNotesOf(Item item, long nowMillis) {
     Set<Bytes> notes = new TreeSet<>();
     for (Item.Sibling sibling : item.siblings()) {

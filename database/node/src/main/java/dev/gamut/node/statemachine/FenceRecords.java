@@ -110,7 +110,8 @@ public final class FenceRecords {
     store.get(prefix, found -> done.accept(found == null ? Header.NONE : Header.decode(found)));
   }
 
-  /// Reads every fencing token. Only for a partition that still evicts tokens, and so has few.
+  /// Reads every stored fencing token. Use it only for a partition that still evicts tokens beyond
+  /// a limit, as release 0.5.0 does, and so has few.
   void readAll(BiConsumer<String, Long> each, Runnable done) {
     StateLoader.page(
         store,
@@ -178,8 +179,9 @@ public final class FenceRecords {
         });
   }
 
-  /// Adds the floor to the tokens that were read, and passes them to `done`. The header is read
-  /// last, so that its floor covers any token that was evicted during the scan.
+  /// Completes a scan of fencing tokens: reads the floor, the lowest token accepted for a lock
+  /// without a record, and passes both to `done`. The floor is read last, so that it covers any
+  /// token that was evicted during the scan.
   private void finish(
       SortedMap<String, Long> tokens, boolean isComplete, Consumer<FencingTokens> done) {
     header(

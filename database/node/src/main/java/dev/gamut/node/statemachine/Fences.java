@@ -62,7 +62,8 @@ public final class Fences {
   /// The position of the entry that is being applied.
   private Position position = Position.START;
 
-  /// The cache has every token that was raised after this log position; null if none is known yet.
+  /// A log position such that every token that was raised after it is in the cache; null if no such
+  /// position is known yet.
   private @Nullable Position cachedAfter;
 
   /// The highest fencing token of one lock.
@@ -71,8 +72,8 @@ public final class Fences {
   ///   the store
   private record Seen(String lock, long token, Position at) {}
 
-  /// Creates the tokens of a leaderless or multi-leader replica, which only retains them for a
-  /// later migration.
+  /// Creates the instance for a leaderless or multi-leader replica. Such a replica does not check
+  /// fencing tokens, and only retains them for a later migration.
   public Fences(Store store, PartitionDescriptor descriptor) {
     this(store, descriptor, COUNT_MAX);
   }
@@ -244,9 +245,10 @@ public final class Fences {
     evict(batch);
   }
 
-  /// Encodes the floor and the fencing tokens for the target table of a cutover, or returns no
-  /// bytes if there are none. Once the partition retains all tokens, only the floor is encoded, and
-  /// the tokens must be read in pages with [#read].
+  /// Encodes the fencing tokens for the target table of a migration's cutover, with the floor, the
+  /// lowest token accepted for other locks. Returns no bytes if there are none. A partition that
+  /// never evicts tokens may have too many, so it encodes only the floor, and its tokens must be
+  /// read in pages with [#read].
   public Bytes toBytes() {
     SortedMap<String, Long> tokens = new TreeMap<>();
     if (!header.retainsAll()) {

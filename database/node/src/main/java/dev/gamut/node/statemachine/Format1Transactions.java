@@ -29,9 +29,9 @@ final class Format1Transactions {
       new TransactionEvaluation.Bounds(
           Limits.TRANSACTION_SIZE_MAX, 8L * Limits.TRANSACTION_SIZE_MAX);
 
-  /// The absence of size limits, for the second evaluation when a transaction finishes. It was
-  /// within the limits when it was prepared, and must not stop a replica that has since started to
-  /// read more items.
+  /// No size limits, for evaluating a prepared transaction again when it finishes. It was within
+  /// the limits when it was prepared. It must not fail now just because the replica has since
+  /// started to read the items that it replaces, for example for a new index.
   private static final TransactionEvaluation.Bounds UNBOUNDED =
       new TransactionEvaluation.Bounds(Long.MAX_VALUE, Long.MAX_VALUE);
 
@@ -104,8 +104,9 @@ final class Format1Transactions {
     return locking(operation, time, request);
   }
 
-  /// Returns the prepared transaction with only what locking needs. Format 1 does not record when
-  /// the items that were read expire, so each is assumed to have expired.
+  /// Builds the [Prepared] record of a transaction with only what its locks need, and no values.
+  /// Format 1 does not record when the items that were read expire, so they are locked as if they
+  /// had expired, which also blocks readers.
   static Prepared locking(
       OperationId operation, HybridTime time, TransactionRequest.Prepare request) {
     return new Prepared(

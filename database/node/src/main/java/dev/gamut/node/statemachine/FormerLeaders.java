@@ -15,10 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// Tracks the former leaders of a single-leader partition that may have acknowledged writes which
-/// their successor's log lacks, and have not yet reported them. It records the period in which each
-/// may have done so, and those that have lost their disk and can never report. This is replicated
-/// state, changed only by applied entries.
+/// Tracks which former leaders of a single-leader partition may have acknowledged writes that the
+/// current log lacks, and have not yet reported them. For each, it records the period in which
+/// those writes may have occurred. It also records the leaders that have lost their disk, and so
+/// can never report. This is replicated state, changed only by applied entries.
 final class FormerLeaders {
   private static final int NODES_MAX = 1_000;
   private static final int LOST_DISKS_MAX = 100;
@@ -41,7 +41,9 @@ final class FormerLeaders {
     this.lostDisks = new LatestRecords(descriptor, "gone", LOST_DISKS_MAX);
   }
 
-  /// Applies an entry in which a replica joins the leader's term.
+  /// Applies a log entry in which a replica states that it follows the current leader, and has no
+  /// more lost writes to report. The replica no longer counts as a former leader that has yet to
+  /// report.
   ///
   /// @param before the position of the preceding entry
   void joined(LogEntry.Joined joined, LogEntry entry, AppliedPosition before, Store.Batch batch) {
@@ -54,8 +56,10 @@ final class FormerLeaders {
     }
   }
 
-  /// Records a change of leader. Any voter may have led in a term that is missing from the log. A
-  /// former leader may also be the only one to know the losses that its predecessors reported.
+  /// Records a change of leader, after which the previous leader may have lost writes to report. If
+  /// the log skips a term, so may every voter, because any of them may have led in that term. The
+  /// period in doubt includes those of earlier leaders, because the previous leader may be the only
+  /// one to know the losses that they reported.
   private void leaderChanged(
       LogEntry.Joined next, LogEntry entry, AppliedPosition before, Store.Batch batch) {
     Bytes leader = open.remove(LEADER, batch);

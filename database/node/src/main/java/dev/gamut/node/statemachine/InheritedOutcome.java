@@ -6,9 +6,10 @@ import dev.gamut.model.Outcome;
 /// The outcome of a write and the fingerprint (checksum) of its request, which a migration
 /// transfers to the target table so that retries are still recognized.
 record InheritedOutcome(Outcome outcome, int fingerprint) {
-  /// The result of merging different requests that used one operation id in different partitions.
-  /// The outcome is unknown, because only one fingerprint fits under the id, and a retry of the
-  /// other request would wrongly be told that the id was reused and nothing was done.
+  /// The outcome that a migration stores if different requests used the same operation ID in
+  /// different partitions. It is unknown, because an ID can have only one fingerprint. With either
+  /// request's outcome, a retry of the other would wrongly be told that its ID was reused and
+  /// nothing was done.
   private static final InheritedOutcome AMBIGUOUS =
       new InheritedOutcome(new Outcome.Unknown(Outcome.Cause.FORGOTTEN), RequestFingerprints.ANY);
 

@@ -10,13 +10,14 @@ import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Lists the forms that an earlier attempt at a request may have had if a migration has changed a
-/// table's default TTL, so that a retry is still recognized. The forms differ because a client adds
-/// the default TTL to every put without one. Each list starts with the request as it is. See
-/// [TableIdentity#ttls].
+/// Lists the variants that an earlier attempt at a request may have had, so that a retry is
+/// recognized after a migration has changed the table's default TTL. A client adds the default TTL
+/// to every put that has none, so a retry can differ from its first attempt. Each list starts with
+/// the unchanged request. See [TableIdentity#ttls].
 final class InheritedTtls {
-  /// The maximum number of forms of one transaction, which bounds the work if many of its tables
-  /// have changed their TTL.
+  /// The maximum number of variants of one transaction, each with other default TTLs, that are
+  /// compared to recognize a retry. It bounds the work if many of the transaction's tables have
+  /// changed their TTL.
   private static final int FORMS_MAX = 16;
 
   private InheritedTtls() {}

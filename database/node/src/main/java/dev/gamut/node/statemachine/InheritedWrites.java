@@ -28,26 +28,27 @@ public final class InheritedWrites {
   /// of a client id, because leaderless replicas do not know when one expires.
   private static final long RETENTION_MILLIS = 2 * 86_400_000L;
 
-  /// A reserved client ID that represents the expired clients whose outcomes a table may have
-  /// evicted. Its write numbers are the expiry times of their IDs, so that they are stored,
-  /// exchanged and migrated like any other write numbers.
+  /// A reserved client ID that records which expired clients may have lost their outcomes in a
+  /// table. The expiration times of those clients' IDs serve as its write numbers. They can thus be
+  /// stored, exchanged and migrated like any other write numbers.
   public static final long EVICTED_IDS = WriteName.OWN_CLIENT_MIN - 1;
 
-  /// Added to a client ID to list the numbers of all writes that the client has attempted,
-  /// including those that were not applied.
+  /// An offset that turns a client ID into the ID under which all write numbers that the client has
+  /// attempted are listed, including those of writes that were not applied.
   public static final long ATTEMPTED = 1L << 62;
 
   private InheritedWrites() {}
 
-  /// Returns the write of the reserved client `EVICTED_IDS` that represents an operation's client.
-  /// If that write counts as forgotten, a replaced table may have evicted the client's outcomes.
+  /// Returns the name to look up to learn whether a replaced table may have dropped the outcomes of
+  /// an operation's client as expired. It consists of the reserved client `EVICTED_IDS` and, as the
+  /// write number, the expiration time of the client's ID.
   public static WriteName evictionOf(OperationId id) {
     return new WriteName(EVICTED_IDS, id.expires().millis());
   }
 
-  /// Writes to a page of outcomes the time up to which an ordered partition treats client IDs as
-  /// expired, encoded as the reserved client `EVICTED_IDS`. A leaderless target table would
-  /// otherwise accept the retries of such clients as new writes.
+  /// Adds to a migration's page of outcomes the time up to which the source partition treats client
+  /// IDs as expired. Without it, a leaderless target table would accept the retries of such clients
+  /// as new writes. The time is encoded as a write number of the reserved client `EVICTED_IDS`.
   static void writeEvictions(DeduplicationTable outcomes, HybridTime now, ByteWriter out) {
     if (outcomes.grantedMillis() > 0) {
       ClientOutcomes evicted = new ClientOutcomes(EVICTED_IDS);
@@ -59,13 +60,13 @@ public final class InheritedWrites {
 
   /// How a target table combines a page of transferred outcomes with those that it already has.
   public enum Rule {
-    /// Merges the two outcomes of a write, in a target table with a recorded
-    /// [dev.gamut.model.TableIdentity].
+    /// Merges the two outcomes of a write. Used if the target table has a
+    /// [dev.gamut.model.TableIdentity], which makes their fingerprints comparable.
     MERGE,
     /// Replaces the known outcome unless it is an abort, in a migration that release 0.4.0 started.
     OVERWRITE,
-    /// Like [#OVERWRITE], but discards the request fingerprints, which the target table's different
-    /// key order makes invalid.
+    /// Like [#OVERWRITE], but discards the request fingerprints. Used if the target table orders
+    /// its keys differently, because its requests then have other fingerprints.
     OVERWRITE_WITHOUT_FINGERPRINTS;
 
     /// Returns the outcome to store when `sent` arrives for a write, or null to leave `known` as it

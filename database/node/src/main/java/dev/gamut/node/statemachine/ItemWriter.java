@@ -43,7 +43,8 @@ public final class ItemWriter {
     return changes != null && changes.recordsValues();
   }
 
-  /// Adds an unchanged item to the change feed.
+  /// Records an item in the change feed although it has not changed, so that consumers receive it
+  /// again.
   void announce(Bytes encodedKey, @Nullable Item item) {
     if (changes != null) {
       changes.changed(encodedKey, item, item);

@@ -25,12 +25,13 @@ final class LatestRecords {
   private final int countMax;
   private final TreeMap<Long, Bytes> records = new TreeMap<>();
 
-  /// The number of records with each value. Never iterated.
+  /// For each distinct value, the number of records that have it. Never iterated, so its order does
+  /// not matter.
   private final Map<Bytes, Integer> values = new HashMap<>();
 
-  /// @param name the key prefix of the records, or `name/x` to use only those keys under `name`
-  ///   whose first digit is `x`. Two sets can thus share a name, which matters because the first
-  ///   releases reject a snapshot that contains an unknown name
+  /// @param name the key prefix of the records. With the form `name/x`, the set uses only the keys
+  ///     under `name` whose first digit is `x`. A new set can thus share the name of an existing
+  ///     one, because the first releases reject a Raft snapshot that contains an unknown name
   LatestRecords(PartitionDescriptor descriptor, String name, int countMax) {
     this.descriptor = descriptor;
     this.prefix = name.contains("/") ? name : name + "/";
@@ -93,23 +94,25 @@ final class LatestRecords {
     return values.containsKey(value);
   }
 
-  /// Returns the value with the highest number up to and including the given one, or null.
+  /// Returns the value of the record with the highest record number that is at most `number`, or
+  /// null if there is no such record.
   @Nullable Bytes upTo(long number) {
     Map.Entry<Long, Bytes> found = records.floorEntry(number);
     return found == null ? null : found.getValue();
   }
 
-  /// Returns the smallest number. There must be a record.
+  /// Returns the lowest record number. The set must not be empty.
   long first() {
     return records.firstKey();
   }
 
-  /// Returns the highest number, or 0 if there are no records.
+  /// Returns the highest record number, or 0 if the set is empty.
   long last() {
     return records.isEmpty() ? 0 : records.lastKey();
   }
 
-  /// Returns whether adding a record would evict one whose number is at least the given one.
+  /// Returns whether the set is full, and its lowest record number is at least `number`. Adding a
+  /// record would then evict one from that number on.
   boolean isFullFrom(long number) {
     return records.size() >= countMax && records.firstKey() >= number;
   }

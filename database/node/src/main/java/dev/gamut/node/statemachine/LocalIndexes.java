@@ -26,23 +26,27 @@ public final class LocalIndexes {
   /// The ids of dropped indexes whose entries have yet to be deleted.
   private final List<Long> dropped = new ArrayList<>();
 
-  /// The catalog version when the replica started, which reflects every index with an id up to it.
+  /// The catalog version when the replica started. An index's ID is the catalog version that
+  /// created it, so an index with an ID up to this one that is not listed has been dropped.
   private final long knownId;
 
-  /// The highest index id that [#define] has received.
+  /// The highest ID of any index that the table has had since the replica started.
   private long latestId;
 
   /// The index whose build is reading a page of items. It may be dropped before the read completes.
   private @Nullable DerivedEntries building;
 
-  /// No item expires before this.
+  /// A lower bound on the time at which the next item expires. The search for expired items is
+  /// skipped until then.
   private long nextExpiryMillis;
 
-  /// No expiry note is earlier than this time. Scans start here, so that they do not iterate over
-  /// the store's tombstones for all notes that were deleted before.
+  /// A lower bound on the times in the expiry index, which orders items by expiration time. Scans
+  /// of that index start here, so that they skip the store's tombstones for entries that were
+  /// already deleted.
   private long firstNoteMillis;
 
-  /// Whether the page of expiry notes that is being read starts with the earliest one.
+  /// Whether the scan of the expiry index that is in progress started at the beginning, so that its
+  /// result can advance `firstNoteMillis`.
   private boolean isReadingFirstNote;
 
   private Runnable onWork = () -> {};
@@ -102,9 +106,11 @@ public final class LocalIndexes {
     return !indexes.isEmpty();
   }
 
-  /// Updates the index entries and expiry notes in the batch that changes an item. The same batch
-  /// deletes the entries of dropped indexes, which miss this change. Otherwise a process that
-  /// starts with an older catalog would consider such an index complete.
+  /// Updates an item's index entries and expiry notes, in the batch that changes the item.
+  ///
+  /// The same batch deletes what remains of dropped indexes, because they do not receive this
+  /// change. Otherwise a process that restarts with an older catalog would consider such an index
+  /// complete.
   ///
   /// @param before the old item; null if there was none, or it was not needed
   void changed(Bytes encodedKey, @Nullable Item before, @Nullable Item after, Store.Batch batch) {
@@ -134,8 +140,9 @@ public final class LocalIndexes {
     index.put(partition, next, old, encodedKey, batch);
   }
 
-  /// Deletes an expiry note that is due although no value of its item has expired. A value that
-  /// expires later and would be left without a note gets a new one.
+  /// Deletes an expiry note whose time has come although no value of its item has expired, for
+  /// example because the item was overwritten. If a value that expires later would be left without
+  /// a note, it gets a new one.
   ///
   /// @param item the item that the note refers to; null if it no longer exists
   public void dismissNote(Bytes note, @Nullable Item item, long nowMillis, Store.Batch batch) {
@@ -180,8 +187,8 @@ public final class LocalIndexes {
     nextExpiryMillis = 0;
   }
 
-  /// Returns the expiry notes of a page that are due at a given time, and updates when the next
-  /// scan is needed.
+  /// Returns those expiry notes of a page whose time is at most `millis`, so that their items may
+  /// have expired. Also updates the time at which the next scan is needed.
   public List<Store.Entry> notesUntil(long millis, Store.Page page) {
     if (isReadingFirstNote && !page.entries().isEmpty()) {
       firstNoteMillis = millisOf(page.entries().getFirst());
@@ -252,7 +259,8 @@ public final class LocalIndexes {
     return key.compareTo(from) > 0 ? key : from;
   }
 
-  /// Adds the items that were read from [#nextToBuild] on to the index that is being built.
+  /// Adds a page of items, which was read from the key that [#nextToBuild] returned, to the index
+  /// that is being built.
   ///
   /// @param next the key of the next item; null at the end
   public void build(List<Store.Entry> items, @Nullable Bytes next, Store.Batch batch) {

@@ -62,7 +62,8 @@ public record LogEntry(long index, long term, HybridTime time, Bytes payload) {
     return new LogEntry(index, in.varint(), new HybridTime(in.i64()), in.rest());
   }
 
-  /// Returns a payload which reports that a replica had this entry, and the leader's log does not.
+  /// Returns the payload of a new log entry that reports this entry as lost: a single-leader
+  /// replica had it, and the current leader's log does not.
   public Bytes asLost() {
     ByteWriter out = new ByteWriter(32 + payload.length()).u8(LOST).varint(index).varint(term);
     return out.i64(time.value()).raw(payload).take();

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Determines whether a log entry that a replica of a single-leader partition reports as lost is a
 /// new loss. It is not if the log contains it, it was reported before, or a retry of its write was
-/// applied. The records that show this are replicated state.
+/// applied. The records that show this, the evidence, are replicated state.
 ///
 /// The latest records are in memory. From the first term that starts at cluster version 0.6.0,
 /// older ones are *spilled*: they remain in the store, and are read only to check a reported entry.
@@ -29,7 +29,8 @@ final class LossEvidence {
   private static final Limit RETRIES_MAX = new Limit("state.recent-retries", 10_000, 1, 4);
   private static final Limit REPORTS_MAX = new Limit("state.recent-reports", 100_000, 0, 1);
 
-  /// How long after a replica joins a term the ids of applied writes are still retained, to allow
+  /// How long after a replica starts to follow a new leader the IDs of applied writes are still
+  /// retained, to recognize retries among the writes that are reported as lost. The margin allows
   /// for clock offsets and delayed requests.
   private static final long MARGIN_MILLIS = 10 * 60_000;
 
@@ -49,23 +50,26 @@ final class LossEvidence {
   /// The log index and term of each write that has been reported as lost.
   private final LatestRecords reports;
 
-  /// The records that the current batch moves from memory to the store (spills), by store key.
+  /// The records that the current batch moves from memory to the store, by store key. Lookups check
+  /// them, because the store does not have them until the batch is written.
   private final Map<Bytes, Bytes> unwritten = new HashMap<>();
 
   private boolean isEnabled;
 
-  /// The kinds of records (`TERM`, `WRITE`, `REPORT`) that have been spilled to the store, as bits.
+  /// A bit for each kind of record (`TERM`, `WRITE`, `REPORT`) of which some were evicted from
+  /// memory and exist only in the store.
   private int spilledKinds;
 
-  /// The log time until which the write ids that were spilled to the store must be retained; 0
-  /// while write ids are not spilled.
+  /// The log time until which the store must retain the write IDs that were evicted from memory; 0
+  /// while evicted IDs are not stored.
   private long retainUntilMillis;
 
-  /// The voters that have not joined the current term. Even a former follower may have lost entries
-  /// to report.
+  /// The voters that have not yet confirmed that they follow the current leader and have reported
+  /// their lost entries. Even a former follower may have such entries.
   private List<NodeId> awaited = List.of();
 
-  /// Whether the current batch deletes all write ids that were spilled to the store.
+  /// Whether the current batch deletes all the stored IDs of applied writes that were evicted from
+  /// memory.
   private boolean isTrimming;
 
   private int loads;
@@ -125,9 +129,10 @@ final class LossEvidence {
     }
   }
 
-  /// Returns whether a write may be a retry although it is not marked as one. Applications that
-  /// manage their own ids need not mark a retry, but a former leader cannot have received an id
-  /// that was granted after it stopped leading.
+  /// Returns whether a write may be a retry of one that a former leader received, although it is
+  /// not marked as a retry. Applications that manage their own operation IDs need not mark retries.
+  /// But a former leader cannot have received a write whose client ID was granted after it stopped
+  /// leading.
   private boolean mayBeUnmarkedRetry(OperationId id) {
     return id.client() < WriteName.OWN_CLIENT_MIN
         && OperationId.grantedMillis(id.expires()) < retainUntilMillis;
@@ -167,8 +172,9 @@ final class LossEvidence {
     }
   }
 
-  /// Deletes the write ids that were spilled to the store, unless a voter may still report lost
-  /// entries. Call it only when there is no period in which a former leader may have lost writes.
+  /// Deletes the stored IDs of applied writes that were evicted from memory, unless a voter may
+  /// still report lost entries to compare them with. Call it only when no former leader has yet to
+  /// report its lost writes.
   void trim(HybridTime now, Store.Batch batch) {
     if (!spills(WRITE) || !awaited.isEmpty() || now.millis() < retainUntilMillis) {
       return;
@@ -250,7 +256,8 @@ final class LossEvidence {
     isTrimming = false;
   }
 
-  /// Loads the state that describes the spilled records. The caller loads the in-memory [#records].
+  /// Loads the state that describes which records were evicted from memory to the store. The caller
+  /// loads the in-memory [#records].
   void load(Runnable done) {
     loads++;
     written();
@@ -274,7 +281,8 @@ final class LossEvidence {
     return List.of(terms, retries, reports);
   }
 
-  /// Returns the key range of the spilled records and their state, which excludes the [#records].
+  /// Returns the key range of the records that were evicted from memory to the store, and of the
+  /// state that describes them. It excludes the in-memory [#records].
   Store.Range range() {
     return new Store.Range(stateKey, StoreKeys.behind(stateKey), Integer.MAX_VALUE, 1 << 20);
   }

@@ -37,7 +37,8 @@ public final class MigrationMarks {
   /// The last cutover attempt whose lock on all keys was released. It cannot lock them again.
   private long unlocked;
 
-  /// The last cutover attempt for which the target table was complete.
+  /// The last cutover attempt in which this replica of the target table was declared to have all
+  /// its items; 0 for none.
   private long openedFor;
 
   private long writtenOpenedFor;
@@ -45,7 +46,8 @@ public final class MigrationMarks {
   private long token;
   private long step;
 
-  /// The combined hash of all items, for strategies in which each replica is filled separately.
+  /// The combined hash of all items. It is used by the strategies whose replicas a migration fills
+  /// separately.
   private long hash;
 
   private MigrationRequest.Figures figures = MigrationRequest.Figures.NONE;
@@ -60,7 +62,8 @@ public final class MigrationMarks {
     return lockedFor;
   }
 
-  /// Records that the items are permanently deleted, by locking for the highest possible attempt.
+  /// Records that the replica's items are permanently deleted. This is stored as a lock by the
+  /// highest possible cutover attempt, which nothing releases.
   void drop() {
     lock(Long.MAX_VALUE);
   }
@@ -82,8 +85,8 @@ public final class MigrationMarks {
     return openedFor;
   }
 
-  /// Returns the last cutover attempt for which the target table was complete ([#openedFor]), as of
-  /// the last batch that the store has accepted.
+  /// Returns the last cutover attempt in which this replica was declared to have all its items
+  /// ([#openedFor]), as of the last batch that the store has accepted.
   long writtenOpenedFor() {
     return writtenOpenedFor;
   }

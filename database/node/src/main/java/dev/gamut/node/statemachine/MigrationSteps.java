@@ -54,7 +54,7 @@ public final class MigrationSteps {
   private final Transactions transactions;
   private final MigrationMarks marks;
 
-  /// The cutover attempt from which this table has all its items
+  /// The cutover attempt from which this table, as the target of a migration, has all its items
   /// ([TableState#completeFromAttempt]). It comes from this node's catalog, and is not replicated.
   private long completeFromAttempt;
 
@@ -83,7 +83,8 @@ public final class MigrationSteps {
   }
 
   /// Returns whether this is a migration's target table before its cutover. Such a table must not
-  /// change items on its own, because no change feed consumer would see the change.
+  /// change items on its own, for example by deleting expired ones, because no change feed consumer
+  /// would see the change.
   public boolean isBeingFilled() {
     return completeFromAttempt == Long.MAX_VALUE;
   }
@@ -94,8 +95,9 @@ public final class MigrationSteps {
     return marks.writtenOpenedFor() >= completeFromAttempt;
   }
 
-  /// Returns whether this replica may serve a read. Reading changes after a position needs no
-  /// complete state, and a global index of a target table reads them while the table is filled.
+  /// Returns whether this replica may serve a read. While a migration fills the table, it serves
+  /// only reads of the change feed from a given position. These need no complete state, and the
+  /// table's global indexes are built from them.
   public boolean canServe(Operation.Read read) {
     return isComplete()
         || (read instanceof Operation.ReadChanges changes
@@ -222,10 +224,12 @@ public final class MigrationSteps {
     return new Result.MigrationState(out.take(), next, version);
   }
 
-  /// Reads a page of write outcomes for the target table, before the cutover locks the keys. It
-  /// omits the prepares that can still be released, because the target table would retain their
-  /// outcomes. The reported log index precedes those prepares, so that the final read under the
-  /// lock includes those that remain.
+  /// Reads a page of write outcomes for the target table, before the cutover locks the keys.
+  ///
+  /// It omits the outcomes of prepared transactions that may still be released without a decision,
+  /// because the target table would retain them anyway. The log index that it reports precedes
+  /// those prepares. The final read, under the cutover's lock, continues from that index, and so
+  /// includes those that remain.
   private Result read(MigrationRequest.ReadOutcomes step, Version version) {
     Set<Outcome> omitted = new HashSet<>();
     long index = version.dot().sequence();
@@ -248,9 +252,10 @@ public final class MigrationSteps {
     return new Result.MigrationState(out.take(), next, complete);
   }
 
-  /// Returns whether an outcome may have been stored after the entry at a log index. Only an
-  /// applied write has the index of its entry in its version. One with another origin was inherited
-  /// from an earlier table, before the migration's first read.
+  /// Returns whether an outcome may have been stored after the entry at a log index, so that a
+  /// migration that has read up to that index must copy it. Only an applied write has its log index
+  /// in its version, so any other outcome may be later. A version with another origin is earlier,
+  /// because it was inherited from a previous table.
   private boolean mayBeAfter(long index, Outcome outcome) {
     Version written = outcome.written();
     return index == 0

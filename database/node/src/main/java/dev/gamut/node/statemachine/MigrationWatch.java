@@ -24,11 +24,12 @@ public final class MigrationWatch {
   private final Bytes untilKey;
   private final RemovedWrites writes;
 
-  /// The in-memory history of removed keys, which an ordered partition updates even while no
-  /// removals are being stored.
+  /// The in-memory record of recently removed keys, which Redis commands use to detect concurrent
+  /// changes. An ordered partition updates it even while this class stores no removals.
   final RecentRemovals recent;
 
-  /// The log time at which the records of removed writes are deleted; 0 if none are being stored.
+  /// The log time until which deletes and expirations are recorded, and at which their records are
+  /// deleted; 0 if none are being recorded.
   private long untilMillis;
 
   public MigrationWatch(Store store, PartitionDescriptor descriptor) {
@@ -40,7 +41,7 @@ public final class MigrationWatch {
     this.writes = new RemovedWrites(store, StoreKeys.state(descriptor, "copy/removed/"));
   }
 
-  /// Starts or extends the recording of removed writes, until the given log time.
+  /// Starts or extends the recording of deletes and expirations, until the given log time.
   public void recordUntil(long millis, Store.Batch batch) {
     if (millis > untilMillis) {
       untilMillis = millis;
@@ -48,8 +49,8 @@ public final class MigrationWatch {
     }
   }
 
-  /// Stops recording removed writes and deletes their records, if a log entry's time is past the
-  /// end of the recording period.
+  /// Stops recording deletes and expirations, and deletes their records, if a log entry's time is
+  /// past the end of the recording period.
   public void advance(HybridTime time, Store.Batch batch) {
     if (untilMillis != 0 && time.millis() > untilMillis) {
       untilMillis = 0;
@@ -73,19 +74,21 @@ public final class MigrationWatch {
     }
   }
 
-  /// A page of the removed writes that a replica has recorded, for another replica to copy.
+  /// A page of the deletes and expired writes that a replica has recorded, for another replica to
+  /// copy.
   ///
   /// @param next the position of the next page; null after the last one
   public record Page(long untilMillis, SortedMap<Bytes, Version> writes, @Nullable Bytes next) {}
 
-  /// Reads a page of removed writes for another replica. The position of the first page is empty.
+  /// Reads a page of the recorded deletes and expired writes, for another replica. The position of
+  /// the first page is empty.
   public void read(Bytes position, int bytesMax, Consumer<Page> done) {
     writes.read(
         position, bytesMax, (found, next) -> done.accept(new Page(untilMillis, found, next)));
   }
 
-  /// Adds the removed writes that another replica has recorded, and retains them at least until
-  /// `millis`, when that replica deletes its own.
+  /// Adds the deletes and expired writes that another replica has recorded, and retains them at
+  /// least until `millis`, when that replica deletes its own.
   public void adopt(long millis, SortedMap<Bytes, Version> removed, Store.Batch batch) {
     recordUntil(millis, batch);
     if (untilMillis != 0) {

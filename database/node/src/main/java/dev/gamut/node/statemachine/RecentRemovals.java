@@ -26,14 +26,15 @@ public final class RecentRemovals {
   /// For each hash bucket of keys, the highest log index of a write whose key is now missing.
   private long[] buckets = NO_BUCKETS;
 
-  /// All removals after this log index are recorded; -1 until it is known.
+  /// The log index after which every removal of a key has been recorded; -1 until it is known.
   private long floor = -1;
 
   RecentRemovals(long origin) {
     this.origin = origin;
   }
 
-  /// Reports the index of the last applied entry. Removals are known from the first such index on.
+  /// Reports the index of the last applied entry. The first reported index becomes the point after
+  /// which all removals count as recorded.
   public void reached(long index) {
     floor = floor < 0 ? index : floor;
   }

@@ -22,9 +22,10 @@ import org.jspecify.annotations.Nullable;
 /// Enforces the key locks of a Redis commit that is too large for one log entry, so that writes
 /// through other interfaces do not interleave with it.
 ///
-/// An unconditional put or delete of a locked key is ordered after the commit: it leaves a *skip*
-/// item, which makes the commit skip the key. Any other write would miss the commit's value, so its
-/// client must retry. Locks are items, and thus survive failovers, migrations and restores.
+/// An unconditional put or delete of a locked key is applied, and counts as later than the commit.
+/// It leaves a *skip* item, so that the commit does not overwrite the key. Any other write depends
+/// on the value that the commit has yet to write, so its client must retry. Locks are items, and
+/// thus survive failovers, migrations and restores.
 public final class RedisLocks {
   public static final Result.Refused LOCKED =
       Result.Refused.forNow(Result.Reason.RECOVERING, "a large Redis command is writing the key");

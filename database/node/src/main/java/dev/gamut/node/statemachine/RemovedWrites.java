@@ -46,8 +46,8 @@ record RemovedWrites(Store store, Bytes prefix) {
     }
   }
 
-  /// Records the new latest write of a leaderless item before it is removed, if it is a delete or
-  /// has a TTL.
+  /// Records the new latest write of a leaderless item in advance, if that write will later
+  /// disappear from the item because it is a delete or has a TTL.
   void addIfTransient(Bytes encodedKey, Item before, Item after, Store.Batch batch) {
     Version write = latest(after);
     Item.Sibling sibling = after.sibling(write.dot());
@@ -58,8 +58,8 @@ record RemovedWrites(Store store, Bytes prefix) {
     }
   }
 
-  /// Records a removed write without replacing the key's other records, which may be of later
-  /// writes.
+  /// Records a delete or expired write of a key in addition to the key's existing records, instead
+  /// of replacing them, because they may be of later writes.
   void addUnordered(Bytes encodedKey, Version write, Store.Batch batch) {
     put(key(encodedKey).i64(Long.reverseBytes(~write.time().value())), write, batch);
   }
@@ -102,7 +102,8 @@ record RemovedWrites(Store store, Bytes prefix) {
     batch.put(key.take(), value.take());
   }
 
-  /// Reads the version of a key's latest removed write, or `floor` if that is later.
+  /// Reads the version of a key's latest recorded delete or expired write, and passes it to `done`,
+  /// or `floor` if that is later.
   void find(Bytes encodedKey, Version floor, Consumer<Version> done) {
     Bytes from = key(encodedKey).take();
     store.scan(

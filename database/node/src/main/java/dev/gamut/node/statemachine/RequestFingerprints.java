@@ -28,11 +28,13 @@ import org.jspecify.annotations.Nullable;
 /// id that cannot exist. Such a release stores them, never reads them, and drops them when the id
 /// expires. The version field of one such outcome contains six fingerprints.
 public final class RequestFingerprints {
-  /// Stands for a missing fingerprint. A write with the same id is then treated as a retry.
+  /// The value for a write that has no stored fingerprint. Any later write with the same operation
+  /// ID is then treated as its retry.
   static final int NONE = 0;
 
-  /// A fingerprint that matches any request. Migrations that release 0.4.0 started store it if the
-  /// key order changes. Later ones store it only with an unknown outcome, see [InheritedOutcome].
+  /// A fingerprint that matches any request. A migration that release 0.4.0 started stores it if
+  /// the target table orders its keys differently, because requests then have other fingerprints.
+  /// Later migrations store it only with an unknown outcome, see [InheritedOutcome].
   static final int ANY = 2;
 
   private static final int GROUP = 6;
@@ -41,8 +43,9 @@ public final class RequestFingerprints {
   /// negative.
   private static final long FINGERPRINT_CLIENT_BIT = Long.MIN_VALUE;
 
-  /// The client id from which no fingerprints are stored, because their keys would sort after all
-  /// outcomes, see [StoreKeys]. Only a caller that makes up its id has such an id.
+  /// The lowest client ID for which no fingerprints are stored, because their store keys would fall
+  /// outside the range of outcomes ([StoreKeys]). Only a caller that makes up its own ID has such a
+  /// high one.
   private static final long CLIENT_END = 0x7fL << 56;
 
   private RequestFingerprints() {}
@@ -129,7 +132,8 @@ public final class RequestFingerprints {
     return client | FINGERPRINT_CLIENT_BIT;
   }
 
-  /// Returns the sequence number under which a write's fingerprint is stored, in a group of six.
+  /// Returns the sequence number of the record that holds a write's fingerprint. The fingerprints
+  /// of six consecutive writes share one record.
   static long number(long sequence) {
     return sequence / GROUP * GROUP;
   }
@@ -144,7 +148,8 @@ public final class RequestFingerprints {
     return (int) (words[slot / 2] >>> shift(slot));
   }
 
-  /// Returns a copy of an outcome that packs six fingerprints, with that of one write set.
+  /// Returns a copy of `group` in which the fingerprint of the write `sequence` is set. A group
+  /// holds the fingerprints of six consecutive writes, and is stored in the form of an outcome.
   static Outcome with(@Nullable Outcome group, long sequence, int fingerprint) {
     long[] words = words(group);
     int slot = (int) (sequence % GROUP);

@@ -106,8 +106,9 @@ public final class SingleLeaderStateMachine implements StateMachine {
     return acknowledgement;
   }
 
-  /// Responds with a page of lost writes. If the key of one was deleted later, its `winner` version
-  /// has the time of the delete and no dot, because the table itself no longer shows the delete.
+  /// Responds with a page of lost writes. If a lost write's key was deleted later, the time of that
+  /// delete is reported as its `winner` version, without a dot. The table itself no longer shows
+  /// such a delete.
   public void readLosses(Operation.GetConflicts request, Consumer<Result> answer) {
     ledger.read(request, result -> answer.accept(withDeletes(result)));
   }
@@ -160,8 +161,8 @@ public final class SingleLeaderStateMachine implements StateMachine {
     return logTime;
   }
 
-  /// Returns whether the last applied entry has the given term, which implies that the entries of
-  /// all earlier terms are applied.
+  /// Returns whether the last applied entry has the given term. If so, the entries of all earlier
+  /// terms are applied.
   public boolean isInTerm(long term) {
     return lastTerm == term;
   }

@@ -36,7 +36,8 @@ public interface StateMachine {
     return null;
   }
 
-  /// Returns whether the store must reflect exactly this entry before the next one is applied.
+  /// Returns whether the batch must be written to the store right after this entry, so that the
+  /// store reflects exactly this log position, as opening a snapshot's view requires.
   default boolean endsBatch(LogEntry entry) {
     return false;
   }
@@ -57,9 +58,9 @@ public interface StateMachine {
     return Map.of();
   }
 
-  /// Lists, by client id, the numbers of the applied writes of applications that manage their own
-  /// operation ids. The numbers of all attempted writes are listed under the client id plus
-  /// [InheritedWrites#ATTEMPTED].
+  /// Passes `each` the write numbers that each client has used, for applications that manage their
+  /// own operation IDs. The numbers of applied writes are listed under the client ID. Those of all
+  /// attempted writes are listed under the client ID plus [InheritedWrites#ATTEMPTED].
   default void listSequences(BiConsumer<Long, SequenceWindow> each) {}
 
   /// Returns the local indexes and expiry notes, or null if this state machine has no items.

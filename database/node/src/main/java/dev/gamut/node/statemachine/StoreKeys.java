@@ -205,7 +205,8 @@ public final class StoreKeys {
     return index < 0 ? out.take() : u64(out, index).take();
   }
 
-  /// Returns the key of a log entry that is retained for a replica after its snapshot.
+  /// Returns the key of a log entry that a Raft leader has moved from the journal to the store,
+  /// because a follower will need it after installing a snapshot.
   public static Bytes archivedEntry(PartitionDescriptor partition, long logIndex) {
     ByteWriter out = new ByteWriter(DERIVED_PREFIX_SIZE + 8).raw(derived(partition));
     return u64(u64(out, -2), logIndex).take();
@@ -246,9 +247,9 @@ public final class StoreKeys {
     return meta(partition, 6);
   }
 
-  /// Returns the key of the node-wide record that identifies the replicas of a lost disk. It
-  /// contains an origin: replicas with a lower one existed on this node before it restarted with an
-  /// empty disk.
+  /// Returns the key of the node-wide record that identifies the replicas that this node lost with
+  /// its disk. The record contains an origin (replica ID). Replicas with a lower origin existed
+  /// before the node restarted with an empty disk.
   public static Bytes lost() {
     return meta(PartitionId.CATALOG, 4);
   }

@@ -24,8 +24,9 @@ import org.jspecify.annotations.Nullable;
 /// reads and writes, and a key that was only read is locked against writes. The locks depend only
 /// on the applied entries.
 ///
-/// An item that was only read is also locked against reads once it would expire. A reader that saw
-/// it expire before the decision would contradict the transaction, for which it still exists.
+/// An item that a transaction has only read is also locked against reads once its TTL ends. The
+/// transaction may still commit as if the item existed, which would contradict a reader that had
+/// already seen it expire.
 public final class TransactionLocks {
   /// The result of an entry that a lock blocks. Nothing is changed and no outcome is stored, so the
   /// entry is proposed again when the lock is released.
@@ -39,18 +40,20 @@ public final class TransactionLocks {
       Result.Refused.forNow(
           Result.Reason.RECOVERING, "the table is locked for the cutover of an online migration");
 
-  /// How long before an item expires a read lock on it starts to block readers. A margin is needed
-  /// because a reader checks expiry only later, when the store has responded.
+  /// How long before an item expires that a transaction's read lock on it starts to block readers,
+  /// which must not see it expire before the transaction is decided. The margin is needed because a
+  /// reader checks the locks first, and the expiration only when the store has responded.
   private static final long READ_MILLIS_MAX = 10_000;
 
-  /// How long before an item expires a read lock on it starts to hold back transactions that read
-  /// it. A margin is needed because an entry receives its timestamp after the locks are checked.
+  /// How long before an item expires that a transaction's read lock on it starts to block other
+  /// transactions that read it, which must not see it expire before the first is decided. The
+  /// margin is needed because a log entry receives its timestamp after the locks are checked.
   private static final long ENTRY_MILLIS_MAX = 1_000;
 
   private final TreeMap<Bytes, List<Lock>> keys = new TreeMap<>();
 
-  /// The transactions that hold locks, including released ones until the next batch is in the
-  /// store.
+  /// The transactions that hold locks. One that has released its locks stays here until its writes
+  /// are in the store, because readers must wait until then.
   private final Set<TransactionId> holders = new TreeSet<>();
 
   /// The lock holders that overwrite more bytes than a table with a change feed allows. A feed
@@ -126,7 +129,8 @@ public final class TransactionLocks {
     return tableLockHolder != null && !gone.contains(tableLockHolder);
   }
 
-  /// Releases a transaction's locks for later entries. Readers still wait until [#written].
+  /// Releases a transaction's locks for later log entries. Readers still wait until its writes are
+  /// in the store ([#written]).
   void unlock(TransactionId holder, List<EvaluatedStep> steps) {
     gone.add(holder);
     unlocked.addAll(steps);
@@ -135,7 +139,8 @@ public final class TransactionLocks {
     }
   }
 
-  /// Removes the released locks for readers too. Called when all applied entries are in the store.
+  /// Lets readers proceed past the locks that transactions have released. Called when all applied
+  /// entries, and thus the writes of those transactions, are in the store.
   void written() {
     if (gone.isEmpty()) {
       return;

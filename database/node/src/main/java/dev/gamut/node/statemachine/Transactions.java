@@ -39,8 +39,9 @@ public final class Transactions {
   private static final String PREPARED = "transaction/p";
   private static final String DECIDED = "transaction/d";
 
-  /// The name of the state record that exists once the log has a command with
-  /// [Command#hasRevisedRules]. It contains [#OPEN], or [#CLOSED] once the table is dropped.
+  /// The name of the state record that shows that all nodes support command format 6. It exists
+  /// once the log has such a command ([Command#hasRevisedRules]). It contains [#OPEN], or [#CLOSED]
+  /// once the table is dropped.
   private static final String KNOWN = "transactions";
 
   private static final int OPEN = 1;
@@ -119,7 +120,8 @@ public final class Transactions {
     return isFormatKnown;
   }
 
-  /// Records the format of a command that is being applied.
+  /// Records that all nodes support command format 6, if the command that is being applied shows
+  /// this.
   void recordFormat(Command command, Store.Batch batch) {
     if (command.hasRevisedRules() && !isFormatKnown) {
       isFormatKnown = true;
@@ -127,8 +129,9 @@ public final class Transactions {
     }
   }
 
-  /// Pins a prepared transaction when a command of another commit attempt has the same operation
-  /// id. That attempt relies on the stored outcome, so the first attempt may no longer release it.
+  /// Prevents a prepared transaction from being released without a decision, if `command` is from
+  /// another commit attempt with the same operation ID. The second attempt reuses the stored result
+  /// of the prepare, so it relies on the locks that the first attempt could otherwise release.
   void pinPrepared(Command command, Store.Batch batch) {
     if (prepared.isEmpty() || !(command.operation() instanceof Operation.OfTransaction(var step))) {
       return;
@@ -337,9 +340,10 @@ public final class Transactions {
     return locks.isLocked(steps, command.isRevisedTransaction() ? entry.time().millis() : -1);
   }
 
-  /// Aborts a transaction unless it is already decided. A commit stands even if the client's
-  /// outcomes have been dropped. If the transaction is too old to be known, a late decision to
-  /// commit it cannot take effect either.
+  /// Aborts a transaction unless it is already decided, and returns its outcome. A commit remains
+  /// valid even if the client's stored outcomes have been dropped. If the transaction is too old
+  /// for its outcome to be known, no abort is stored, because a late decision to commit it cannot
+  /// take effect either.
   private Result abort(Outcome.Aborted why, Command command, LogEntry entry) {
     CommitRecord record = decided.get(idOf(command));
     if (record != null) {
@@ -395,9 +399,9 @@ public final class Transactions {
         && outcomes.find(known.operation(), entry.time()) instanceof Outcome.Unknown;
   }
 
-  /// Checks and records the fencing tokens of all steps, and returns the abort for a stale one, or
-  /// null. They are not checked again when a prepared transaction finishes, because a lock may have
-  /// a newer holder by then.
+  /// Checks and records the fencing tokens of a transaction's steps. Returns the abort for a stale
+  /// token, or null if all are valid. The tokens are not checked again when a prepared transaction
+  /// finishes: it has committed, even if a lock has a newer holder by then.
   private Outcome.@Nullable Aborted fenced(List<Step> steps, Store.Batch batch) {
     for (Step step : steps) {
       Operation.Write write = step.write();

@@ -84,9 +84,9 @@ public final class ReplicaStarter {
 
   /// Returns whether the store has lost none of this replica's keys.
   ///
-  /// Checks only the keys that rebuilding a replica writes or deletes. After a repair of the store,
-  /// the unused keys between those remain marked as lost, and would cause a rebuilt replica to be
-  /// discarded at every start.
+  /// A repair of the store marks whole key ranges as lost, and a rebuild clears that mark only for
+  /// the keys that it writes or deletes. Only those keys are checked, because the unused keys
+  /// between them would cause a rebuilt replica to be discarded at every start.
   private boolean isStoreIntact() {
     PartitionId id = descriptor.id();
     return isDataIntact()

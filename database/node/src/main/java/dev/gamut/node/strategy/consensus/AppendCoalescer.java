@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// more than without batching. For Raft, the delay is indistinguishable from network latency.
 ///
 /// Nothing is delayed while a client may be waiting for a commit: for an entry that is not a plain
-/// write, and for a while after a read. The follower recognizes reads by confirmation rounds that
-/// are more frequent than the periodic heartbeat.
+/// write, and for a while after a read. The follower detects reads by the extra heartbeats that the
+/// leader sends to confirm its leadership.
 final class AppendCoalescer {
   static final Limit DELAY_NANOS =
       new Limit("consensus.coalescing-delay", ofMillis(5), ofMillis(10), ofMillis(50));
@@ -145,9 +145,10 @@ final class AppendCoalescer {
     return !message.entries().isEmpty();
   }
 
-  /// Suspends batching if heartbeats arrive faster than the heartbeat period, which shows that the
-  /// leader is confirming reads. A heartbeat for a read is at most half a period from a periodic
-  /// one.
+  /// Records the number of the leader's latest heartbeat round, and suspends batching if rounds
+  /// start more often than the heartbeat period. Extra rounds show that the leader is confirming
+  /// its leadership for reads. Even a single one is detected, because it is at most half a period
+  /// from a periodic round.
   private void noteRound(long next) {
     if (next == round) {
       return;

@@ -17,8 +17,9 @@ import java.util.function.Consumer;
 
 /// Spreads the committed entries of the catalog among nodes that have no leader.
 ///
-/// Leaderless replicas cooperate only within one epoch. If a network partition left them with
-/// different catalogs, they could not form a quorum until it ends.
+/// Leaderless replicas cooperate only if their catalogs specify the same epoch. If a network
+/// partition separated them from the catalog leader while they had different catalogs, they could
+/// otherwise form no quorum until it ends.
 final class CommitRelay {
   private static final Limit INTERVAL_NANOS =
       new Limit("consensus.relay-interval", ofSeconds(1), ofMillis(100), ofMillis(500));

@@ -63,7 +63,8 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
   private final ReplicaHost host;
   private PartitionDescriptor descriptor;
 
-  /// The partition's epoch, against which every message is checked. Moves do not change it.
+  /// The epoch that the partition had when this replica started. Every message is checked against
+  /// it. It stays the same when replicas move.
   private final long epoch;
 
   private final StateMachine machine;
@@ -72,7 +73,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
   private final LinearizableReads reads;
   private final LockQueue locks;
 
-  /// Null if the partition does not store items.
+  /// The coordinator of the partition's transactions; null if the partition does not store items.
   private final @Nullable TransactionCoordinator transactions;
 
   private final Snapshots snapshots;

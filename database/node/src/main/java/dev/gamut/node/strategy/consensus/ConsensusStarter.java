@@ -56,9 +56,9 @@ public final class ConsensusStarter {
     this.nonVotingMarker = new NonVotingMarker(host, descriptor.id());
   }
 
-  /// Returns the journal state that marks a replica as having left its group. If the replica starts
-  /// again, it does not vote until it has recovered, because it has lost its votes and the entries
-  /// that it acknowledged.
+  /// Returns the state record to leave in the journal when a replica leaves its Raft group. If the
+  /// replica starts on this node again, the record keeps it from voting until it has recovered,
+  /// because it has lost its votes and the entries that it acknowledged.
   public static Bytes markOfLeft() {
     return new LogCompaction.GroupState(HardState.INITIAL, SnapshotPoint.ZERO, LogCompaction.LEFT)
         .encode();
@@ -83,9 +83,9 @@ public final class ConsensusStarter {
         });
   }
 
-  /// Starts a group of one from the state of a local replica, whose whole log is applied and
-  /// flushed. The log is truncated before the Raft state is written, so a crash leaves either a
-  /// local replica or a Raft replica without local entries.
+  /// Converts the replica of a `local` table into a Raft group with one member. Its whole log must
+  /// be applied and flushed. The log is truncated before the Raft state is written, so a crash
+  /// leaves either a local replica, or a Raft replica whose log has no entries in the local format.
   public void startFromLocal(AppliedPosition applied) {
     SnapshotPoint point = new SnapshotPoint(applied.index(), applied.term(), applied.time());
     var groupState =
@@ -166,16 +166,18 @@ public final class ConsensusStarter {
                     groupState.state().withMembers(new MemberLists(committed, found)))));
   }
 
-  /// Returns whether the log was discarded for a snapshot and has not been restarted. The node then
-  /// stopped right after the installation, and has acknowledged nothing since. In contrast, a log
-  /// that lost its tail may have extended beyond the applied position.
+  /// Returns whether the log was discarded to install a Raft snapshot, and the node stopped before
+  /// it started a new log. The replica has then acknowledged nothing since the snapshot, so it has
+  /// lost nothing. In contrast, a damaged log may have had acknowledged entries beyond the applied
+  /// position.
   private boolean isWiped(LogCompaction.GroupState groupState) {
     return groupState.point().index() == 0 && (group == null || group.lastIndex() == 0);
   }
 
-  /// Returns whether the replica has no state, and cannot assume that its group is new. On an empty
-  /// disk, a new catalog group looks the same as an old one. A replica that has moved to this node
-  /// may have been here before.
+  /// Returns whether the replica has no stored state, and must ask the other replicas whether it
+  /// has lost data. It cannot assume that its group is new if it belongs to the catalog, because an
+  /// empty disk looks the same in a new and an old cluster. Nor can it if it has moved to this
+  /// node, because it may have been here before.
   private boolean isBlank() {
     if (group == null) {
       boolean isCatalog = descriptor.id().equals(PartitionId.CATALOG);
@@ -224,7 +226,8 @@ public final class ConsensusStarter {
   }
 
   /// Starts a replica whose snapshot installation was interrupted. It waits for another snapshot.
-  /// If its voting record is intact, it votes according to the log that it discarded.
+  /// If its term and vote are intact, it still votes in elections, and compares candidates with the
+  /// end of the log that it discarded for the snapshot.
   private void resumeInstalling(
       @Nullable SnapshotPoint discardedLogEnd,
       LogCompaction.GroupState groupState,
@@ -247,9 +250,10 @@ public final class ConsensusStarter {
     }
   }
 
-  /// Returns whether this group's latest records may have been lost undetected, because the journal
-  /// lost records of other groups. Such a replica catches up before it votes, but only if the other
-  /// voters can elect a leader without it.
+  /// Returns whether this Raft group may have lost its latest journal records without a trace,
+  /// because the journal is known to have lost records of other groups. Such a replica catches up
+  /// before it votes. Returns false in a group of at most two voters, which could elect no leader
+  /// without this replica.
   private boolean isSuspect() {
     return group != null && group.suspect() && membership().voters().size() > 2;
   }
@@ -266,9 +270,9 @@ public final class ConsensusStarter {
     finishCheckingTerm(groupState.with(point), reader, applied, done);
   }
 
-  /// Finishes the start, as a non-voter if the record of term and vote was lost. A term is always
-  /// durable before its entries, so a log with a later term than the hard state shows that loss.
-  /// The replica must not vote again in the terms that it has forgotten.
+  /// Finishes starting the replica, as a non-voter if its record of term and vote was lost. That
+  /// record is always durable before the entries of its term, so a log entry with a later term
+  /// proves the loss. The replica must not vote again in the terms that it has forgotten.
   private void finishCheckingTerm(
       LogCompaction.GroupState groupState,
       TermReader reader,
@@ -386,8 +390,9 @@ public final class ConsensusStarter {
     return membership(descriptor, group, settings.votersMax());
   }
 
-  /// Returns the persisted membership, if it has ever changed. Otherwise the members are the
-  /// replicas in the catalog, plus the one that a move has yet to remove from the group.
+  /// Returns the membership with which a Raft replica starts: the persisted one, if the membership
+  /// has ever changed. Otherwise the members are the replicas in the catalog, plus the source of a
+  /// replica move that the group has yet to remove.
   private static Membership membership(
       PartitionDescriptor descriptor, @Nullable RecoveredGroup group, int votersMax) {
     MemberLists known = groupState(descriptor, group).state().members();

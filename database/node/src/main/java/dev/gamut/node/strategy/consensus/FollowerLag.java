@@ -16,8 +16,9 @@ final class FollowerLag {
   private static final Limit SHORT_ROUND_NANOS =
       new Limit("consensus.short-round", ofSeconds(2), ofMillis(50), ofSeconds(1));
 
-  /// The number of long catch-up rounds after which a follower counts as caught up anyway. A
-  /// follower that trails its leader by a constant time will never get closer.
+  /// The number of slow catch-up rounds after which a follower counts as caught up anyway, because
+  /// a follower that trails its leader by a constant time never gets closer. A round ends when the
+  /// follower reaches the commit index that the leader had sent at its start.
   private static final Limit LONG_ROUNDS_MAX = new Limit("consensus.long-rounds", 10, 1, 3);
 
   /// After this long without a message from a leader, a follower no longer counts as lagging,

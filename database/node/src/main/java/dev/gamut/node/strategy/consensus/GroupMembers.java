@@ -73,8 +73,8 @@ final class GroupMembers {
   private long suggestedNanos = Long.MIN_VALUE;
   private long notBeforeNanos = Long.MIN_VALUE;
 
-  /// The departing node that was last passed to [#release]. It must not be a voter until
-  /// `releasedUntilNanos`.
+  /// The node that is leaving the cluster and was last passed to [#release]. It must not be a voter
+  /// until `releasedUntilNanos`.
   private @Nullable NodeId released;
 
   private long releasedUntilNanos;
@@ -224,10 +224,10 @@ final class GroupMembers {
     }
   }
 
-  /// Returns whether promoting a catalog voter must wait, because it could leave one site with half
-  /// of the voters, so that losing the site would lose the majority. With three sites, this happens
-  /// with four voters, but not with three or five. The fourth is therefore promoted only if the
-  /// fifth is reachable.
+  /// Returns whether the promotion of a catalog replica to a voter must wait, because it could
+  /// leave one site with half of the voters. Losing that site would then lose the majority. With
+  /// three sites this happens with four voters, but not with three or five, so the fourth is
+  /// promoted only if the fifth is reachable too.
   private boolean wouldRemainCrowded(Membership current, RaftEvent.ChangeMember next) {
     if (!descriptor.id().equals(PartitionId.CATALOG) || next.role() != MemberRole.VOTER) {
       return false;

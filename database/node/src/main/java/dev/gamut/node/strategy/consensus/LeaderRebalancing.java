@@ -75,8 +75,9 @@ final class LeaderRebalancing {
     preferred = descriptor.replicas().getFirst();
   }
 
-  /// Records an operator's choice of leader. The choice ends when that replica loses leadership to
-  /// another, because nodes forget it on restart and must not disagree about it.
+  /// Records an operator's choice of leader, which overrides the preferred replica. It ends when
+  /// the chosen replica loses leadership to another. It cannot be permanent, because nodes forget
+  /// it on restart, and would then disagree about who should lead.
   void choose(NodeId leader, long nowNanos) {
     if (!leader.equals(chosen)) {
       backoffNanos = BACKOFF_NANOS_MIN;

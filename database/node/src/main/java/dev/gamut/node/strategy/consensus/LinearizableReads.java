@@ -109,8 +109,9 @@ final class LinearizableReads {
     startRound(round, step);
   }
 
-  /// Sends an extra round of heartbeats, unless one was sent recently, so that the followers notice
-  /// that clients are reading and stop delaying their appends. See [AppendCoalescer].
+  /// Sends an extra round of heartbeats, unless one was sent recently. It signals to the followers
+  /// of an `async` table that clients are reading, so that they stop delaying their appends. See
+  /// [AppendCoalescer].
   void announce(Consumer<RaftEvent> step) {
     if (host.monotonicNanos() - lastRoundNanos >= AppendCoalescer.SUSPENSION_NANOS.get() / 2) {
       // Writes may be acknowledged but not yet committed, so this confirmation does not prove that
@@ -134,11 +135,11 @@ final class LinearizableReads {
     step.accept(new RaftEvent.ReadRequested(lastId));
   }
 
-  /// Handles Raft's confirmation of leadership for read ID `id`: runs the waiting tasks, or serves
-  /// the waiting reads once the log is applied up to `index`.
+  /// Handles Raft's confirmation of leadership for read ID `id`. Runs the tasks that waited for it,
+  /// or serves the reads that did, once the log is applied up to `index`.
   ///
-  /// @return when the confirmation was requested, as the time up to which `index` covers all
-  ///   acknowledged writes; [Long#MIN_VALUE] if the confirmation gives no such guarantee
+  /// @return a time such that the log up to `index` contains every write acknowledged before it;
+  ///     [Long#MIN_VALUE] if the confirmation gives no such guarantee
   long ready(long id, long index, long appliedIndex) {
     List<Runnable> tasks = unconfirmedTasks.remove(id);
     if (tasks != null) {

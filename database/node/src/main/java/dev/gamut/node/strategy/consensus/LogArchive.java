@@ -21,7 +21,8 @@ final class LogArchive {
   private static final Limit BYTES_ALLOWED = new Limit("consensus.archive-bytes", 1L << 30, 0, 500);
 
   /// An archive larger than `BYTES_ALLOWED` may grow to this multiple of the partition's size. A
-  /// follower that needs more is slower than the writes, and would never catch up.
+  /// follower that needs a larger archive receives data more slowly than clients write it, and
+  /// would never catch up.
   private static final int PARTITION_SIZES_MAX = 4;
 
   private final ReplicaHost host;

@@ -21,8 +21,8 @@ import dev.gamut.replication.raft.message.Role;
 final class LogCompaction {
   private static final RarePath FOLLOWERS_IGNORED = new RarePath("consensus.early-compaction");
 
-  /// The value of [GroupState#recovered] for a replica that has left its group. Such a replica
-  /// counts as having lost all its data, whatever the store contains.
+  /// The value of [GroupState#recovered] that marks a replica as having left its Raft group. If it
+  /// starts again, it counts as having lost all its data, whatever the store contains.
   static final long LEFT = -1;
 
   /// How many applied entries are retained, so that a short outage does not require a snapshot.
@@ -98,8 +98,8 @@ final class LogCompaction {
     host.logState(groupState.encode());
   }
 
-  /// Returns the number by which a `NonVotingMarker` identifies this replica's next data loss: one
-  /// more than that of the last loss from which it has recovered.
+  /// Returns the number for this replica's next data loss. Losses are numbered consecutively, so
+  /// that a `NonVotingMarker` that remains from an earlier, recovered loss can be ignored.
   long nextLoss() {
     return groupState.recovered() + 1;
   }

@@ -15,10 +15,10 @@ import java.util.function.Consumer;
 /// replica from voting until it has caught up, even across restarts (see
 /// `InitialState.Standing.BEHIND`).
 ///
-/// The marker is durable before the replica does anything else. It identifies the loss by a number,
-/// and the journal records the last recovered loss ([LogCompaction.GroupState#recovered]). That
-/// record is durable immediately, whereas a deleted marker can reappear after a crash. If such a
-/// marker counted, a cluster-wide power failure could leave no replica that may vote.
+/// The marker is durable before the replica does anything else. Its deletion is not durable
+/// immediately, so it can reappear after a crash, and a cluster-wide power failure could then leave
+/// no replica that may vote. Each marker therefore has a number, and is ignored once the journal
+/// records that number as recovered ([LogCompaction.GroupState#recovered]).
 final class NonVotingMarker {
   private final Store store;
   private final Bytes key;

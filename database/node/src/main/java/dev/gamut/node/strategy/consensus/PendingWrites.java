@@ -62,8 +62,8 @@ final class PendingWrites {
 
   private long lastId;
 
-  /// The timer after which the calls that `deferFinishes` delays are proposed anyway; null if no
-  /// calls are delayed.
+  /// The timer that proposes the delayed entries which finish committed transactions, if no other
+  /// write arrives first ([#deferFinishes]); null if none are delayed.
   private Loop.@Nullable Timer deferral;
 
   private boolean isOverdue;
@@ -100,10 +100,10 @@ final class PendingWrites {
     host.touch();
   }
 
-  /// Delays the proposal of the collected calls if all of them only finish committed transactions,
-  /// so that they share a round of replication with the next write. Their clients already have a
-  /// response, and a write that needs their locks is ordered after them. Only reads have to wait,
-  /// so do not call this while any read is in flight.
+  /// Delays the next proposal if it would contain only entries that finish committed transactions,
+  /// so that they share a round of replication with the next write. No writer waits for them: their
+  /// clients already have a response, and a write that needs their locks is ordered after them.
+  /// Reads do wait for those locks, so do not call this while any read is in flight.
   ///
   /// @return whether nothing is to be proposed in this turn
   boolean deferFinishes() {

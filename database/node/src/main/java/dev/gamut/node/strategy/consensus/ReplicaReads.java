@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 final class ReplicaReads {
   private final PartitionDescriptor descriptor;
 
-  /// Every write that was acknowledged before this time is applied.
+  /// The time, on this node's monotonic clock, up to which the replica is known to be current: it
+  /// has applied every write that was acknowledged before then.
   private long freshAsOfNanos = Long.MIN_VALUE;
 
   /// A log position that the leader has confirmed, but that this replica may not have applied yet.

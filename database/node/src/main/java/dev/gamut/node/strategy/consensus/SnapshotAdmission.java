@@ -39,7 +39,8 @@ final class SnapshotAdmission {
     REQUESTED,
     QUEUED,
     HELD,
-    /// The slot was released for lack of progress, but the transfer may resume.
+    /// The replica released its snapshot slot because no chunks arrived, but the transfer may
+    /// resume.
     LAPSED
   }
 

@@ -58,9 +58,10 @@ final class Snapshots {
   private final SnapshotAdmission admission;
   private @Nullable Installing installing;
 
-  /// The number of unfinished operations on the state machine: a closed applier's last entry, or a
-  /// reload. An installation waits for them, because their reads cannot be canceled, and would
-  /// change the state machine after the next snapshot is loaded.
+  /// The number of unfinished operations on the state machine: applying the last entry of a closed
+  /// applier, or reloading from the store. A snapshot installation waits for them. Their reads
+  /// cannot be canceled, so they could otherwise change the state machine after the new snapshot is
+  /// loaded.
   private int machineUsers;
 
   private final ArrayDeque<Runnable> awaitingMachine = new ArrayDeque<>(0);
@@ -83,8 +84,9 @@ final class Snapshots {
 
     void installed();
 
-    /// Returns the number for the `NonVotingMarker` that is set if the snapshot is older than the
-    /// log that it replaces, in which case the replica has lost acknowledged entries.
+    /// Returns the number that identifies the replica's next data loss in a `NonVotingMarker`. The
+    /// marker is set if a snapshot is older than the log that it replaces, because the replica then
+    /// loses acknowledged entries.
     long nextLoss();
   }
 
@@ -161,7 +163,8 @@ final class Snapshots {
         .sum();
   }
 
-  /// Passes a received chunk to Raft, unless its snapshot has to wait for a slot.
+  /// Passes a received snapshot chunk to Raft, unless the snapshot has to wait because the node is
+  /// already receiving as many as it may.
   void receive(NodeId from, InstallSnapshot chunk, long currentTerm) {
     admission.receive(from, chunk, currentTerm);
   }
@@ -333,9 +336,9 @@ final class Snapshots {
     return installing != null && installing.installer() == installer;
   }
 
-  /// The marker that is in the store while a snapshot is installed. It contains the end of the
-  /// discarded log, according to which the replica votes even after a crash (see
-  /// `InitialState.givenUp`).
+  /// The marker that is in the store while a Raft snapshot is installed. It contains the last
+  /// position of the log that was discarded for the snapshot. The replica compares election
+  /// candidates with that position, even after a crash (see `InitialState.givenUp`).
   static final class SnapshotInstallMarker {
     private static final Bytes UNKNOWN = Bytes.wrap(new byte[] {1});
 

@@ -72,15 +72,17 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
 
   private long acknowledgedTerm;
 
-  /// The last write for which a durability callback is registered.
+  /// The last write for which the journal was asked to report durability, so that the request is
+  /// not repeated for the same write.
   private @Nullable PendingWrite lastSyncAwaited;
 
   private final UnappliedWrites unapplied;
 
   private ReachableReplicas reached;
 
-  /// The number of unanswered transaction and migration requests that lock keys. A write that
-  /// follows one in the log may be rejected, so it is not acknowledged before it is committed.
+  /// The number of transaction and migration requests in flight that lock keys. While there are
+  /// any, no write is acknowledged before it is committed, because such a lock may reject the write
+  /// when it is applied.
   private int locking;
 
   /// The number of lost writes since the last log event.
@@ -118,8 +120,9 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
     machine.onLost(this::lost);
   }
 
-  /// Applies changed table settings. A new acknowledgment rule also applies to writes that are
-  /// already waiting. Whether a failover can lose writes does not change while a table is in use.
+  /// Applies changed table settings. A change to the number of replicas that must acknowledge a
+  /// write also applies to the writes that are already waiting. Whether a failover can lose writes
+  /// does not change while a table is in use.
   @Override
   public void alter(TableSpec changed) {
     log.alter(changed);
@@ -130,8 +133,9 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
     }
   }
 
-  /// Returns a table's acknowledgment rule, adjusted to the table's replica count. A rule that
-  /// requires half of the replicas thus follows that count, even while it is changing.
+  /// Returns the rule for how many replicas must have a write before it is acknowledged, adjusted
+  /// to the table's replica count. A rule that requires half of the replicas thus follows that
+  /// count, even while it is changing.
   public static Acknowledgement acknowledgement(TableSpec table) {
     return table.acknowledgement().resized(table.replicaCount());
   }
@@ -284,7 +288,8 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
     }
   }
 
-  /// Acknowledges the writes up to `last`, unless this replica knows that it has been deposed.
+  /// Acknowledges the `async` writes up to `last`, which have become durable on this node. Does not
+  /// acknowledge them if this replica knows that it is no longer their leader.
   private void durable(PendingWrite last) {
     while (!undurable.isEmpty() && undurable.getFirst().index <= last.index) {
       PendingWrite write = undurable.remove();
@@ -371,7 +376,9 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
     }
   }
 
-  /// Ends all waits, because a deposed leader no longer learns the progress of the followers.
+  /// Stops waiting on behalf of clients after this replica has lost leadership, because it no
+  /// longer learns the progress of the followers. Committed writes that waited for more replicas
+  /// get an unknown outcome, and waiting reads are passed on to the consensus replica.
   private void leadershipLost() {
     lastSyncAwaited = null;
     undurable.clear();

@@ -39,7 +39,8 @@ final class UnappliedWrites {
     this.machine = machine;
   }
 
-  /// Returns the outcome of a write that would have no effect if proposed now, or null if it may
+  /// Returns the unknown outcome to report for a write that deduplication would stop if it were
+  /// proposed now, for example because its client ID has expired. Returns null if the write may
   /// succeed.
   Outcome.@Nullable Unknown refusal(OperationId id, long leadingTerm) {
     prune(leadingTerm);
