@@ -4,7 +4,6 @@ import static dev.gamut.base.Invariant.requireGiven;
 
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
-import dev.gamut.base.Invariant;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.Text;
 import dev.gamut.base.Version;
@@ -61,7 +60,7 @@ public final class Transaction {
     Condition read = ALWAYS;
 
     Item.@Nullable Sibling found;
-    Call.@Nullable ItemWrite write;
+    Call.@Nullable SingleWrite write;
 
     /// The condition of the first write to the key.
     Condition condition = ALWAYS;
@@ -144,7 +143,7 @@ public final class Transaction {
   /// evaluated first, so that its failure is still reported.
   private Touched replace(Table table, Key key, Condition condition) {
     Touched item = write(table, key, condition);
-    if (item.write instanceof Call.Update) {
+    if (item.write != null && item.write.documentChange() != null) {
       Optional<Value> unused = get(table, key);
     }
     return item;
@@ -152,15 +151,15 @@ public final class Transaction {
 
   Optional<Value> get(Table table, Key key) {
     Touched item = touch(table, key);
-    return switch (item.write) {
-      case Call.Put put -> Optional.of(put.value());
-      // The change is still applied on the server, because only the server knows the remaining TTL.
-      case Call.Update update -> Optional.of(changed(update, read(table, key, item)));
-      case null -> Optional.ofNullable(read(table, key, item)).map(Item.Sibling::value);
-      case Call.Delete unused -> Optional.empty();
-      case Call.PutMany unused -> throw Invariant.unreachable("not of one item: " + item.write);
-      case Call.Transact unused -> throw Invariant.unreachable("not of one item: " + item.write);
-    };
+    Call.SingleWrite write = item.write;
+    if (write == null) {
+      return Optional.ofNullable(read(table, key, item)).map(Item.Sibling::value);
+    }
+    DocumentChange change = write.documentChange();
+    // A change is still applied on the server, because only the server knows the remaining TTL.
+    return change == null
+        ? Optional.ofNullable(write.newValue())
+        : Optional.of(changed(table, key, change, read(table, key, item)));
   }
 
   private Item.@Nullable Sibling read(Table table, Key key, Touched item) {
@@ -188,15 +187,8 @@ public final class Transaction {
   void put(Table table, Key key, Value value, Condition condition) {
     Touched item = replace(table, key, condition);
     boolean hasWrittenValue =
-        switch (item.write) {
-          case null -> false;
-          case Call.Put unused -> true;
-          case Call.Update unused -> true;
-          case Call.Delete unused -> false;
-          case Call.PutMany unused -> throw Invariant.unreachable("not of one item: " + item.write);
-          case Call.Transact unused ->
-              throw Invariant.unreachable("not of one item: " + item.write);
-        };
+        item.write != null
+            && (item.write.newValue() != null || item.write.documentChange() != null);
     if (condition instanceof Condition.Absent && hasWrittenValue) {
       throw refused(table.name(), key, "the transaction has already written this key");
     }
@@ -210,19 +202,20 @@ public final class Transaction {
 
   void change(Table table, Key key, DocumentChange change) {
     Touched item = write(table, key, ALWAYS);
-    Call.Update update = new Call.Update(table.name(), key, change, ALWAYS, terms());
-    item.write =
-        switch (item.write) {
-          case null -> update;
-          case Call.Update before ->
-              new Call.Update(table.name(), key, joined(before.change(), change), ALWAYS, terms());
-          case Call.Put put ->
-              put(item, update, changed(update, new Item.Sibling(Version.NONE, put.value())));
-          case Call.Delete unused -> put(item, update, changed(update, null));
-          case Call.PutMany unused -> throw Invariant.unreachable("not of one item: " + item.write);
-          case Call.Transact unused ->
-              throw Invariant.unreachable("not of one item: " + item.write);
-        };
+    Call.SingleWrite before = item.write;
+    DocumentChange earlier = before == null ? null : before.documentChange();
+    if (before == null || earlier != null) {
+      DocumentChange all = earlier == null ? change : joined(earlier, change);
+      item.write = new Call.Update(table.name(), key, all, ALWAYS, terms());
+      return;
+    }
+    // The buffered write determines the document, so the change is applied here.
+    Value buffered = before.newValue();
+    Value document =
+        changed(
+            table, key, change, buffered == null ? null : new Item.Sibling(Version.NONE, buffered));
+    Value value = change.ttlMillis() == Value.FOREVER ? document.withTtl(Value.FOREVER) : document;
+    item.write = new Call.Put(table.name(), key, value, item.condition, terms());
   }
 
   private static DocumentChange joined(DocumentChange first, DocumentChange second) {
@@ -232,19 +225,12 @@ public final class Transaction {
     return new DocumentChange(steps, first.initial(), ttl);
   }
 
-  /// Returns a put of the document that results from applying a change to a buffered write.
-  private Call.Put put(Touched item, Call.Update update, Value document) {
-    boolean isPermanent = update.change().ttlMillis() == Value.FOREVER;
-    Value kept = isPermanent ? document.withTtl(Value.FOREVER) : document;
-    return new Call.Put(update.table(), update.key(), kept, item.condition, terms());
-  }
-
-  private static Value changed(Call.Update update, Item.@Nullable Sibling current) {
+  private static Value changed(
+      Table table, Key key, DocumentChange change, Item.@Nullable Sibling current) {
     long atMillis = current == null ? 0 : current.version().time().millis();
-    return switch (update.change().apply(current, atMillis, Limits.VALUE_SIZE_MAX)) {
+    return switch (change.apply(current, atMillis, Limits.VALUE_SIZE_MAX)) {
       case DocumentChange.Changed(Value document, var unused) -> document;
-      case DocumentChange.Impossible(String why) ->
-          throw refused(update.table(), update.key(), why);
+      case DocumentChange.Impossible(String why) -> throw refused(table.name(), key, why);
     };
   }
 

@@ -187,6 +187,7 @@ final class NullArgumentsTest {
         Right.class,
         Right.WRITE,
         Call.ItemWrite.class,
+        Call.SingleWrite.class,
         put,
         Call.Put.class,
         put,

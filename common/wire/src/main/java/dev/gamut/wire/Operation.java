@@ -7,7 +7,9 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.Condition;
+import dev.gamut.model.CounterTotal;
 import dev.gamut.model.DocumentChange;
+import dev.gamut.model.Limit;
 import dev.gamut.model.Limits;
 import dev.gamut.model.Value;
 import dev.gamut.model.lock.LockRequest;
@@ -146,6 +148,9 @@ public sealed interface Operation
   }
 
   /// An operation that modifies an item. It requires an operation id.
+  ///
+  /// The abstract methods describe the write to all code that routes, validates, measures or
+  /// deduplicates it. Only the code that encodes or applies writes switches over their types.
   sealed interface Write extends Operation {
     Bytes encodedKey();
 
@@ -154,11 +159,25 @@ public sealed interface Operation
     /// Returns the value that this write carries and stores, or null if it carries none.
     @Nullable Value carriedValue();
 
+    /// Returns the value that a leaderless or multi-leader table stores for this write: a tombstone
+    /// for a delete, and the amount for an increment. Returns null if no such table accepts it.
+    @Nullable Value unorderedValue();
+
+    /// Returns the class of this write, which determines the tables that accept it.
+    RequestShape.Kind shapeKind();
+
+    /// Returns why the fields other than the key and condition are invalid, or null if they are
+    /// valid.
+    @Nullable String fault();
+
     /// Returns whether this write deletes the item.
     boolean deletes();
 
     /// Returns whether this write computes the new value from the current item.
     boolean derivesValue();
+
+    /// Returns a copy of this write for another encoded key.
+    Write at(Bytes otherKey);
 
     /// Returns this write with the given TTL on its [#carriedValue], or unchanged if it has none.
     Write withValueTtl(long ttlMillis);
@@ -177,16 +196,6 @@ public sealed interface Operation
     /// Returns whether the outcome depends on the item's current state.
     default boolean isConditional() {
       return !(condition() instanceof Condition.Always);
-    }
-
-    /// Returns a copy of this write for another encoded key.
-    default Write at(Bytes other) {
-      return switch (this) {
-        case Put put -> new Put(other, put.condition(), put.value(), put.expiresAtMillis());
-        case Delete delete -> new Delete(other, delete.condition());
-        case Update update ->
-            new Update(other, update.condition(), update.change(), update.sizeMax());
-      };
     }
 
     @Override
@@ -250,6 +259,38 @@ public sealed interface Operation
     }
 
     @Override
+    public Value unorderedValue() {
+      return value;
+    }
+
+    @Override
+    public RequestShape.Kind shapeKind() {
+      return RequestShape.Kind.PUT;
+    }
+
+    @Override
+    public @Nullable String fault() {
+      if (value.isTombstone()) {
+        return "a put requires a value: to remove the item, delete it";
+      }
+      int size = value.bytes().length();
+      if (condition.ofItem() instanceof Condition.ValueIs(var expected)) {
+        size = Math.max(size, expected.bytes().length());
+      }
+      String tooLarge = Limit.VALUE.fault(size);
+      if (tooLarge != null) {
+        return tooLarge;
+      }
+      String fault = value.fault();
+      return fault == null ? null : "the value is " + fault;
+    }
+
+    @Override
+    public Write at(Bytes otherKey) {
+      return new Put(otherKey, condition, value, expiresAtMillis);
+    }
+
+    @Override
     public boolean deletes() {
       return false;
     }
@@ -300,6 +341,26 @@ public sealed interface Operation
     }
 
     @Override
+    public Value unorderedValue() {
+      return Value.TOMBSTONE;
+    }
+
+    @Override
+    public RequestShape.Kind shapeKind() {
+      return RequestShape.Kind.DELETE;
+    }
+
+    @Override
+    public @Nullable String fault() {
+      return null;
+    }
+
+    @Override
+    public Write at(Bytes otherKey) {
+      return new Delete(otherKey, condition);
+    }
+
+    @Override
     public boolean deletes() {
       return true;
     }
@@ -339,6 +400,29 @@ public sealed interface Operation
     @Override
     public boolean isConditional() {
       return true;
+    }
+
+    @Override
+    public @Nullable Value unorderedValue() {
+      return asAsked().change().isOneAmount()
+              && change.steps().getFirst() instanceof DocumentChange.Add add
+          ? CounterTotal.amount(add.amount())
+          : null;
+    }
+
+    @Override
+    public RequestShape.Kind shapeKind() {
+      return RequestShape.kindOf(change);
+    }
+
+    @Override
+    public @Nullable String fault() {
+      return Limit.CHANGE.fault(Math.max(sizeMax, change.size()));
+    }
+
+    @Override
+    public Write at(Bytes otherKey) {
+      return new Update(otherKey, condition, change, sizeMax);
     }
 
     @Override

@@ -4,21 +4,22 @@ import static dev.gamut.wire.OperationKind.Disk.ANY_DISK;
 import static dev.gamut.wire.OperationKind.Disk.NEEDS_SPACE;
 import static dev.gamut.wire.OperationKind.Repetition.IDEMPOTENT;
 import static dev.gamut.wire.OperationKind.Repetition.ONCE;
+import static dev.gamut.wire.OperationKind.Subject.ITEMS;
 
 import java.util.List;
 
-/// The kinds of [Operation]s, and what holds for all of a kind. Nodes count requests by them: the
-/// names are labels of metrics.
+/// The kinds of [Operation]s, with the properties that all operations of a kind share. Nodes count
+/// requests by kind, so the names are metric labels.
 public enum OperationKind {
-  GET(IDEMPOTENT, ANY_DISK),
-  PUT(ONCE, NEEDS_SPACE),
-  DELETE(ONCE, ANY_DISK),
-  UPDATE(ONCE, NEEDS_SPACE),
-  TRANSACT(ONCE, NEEDS_SPACE),
-  /// What leaders ask of each other once a transaction is decided.
+  GET(IDEMPOTENT, ANY_DISK, ITEMS),
+  PUT(ONCE, NEEDS_SPACE, ITEMS),
+  DELETE(ONCE, ANY_DISK, ITEMS),
+  UPDATE(ONCE, NEEDS_SPACE, ITEMS),
+  TRANSACT(ONCE, NEEDS_SPACE, ITEMS),
+  /// The requests between partition leaders after a transaction is decided.
   END_TRANSACTION(IDEMPOTENT, ANY_DISK),
-  SCAN(IDEMPOTENT, ANY_DISK),
-  QUERY(IDEMPOTENT, ANY_DISK),
+  SCAN(IDEMPOTENT, ANY_DISK, ITEMS),
+  QUERY(IDEMPOTENT, ANY_DISK, ITEMS),
   READ_CHANGES(IDEMPOTENT, ANY_DISK),
   KEEP_CHANGES(IDEMPOTENT, ANY_DISK),
   CUT(IDEMPOTENT, ANY_DISK),
@@ -35,16 +36,16 @@ public enum OperationKind {
   RESTORE_TABLE(ONCE, ANY_DISK),
   COPY_TABLE(ONCE, NEEDS_SPACE),
   PROCEED_COPY(IDEMPOTENT, ANY_DISK),
-  /// A copy of a table takes items as they are.
+  /// Loads items into the target table of a migration or restore, with their versions.
   ADOPT(IDEMPOTENT, NEEDS_SPACE),
-  /// The steps by which a copy takes the place of a table.
+  /// The steps of a migration's cutover.
   SWITCH_TABLE(IDEMPOTENT, ANY_DISK),
   SET_FLAG(ONCE, ANY_DISK),
   REMOVE_FLAG(ONCE, ANY_DISK),
   SET_USER(ONCE, ANY_DISK),
   REMOVE_USER(ONCE, ANY_DISK),
   COUNT_FROM(IDEMPOTENT, ANY_DISK),
-  /// Whoever is first to read or write a table that is cut later asks for it.
+  /// Creates the partitions of a table whose split points are chosen at its first use.
   CUT_TABLE(IDEMPOTENT, NEEDS_SPACE),
   MOVE_REPLICA(IDEMPOTENT, ANY_DISK),
   RESIZE_PARTITION(IDEMPOTENT, ANY_DISK),
@@ -65,27 +66,44 @@ public enum OperationKind {
   SCHEDULE_BACKUPS(IDEMPOTENT, ANY_DISK);
 
   enum Repetition {
-    /// Carried out twice it is the same as once.
+    /// Executing it twice has the same effect as executing it once.
     IDEMPOTENT,
-    /// It has an operation id, by which a repetition is known.
+    /// It has an operation id, by which a node recognizes a retry.
     ONCE
   }
 
   enum Disk {
     ANY_DISK,
-    /// It is refused by a node whose disk is full; see [OperationKind#needsDiskSpace].
+    /// A node whose disk is full rejects it; see [OperationKind#needsDiskSpace].
     NEEDS_SPACE
+  }
+
+  enum Subject {
+    /// It reads or writes items for an application, and does not wait for an event.
+    ITEMS,
+    OTHER
   }
 
   private final Repetition repetition;
   private final Disk disk;
+  private final Subject subject;
 
   OperationKind(Repetition repetition, Disk disk) {
+    this(repetition, disk, Subject.OTHER);
+  }
+
+  OperationKind(Repetition repetition, Disk disk, Subject subject) {
+    this.subject = subject;
     this.repetition = repetition;
     this.disk = disk;
   }
 
-  /// Whether it needs an operation id, so that a repetition is known for one.
+  /// Returns whether the duration of such operations counts toward the latency of their table.
+  public boolean isTimed() {
+    return subject == ITEMS;
+  }
+
+  /// Returns whether it requires an operation id, by which a node recognizes a retry.
   public boolean isNamed() {
     return repetition == ONCE;
   }

@@ -113,7 +113,7 @@ public record RequestShape(
   private static Kind kindOf(Operation operation) {
     return switch (operation) {
       case Operation.Get unused -> Kind.GET;
-      case Operation.Write write -> kindOfWrite(write);
+      case Operation.Write write -> write.shapeKind();
       case Operation.Scan unused -> Kind.SCAN;
       case Operation.Query unused -> Kind.QUERY;
       case Operation.ReadChanges unused -> Kind.READ_CHANGES;
@@ -123,15 +123,7 @@ public record RequestShape(
     };
   }
 
-  private static Kind kindOfWrite(Operation.Write write) {
-    return switch (write) {
-      case Operation.Put unused -> Kind.PUT;
-      case Operation.Delete unused -> Kind.DELETE;
-      case Operation.Update update -> kindOf(update.change());
-    };
-  }
-
-  private static Kind kindOf(DocumentChange change) {
+  static Kind kindOf(DocumentChange change) {
     if (!change.isOfNumber()) {
       return Kind.FIELD_UPDATE;
     }

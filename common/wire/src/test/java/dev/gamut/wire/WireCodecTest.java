@@ -31,9 +31,12 @@ import dev.gamut.testing.CodecCheck;
 import dev.gamut.wire.CatalogChange.SetUser;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -43,6 +46,20 @@ final class WireCodecTest {
   @Test
   void operations() {
     new CodecCheck<>(WireSamples::operation, Operation::write, Operation::read).run(1);
+  }
+
+  @Test
+  void everyReadAndWriteHasASample() {
+    Set<Class<?>> missing = new HashSet<>();
+    for (Class<?> family :
+        List.of(Operation.Write.class, Operation.Read.class, Operation.PagedRead.class)) {
+      Stream.of(family.getPermittedSubclasses()).filter(Class::isRecord).forEach(missing::add);
+    }
+    RandomSource entropy = RandomSource.seeded(1);
+    for (int i = 0; i < 10_000; i++) {
+      missing.remove(WireSamples.operation(entropy).getClass());
+    }
+    assertEquals(Set.of(), missing, "add these to WireSamples");
   }
 
   private static int altered(Map<String, ?> options) {

@@ -58,9 +58,7 @@ final class QuorumNeed {
 
   private static @Nullable String needOfWrite(Call.ItemWrite write, @Nullable Table table) {
     return switch (write) {
-      case Call.Put put -> write(table, put.condition());
-      case Call.Delete delete -> write(table, delete.condition());
-      case Call.Update update -> write(table, update.condition());
+      case Call.SingleWrite one -> write(table, one.condition());
       case Call.Transact _ -> write(table, new Condition.Always());
       // Each entry has its own condition, and so its own quorum.
       case Call.PutMany _ -> null;

@@ -60,17 +60,12 @@ record TracedCall(
 
   private static TracedCall write(String operation, Call.ItemWrite write) {
     return switch (write) {
-      case Call.Put put -> write(operation, put.table(), put.key());
-      case Call.Delete delete -> write(operation, delete.table(), delete.key());
-      case Call.Update update -> write(operation, update.table(), update.key());
+      case Call.SingleWrite one ->
+          new TracedCall(operation, one.table(), 1, null, Subject.key(one.key()));
       case Call.PutMany(var table, var entries, var unused) ->
           new TracedCall(operation, table, entries.size(), null, null);
       case Call.Transact(var parts, var unused) -> commit(operation, parts);
     };
-  }
-
-  private static TracedCall write(String operation, String table, Object key) {
-    return new TracedCall(operation, table, 1, null, Subject.key(key));
   }
 
   private static TracedCall lock(String operation, @Nullable String name) {

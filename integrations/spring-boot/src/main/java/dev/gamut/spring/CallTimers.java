@@ -52,9 +52,7 @@ final class CallTimers implements CallListener, MeterBinder {
 
   private @Nullable CallObserver beginWrite(String operation, Call.ItemWrite write) {
     return switch (write) {
-      case Call.Put put -> start(operation, put.table());
-      case Call.Delete delete -> start(operation, delete.table());
-      case Call.Update update -> start(operation, update.table());
+      case Call.SingleWrite one -> start(operation, one.table());
       case Call.PutMany many -> start(operation + BATCH_SUFFIX, many.table());
       // A commit is included in the timer of its transaction.
       case Call.Transact unused -> null;

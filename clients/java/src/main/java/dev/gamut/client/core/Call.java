@@ -12,11 +12,14 @@ import dev.gamut.model.Condition;
 import dev.gamut.model.DocumentChange;
 import dev.gamut.model.IndexRange;
 import dev.gamut.model.Key;
+import dev.gamut.model.Limits;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
+import dev.gamut.model.TableOptions;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.wire.CatalogChange;
+import dev.gamut.wire.Operation;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -99,6 +102,31 @@ public sealed interface Call
     }
   }
 
+  /// A call that writes one item, alone or as a [Part] of a transaction.
+  ///
+  /// The methods describe the write to the code that validates, sends, buffers or traces it.
+  sealed interface SingleWrite extends ItemWrite {
+    Key key();
+
+    Condition condition();
+
+    /// Returns the value that replaces the item's value, or null if the write carries none.
+    @Nullable Value newValue();
+
+    /// Returns the change that is applied to the item's document, or null if there is none. A write
+    /// with neither a change nor a new value deletes the item.
+    @Nullable DocumentChange documentChange();
+
+    /// Returns the operation that is sent to a table's node, without the table's default TTL.
+    Operation.Write operation(Bytes encodedKey, TableSpec spec);
+
+    @Override
+    default long valueBytes() {
+      Value value = newValue();
+      return value == null ? 0 : value.bytes().length();
+    }
+  }
+
   /// A call that changes the catalog. Records for specific changes remain for released
   /// applications.
   sealed interface OfCatalog extends Call
@@ -126,7 +154,7 @@ public sealed interface Call
   }
 
   record Put(String table, Key key, Value value, Condition condition, WriteTerms terms)
-      implements ItemWrite {
+      implements SingleWrite {
     public Put {
       requireGiven(table, "table");
       requireGiven(key, "key");
@@ -145,12 +173,25 @@ public sealed interface Call
     }
 
     @Override
-    public long valueBytes() {
-      return value.bytes().length();
+    public Value newValue() {
+      return value;
+    }
+
+    @Override
+    public @Nullable DocumentChange documentChange() {
+      return null;
+    }
+
+    @Override
+    public Operation.Write operation(Bytes encodedKey, TableSpec spec) {
+      requireGiven(encodedKey, "encodedKey");
+      requireGiven(spec, "spec");
+      return new Operation.Put(encodedKey, condition, value, terms.expiresAtMillis());
     }
   }
 
-  record Delete(String table, Key key, Condition condition, WriteTerms terms) implements ItemWrite {
+  record Delete(String table, Key key, Condition condition, WriteTerms terms)
+      implements SingleWrite {
     public Delete {
       requireGiven(table, "table");
       requireGiven(key, "key");
@@ -168,14 +209,26 @@ public sealed interface Call
     }
 
     @Override
-    public long valueBytes() {
-      return 0;
+    public @Nullable Value newValue() {
+      return null;
+    }
+
+    @Override
+    public @Nullable DocumentChange documentChange() {
+      return null;
+    }
+
+    @Override
+    public Operation.Write operation(Bytes encodedKey, TableSpec spec) {
+      requireGiven(encodedKey, "encodedKey");
+      requireGiven(spec, "spec");
+      return new Operation.Delete(encodedKey, condition);
     }
   }
 
   /// Modifies a document on the server, without a prior read. Leaderless tables do not support it.
   record Update(String table, Key key, DocumentChange change, Condition condition, WriteTerms terms)
-      implements ItemWrite {
+      implements SingleWrite {
     public Update {
       requireGiven(table, "table");
       requireGiven(key, "key");
@@ -190,8 +243,22 @@ public sealed interface Call
     }
 
     @Override
-    public long valueBytes() {
-      return 0;
+    public @Nullable Value newValue() {
+      return null;
+    }
+
+    @Override
+    public DocumentChange documentChange() {
+      return change;
+    }
+
+    @Override
+    public Operation.Write operation(Bytes encodedKey, TableSpec spec) {
+      requireGiven(encodedKey, "encodedKey");
+      requireGiven(spec, "spec");
+      Integer sizeMax = TableOptions.MAX_VALUE_SIZE.of(spec);
+      return new Operation.Update(
+          encodedKey, condition, change, sizeMax == null ? Limits.VALUE_SIZE_MAX : sizeMax);
     }
   }
 
@@ -264,19 +331,15 @@ public sealed interface Call
       requireGiven(table, "table");
       requireGiven(key, "key");
       requireGiven(read, "read");
-      if (write != null) {
-        boolean isSingleItem =
-            switch (write) {
-              case Put unused -> true;
-              case Delete unused -> true;
-              case Update unused -> true;
-              case PutMany unused -> false;
-              case Transact unused -> false;
-            };
-        Invariant.require(isSingleItem, "no write of one item: %s", write);
-      }
+      Invariant.require(
+          write == null || write instanceof SingleWrite, "no write of one item: %s", write);
       Invariant.require(
           !(read instanceof Condition.Fenced), "only writes are fenced, not what was read%s", "");
+    }
+
+    /// Returns [#write], which concerns a single item, or null if the key was only read.
+    public @Nullable SingleWrite singleWrite() {
+      return (SingleWrite) write;
     }
 
     /// Returns a part that writes without depending on an earlier read.

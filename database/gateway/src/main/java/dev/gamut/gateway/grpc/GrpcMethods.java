@@ -1,7 +1,10 @@
 package dev.gamut.gateway.grpc;
 
+import com.google.protobuf.Descriptors.MethodDescriptor;
 import dev.gamut.api.v1.GamutGrpc;
+import dev.gamut.api.v1.GamutOuterClass;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /// Classifies the methods of the gRPC service by what a retry of them does.
 public final class GrpcMethods {
@@ -19,13 +22,16 @@ public final class GrpcMethods {
           "DescribeTable",
           "Status");
 
+  /// The methods whose request has an operation id, which an idempotency key can stand in for.
   private static final Set<String> DEDUPLICATED_WRITES =
-      Set.of("Put", "Delete", "CompareAndSet", "Update", "BatchPut", "Transact");
+      GamutOuterClass.getDescriptor().getServices().getFirst().getMethods().stream()
+          .filter(method -> method.getInputType().findFieldByName("operation_id") != null)
+          .map(MethodDescriptor::getName)
+          .collect(Collectors.toUnmodifiableSet());
 
   private GrpcMethods() {}
 
-  /// Returns whether the method at this path writes and cannot deduplicate a retry. A new method
-  /// does until it is listed here.
+  /// Returns whether the method at this path writes and cannot deduplicate a retry.
   public static boolean rejectsIdempotencyKey(String path) {
     if (!path.startsWith(PREFIX)) {
       return false;

@@ -37,20 +37,10 @@ public record EvaluatedStep(
   /// @param next the key's new item, or null
   static EvaluatedStep of(Step step, @Nullable Item current, @Nullable Item next) {
     Operation.Write write = step.write();
-    long endMillis =
-        switch (write) {
-          case null -> endOf(current);
-          case Operation.Update update ->
-              update.change().ttlMillis() == 0 ? endOf(current) : NO_EXPIRY;
-          case Operation.Put put -> put.expiresAtMillis() > 0 ? endOf(next) : NO_EXPIRY;
-          case Operation.Delete _ -> NO_EXPIRY;
-        };
+    Item expiring = write == null ? current : EvaluatedWrite.expirySource(write, current, next);
+    long endMillis = expiring == null ? NO_EXPIRY : expiring.deadlineMillis();
     return new EvaluatedStep(
         step.encodedKey(), write != null, next == null ? null : next.single().value(), endMillis);
-  }
-
-  private static long endOf(@Nullable Item item) {
-    return item == null ? NO_EXPIRY : item.deadlineMillis();
   }
 
   /// Returns the key's item after the write, or null if it has none.

@@ -58,6 +58,20 @@ public record EvaluatedWrite(Outcome outcome, boolean isStored, @Nullable Item n
     };
   }
 
+  /// Returns the item whose expiration time the written item must have, whenever it is stored.
+  /// Returns null if the TTL counts from the time at which it is stored.
+  ///
+  /// @param current the item before the write, or null
+  /// @param next the item after the write, or null
+  static @Nullable Item expirySource(
+      Operation.Write write, @Nullable Item current, @Nullable Item next) {
+    return switch (write) {
+      case Operation.Put put -> put.expiresAtMillis() > 0 ? next : null;
+      case Operation.Delete _ -> null;
+      case Operation.Update update -> update.change().ttlMillis() == 0 ? current : null;
+    };
+  }
+
   private static EvaluatedWrite applied(Version version, @Nullable Item next) {
     return new EvaluatedWrite(new Outcome.Applied(version), true, next);
   }

@@ -77,7 +77,7 @@ public final class RecentLoad {
   /// Returns whether an operation counts as application load, rather than as internal or
   /// administrative traffic.
   public static boolean isTableLoad(OperationKind kind) {
-    return kind == OperationKind.LOCK || TableLatencies.TIMED_KINDS.contains(kind);
+    return kind == OperationKind.LOCK || kind.isTimed();
   }
 
   /// Records a completed request.
@@ -98,7 +98,7 @@ public final class RecentLoad {
     count(request.envelope().partition());
     TableWindow window = windowOf(table);
     window.answered++;
-    if (TableLatencies.TIMED_KINDS.contains(kind)) {
+    if (kind.isTimed()) {
       window.add(nanos);
       if (keys.shouldSample()) {
         Operation operation = request.operation();

@@ -318,17 +318,7 @@ public final class RequestChain {
 
   private static Result.@Nullable Refused checkItem(Request request, Operation.Write write) {
     Result.Refused rejection = checkWrite(request, write);
-    if (rejection != null) {
-      return rejection;
-    }
-    return switch (write) {
-      case Operation.Put put -> checkValue(put);
-      case Operation.Delete _ -> null;
-      case Operation.Update update ->
-          badRequest(
-              Limit.CHANGE.fault(
-                  Math.max(update.sizeMax(), update.size() - update.encodedKey().length())));
-    };
+    return rejection != null ? rejection : badRequest(write.fault());
   }
 
   private static Result.@Nullable Refused checkWrite(Request request, Operation.Write write) {
@@ -348,22 +338,6 @@ public final class RequestChain {
     return length <= 2 * Limits.KEY_SIZE_MAX + Key.PLACE_OVERHEAD
         ? null
         : badRequest(Limit.KEY.exceededBy("the key"));
-  }
-
-  private static Result.@Nullable Refused checkValue(Operation.Put put) {
-    if (put.value().isTombstone()) {
-      return badRequest("a put requires a value: to remove the item, delete it");
-    }
-    int size = put.value().bytes().length();
-    if (put.condition().ofItem() instanceof Condition.ValueIs(var expected)) {
-      size = Math.max(size, expected.bytes().length());
-    }
-    String tooLarge = Limit.VALUE.fault(size);
-    if (tooLarge != null) {
-      return badRequest(tooLarge);
-    }
-    String fault = put.value().fault();
-    return fault == null ? null : badRequest("the value is " + fault);
   }
 
   /// Returns a `BAD_REQUEST` error with the given message, or null if the message is null.

@@ -5,8 +5,6 @@ import dev.gamut.base.DurationHistogram;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.internal.TableState;
-import dev.gamut.wire.Operation;
-import dev.gamut.wire.OperationKind;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.SlowDetails;
 import dev.gamut.wire.SlowRequest;
@@ -14,10 +12,8 @@ import dev.gamut.wire.SlowTable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -45,17 +41,6 @@ public final class TableLatencies {
           Duration.ofSeconds(600),
           Duration.ofSeconds(1),
           Duration.ofSeconds(10));
-
-  /// The operations that are timed. The others wait for an event, or do not access items.
-  static final Set<OperationKind> TIMED_KINDS =
-      EnumSet.of(
-          OperationKind.GET,
-          OperationKind.PUT,
-          OperationKind.DELETE,
-          OperationKind.UPDATE,
-          OperationKind.TRANSACT,
-          OperationKind.SCAN,
-          OperationKind.QUERY);
 
   private final Map<TableId, DurationHistogram> times = new TreeMap<>();
 
@@ -86,23 +71,12 @@ public final class TableLatencies {
   ///
   /// @param table null if the table is unknown, or the request is for the catalog
   void answered(@Nullable TableId table, Request request, long nanos) {
-    if (table == null || !isTimed(request.operation())) {
+    if (table == null || !request.operation().kind().isTimed()) {
       return;
     }
     int number = table.value();
     DurationHistogram known = number < byTableId.size() ? byTableId.get(number) : null;
     (known == null ? find(table) : known).add(nanos);
-  }
-
-  /// Returns whether the kind of an operation is in [#TIMED_KINDS]. The switch is exhaustive, so
-  /// that a new write does not compile until it is considered here and in that set.
-  private static boolean isTimed(Operation operation) {
-    if (operation instanceof Operation.Write write) {
-      return switch (write) {
-        case Operation.Put _, Operation.Delete _, Operation.Update _ -> true;
-      };
-    }
-    return TIMED_KINDS.contains(operation.kind());
   }
 
   private DurationHistogram find(TableId table) {
@@ -126,7 +100,7 @@ public final class TableLatencies {
       long startNanos,
       long nowNanos) {
     TableSpec spec = table == null ? null : specs.get(table);
-    if (table == null || spec == null || !isTimed(request.operation())) {
+    if (table == null || spec == null || !request.operation().kind().isTimed()) {
       return;
     }
     long nanos = nowNanos - startNanos;

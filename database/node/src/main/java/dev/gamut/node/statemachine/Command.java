@@ -83,20 +83,14 @@ public record Command(
 
   private static int format(Operation operation) {
     return switch (operation) {
-      case Operation.Write write -> formatOfWrite(write);
+      case Operation.Write write when !write.derivesValue() ->
+          expectsDocument(write) ? FORMAT_COMPARING_JSON : FORMAT;
+      case Operation.Write _ -> FORMAT_REVISED_RULES;
       case Operation.SnapshotOperation _ -> FORMAT_VIEW;
       case CatalogChange.MigrateTable _ -> FORMAT_IDENTITY;
       case Operation.OfTransaction(TransactionRequest.Prepare _) -> FORMAT_UNTIMED_PREPARE;
       case Operation.OfTransaction _, CatalogChange.DropTable _ -> FORMAT_REVISED_RULES;
       default -> FORMAT;
-    };
-  }
-
-  private static int formatOfWrite(Operation.Write write) {
-    return switch (write) {
-      case Operation.Put _, Operation.Delete _ ->
-          expectsDocument(write) ? FORMAT_COMPARING_JSON : FORMAT;
-      case Operation.Update _ -> FORMAT_REVISED_RULES;
     };
   }
 

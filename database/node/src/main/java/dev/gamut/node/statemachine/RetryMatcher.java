@@ -4,8 +4,6 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Version;
 import dev.gamut.model.CallerWrites;
-import dev.gamut.model.CounterTotal;
-import dev.gamut.model.DocumentChange;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionBy;
@@ -139,15 +137,8 @@ public final class RetryMatcher {
     if (!(operation instanceof Operation.Write write)) {
       return List.of();
     }
-    return switch (write) {
-      case Operation.Put put -> leaderlessFingerprints(put.encodedKey(), put.value());
-      case Operation.Delete delete -> leaderlessFingerprints(delete.encodedKey(), Value.TOMBSTONE);
-      case Operation.Update update
-          when update.asAsked().change().isOneAmount()
-              && update.change().steps().getFirst() instanceof DocumentChange.Add add ->
-          leaderlessFingerprints(update.encodedKey(), CounterTotal.amount(add.amount()));
-      case Operation.Update _ -> List.of();
-    };
+    Value value = write.unorderedValue();
+    return value == null ? List.of() : leaderlessFingerprints(write.encodedKey(), value);
   }
 
   private List<Integer> leaderlessFingerprints(Bytes encodedKey, Value value) {

@@ -1,6 +1,5 @@
 package dev.gamut.client.core.call;
 
-import dev.gamut.base.Invariant;
 import dev.gamut.base.Text;
 import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Call;
@@ -14,6 +13,7 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.SliceScan;
 import dev.gamut.client.core.TableBoundCall;
 import dev.gamut.model.Condition;
+import dev.gamut.model.DocumentChange;
 import dev.gamut.model.Key;
 import dev.gamut.model.Limit;
 import dev.gamut.model.Limits;
@@ -44,9 +44,7 @@ final class CallLimits {
     }
     return switch (call) {
       case Call.Get get -> check(get.key());
-      case Call.Put put -> check(put.key(), put.value(), put.condition());
-      case Call.Delete delete -> check(delete.key(), null, delete.condition());
-      case Call.Update update -> check(update);
+      case Call.SingleWrite write -> check(write);
       case Call.GetMany many -> check(many);
       case Call.PutMany many -> check(many);
       case Call.Transact transact -> check(transact, config);
@@ -73,13 +71,16 @@ final class CallLimits {
     };
   }
 
-  private static Reply.@Nullable Failed check(Call.Update update) {
-    Reply.Failed error = check(update.key(), update.change().initial(), update.condition());
-    Value initial = update.change().initial();
-    long ttl = update.change().ttlMillis();
-    ttl = initial != null && initial.hasLongTtl() ? initial.ttlMillis() : ttl;
+  private static Reply.@Nullable Failed check(Call.SingleWrite write) {
+    DocumentChange change = write.documentChange();
+    if (change == null) {
+      return check(write.key(), write.newValue(), write.condition());
+    }
+    Value initial = change.initial();
+    Reply.Failed error = check(write.key(), initial, write.condition());
+    long ttl = initial != null && initial.hasLongTtl() ? initial.ttlMillis() : change.ttlMillis();
     error = error != null ? error : checkTtl(ttl, Limits.TTL_MILLIS_MAX);
-    return error != null ? error : check(Limit.CHANGE, update.change().size());
+    return error != null ? error : check(Limit.CHANGE, change.size());
   }
 
   private static Reply.@Nullable Failed check(Call.Transact transact, ClientConfig config) {
@@ -94,7 +95,7 @@ final class CallLimits {
     Set<Map.Entry<String, Key>> keys = new HashSet<>();
     long size = 0;
     for (Call.Part part : transact.parts()) {
-      Call.ItemWrite write = part.write();
+      Call.SingleWrite write = part.singleWrite();
       Reply.Failed error =
           write == null ? check(part.key(), null, part.read()) : check(write, config);
       if (error != null) {
@@ -109,15 +110,10 @@ final class CallLimits {
       }
       size += part.key().size();
       size += part.read() instanceof Condition.ValueIs(Value seen) ? seen.bytes().length() : 0;
-      size +=
-          switch (write) {
-            case Call.Put put -> put.value().bytes().length();
-            case Call.Update update -> update.change().size();
-            case null -> 0;
-            case Call.Delete unused -> 0;
-            case Call.PutMany unused -> throw Invariant.unreachable("not of one item: " + write);
-            case Call.Transact unused -> throw Invariant.unreachable("not of one item: " + write);
-          };
+      if (write != null) {
+        DocumentChange change = write.documentChange();
+        size += change == null ? write.valueBytes() : change.size();
+      }
     }
     return check(Limit.TRANSACTION_SIZE, size);
   }

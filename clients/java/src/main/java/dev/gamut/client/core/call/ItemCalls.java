@@ -22,14 +22,11 @@ import dev.gamut.client.core.operation.ConfinedBatches;
 import dev.gamut.client.core.operation.ErrorMessages;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.client.core.operation.PendingOperation;
-import dev.gamut.model.Condition;
 import dev.gamut.model.ConflictPolicy;
-import dev.gamut.model.DocumentChange;
 import dev.gamut.model.IndexRange;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
-import dev.gamut.model.Limits;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableOptions;
@@ -230,7 +227,7 @@ final class ItemCalls {
         }
       }
       case Call.PutMany many -> startEach(context, table, puts(many, name));
-      case Call.ItemWrite one -> {
+      case Call.SingleWrite one -> {
         Reply.Failed refused = validateWrite(one, table);
         if (refused != null) {
           context.reply(refused);
@@ -249,33 +246,12 @@ final class ItemCalls {
   }
 
   /// Returns the operation for a write of one item. The dispatcher adds the table's TTL.
-  static Operation.Write operation(Call.ItemWrite write, TableView table) {
-    return switch (write) {
-      case Call.Put(var unused, Key key, Value value, Condition condition, WriteTerms terms) ->
-          new Operation.Put(table.encodedKey(key), condition, value, terms.expiresAtMillis());
-      case Call.Delete(var unused, Key key, Condition condition, var unused2) ->
-          new Operation.Delete(table.encodedKey(key), condition);
-      case Call.Update(
-              var unused,
-              Key key,
-              DocumentChange change,
-              Condition condition,
-              var unused2) -> {
-        TableSpec spec = table.table().spec();
-        Integer sizeMax = TableOptions.MAX_VALUE_SIZE.of(spec);
-        yield new Operation.Update(
-            table.encodedKey(key),
-            condition,
-            change,
-            sizeMax == null ? Limits.VALUE_SIZE_MAX : sizeMax);
-      }
-      case Call.PutMany unused -> throw Invariant.unreachable("not of one item: " + write);
-      case Call.Transact unused -> throw Invariant.unreachable("not of one item: " + write);
-    };
+  static Operation.Write operation(Call.SingleWrite write, TableView table) {
+    return write.operation(table.encodedKey(write.key()), table.table().spec());
   }
 
   /// Returns the error for a write that must not be sent, or null.
-  static Reply.@Nullable Failed validateWrite(Call.ItemWrite write, TableView table) {
+  static Reply.@Nullable Failed validateWrite(Call.SingleWrite write, TableView table) {
     if (TableState.of(table.table()).isTarget()) {
       return Reply.Failed.of(
           Failure.Reason.BAD_REQUEST,
@@ -283,12 +259,12 @@ final class ItemCalls {
               + table.table().name()
               + " is the target table of an online migration and accepts no client writes");
     }
-    return write instanceof Call.Put put && isTooLarge(put.value(), table)
+    return isTooLarge(write.newValue(), table)
         ? Reply.Failed.of(
             Failure.Reason.LIMIT,
             Text.format(
                 "not sent: the value has %d bytes, and the limit of table %s is %d",
-                put.value().bytes().length(),
+                write.valueBytes(),
                 table.table().name(),
                 TableOptions.MAX_VALUE_SIZE.of(table.table().spec())))
         : null;
@@ -305,9 +281,7 @@ final class ItemCalls {
 
   private static boolean hasOversizedValue(Call.ItemWrite write, CatalogView view) {
     return switch (write) {
-      case Call.Put put -> isTooLarge(put.value(), view.table(put.table()));
-      case Call.Delete unused -> false;
-      case Call.Update unused -> false;
+      case Call.SingleWrite one -> isTooLarge(one.newValue(), view.table(one.table()));
       case Call.PutMany many ->
           many.entries().stream()
               .anyMatch(entry -> isTooLarge(entry.value(), view.table(many.table())));
@@ -315,13 +289,13 @@ final class ItemCalls {
           transact.parts().stream()
               .anyMatch(
                   part ->
-                      part.write() instanceof Call.Put put
-                          && isTooLarge(put.value(), view.table(part.table())));
+                      part.write() instanceof Call.SingleWrite one
+                          && isTooLarge(one.newValue(), view.table(part.table())));
     };
   }
 
-  private static boolean isTooLarge(Value value, @Nullable TableView table) {
-    if (table == null) {
+  private static boolean isTooLarge(@Nullable Value value, @Nullable TableView table) {
+    if (value == null || table == null) {
       return false;
     }
 

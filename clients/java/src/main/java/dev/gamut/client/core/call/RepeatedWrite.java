@@ -169,7 +169,7 @@ final class RepeatedWrite {
     AttemptAge age = age(context, named);
     TableSpec spec = table.table().spec();
     if (!isRetry(age)
-        || !(named.write() instanceof Call.ItemWrite write)
+        || !(named.write() instanceof Call.SingleWrite write)
         || !TableState.of(spec).wasLeaderless()
         || wasKnownBefore(table, age)
         || (context.scope() != null && context.scope().includes(table.table()))) {

@@ -63,7 +63,7 @@ final class TransactionCalls {
         context.reply(Reply.Failed.of(Failure.Reason.BAD_REQUEST, "not sent: " + fault));
         return;
       }
-      Call.ItemWrite write = part.write();
+      Call.SingleWrite write = part.singleWrite();
       if (refusal == null && write != null) {
         refusal = ItemCalls.validateWrite(write, table);
       }
@@ -273,7 +273,7 @@ final class TransactionCalls {
   }
 
   private static Step step(int number, Call.Part part, TableView table, Bytes encodedKey) {
-    Call.ItemWrite write = part.write();
+    Call.SingleWrite write = part.singleWrite();
     return new Step(
         number,
         table.table().id(),

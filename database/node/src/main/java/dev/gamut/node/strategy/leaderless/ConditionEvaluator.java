@@ -1,5 +1,7 @@
 package dev.gamut.node.strategy.leaderless;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.gamut.base.Invariant;
 import dev.gamut.base.Version;
 import dev.gamut.model.Condition;
@@ -44,14 +46,9 @@ final class ConditionEvaluator {
                 each -> each.name().equals(name) && !each.value().equals(writtenValue(write)));
   }
 
-  /// Returns the value that a write stores: a tombstone for a delete, and the amount for an
-  /// increment.
+  /// Returns the value that an admitted write stores; see [Operation.Write#unorderedValue].
   static Value writtenValue(Operation.Write write) {
-    return switch (write) {
-      case Operation.Put put -> put.value();
-      case Operation.Delete _ -> Value.TOMBSTONE;
-      case Operation.Update update -> CounterWrites.amount(update);
-    };
+    return requireNonNull(write.unorderedValue());
   }
 
   static boolean isRead(@Nullable NodeCall call) {

@@ -252,7 +252,7 @@ final class LeaderlessCalls {
           admitWrite(
               call,
               update.condition(),
-              new Draft(update.encodedKey(), CounterWrites.amount(update)));
+              new Draft(update.encodedKey(), ConditionEvaluator.writtenValue(update)));
       case Operation.NewestCatalog _ -> {
         LeaderlessRoles.confirmEpoch(machine, descriptor, host.self(), call);
         yield null;

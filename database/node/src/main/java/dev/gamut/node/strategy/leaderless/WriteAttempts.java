@@ -1,6 +1,7 @@
 package dev.gamut.node.strategy.leaderless;
 
 import dev.gamut.model.Condition;
+import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.replica.NodeCall;
@@ -137,19 +138,16 @@ final class WriteAttempts {
   static boolean isRepeatable(NodeCall call, MergeRules rules, ReplicaHost host) {
     Envelope envelope = call.request().envelope();
     boolean isDelayed = envelope.attempts().isDelayed();
-    return switch ((Operation.Write) call.request().operation()) {
-      case Operation.Put put -> {
-        // This node's own polls can delay every attempt of these puts, each by a round trip.
-        boolean isPolled = isUndated(call) || call instanceof SessionPastReads.PutWithPast;
-        long waitedNanos = host.monotonicNanos() - call.arrivedNanos();
-        boolean isPrompt = waitedNanos < host.withRoundTrips(Request.SENT_AGAIN_NANOS, 2);
-        yield !isDelayed || (isPolled && isPrompt) || !rules.winsByTime(put.value());
-      }
-      case Operation.Delete _ ->
-          !deletesLatest(call, rules)
-              || !(WriteName.of(envelope.operation()).isOfCaller() || isDelayed);
-      case Operation.Update _ -> true;
-    };
+    Value value = ((Operation.Write) call.request().operation()).carriedValue();
+    if (value == null) {
+      return !deletesLatest(call, rules)
+          || !(WriteName.of(envelope.operation()).isOfCaller() || isDelayed);
+    }
+    // This node's own polls can delay every attempt of these puts, each by a round trip.
+    boolean isPolled = isUndated(call) || call instanceof SessionPastReads.PutWithPast;
+    long waitedNanos = host.monotonicNanos() - call.arrivedNanos();
+    boolean isPrompt = waitedNanos < host.withRoundTrips(Request.SENT_AGAIN_NANOS, 2);
+    return !isDelayed || (isPolled && isPrompt) || !rules.winsByTime(value);
   }
 
   /// Answers a write with the error for `reason`. If a put fails because its item has no room for
