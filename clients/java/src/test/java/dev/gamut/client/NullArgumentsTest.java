@@ -187,6 +187,7 @@ final class NullArgumentsTest {
         Right.class,
         Right.WRITE,
         Call.ItemWrite.class,
+        put,
         Call.SingleWrite.class,
         put,
         Call.Put.class,
