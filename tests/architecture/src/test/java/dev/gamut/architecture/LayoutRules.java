@@ -25,7 +25,8 @@ final class LayoutRules {
   static final Map<String, String> RELEASED_PACKAGES = Map.of("io", "world", "rpc", "channel");
 
   private static final Pattern RELEASED_TYPE =
-      Pattern.compile(".*/(world/ClientWorld|world/Steps|channel/ChannelStatus)\\.java");
+      Pattern.compile(
+          ".*/(world/(ClientWorld|Steps|package-info)|channel/(ChannelStatus|package-info))\\.java");
 
   @Test
   void aModuleHasOneNameForItsDirectoryArtifactAndPackage() {

@@ -1,0 +1,2 @@
+/// The implementation of each call. Start at [ClientCore].
+package dev.gamut.client.core.call;

@@ -1,0 +1,2 @@
+/// Global index rows and queries.
+package dev.gamut.client.core.index;

@@ -1,0 +1,2 @@
+/// Routing, retries, catalog cache, client IDs.
+package dev.gamut.client.core.operation;

@@ -1,0 +1,2 @@
+/// File I/O.
+package dev.gamut.iosystem.disk;

@@ -1,0 +1,2 @@
+/// Event loops and worker threads.
+package dev.gamut.iosystem.loop;

@@ -1,0 +1,2 @@
+/// The production implementations of the interfaces in `dev.gamut.io`.
+package dev.gamut.iosystem;

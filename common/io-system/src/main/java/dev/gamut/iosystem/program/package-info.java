@@ -1,0 +1,2 @@
+/// External programs and directories.
+package dev.gamut.iosystem.program;

@@ -1,0 +1,2 @@
+/// Certificates, peer identity and trust.
+package dev.gamut.iosystem.tls;

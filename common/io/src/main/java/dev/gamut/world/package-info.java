@@ -1,0 +1,2 @@
+/// The I/O interfaces that appear in released signatures. The others are in `dev.gamut.io`.
+package dev.gamut.world;

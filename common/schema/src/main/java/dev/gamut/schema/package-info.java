@@ -1,0 +1,2 @@
+/// Inference of exact SQL types from documents.
+package dev.gamut.schema;

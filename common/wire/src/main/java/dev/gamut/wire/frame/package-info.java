@@ -1,0 +1,2 @@
+/// Framing and the connection handshake.
+package dev.gamut.wire.frame;

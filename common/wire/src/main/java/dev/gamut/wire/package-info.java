@@ -1,0 +1,2 @@
+/// Encoding of requests, responses and catalog changes.
+package dev.gamut.wire;

@@ -1,0 +1,2 @@
+/// Reading tables from a cluster, completely or incrementally.
+package dev.gamut.backup.read;

@@ -1,0 +1,2 @@
+/// Manifests, chunks, restore points, leases and retention.
+package dev.gamut.backup.repository;

@@ -1,0 +1,2 @@
+/// Loading and publishing restored tables.
+package dev.gamut.backup.restore;

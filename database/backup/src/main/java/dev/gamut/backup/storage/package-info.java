@@ -1,0 +1,2 @@
+/// Directories, S3 and encryption.
+package dev.gamut.backup.storage;

@@ -1,0 +1,2 @@
+/// The gRPC API.
+package dev.gamut.gateway.grpc;

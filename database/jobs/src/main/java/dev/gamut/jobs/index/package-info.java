@@ -1,0 +1,2 @@
+/// Global index builds and maintenance.
+package dev.gamut.jobs.index;

@@ -1,0 +1,2 @@
+/// Online migration: filling the target table, and cutover.
+package dev.gamut.jobs.migration;

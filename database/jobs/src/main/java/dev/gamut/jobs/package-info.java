@@ -1,0 +1,2 @@
+/// Selection of the background jobs that a node runs.
+package dev.gamut.jobs;

@@ -1,0 +1,2 @@
+/// Admission control and load shedding.
+package dev.gamut.node.admission;

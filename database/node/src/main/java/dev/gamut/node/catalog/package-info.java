@@ -1,0 +1,2 @@
+/// Catalog state machine: members, tables, replica placement and moves.
+package dev.gamut.node.catalog;

@@ -1,0 +1,2 @@
+/// Dependencies of writes, for `causal` reads.
+package dev.gamut.node.causal;

@@ -1,0 +1,2 @@
+/// The node's wall-clock time.
+package dev.gamut.node.clock;

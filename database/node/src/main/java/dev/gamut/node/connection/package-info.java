@@ -1,0 +1,2 @@
+/// Client connections.
+package dev.gamut.node.connection;

@@ -1,0 +1,2 @@
+/// Forwarding of requests to nodes that the client cannot reach.
+package dev.gamut.node.forwarding;

@@ -1,0 +1,2 @@
+/// Node status and counters.
+package dev.gamut.node.metrics;

@@ -1,0 +1,2 @@
+/// The node: [Node] assembles the components, the router and the local replicas.
+package dev.gamut.node;

@@ -1,0 +1,2 @@
+/// Status of other nodes, and communication with them.
+package dev.gamut.node.peer;

@@ -1,0 +1,2 @@
+/// Startup recovery and detection of lost data.
+package dev.gamut.node.recovery;

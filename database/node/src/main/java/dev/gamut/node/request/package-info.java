@@ -1,0 +1,2 @@
+/// Request validation: privileges, limits, catalog version.
+package dev.gamut.node.request;

@@ -1,0 +1,2 @@
+/// Replicas of consensus tables.
+package dev.gamut.node.strategy.consensus;

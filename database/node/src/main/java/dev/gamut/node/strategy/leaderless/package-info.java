@@ -1,0 +1,2 @@
+/// Replicas of leaderless and multi-leader tables.
+package dev.gamut.node.strategy.leaderless;

@@ -1,0 +1,2 @@
+/// Unreplicated tables.
+package dev.gamut.node.strategy.local;

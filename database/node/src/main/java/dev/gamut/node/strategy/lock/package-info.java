@@ -1,0 +1,2 @@
+/// Distributed locks and lease expiration.
+package dev.gamut.node.strategy.lock;

@@ -1,0 +1,2 @@
+/// Code shared by all strategies.
+package dev.gamut.node.strategy.replica;

@@ -1,0 +1,2 @@
+/// Two-phase commit across partitions.
+package dev.gamut.node.strategy.transaction;

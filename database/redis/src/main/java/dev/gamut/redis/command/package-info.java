@@ -1,0 +1,2 @@
+/// Redis commands and transactions.
+package dev.gamut.redis.command;

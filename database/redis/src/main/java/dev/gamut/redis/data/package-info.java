@@ -1,0 +1,2 @@
+/// The keyspace of an attempt, and collections as items.
+package dev.gamut.redis.data;

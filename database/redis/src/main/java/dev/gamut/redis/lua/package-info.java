@@ -1,0 +1,2 @@
+/// Lua scripts and their libraries.
+package dev.gamut.redis.lua;

@@ -1,0 +1,2 @@
+/// Optimistic transactions on tables without an executor.
+package dev.gamut.redis.optimistic;

@@ -1,0 +1,2 @@
+/// Replies, errors, arguments and numbers.
+package dev.gamut.redis.protocol;

@@ -1,0 +1,2 @@
+/// Merkle trees.
+package dev.gamut.replication.leaderless.merkle;

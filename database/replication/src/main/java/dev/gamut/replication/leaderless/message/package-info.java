@@ -1,0 +1,2 @@
+/// Leaderless messages, events, effects and log records.
+package dev.gamut.replication.leaderless.message;

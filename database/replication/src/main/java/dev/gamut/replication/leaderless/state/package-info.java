@@ -1,0 +1,2 @@
+/// Shared protocol state: replicas, clock, timers.
+package dev.gamut.replication.leaderless.state;

@@ -1,0 +1,2 @@
+/// Raft log entries and terms.
+package dev.gamut.replication.raft.log;

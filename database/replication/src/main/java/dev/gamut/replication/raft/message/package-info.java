@@ -1,0 +1,2 @@
+/// Raft messages, events, effects and configuration.
+package dev.gamut.replication.raft.message;

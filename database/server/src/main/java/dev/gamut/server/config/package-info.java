@@ -1,0 +1,2 @@
+/// The settings of a node, `node.json`, and sizing for the host.
+package dev.gamut.server.config;

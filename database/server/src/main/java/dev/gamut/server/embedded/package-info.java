@@ -1,0 +1,2 @@
+/// Nodes embedded in an application.
+package dev.gamut.server.embedded;

@@ -1,0 +1,2 @@
+/// Event log and log rotation.
+package dev.gamut.server.log;

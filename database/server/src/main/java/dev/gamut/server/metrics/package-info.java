@@ -1,0 +1,2 @@
+/// Prometheus metrics.
+package dev.gamut.server.metrics;

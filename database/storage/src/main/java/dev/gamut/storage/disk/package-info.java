@@ -1,0 +1,2 @@
+/// In-memory disk with realistic failures.
+package dev.gamut.storage.disk;

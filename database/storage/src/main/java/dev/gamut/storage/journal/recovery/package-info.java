@@ -1,0 +1,2 @@
+/// Segment discovery and reading at startup.
+package dev.gamut.storage.journal.recovery;

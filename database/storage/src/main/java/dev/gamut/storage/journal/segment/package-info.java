@@ -1,0 +1,2 @@
+/// Segment file format and index.
+package dev.gamut.storage.journal.segment;

@@ -1,0 +1,2 @@
+/// The `Store` interface, in-memory store, batches, snapshots.
+package dev.gamut.storage;

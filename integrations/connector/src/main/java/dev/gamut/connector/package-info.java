@@ -1,0 +1,2 @@
+/// Connection settings and idempotent bulk writes for connectors.
+package dev.gamut.connector;

@@ -1,0 +1,2 @@
+/// Kafka Connect source and sink.
+package dev.gamut.kafka;

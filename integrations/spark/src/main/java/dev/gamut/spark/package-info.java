@@ -1,0 +1,2 @@
+/// Spark data source.
+package dev.gamut.spark;

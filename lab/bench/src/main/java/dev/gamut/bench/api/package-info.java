@@ -1,0 +1,2 @@
+/// gRPC and HTTP clients for benchmarks.
+package dev.gamut.bench.api;

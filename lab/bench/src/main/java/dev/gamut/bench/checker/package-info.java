@@ -1,0 +1,2 @@
+/// Comparison with another history checker.
+package dev.gamut.bench.checker;

@@ -1,0 +1,2 @@
+/// Hardware description, memory measurement and page cache eviction.
+package dev.gamut.bench.host;

@@ -1,0 +1,2 @@
+/// Mixed workloads on one table.
+package dev.gamut.bench.mix;

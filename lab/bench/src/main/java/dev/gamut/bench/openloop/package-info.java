@@ -1,0 +1,2 @@
+/// Open-loop load, independent of response times.
+package dev.gamut.bench.openloop;

@@ -1,0 +1,2 @@
+/// Load generation and cost measurement.
+package dev.gamut.bench;

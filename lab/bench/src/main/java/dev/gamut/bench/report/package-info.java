@@ -1,0 +1,2 @@
+/// Rounding of measurements.
+package dev.gamut.bench.report;

@@ -1,0 +1,2 @@
+/// Runs of the YCSB client, and their results.
+package dev.gamut.bench.ycsb;

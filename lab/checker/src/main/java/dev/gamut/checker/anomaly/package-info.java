@@ -1,0 +1,2 @@
+/// Anomaly descriptions and diagrams.
+package dev.gamut.checker.anomaly;

@@ -1,0 +1,2 @@
+/// Directed graphs and cycle detection.
+package dev.gamut.checker.graph;

@@ -1,0 +1,2 @@
+/// Histories: operations with their invocations and completions.
+package dev.gamut.checker.history;

@@ -1,0 +1,2 @@
+/// Models: registers, keys, queues, sets, transactions.
+package dev.gamut.checker.linearizability.model;

@@ -1,0 +1,2 @@
+/// Linearizability checker.
+package dev.gamut.checker.linearizability;

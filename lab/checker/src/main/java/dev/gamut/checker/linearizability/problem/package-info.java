@@ -1,0 +1,2 @@
+/// Types shared by the models and the search.
+package dev.gamut.checker.linearizability.problem;

@@ -1,0 +1,2 @@
+/// Checker for leases and fencing tokens.
+package dev.gamut.checker.lock;

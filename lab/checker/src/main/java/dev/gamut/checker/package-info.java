@@ -1,0 +1,2 @@
+/// Consistency checkers for histories from any system.
+package dev.gamut.checker;

@@ -1,0 +1,2 @@
+/// Checker for session guarantees.
+package dev.gamut.checker.session;

@@ -1,0 +1,2 @@
+/// Timelines of the operations around a violation.
+package dev.gamut.checker.timeline;

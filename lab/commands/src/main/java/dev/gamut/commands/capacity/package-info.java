@@ -1,0 +1,2 @@
+/// The command that measures the capacity of a cluster.
+package dev.gamut.commands.capacity;

@@ -1,0 +1,2 @@
+/// SVG charts.
+package dev.gamut.commands.chart;

@@ -1,0 +1,2 @@
+/// The command that checks a recorded history.
+package dev.gamut.commands.check;

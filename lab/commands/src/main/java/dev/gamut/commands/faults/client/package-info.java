@@ -1,0 +1,2 @@
+/// Java, HTTP, gRPC and Redis clients of the fault test.
+package dev.gamut.commands.faults.client;

@@ -1,0 +1,2 @@
+/// Commands that test and measure Gamut.
+package dev.gamut.commands;

@@ -1,0 +1,2 @@
+/// Rules that check a history against the guarantees.
+package dev.gamut.contract.check;

@@ -1,0 +1,2 @@
+/// Random tables, calls and commands.
+package dev.gamut.contract.generator;

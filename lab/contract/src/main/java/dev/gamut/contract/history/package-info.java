@@ -1,0 +1,2 @@
+/// The recorded calls.
+package dev.gamut.contract.history;

@@ -1,0 +1,2 @@
+/// Mutation score and line coverage of the simulator.
+package dev.gamut.mutation;

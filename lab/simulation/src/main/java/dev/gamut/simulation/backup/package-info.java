@@ -1,0 +1,2 @@
+/// Backups, pruning and restores under faults.
+package dev.gamut.simulation.backup;

@@ -1,0 +1,2 @@
+/// Discovery and activation of buggify points.
+package dev.gamut.simulation.buggify;

@@ -1,0 +1,2 @@
+/// Simulated clusters: runs, campaigns, limits.
+package dev.gamut.simulation.cluster;

@@ -1,0 +1,2 @@
+/// The contract test in the simulator, and its Java driver.
+package dev.gamut.simulation.contract;

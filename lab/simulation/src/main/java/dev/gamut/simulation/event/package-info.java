@@ -1,0 +1,2 @@
+/// Event queue, trace, random numbers, fault kinds.
+package dev.gamut.simulation.event;

@@ -1,0 +1,2 @@
+/// Records of failing seeds.
+package dev.gamut.simulation.failure;

@@ -1,0 +1,2 @@
+/// Invariants checked in every run.
+package dev.gamut.simulation.invariant;

@@ -1,0 +1,2 @@
+/// Fault injection.
+package dev.gamut.simulation.nemesis;

@@ -1,0 +1,2 @@
+/// Pairwise feature coverage.
+package dev.gamut.simulation.pairs;

@@ -1,0 +1,2 @@
+/// The Redis service under faults.
+package dev.gamut.simulation.redis;

@@ -1,0 +1,2 @@
+/// Workloads that check locks, leases and fencing.
+package dev.gamut.simulation.workload.lock;

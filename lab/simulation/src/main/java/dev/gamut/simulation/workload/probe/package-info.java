@@ -1,0 +1,2 @@
+/// Targeted tests of authorization, site affinity and deposed leaders.
+package dev.gamut.simulation.workload.probe;

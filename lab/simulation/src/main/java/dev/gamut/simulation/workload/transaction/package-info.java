@@ -1,0 +1,2 @@
+/// Workloads that check transactions.
+package dev.gamut.simulation.workload.transaction;

@@ -1,0 +1,2 @@
+/// Applications that use the blocking Java API.
+package dev.gamut.simulation.workload.typed;

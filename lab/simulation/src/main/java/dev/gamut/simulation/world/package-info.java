@@ -1,0 +1,2 @@
+/// Seeded, virtual-time implementations of the interfaces in `dev.gamut.io`.
+package dev.gamut.simulation.world;

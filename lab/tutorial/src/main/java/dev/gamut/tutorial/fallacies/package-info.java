@@ -1,0 +1,2 @@
+/// A scenario for each fallacy of distributed computing.
+package dev.gamut.tutorial.fallacies;

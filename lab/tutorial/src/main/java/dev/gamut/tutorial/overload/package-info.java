@@ -1,0 +1,2 @@
+/// Overload scenario.
+package dev.gamut.tutorial.overload;

@@ -1,0 +1,2 @@
+/// YCSB binding.
+package dev.gamut.ycsb;

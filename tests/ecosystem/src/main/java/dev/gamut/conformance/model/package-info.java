@@ -1,0 +1,2 @@
+/// Driver of the Java client for the generated client test.
+package dev.gamut.conformance.model;

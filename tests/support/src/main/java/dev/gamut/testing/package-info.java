@@ -1,0 +1,2 @@
+/// Shared test code: the script runner, generators and seeds.
+package dev.gamut.testing;

@@ -1,0 +1,2 @@
+/// The commands that create and renew certificates.
+package dev.gamut.cli.certificate;

@@ -1,0 +1,2 @@
+/// Commands that read and write items.
+package dev.gamut.cli.data;

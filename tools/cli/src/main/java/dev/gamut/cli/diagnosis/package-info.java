@@ -1,0 +1,2 @@
+/// Causes of failed commands, and advice.
+package dev.gamut.cli.diagnosis;

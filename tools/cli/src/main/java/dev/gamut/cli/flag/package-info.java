@@ -1,0 +1,2 @@
+/// The commands for feature flags.
+package dev.gamut.cli.flag;

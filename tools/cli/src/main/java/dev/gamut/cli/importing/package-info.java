@@ -1,0 +1,2 @@
+/// The command that imports files.
+package dev.gamut.cli.importing;

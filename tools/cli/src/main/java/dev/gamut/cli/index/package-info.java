@@ -1,0 +1,2 @@
+/// The commands for secondary indexes.
+package dev.gamut.cli.index;

@@ -1,0 +1,2 @@
+/// The commands for distributed locks and leader election.
+package dev.gamut.cli.lock;

@@ -1,0 +1,2 @@
+/// The commands that add, drain and remove nodes.
+package dev.gamut.cli.node;

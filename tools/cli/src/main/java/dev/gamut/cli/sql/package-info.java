@@ -1,0 +1,2 @@
+/// The SQL command and its prompt.
+package dev.gamut.cli.sql;

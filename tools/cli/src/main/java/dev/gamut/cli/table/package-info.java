@@ -1,0 +1,2 @@
+/// The commands that create, alter, migrate, repair and drop tables.
+package dev.gamut.cli.table;

@@ -1,0 +1,2 @@
+/// The commands for users and their privileges.
+package dev.gamut.cli.user;

@@ -1,0 +1,2 @@
+/// Bulk writes of imported records.
+package dev.gamut.importing;

@@ -1,0 +1,2 @@
+/// Conversion of input files to JSON documents.
+package dev.gamut.importing.records;

@@ -1,0 +1,2 @@
+/// DuckDB queries over snapshots and backups, and result files.
+package dev.gamut.sql;
