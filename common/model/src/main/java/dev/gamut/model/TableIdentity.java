@@ -20,6 +20,12 @@ import org.jspecify.annotations.Nullable;
 /// log application may depend on it. Copies that release 0.4.0 created have none and start a new
 /// chain.
 ///
+/// A transaction's ID is not its fingerprint, but covers the current table IDs. Attempts before and
+/// after a cutover have different coordinators, and a late abort of one could otherwise roll back a
+/// participant that the other committed. If a table is locked or replaced, the coordinator releases
+/// the participants and stores no abort, so that the client can restart under the same operation
+/// ID.
+///
 /// @param table id of the first table
 /// @param order key order of the first table
 /// @param firstOrigin outcomes whose version has a lower origin were inherited in a conversion by

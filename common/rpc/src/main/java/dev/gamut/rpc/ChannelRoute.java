@@ -6,6 +6,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Decides how a channel connects to its node: directly, or also through a *relay*, another address
 /// that passes the connection on to the node.
+///
+/// The first attempt after a direct connection uses no relay, so that a failed node is reported
+/// without delay. If a direct connection ever worked, a relayed one is replaced when it is idle
+/// after 30 seconds, so that a stale DNS answer does not cause a permanent detour.
 final class ChannelRoute {
   /// The age at which a relayed connection is replaced, in case a direct one works again. The usual
   /// cause of relaying is a stale DNS answer, which the JVM caches for this long by default.

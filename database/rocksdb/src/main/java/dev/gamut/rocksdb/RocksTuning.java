@@ -35,6 +35,22 @@ import org.rocksdb.WriteOptions;
 /// - Indexes and filters live in the block cache, so that memory stays within its bound.
 /// - Every block has a checksum that covers its place too (format 6), checked at every read from
 ///   disk; a flush or a compaction that meets a bad one stops the store.
+///
+/// Compaction uses half of the cores, and leaves the rest to the event loops. The first two levels
+/// are uncompressed and the others use LZ4; Zstandard is optional and adds 0.3 µs per put.
+///
+/// These settings are deliberately not used:
+///
+/// - `paranoid_file_checks` reads every new file an extra time.
+/// - The compact-on-deletion collector sees only flushed tombstones, and ignores the size of the
+///   deleted values.
+/// - Partitioned indexes and filters make a get 15–35% more expensive while the indexes fit in the
+///   block cache. They are 2.6 times cheaper once they do not, at an estimated 150 times more data
+///   than cache.
+/// - Universal compaction writes about a third less, but can double disk use, and reclaiming a
+///   deleted range rewrites the whole store.
+/// - Blob files write least, but cost as much CPU time for small values, and a scan needs one disk
+///   read per item.
 final class RocksTuning implements AutoCloseable {
   static final int LEVELS = 7;
   static final int LEVEL_0_FILES_STOP = 64;

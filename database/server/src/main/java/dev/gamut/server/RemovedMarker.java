@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// The file `removed`, which marks the data directory of a node that was removed from its cluster.
 /// It contains the name of the subdirectory to which the next start moves the node's files. They
 /// are never deleted: a node that was declared lost may hold the only copy of some data.
+///
+/// A removed node that was started with seeds idles instead of exiting, because an orchestrator
+/// would restart it, and it would join again before the operator has scaled down.
 final class RemovedMarker {
   private static final String NAME = "removed";
   private static final Pattern ARCHIVE = Pattern.compile("removed-[0-9a-f]{16}-n[0-9]+(-[0-9]+)?");

@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 /// The retained values exceed `bytesMax` by at most one value. The size of a value is unknown until
 /// it arrives, so each read in flight counts with the size of the largest recent values. The limits
 /// never delay a `get`.
+///
+/// Any way to change the store that bypasses `BufferingStore.write` must also invalidate these
+/// values and the [ReadCache]. The simulator tests the invalidation with the fault `reads_slow`.
 final class Prefetcher {
   private static final RarePath NO_MEMORY = new RarePath("store.prefetch-discarded");
 

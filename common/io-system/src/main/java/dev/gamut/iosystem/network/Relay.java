@@ -17,6 +17,19 @@ import org.jspecify.annotations.Nullable;
 /// balancer. The relay authenticates the client's certificate, and then copies frames in both
 /// directions without reading them. The target authorizes each request. On the first loop.
 ///
+/// - A relay rejects the handshake immediately if it has no connection to the target, so that a
+///   failed node is reported without delay.
+/// - A relayed handshake is never relayed again, which prevents loops.
+/// - Any node accepts a handshake for a removed node, so that the client can refresh its catalog.
+/// - A relay dials the IP address of its peer connection, because DNS servers can return the old
+///   address of a restarted node for 30 seconds.
+/// - A relay that shuts down asks its clients to finish their requests and reconnect.
+///
+/// With TLS, the relay reports the result of verifying the client's certificate as the role of its
+/// own handshake, which the target accepts only with a node's certificate. Release 0.5.0 rejects
+/// these roles; it would ignore a handshake option and give the client the relay's privileges. A
+/// relayed connection uses two of the relay's client connections.
+///
 /// See `docs/internals/decisions/0063-relayed-connections.md`.
 final class Relay implements ClientHandshake.Listener {
   /// Below the client's handshake timeout, so that the client receives the reason.

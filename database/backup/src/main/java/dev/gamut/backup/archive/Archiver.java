@@ -49,6 +49,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// All state is in the last point, so another node can continue from the repository. If a point
 /// fails, the next one contains its changes too.
+///
+/// Each point specifies its predecessor, and a restore follows these links. A point that a paused
+/// node writes after it has lost the lock is valid on its own, and no later point depends on it.
 public final class Archiver {
   /// A node that is slower is taken to be down for one point.
   private static final long STATUS_NANOS = 2_000_000_000L;

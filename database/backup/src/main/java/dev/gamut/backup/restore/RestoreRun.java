@@ -50,6 +50,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// All state is in the cluster. A rerun, from any machine, skips what is done, and never writes to
 /// a published table.
+///
+/// Progress is stored in the staged table, and the source in the catalog. Once a partition is
+/// opened, it rejects the requests that load it and starts its change feed. A leaderless replica on
+/// a node that is down is marked as rebuilding before the load, and is rebuilt after publication.
+///
+/// A replaced table is locked only while its name changes. A fencing token that it first sees
+/// between the transfer of the tokens and that moment belongs to a write that the restore discards,
+/// so the restored table does not need it.
 public final class RestoreRun {
   private static final Limit ENTRY_BYTES = new Limit("restore.entry-bytes", 256 << 10, 1, 500);
   private static final long INDEX_POLL_MILLIS = 100;

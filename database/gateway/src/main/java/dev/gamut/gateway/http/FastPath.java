@@ -28,7 +28,23 @@ import org.jspecify.annotations.Nullable;
 /// it. So this class decides nothing itself: Armeria's path rejects requests and waits for slow
 /// ones, and both paths call the same filters, handlers and error mapping.
 ///
-/// See `docs/internals/gateways.md`. Thread-safe.
+/// Armeria still owns the port, TLS, protocol negotiation and shutdown. It also serves a request
+/// if:
+///
+/// - its body is larger than 16 KiB, chunked or compressed, or pauses for more than 10 ms;
+/// - it has an `Origin`, `Expect` or `Upgrade` header, or closes its connection;
+/// - its path, gRPC message or timeout is malformed, or its timeout exceeds 100 seconds;
+/// - the process has just resumed from a pause;
+/// - Armeria has seen no request on its connection for 10 seconds, which resets its idle timer.
+///
+/// An HTTP/2 response that its client does not read is reset after 310 seconds. Armeria closes the
+/// whole connection earlier if it has seen no request on it for 130 seconds.
+///
+/// An Armeria decorator does not apply to this path, so add its check to [Filters]. Add new
+/// behavior of item requests to `FastPathTest`, which sends each request through both paths and
+/// compares the responses.
+///
+/// Thread-safe.
 final class FastPath {
   static final int BODY_MAX = 16 << 10;
 

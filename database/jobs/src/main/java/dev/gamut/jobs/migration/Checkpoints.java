@@ -10,6 +10,10 @@ import dev.gamut.model.PartitionPosition;
 /// Keeps the checkpoint of a migration valid when the change feed of a leaderless source fails
 /// over. The new replica may deliver values that are older than the checkpoint. A worker that
 /// resumed from there on the first replica would never overwrite them.
+///
+/// Before such values are applied, the checkpoint is therefore rewound to the writes that both
+/// replicas have. Its log index is dropped after every failover, because a position does not list
+/// the writes that were read beyond a gap.
 final class Checkpoints {
   /// No replica has this origin, so each one resumes by the frontier instead of the index.
   private static final long NO_REPLICA = Long.MAX_VALUE;

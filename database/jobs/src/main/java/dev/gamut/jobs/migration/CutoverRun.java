@@ -38,6 +38,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Only the catalog decides. Whoever else fails in between, its leader aborts the attempt when the
 /// budget of the [Cutover] is used up, and the table continues to serve.
+///
+/// Outcomes are read only after all partitions have confirmed their locks, because a locked
+/// transaction coordinator can still abort transactions. Leaderless replicas share no log, so each
+/// is locked individually and durably. Each replica of a leaderless target receives every item
+/// directly, and their hashes are compared before the cutover.
 final class CutoverRun {
   private static final long PAUSE_NANOS = 5_000_000;
   private static final RarePath ABORT = new RarePath("jobs.cutover-abort");

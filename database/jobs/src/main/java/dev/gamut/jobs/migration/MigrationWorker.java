@@ -29,6 +29,16 @@ import org.jspecify.annotations.Nullable;
 /// only the catalog decides whether it succeeds. An attempt that fails or exceeds its time budget
 /// unlocks the source, and is retried with backoff.
 ///
+/// The time budget is catalog state and grows after failures, up to a limit. Unless the operator
+/// sets it, the catalog leader derives it from [dev.gamut.model.internal.PauseLimit] and its round
+/// trip to the most distant node. The target catches up in rounds before the lock
+/// ([ChangeBacklog]), so that the rest fits.
+///
+/// Loss reports and conflict logs remain in the replaced table, and readers follow the chain of
+/// migrations. A drain lowers a replaced table's replica count if necessary, and makes a
+/// multi-leader one leaderless. A source replica writes a journal marker when it is retired, so
+/// that a node that restarts with an older catalog does not recreate it.
+///
 /// See `docs/internals/decisions/0052-online-migration.md`.
 public final class MigrationWorker {
   private final JobContext context;

@@ -46,6 +46,13 @@ import org.jspecify.annotations.Nullable;
 /// is never resent, because only its caller knows whether that is safe.
 ///
 /// Runs on the first loop, and accepts requests from all loops.
+///
+/// A client permits forwarding when no replica has responded since a connection failed or for the
+/// duration of one attempt, or when a replica redirects it to a leader that it cannot reach. It
+/// periodically requests the catalog from the replicas, and returns to the first that responds.
+///
+/// Forwarding may use a quarter of the request memory; further requests are rejected as overloaded.
+/// A node that accepts no connection or sends no response is skipped briefly.
 public final class RequestForwarder {
   public static final Result.Refused NO_REPLICA_REACHED =
       refused(Result.Reason.NOT_REACHED, "this node cannot reach a replica of the partition");

@@ -28,6 +28,11 @@ import org.jspecify.annotations.Nullable;
 ///   conditions exclude other interfaces.
 /// - A gateway sends jobs only after [#start], so an executor that takes them over is newer.
 ///
+/// One linearizable read of the log position validates the whole cache. Gateways number their
+/// commands, and the replies to forwarded writes are committed with their effects, so a command
+/// that is resent after a failover receives its reply instead of running again. One commit is in
+/// flight at a time.
+///
 /// See `docs/internals/decisions/0053-redis-commands.md`.
 public final class Engine {
   private final EngineState state;

@@ -32,6 +32,10 @@ import org.slf4j.LoggerFactory;
 ///     all seeds are empty    create a cluster with them ([Founding])
 ///     otherwise              wait, and log why
 ///
+/// The result is stored as `node.json` in the data directory, and the node then runs like one with
+/// a configuration file. The catalog is read linearizably. Without a quorum, a member's copy
+/// suffices to recover an id that [AddressClaims] confirms.
+///
 /// See `docs/internals/decisions/0064-identity-by-name.md`.
 public final class Discovery {
   private static final Logger LOG = LoggerFactory.getLogger(Discovery.class);

@@ -22,6 +22,10 @@ import org.jspecify.annotations.Nullable;
 /// [#QUIET_NANOS], that they are empty and have the same seeds. It then starts as n1 and dials the
 /// others, which adopt the id from its handshake. Any sign of an existing cluster rules this out
 /// for the life of the process. Thread-safe.
+///
+/// A second cluster therefore requires that all of at least three seeds lose their disks while no
+/// other member can reach them, which includes members with stale DNS answers. Its id then differs,
+/// so the surviving members reject it.
 final class Founding {
   /// Long enough for surviving members that are not seeds to redial.
   static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(8);

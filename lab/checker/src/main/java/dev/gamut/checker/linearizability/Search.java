@@ -13,13 +13,30 @@ import java.util.Deque;
 /// few bits for each operation open at that position, however long the history ([Configuration]),
 /// and how many of each kind of indeterminate operation were used ([IndeterminateOperations]).
 ///
-/// What keeps the search small, each argued in docs/internals/checking.md: observations that fit
-/// are placed at once; of operations that do the same, the one due first comes first; what is
-/// overwritten unseen is placed out of sight; what nothing can notice is not tried; a state is not
-/// left while something needs it that nothing can bring back ([PendingObservations]); and a
-/// configuration that another one covers is not searched ([VisitedConfigurations]).
+/// To *place* an operation is to append it to the candidate order. An operation is *due* at its
+/// completion. These pruning rules never exclude a valid order:
 ///
-/// The search stops at every budget and goes on from there: nothing in it knows time.
+/// 1. **Eager reads.** A read-only operation that matches the current state is placed immediately.
+///    It does not affect other operations, so any complete order can be rearranged to have it here.
+/// 2. **Earliest deadline first.** Among equivalent operations, only the one that is due first is
+///    tried, because any two of them can be swapped. Equivalent indeterminate operations are
+///    counted and used in invocation order.
+/// 3. **Hidden operations.** When an overwrite is placed, pending operations that are legal in
+///    every state could have occurred unobserved just before it. They become *settled*: each can be
+///    placed when it is due without changing the state, so settling is as good as placing.
+/// 4. **Lazy writes.** A write is placed visibly only when it is due or when a possible next
+///    operation can observe it.
+/// 5. **Supply** ([PendingObservations]). The search does not leave a state if a value that must
+///    still be read would become unreachable. When all written values are distinct, this resolves
+///    nearly every choice.
+/// 6. **Subsumption** ([VisitedConfigurations]). A configuration is skipped if an earlier one had
+///    the same state, had placed at least the same reads, had settled at least the same operations,
+///    and had consumed no more of the operations that could still be useful.
+///
+/// `CellAnalysis` and `TextAnalysis` narrow the choices before the search. `DifferentialTest`
+/// compares the results for every model with those of trying all orders of small histories.
+///
+/// The search stops at the end of each step budget and can resume there. It never reads a clock.
 final class Search {
   enum Status {
     RUNNING,

@@ -43,8 +43,20 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Runs backups, a backup schedule, prunes and restores concurrently with writes and faults. See
-/// `docs/internals/simulation.md`.
+/// Runs backups, a backup schedule, prunes and restores concurrently with writes and faults.
+///
+/// The real code runs, with the clocks and threads of a simulated platform. Clients write to tables
+/// of random strategies, while an operator renames, migrates, restores and replaces them. In
+/// addition to cluster faults, commands are killed or paused, repository requests fail, and leases
+/// expire early. The run checks that:
+///
+/// - every reported backup and restore point has the preceding writes, and stays readable for as
+///   long as the retention policy requires;
+/// - a restored table has the items, expiration times, indexes and fencing tokens of its backup;
+/// - a final prune leaves no replaced backup, unused chunk or lease.
+///
+/// It omits clock jumps, disk corruption, directories, S3, encryption and restores into another
+/// cluster.
 public final class BackupSimulation implements Simulation, ServerCluster.Setup {
   private static final long SECOND = 1_000_000_000L;
 

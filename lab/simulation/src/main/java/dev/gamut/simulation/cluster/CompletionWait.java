@@ -14,6 +14,15 @@ import org.jspecify.annotations.Nullable;
 
 /// Checks that the background operations that are pending after the faults have healed complete in
 /// bounded time, while clients continue and operators start nothing new.
+///
+/// The limit is 90 seconds, for migrations and the unlocking after an aborted cutover, replica
+/// moves, rebuilds, resizes, joins, drains, table drops and the recovery of prepared transactions.
+/// Moves may take longer while each step meets the bound of guarantee 30 ([ProgressWait]).
+///
+/// A migration is exempt if it may be waiting for siblings to be merged, or if a wrong clock has
+/// shown a time that is still more than 20 seconds ahead. In a run that limits pages to a few
+/// changes, a migration can be slower than the writes, so links between sites take 1 ms while this
+/// check waits for it.
 record CompletionWait(
     SimulatedWorld world, SimulatedCluster cluster, Load load, ReplicaLimits limits) {
   private static final long SECOND = 1_000_000_000L;

@@ -19,6 +19,12 @@ import org.jspecify.annotations.Nullable;
 
 /// Fails the run if a node stops itself, unless an injected fault on its machine or its removal
 /// from the cluster explains that kind of exit. The restart would otherwise hide the bug.
+///
+/// - A failed sync requires that a sync failed on the disk since the process started.
+/// - An I/O error at startup requires an error that was injected during that startup, or a
+///   corrupted disk.
+/// - A disk that is reported as reverted must have been replaced or corrupted.
+/// - A removal requires that the newest catalog does not list the node.
 final class NodeExits {
   /// Faults that make a call fail. They explain only an exit of the process that made the call.
   private static final List<DiskFault> IO_ERRORS =

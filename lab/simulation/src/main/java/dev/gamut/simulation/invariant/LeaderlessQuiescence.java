@@ -42,6 +42,8 @@ import org.jspecify.annotations.Nullable;
 /// have ended. Timeouts, retries and repair hide leaked or outdated state from clients.
 ///
 /// Background workers still send requests, so a finding counts only while every poll repeats it.
+///
+/// The memory is read by reflection, so list each new queue in this class.
 public final class LeaderlessQuiescence {
   private static final String NODE = "node.strategy.leaderless.";
   private static final String PROTOCOL = "replication.leaderless.";

@@ -40,6 +40,45 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Steps in a replicated log are checked when the first replica applies them. Nodes report the
 /// others to a [StepObserver].
+///
+/// A failure message starts with the name of the precondition:
+///
+/// - `commit`: every participant is prepared when a coordinator commits.
+/// - `finish`: the coordinator has logged the same decision when a participant releases its locks.
+/// - `forget`: every participant has finished when a commit record, or its dropped table, is
+///   deleted.
+/// - `deduplication`: no earlier entry of the partition has applied a write's operation ID.
+/// - `fencing`: the partition has applied no request with a later token.
+/// - `expiry`: no single write has replaced the version that expiry deletes. If a linearizable read
+///   omits an expired item, the log has reached its deadline or committed its deletion.
+/// - `lease`: every confirmed lease has ended in true time, allowing for 10% clock drift, when a
+///   claim expires.
+/// - `apply`: a majority has stored an applied entry, or a later one, during its term.
+/// - `acknowledgment`: as many voters as a single-leader table requires have stored an acknowledged
+///   write, unless the table may continue with fewer.
+/// - `read`: every later quorum includes a replica with the write that an atomic leaderless read
+///   returns.
+/// - `sync`: a job of the journal syncs every file that its thread has written.
+/// - `reconfiguration`: the previous configuration and an entry of the leader's term are committed,
+///   at most one voter changes, and a new voter has the previous configuration.
+/// - `membership`: the group has committed the configuration when the catalog withdraws a replica
+///   or completes a move.
+/// - `compaction`: the store has flushed the effects of the entries that a log discards.
+/// - `discard`: every replica has seen the write of a discarded tombstone or hint.
+/// - `join`, `leave`: a leaderless replica has the earlier writes of its site, or its site has all
+///   of its writes, when it reports its move or rebuild as complete.
+/// - `quorum`: every replica has the writes from before a change of W when the partition is marked
+///   as synchronized.
+/// - `rebuild`: every write quorum retains an intact replica, unless the rebuild is forced.
+/// - `promise`: an acceptor whose disk cannot lose data has promised or accepted no higher ballot,
+///   and reports its last accepted ballot or a later one, unless that round is settled.
+/// - `cutover`: the source is locked everywhere, has no prepared transaction and applies no later
+///   write. The target is open everywhere and has the same items. If both have replicated logs, the
+///   target's log time has passed that of the source's lock.
+///
+/// Of local tables, only the compaction and the items at a cutover are checked. Items are compared
+/// only if each source partition has a running replica that has reached the lock. The removal of
+/// acceptor state and of change feed entries is checked only by its effects.
 public final class Preconditions {
   private final StoredReplicas replicas;
   private final Function<NodeId, @Nullable Catalog> nodeCatalogs;

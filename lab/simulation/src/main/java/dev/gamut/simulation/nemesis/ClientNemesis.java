@@ -9,6 +9,12 @@ import org.jspecify.annotations.Nullable;
 
 /// Kills clients and background workers, at a random time or at the next request that the
 /// [StepSelector] selects.
+///
+/// The victims are migration and index workers, transaction clients, lock clients, and backups of
+/// transactional tables. They leave behind locks, partly written pages, commits and cutovers in
+/// progress, held decisions and open views. Requests that were already sent still arrive, perhaps
+/// late. A new instance, with a new client ID and no cached catalog, replaces the victim. The
+/// history records its pending write as unknown, unless it was certainly not applied.
 public final class ClientNemesis {
   private static final long MILLI = 1_000_000;
   private static final double AT_RANDOM_TIME = 0.25;

@@ -12,6 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// One fault injected into a participant of a protocol step.
+///
+/// It affects the sender, the receiver or a random node, before the message leaves or within the
+/// next few round trips. It lasts from 5 ms to 12 s, which exceeds the transaction timeouts, the
+/// leases in the simulator and the default limit of a cutover. A client machine has the history of
+/// its workloads in memory, so it is paused or isolated where a node would be stopped.
 final class StepFault {
   private static final long MILLI = 1_000_000;
 

@@ -44,6 +44,20 @@ import org.jspecify.annotations.Nullable;
 /// Runs the Redis services of a simulated cluster under network, process and clock faults, with
 /// clients on every node. Collections, caches and log entries are tiny, so that trees are deep and
 /// commits are staged. A seed determines the run.
+///
+/// There are two databases on three to five nodes. In two runs of three, one is partitioned or
+/// local, and has no executor. RESP and the connection layer are not simulated.
+///
+/// Clients draw from the whole command table, and an independent model of each client's keys
+/// predicts the replies. After an unknown outcome, the keys must reflect a prefix of the pipeline.
+/// Runs also check that:
+///
+/// - concurrent commands are atomic and linearizable, also with the native API and across
+///   databases;
+/// - keys expire on time, and deleted keys leave no items behind;
+/// - no acknowledged job is lost, and no worker waits while its queue has jobs;
+/// - a connected subscriber misses no message, and `SCRIPT LOAD` and `FLUSH` reach every node;
+/// - reads succeed while a `sync` table accepts no writes.
 public final class RedisRun implements Simulation, ServerCluster.Setup {
   static final String TABLE = "redis";
 

@@ -10,31 +10,41 @@ public enum Focus {
   NONE(List.of(), ""),
   /// Any one workload, with no preference among steps.
   WORKLOAD(List.of(), ""),
+  /// Two-phase commit and its recovery.
   TRANSACTIONS(List.of(Workload.TRANSACTIONS), "Transaction."),
+  /// Holding decisions, and opening and reading views.
   BACKUPS(
       List.of(Workload.BACKUPS, Workload.RESTORE_POINTS, Workload.TRANSACTIONS, Workload.SETS),
       "Cut. Request.ReadView Request.ScanReplica Transaction.Decide Transaction.Finish"),
+  /// Copy, lock, cutover and abort. Standby workers take over when a lease expires.
   MIGRATION(
       List.of(Workload.CONVERTED_TABLES),
       "Copy. Catalog.ProceedCopy.SWITCH Catalog.ProceedCopy.REPLACE Catalog.ProceedCopy.UNLOCK"),
+  /// Index creation, the workers' locks, and their reads and writes.
   GLOBAL_INDEX(
       List.of(Workload.GLOBAL_INDEX),
       "Lock. Catalog.CreateIndex Catalog.DropIndex Request.ReadChanges Request.Scan Request.Put"
           + " Request.Delete"),
+  /// Acquisition, renewal and release of locks.
   LOCKS(List.of(Workload.LOCKS), "Lock."),
+  /// Elections, log repair and leadership transfer. Most runs also have `DeposedLeaders`.
   FAILOVER(
       List.of(),
       "Raft.NOOP Raft.JOINED Raft.LOST Raft.LostTail Raft.RequestVote Raft.TimeoutNow"
           + " Raft.AppendEntriesRejected Request.Put.a"),
+  /// Transfer and installation of Raft snapshots. Most runs also have `DeposedLeaders`.
   SNAPSHOTS(List.of(), "Raft.InstallSnapshot Raft.Recovery Event.snapshot"),
+  /// Membership changes and the stages of a move.
   REPLICA_MOVES(
       List.of(Workload.RESIZED_TABLES),
       "Raft.MEMBERS Raft.InstallSnapshot Raft.TimeoutNow Move. Leaderless.FullSync"
           + " Catalog.MoveReplica Catalog.AdvanceMove Catalog.ResizePartition Event.replica"),
+  /// Adding, draining and removing nodes.
   NODE_CHANGES(
       List.of(Workload.NODES_THAT_JOIN),
       "Catalog.AddMember Catalog.SetMemberState Catalog.RemoveMember Catalog.MemberJoined"
           + " Catalog.AdvanceMove Raft.MEMBERS Move. Event.replica Event.serving"),
+  /// Conditional writes that compete for a few keys.
   PAXOS(List.of(), "Paxos.Pr Paxos.Accept Paxos.Commit Paxos.Settle"),
   /// Hinted handoff, read repair, anti-entropy and rebuilds.
   REPAIR(

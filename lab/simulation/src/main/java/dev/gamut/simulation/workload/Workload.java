@@ -12,45 +12,88 @@ import java.util.stream.Stream;
 /// that any two occur together in some runs. [RunParameters] decides whether the run's table allows
 /// it.
 public enum Workload {
+  /// An operator changes how many replicas must acknowledge writes or serve reads, on
+  /// single-leader, leaderless and multi-leader tables.
   ALTERED_TABLE,
-  /// Followers of changes read each page anew, and through any node, as callers over HTTP do.
+  /// Consumers read the change feed as HTTP clients do: each page with a new reader, through any
+  /// node.
   CHANGES_BY_PAGE,
+  /// All clients use two tables that are altered, indexed, dropped and recreated.
   CHANGING_TABLES,
+  /// An operator continually transfers leadership.
   CHOSEN_LEADERS,
+  /// Clients watch a feature flag and never revert to an older state.
   FLAGS,
+  /// Clients find their own documents in a global index, under the last value they wrote and no
+  /// other. In focused runs, some indexes are built in small pages, during writes, by several
+  /// workers in succession.
   GLOBAL_INDEX,
-  /// Somebody asks for what must be refused.
+  /// An operator sends random administrative commands, mostly for nodes, replicas and tables in
+  /// transition. Whichever are accepted, the catalog stays valid, no item is lost, and migrations
+  /// complete.
   HASTY_OPERATOR,
+  /// The contract test creates and drops an index during writes. In half of the runs, its table has
+  /// a TTL of one second.
   INDEX_AND_EXPIRY,
+  /// The contract test runs on a counter table.
   LEADERLESS_COUNTERS,
+  /// Clients acquire locks and are paused for longer than their leases. Their writes carry fencing
+  /// tokens, and only a later token of the same lock may fence them.
   LOCKS,
+  /// Nodes are added, drained, declared lost and removed.
   NODES_THAT_JOIN,
+  /// An operator changes the replica count.
   RESIZED_TABLES,
+  /// Clients reserve seats with a TTL, extend some reservations, and reserve several seats in one
+  /// transaction.
   SEATS,
+  /// The contract test runs on an add-wins table.
   SETS,
+  /// Client IDs expire after 10 s, except in runs with locks.
   SHORT_LIVED_CLIENTS,
+  /// Transactions over two tables append to lists and transfer money. They must be strictly
+  /// serializable.
   TRANSACTIONS,
+  /// Authentication is required. One user keeps attempting unauthorized operations.
   USERS_ONLY,
-  /// A process reads the tables of transactions as a backup does.
+  /// A process reads the tables of [#TRANSACTIONS] as a backup does. Unless it reports missing
+  /// data, a read must contain every previously acknowledged write. A consistent snapshot must also
+  /// contain all the money and no later write.
   BACKUPS,
-  /// Tables are replaced by copies with another strategy or other partitions.
+  /// An operator migrates tables to other strategies and partitionings, and cancels some
+  /// migrations. Ordered tables of other workloads take part, with one history across the cutover.
+  /// Two more tables go through all strategies, with siblings, counters, contexts, retried writes
+  /// and forced cutovers. With [#TRANSACTIONS], clients also retry transactions across migrations
+  /// and reuse some operation IDs for other requests.
   CONVERTED_TABLES,
 
-  /// Applications use the update loops and transactions of the typed Java API.
+  /// Applications call the blocking Java API in virtual time: `Documents` updates and transactions,
+  /// with their retries. An update that returns is applied exactly once, a rejected one never, and
+  /// one with an unknown outcome at most once. With [#CONVERTED_TABLES], their tables go through
+  /// all strategies.
   TYPED_CALLS,
 
-  /// Applications iterate over scans and index queries of the Java API.
+  /// The contract test iterates slowly over a `Scan` or `Query` in pages of three items.
   TYPED_SCANS,
 
-  /// Applications use the locks and elections of the Java API.
+  /// Applications use `DistributedLock` and `Election`, and some locks are released by force.
+  /// Otherwise, two holders never both report the lock as held. A fenced write is never applied
+  /// after that of a later holder.
   TYPED_LOCKS,
 
-  /// Applications process a change feed with a consumer group of the Java API.
+  /// A group of change consumers processes increasing numbers, also across migrations. Members
+  /// stop, lose their locks and have failing handlers. Every change is processed, never before an
+  /// earlier change of its key, and only once under one lock. The checks end if a consumer is told
+  /// that changes are gone.
   TYPED_CONSUMERS,
-  /// A process archives restore points and replays each of them.
+  /// The production archiver writes restore points to a repository in memory that sometimes fails,
+  /// while base backups run. Every point is restored: a table with ordered writes must equal the
+  /// snapshot of the point, transfers must balance, and the contract test checks its tables as
+  /// snapshots.
   RESTORE_POINTS,
 
-  /// The generator and checker of the contract test run on a table like that of the basic load.
+  /// The contract test runs on a second table. Every leaderless and multi-leader run has it. It
+  /// leaves availability during faults, locks, global indexes and most commands to contract runs.
   CONTRACT;
   private static final long SALT = 0x30b10adL;
   private static final int PAIR_ONE_IN = 10;

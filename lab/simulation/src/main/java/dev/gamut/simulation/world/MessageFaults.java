@@ -20,6 +20,16 @@ import org.jspecify.annotations.Nullable;
 /// A delayed request keeps its send time, so the node knows how much of its timeout is left. Later
 /// requests overtake it, as they do when it is forwarded, queued by admission control, or left on a
 /// connection that its sender has abandoned.
+///
+/// Messages are selected by type and sender ([TargetedDelays]). A target is left alone for a few
+/// seconds after each hit, so that common messages do not crowd out rare ones.
+///
+/// - A delay lasts from 1 ms to 10 s. Some end right after a rare message for the same partition,
+///   such as the next step of a cutover. Most end before the request's timeout, because nodes
+///   reject expired requests.
+/// - For a third of the requests and responses, the connection also breaks, so the sender retries
+///   immediately. The original request is still delivered.
+/// - Some hits delay all messages of the target for up to 6 s, so that leases expire.
 public final class MessageFaults {
   /// The share of delayed requests and responses whose connection breaks, so that the sender
   /// retries immediately. The request is still delivered; the response is lost.

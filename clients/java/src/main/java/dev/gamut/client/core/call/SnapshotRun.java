@@ -48,7 +48,25 @@ import org.jspecify.annotations.Nullable;
 /// A home that is unreachable, dropped, replaced or new is not held. That is harmless unless a
 /// viewed partition has prepared one of its transactions, so it needs no special case. Attempts are
 /// repeated while another one may do better; the last one is returned with its gaps.
-/// `docs/internals/decisions/0050-consistent-snapshots.md` has the argument.
+///
+/// The probe excludes partitions without a leader, so that transactions are not delayed while the
+/// client waits for them.
+///
+/// **No transaction is split.** A transaction of a held coordinator was either decided before the
+/// hold and is in all views, or is decided after it and is in none. A transaction of another
+/// coordinator that no view reports was either finished in every viewed participant before the
+/// holds, or prepared in each of them after its view. A mix is impossible, because all participants
+/// prepare before any finishes, and all holds precede all views.
+///
+/// **No earlier write is missing.** Each write in a view arrived before the last hold. The writes
+/// that precede it were therefore acknowledged before any view opened, and are in the snapshot too.
+///
+/// A hold expires at least two seconds after it starts, later after a slow probe, and at the latest
+/// after the [dev.gamut.model.internal.PauseLimit]. It requires read access only to the viewed
+/// partitions: it reveals nothing about the coordinator's table, and delays only writes that
+/// involve them.
+///
+/// See `docs/internals/decisions/0050-consistent-snapshots.md`.
 final class SnapshotRun {
   /// The timeout of one step of an attempt, before network latency is added. A partition pauses its
   /// writes for longer than the timeout of the request to pause, so one that does not respond

@@ -14,6 +14,9 @@ import dev.gamut.model.PartitionPosition;
 /// release 0.5.0 ignores them: each origin's last dot is one above the floor, and origin 0 has the
 /// time of the failover.
 ///
+/// Below the floor, the new replica sends each key's current state. If it lacks writes of the
+/// floor, it first writes a marker that makes every replica repeat the key.
+///
 /// @param dots for each origin, all dots up to the highest that the consumer may have received
 /// @param failoverMillis when the reader last changed replicas; 0 once the floor has been reached
 public record FeedFloor(Frontier dots, long failoverMillis) {

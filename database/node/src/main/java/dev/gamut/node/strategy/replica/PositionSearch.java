@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 /// as possible without skipping a change. The consumer can skip a prefix of the feed if it has seen
 /// every write that this replica had seen at the end of that prefix. Some changes may be delivered
 /// again.
+///
+/// A replica also records the deletes of items that it never had, because the consumer may have
+/// seen them elsewhere.
 final class PositionSearch {
   private final Store store;
   private final ChangeFeed feed;
