@@ -27,13 +27,14 @@ public final class TransactionEvaluation {
   private long writtenBytes;
   private long replacedBytes;
 
-  /// The limits on what one transaction writes in a partition. A few bytes of updates can change
-  /// documents of a megabyte each, and all are written in one batch.
+  /// The limits on what one transaction writes in a partition. They bound the size of its single
+  /// store batch, because even small updates can rewrite documents of a megabyte each.
   ///
   /// @param replacedBytes the limit on the total size of the overwritten values
   /// @param tooMuchReplaced the error message if that limit is exceeded
   public record Bounds(long writtenBytes, long replacedBytes, String tooMuchReplaced) {
-    /// Creates limits that both report the error message for too many written bytes.
+    /// Creates limits that report the same error message, that too many bytes are written,
+    /// whichever of the two is exceeded.
     public Bounds(long writtenBytes, long replacedBytes) {
       this(writtenBytes, replacedBytes, tooMuchWritten(writtenBytes));
     }
@@ -121,8 +122,9 @@ public final class TransactionEvaluation {
     };
   }
 
-  /// Returns why the transaction aborts, or null if it can commit. A conflict with another write
-  /// takes precedence, because the caller may then retry with different steps.
+  /// Returns why the transaction aborts, or null if it can commit. If there are several causes, a
+  /// conflict with another write is reported, because the caller may then read again and retry with
+  /// different steps.
   public Outcome.@Nullable Aborted fault() {
     return conflict == null ? refusal : conflict;
   }

@@ -156,10 +156,12 @@ public final class CausalRequests {
     return !registry.isEmpty();
   }
 
-  /// Attaches a transaction's dependencies to its prepare request, and routes the request. They
-  /// must travel with it, because a transaction's requests to its other partitions, and their
-  /// responses, can overtake the peer frames that normally carry them. The `own` mark of the
-  /// attached past lists the transaction's attempt IDs as origins.
+  /// Attaches a transaction's causal dependencies to its prepare request, and routes the request.
+  /// Dependencies normally travel in the frames between nodes, but a transaction's requests to
+  /// other partitions, and their responses, can overtake those frames.
+  ///
+  /// The attached [CausalPast] also carries the IDs of the transaction's attempts, encoded as the
+  /// origins of its `own` mark.
   private void prepare(NodeCall call) {
     SessionMark attempts = SessionMark.NONE;
     // A dot of the transaction that is not pending is active for every key that it writes.
@@ -183,9 +185,9 @@ public final class CausalRequests {
         .and(b.filter(dot -> dot.sequence() <= a.sequenceOf(dot.origin())));
   }
 
-  /// Records the dependencies that [#prepare] attached to a transaction's request, and routes the
-  /// request. They are recorded under the coordinator's attempt IDs, so that an abort withdraws
-  /// them.
+  /// Records the causal dependencies that arrived with a transaction's prepare request
+  /// ([#prepare]), and routes the request. They are recorded under the coordinator's attempt IDs,
+  /// so that they are canceled if the transaction aborts.
   private void participate(NodeCall call, CausalPast relayed) {
     List<Long> attempts = relayed.own().dots().stream().map(Dot::origin).toList();
     if (attempts.isEmpty() || attempts.size() > RELAYED_ATTEMPTS_MAX) {
@@ -205,8 +207,9 @@ public final class CausalRequests {
     return WriteName.of(call.request().envelope().operation());
   }
 
-  /// Records as active the dependencies of some keys that a request or response has carried from
-  /// another node, unless this node already has them from that node's peer frames.
+  /// Records the causal dependencies of some keys that arrived with a request or response from
+  /// another node, so that readers of those keys inherit them. Skips those that this node has
+  /// already received in that node's frames.
   private void adopt(List<Scope> scopes, CausalPast relayed) {
     SessionMark known = dependenciesOf(scopes);
     SessionMark missing =
@@ -237,8 +240,10 @@ public final class CausalRequests {
     }
   }
 
-  /// Returns the unconfirmed dots that a write should wait for. Omits wildcards, and dots that are
-  /// already recorded as dependencies, because those are unlikely to be confirmed soon.
+  /// Returns the writes that a session has seen and that its next write briefly waits for, because
+  /// they are not known to have reached a write quorum. It omits those that are unlikely to do so
+  /// soon: wildcards, which stand for all writes up to a time, and dots that are already recorded
+  /// as dependencies.
   private List<Dot> awaited(Waiting write) {
     return remainder(write).dots().stream()
         .filter(dot -> dot.origin() != CausalPast.WILDCARD && !registry.current().contains(dot))
@@ -303,9 +308,9 @@ public final class CausalRequests {
     router.accept(tracked, first);
   }
 
-  /// Returns a `causal` read with the unconfirmed writes that its session has inherited added to
-  /// its session mark, so that the serving replica must have them. If a mark cannot list them, the
-  /// read must query all replicas instead.
+  /// Returns a `causal` read whose session mark also lists the writes that the session depends on
+  /// indirectly, and that may not have reached a write quorum. The replica that serves the read
+  /// must then have them. If a mark cannot list them all, the read queries all replicas instead.
   private Request seeingInherited(NodeCall call, CausalPast sent) {
     Request request = call.request();
     PartitionDescriptor partition =
@@ -353,8 +358,9 @@ public final class CausalRequests {
     waiting.clear();
   }
 
-  /// Delays a migration's cutover until the catalog's voters have the table's dependencies. Every
-  /// node then receives them before it learns of the cutover.
+  /// A request to lock a table for a migration's cutover, whose completion is delayed until the
+  /// catalog's voters have the table's causal dependencies. Every node then receives them before it
+  /// learns of the cutover.
   private final class Locking implements DelegatingCall {
     private final NodeCall call;
 
@@ -396,14 +402,15 @@ public final class CausalRequests {
     }
   }
 
-  /// A call whose receipt tells the client the unconfirmed writes in its session's past, including
-  /// those inherited from the keys that the call observed.
+  /// A call whose receipt tells the client which writes its session depends on that may not have
+  /// reached a write quorum. They include the dependencies of the keys that the call observed.
   private final class Tracked implements DelegatingCall {
     private final NodeCall call;
     private final Request request;
     private final CausalPast sent;
 
-    /// Identifies the dependencies that this call has recorded; 0 if there are none.
+    /// The random ID under which this call has recorded the causal dependencies of its write, so
+    /// that a rejection can cancel them; 0 if it has recorded none.
     private long attempt;
 
     Tracked(NodeCall call, Request request, CausalPast sent) {

@@ -48,14 +48,17 @@ final class Confirmations {
   private final Consumer<Consumer<Boolean>> checkCatalog;
   private final Runnable onProgress;
 
-  /// The highest confirmed sequence of each origin.
+  /// For each origin, the sequence number up to which its writes are known to have reached a write
+  /// quorum.
   private final Map<Long, Long> confirmed = new HashMap<>();
 
-  /// Dots that count as confirmed although some writes up to them exist on no replica. They confirm
-  /// no other dots, because their origin may not have assigned those yet.
+  /// The dots that nothing needs to wait for any longer, although some writes up to them are lost
+  /// and so never reach a write quorum. They say nothing about other dots of their origin, which it
+  /// may not even have assigned yet.
   private final SequencedSet<Dot> lost = new LinkedHashSet<>();
 
-  /// By origin, the last poll to which a quorum responded without confirming its dot.
+  /// For each origin, the last query of its partition's replicas to which a quorum responded
+  /// without showing that the queried dot has reached a write quorum.
   private final Map<Long, Poll> inconclusive = new HashMap<>();
 
   private final Map<Long, Poll> polls = new LinkedHashMap<>();
@@ -71,9 +74,10 @@ final class Confirmations {
       long startNanos,
       Map<NodeId, StoredDots> responses) {}
 
-  /// A pass over all partitions that confirms the wildcards (dots that stand for all writes up to a
-  /// time) up to `seconds`. It reads what each partition has stored after that time, and waits
-  /// until those writes are confirmed.
+  /// A pass over all partitions, to establish that every write up to the time `seconds` has reached
+  /// a write quorum. That confirms the wildcards, dots that stand for all writes up to a time. The
+  /// pass reads which writes each partition has stored once that time has passed, and waits until
+  /// those are confirmed.
   private record Sweep(long seconds, long firstPoll, Set<PartitionId> unread, List<Dot> dots) {}
 
   Confirmations(NodeContext node, Consumer<Consumer<Boolean>> checkCatalog, Runnable onProgress) {
@@ -119,8 +123,9 @@ final class Confirmations {
     return poll != null && hasQuorum(poll, upTo(dot).minus(gaps));
   }
 
-  /// Returns the dots of a client's mark that are not confirmed. A dot whose origin this node does
-  /// not know may never be confirmed, so it is replaced by a wildcard for all writes so far.
+  /// Returns the dots of a session's mark that are not known to have reached a write quorum. This
+  /// node might never learn that for a dot whose origin it does not know, so such a dot is replaced
+  /// by a wildcard, which stands for all writes so far.
   SessionMark remainder(SessionMark sent) {
     SessionMark rest = sent.filter(dot -> !isConfirmed(dot));
     SessionMark exact = rest.filter(dot -> index().knows(dot) && dated(dot).equals(dot));
@@ -212,8 +217,10 @@ final class Confirmations {
     onProgress.run();
   }
 
-  /// Handles a poll to which all nodes of the partition have responded, so that a write that none
-  /// of them has is lost. Confirms the dots that lack only lost writes, and advances the sweep.
+  /// Evaluates a query for the stored writes of a partition once all its nodes have responded. A
+  /// write that none of them has is lost, and will never reach a write quorum. A dot that was
+  /// waiting only for lost writes therefore counts as confirmed. The responses also advance any
+  /// running [Sweep].
   private void completed(long id, Poll poll) {
     Frontier all =
         poll.responses().values().stream()
@@ -252,8 +259,9 @@ final class Confirmations {
     }
   }
 
-  /// Starts to confirm the wildcards up to a time, if this node has the latest catalog. An outdated
-  /// catalog could omit partitions.
+  /// Starts to check that all writes up to a time, in all partitions, have reached a write quorum.
+  /// It does so only if this node has the latest catalog, because an outdated one could omit
+  /// partitions.
   private void startSweep(long seconds) {
     if (sweep != null || isCheckingCatalog) {
       return;

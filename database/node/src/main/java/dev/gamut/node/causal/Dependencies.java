@@ -33,8 +33,9 @@ import java.util.stream.Stream;
 final class Dependencies {
   private static final Limit SAMPLES_PER_ORIGIN = new Limit("causal.sampled-dots", 96, 2, 8);
 
-  /// Orders dependencies by state, scope, origin and attempt. It ignores the dot's sequence number,
-  /// because a later dot of the same origin replaces an earlier one.
+  /// Orders dependencies by state, scope, origin and attempt. Two that differ only in the dot's
+  /// sequence number compare as equal, because a dependency on a later dot of the same origin
+  /// replaces the earlier one.
   private static final Comparator<Dependency> BY_SCOPE =
       Comparator.comparing(Dependency::state)
           .thenComparingInt(each -> each.scope().table())
@@ -71,15 +72,16 @@ final class Dependencies {
     }
   }
 
-  /// The table and origin of dependencies that can be merged into one: a dependency of the whole
-  /// table on that origin's last dot.
+  /// Identifies the dependencies of one table's keys on the writes of one origin. To save memory,
+  /// they can be merged into a single dependency of the whole table on the last of those writes.
   private record Group(Scope table, long origin) {}
 
   boolean isEmpty() {
     return byPosition.isEmpty();
   }
 
-  /// Returns the position of the latest addition.
+  /// Returns the position of the latest dependency that was added. Positions increase with every
+  /// addition, so that a peer can fetch those that it lacks.
   long end() {
     return end;
   }
@@ -183,10 +185,10 @@ final class Dependencies {
     }
   }
 
-  /// Shrinks the set to half of `capacity` if it exceeds `capacity`. It forgets the withdrawn
-  /// dependencies, and then replaces per-key dependencies by ones for a whole table. It does so for
-  /// as few tables and origins as possible, because readers then wait for writes that they do not
-  /// depend on.
+  /// Shrinks the set to half of `capacity` if it exceeds `capacity`. It first forgets the
+  /// dependencies of rejected writes, and then merges per-key dependencies into ones for a whole
+  /// table. It merges as few as possible, because readers of the table's other keys then wait for
+  /// writes that they do not depend on.
   ///
   /// @param wildcard stands for all writes so far
   void limitTo(int capacity, Supplier<Dot> wildcard) {
@@ -299,8 +301,9 @@ final class Dependencies {
     return dots;
   }
 
-  /// Removes the dependencies whose dots are confirmed. To bound the work, it starts at each of the
-  /// [#sampleDots], and stops at the next unconfirmed dot.
+  /// Removes the dependencies on writes that have reached a write quorum. To bound the work, it
+  /// examines only the runs of dots that start at one of the [#sampleDots], each up to its first
+  /// unconfirmed dot.
   void removeConfirmed(Predicate<Dot> isConfirmed) {
     for (Dot dot : sampleDots()) {
       Dependency each = byDot.ceiling(bound(dot.origin(), dot.sequence()));

@@ -29,10 +29,10 @@ final class DependencyPages {
   private final Map<Dependency, Integer> pageOf = new HashMap<>();
   private final Set<Dependency> obsolete = new LinkedHashSet<>();
 
-  /// The pages that are full or reserved.
+  /// The journal pages that accept no further dependencies, because they are full or reserved.
   private final BitSet closed = new BitSet();
 
-  /// Keeps a page from being used.
+  /// Reserves a journal page for another purpose, so that no dependency is assigned to it.
   void reserve(int page) {
     closed.set(page);
   }

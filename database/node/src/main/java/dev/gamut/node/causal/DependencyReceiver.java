@@ -42,19 +42,23 @@ final class DependencyReceiver {
 
   private record Held(Runnable redeliver, int bytes, long sinceNanos) {}
 
-  /// How much of the dependencies of one process of the peer has arrived.
+  /// Tracks how much of a peer's numbered list of causal dependencies this node has received. The
+  /// numbering starts again when the peer restarts, so there is one instance for each of its
+  /// processes.
   private static final class Progress {
     final long process;
 
-    /// The position up to which the peer's ranges of dependencies have arrived without a gap.
+    /// The position in the peer's list of causal dependencies up to which this node has received
+    /// them without a gap.
     long position;
 
-    /// The peer's latest position, as reported by the ranges that have arrived.
+    /// The position of the peer's latest causal dependency, as far as its messages have reported
+    /// it.
     long end;
 
-    /// The value of `position` when it last caught up with `end`. Only such a position allows
-    /// frames to be delivered, because a range omits the dependencies that later ones have
-    /// replaced.
+    /// The value of `position` when it last reached `end`. The peer's frames are delivered only up
+    /// to this position. A higher `position` is not enough, because the peer omits dependencies
+    /// that later ones have replaced, and those later ones may not have arrived.
     long complete;
 
     long fetchedPosition = -1;
@@ -77,7 +81,9 @@ final class DependencyReceiver {
     this.onReceived = onReceived;
   }
 
-  /// Returns whether the rest of the frame that starts with `tail` can be delivered now.
+  /// Receives the causal dependencies at the start of a peer's frame (`tail`). Returns whether the
+  /// rest of the frame can be delivered now, because this node has all dependencies that the peer
+  /// had when it sent the frame.
   ///
   /// @param redeliver otherwise receives the whole frame again later, unless it is dropped
   boolean admit(Bytes tail, int frameBytes, Runnable redeliver) throws MalformedException {

@@ -27,9 +27,9 @@ final class DependencySender {
     this.all = all;
   }
 
-  /// Updates the *tail*: the latest dependencies, which precede every frame. Dependencies that drop
-  /// out of the tail are broadcast first, so that a peer has to fetch them only if frames are lost
-  /// or reordered.
+  /// Updates the *tail*: the latest dependencies, which are sent at the start of every frame.
+  /// Dependencies that no longer fit into the tail are first sent to all peers, so that a peer has
+  /// to fetch them only if frames are lost or reordered.
   void publish() {
     if (process == 0) {
       process = 1 + (node.world().entropy().nextLong() >>> 8);

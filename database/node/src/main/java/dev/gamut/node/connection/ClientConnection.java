@@ -38,8 +38,9 @@ public final class ClientConnection {
   /// A request that was in transit for less than this is treated as having arrived without delay.
   private static final long LATE_NANOS_MIN = 1_000_000;
 
-  /// Beyond this many unsent bytes, reads wait for the client to receive its responses. If more
-  /// accumulated, the connection would be closed. See [DeferredReads].
+  /// The number of unsent response bytes beyond which a connection's reads wait until the client
+  /// has received earlier responses. Without the wait, so many could accumulate that the connection
+  /// would be closed. See [DeferredReads].
   private static final long UNREAD_BYTES_MAX = 4 << 20;
 
   private static final Result.Refused UNREAD =
@@ -234,12 +235,13 @@ public final class ClientConnection {
     private boolean isAnsweredElsewhere;
     private boolean answered;
 
-    /// What the request is waiting for; null until the first wait is reported.
+    /// What the request is currently waiting for, for the report of slow requests; null until the
+    /// first wait is reported.
     private @Nullable Wait wait;
 
     private long waitsSinceNanos;
 
-    /// The cause of the longest wait so far.
+    /// The cause of the request's longest wait so far, for the report of slow requests.
     private @Nullable Wait longestWait;
 
     private long longestWaitNanos;

@@ -83,7 +83,8 @@ final class DeferredReads {
     return true;
   }
 
-  /// Whether reads are waiting for the connection to drain. New reads would keep it from doing so.
+  /// Returns whether reads are waiting for the client to receive earlier responses. New reads must
+  /// then wait too, because their responses would keep the connection full.
   boolean isBlocked() {
     return !waiting.isEmpty() && connection.queuedBytes() > resumeBytesMax;
   }

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// A request whose caller allows forwarding. A local replica may serve it. If a replica redirects
 /// it to the leader, the call is forwarded there instead of being rejected.
 public final class ForwardedCall implements NodeCall {
-  /// To how many nodes in turn a request is forwarded: a replica, and the leader that it names.
+  /// The maximum number of nodes to which a request is forwarded in turn: a replica, and then the
+  /// leader to which that replica redirects it.
   private static final int HOPS_MAX = 2;
 
   private static final RarePath RESPONSE_LOST = new RarePath("forwarding.response-lost");
@@ -102,8 +103,8 @@ public final class ForwardedCall implements NodeCall {
     isAnsweredElsewhere = true;
   }
 
-  /// Returns the response for a call that cannot be delivered: the last redirect, if there was one.
-  /// No node can still execute the request in that case.
+  /// Returns the error for a call that could not be delivered: the last redirect, if a replica sent
+  /// one. No node can still execute the request in that case.
   Result.Refused refusal() {
     return refusal == null ? RequestForwarder.NO_REPLICA_REACHED : refusal;
   }
@@ -113,9 +114,10 @@ public final class ForwardedCall implements NodeCall {
     return refusal != null;
   }
 
-  /// Returns whether a replica has denied access, possibly because it has missed a grant of
-  /// privileges. Only requests that need their user for nothing but the access check qualify,
-  /// because they may be sent again without it.
+  /// Returns whether a replica has denied access to a request that this node has permitted,
+  /// possibly because the replica has missed a grant of privileges. The request may then be sent
+  /// again without its user. Returns false if the request needs its user for more than the access
+  /// check.
   private boolean mayHaveMissedGrant(Result result) {
     return result instanceof Result.Refused refused
         && refused.reason() == Result.Reason.FORBIDDEN

@@ -10,9 +10,9 @@ import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Response;
 
-/// A request that a node answers immediately. It keeps a connection open while the node delays all
-/// other responses, as during a cutover. Closing the connection would make the outcomes of writes
-/// unknown.
+/// A request that a node answers immediately, to show that it is alive while it delays all other
+/// responses, as during a cutover. The forwarding node would otherwise close the connection, which
+/// would make the outcomes of its writes unknown.
 final class KeepAlive extends ChannelRequest {
   private static final long TIMEOUT_NANOS = 5_000_000_000L;
 

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class RecentLoad {
   private static final long SECOND = 1_000_000_000L;
 
-  /// The period after which the current latency histogram replaces the previous one.
+  /// The interval at which a table starts a new latency histogram and discards its oldest one.
   private static final int TIMES_SECONDS = 5;
 
   /// The second of the monotonic clock that the current counters cover.

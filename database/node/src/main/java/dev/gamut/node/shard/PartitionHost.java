@@ -33,9 +33,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Gives the replica of one partition access to its node's journal, store, clocks and network.
 public final class PartitionHost implements ReplicaHost {
-  /// The total log size that all replicas may retain for followers that are briefly unreachable. It
-  /// is well below [dev.gamut.storage.journal.segment.JournalConfig#copyForwardBytes], beyond which
-  /// the journal would rewrite these entries repeatedly.
+  /// The total size of the log entries that all replicas of a node may retain for followers that
+  /// are briefly unreachable. It is well below
+  /// [dev.gamut.storage.journal.segment.JournalConfig#copyForwardBytes], because above that size
+  /// the journal would repeatedly copy these entries in order to free old segments.
   private static final long RETAINED_BYTES_MAX = 64 << 20;
 
   private final NodeContext node;

@@ -11,9 +11,9 @@ import java.util.TreeMap;
 /// compact their logs to free journal segments, and how much memory the dot logs use. A dot log
 /// lists the keys of a leaderless replica that other replicas are missing.
 ///
-/// The journal requests compaction only once. The request remains in effect until the partition's
-/// log starts after the entries that keep the segment in use, which may need another flush of the
-/// store.
+/// The journal asks a partition to compact its log only once, so the request is remembered here. It
+/// remains in effect until the log no longer has the entries that keep an old segment in use, which
+/// may need another flush of the store.
 public final class ResourcePressure {
   private final Map<PartitionId, Long> lastPinnedIndexes = new TreeMap<>();
   private final DotLogBudget dotLogs;

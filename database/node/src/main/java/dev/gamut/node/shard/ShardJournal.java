@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 /// Batches a shard's journal writes. The records that replicas append during one loop iteration are
 /// submitted together at its end, and waiting tasks run when they are durable.
 public final class ShardJournal {
-  /// The bytes waiting for a journal without disk space, above which the shard drops messages from
-  /// peers to bound its memory. Peers resend them.
+  /// The number of bytes that may wait for a journal whose disk is full. Beyond it, the shard drops
+  /// messages from peers to bound its memory. Peers resend them.
   private static final long STUCK_BYTES_MAX = 16 << 20;
 
   private static final RarePath STUCK = new RarePath("shard.stuck-journal");

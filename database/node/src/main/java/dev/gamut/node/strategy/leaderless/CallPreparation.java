@@ -22,9 +22,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Defers a client's request while this replica asks the partition's other nodes for what the
-/// request depends on: first whether an earlier attempt of it was applied ([UndatedWrites]), and
-/// then the writes that its session has seen ([SessionPastReads]).
+/// Defers a client's request to a leaderless replica until the partition's other nodes have
+/// supplied what it depends on. The replica first asks whether an earlier attempt at the request
+/// was applied ([UndatedWrites]), and then fetches the writes that its session has seen
+/// ([SessionPastReads]).
 final class CallPreparation {
   private final LeaderlessStateMachine machine;
   private final ReplicaHost host;
@@ -90,8 +91,9 @@ final class CallPreparation {
         && machine.rules().winsByTime(put.value());
   }
 
-  /// Wraps the retry of a session's last-writer-wins write in a [RetryCommitWait], which can delay
-  /// its acknowledgment. Returns any other call unchanged.
+  /// Wraps the retry of a session's last-writer-wins write, so that its acknowledgment waits until
+  /// the session's next write cannot lose to an earlier attempt with a fast clock
+  /// ([RetryCommitWait]). Returns any other call unchanged.
   NodeCall withCommitWait(NodeCall call) {
     return call.request().envelope().attempts().ageNanos() > 0
             && call.sessionNeed() != null
@@ -101,8 +103,10 @@ final class CallPreparation {
         : call;
   }
 
-  /// Wraps a put on a handoff node so that, until the put is answered, the replicas retain the
-  /// markers that they write meanwhile. The put may duplicate a write that those markers identify.
+  /// Wraps a put on a handoff node so that, until it is answered, the replicas do not
+  /// garbage-collect the markers that they write meanwhile. The put may be the retry of a write
+  /// that they have already replaced, which only those markers show. Returns any other call
+  /// unchanged.
   NodeCall retainingMarkers(NodeCall call) {
     return !machine.rules().replica()
             && machine.rules().keepsSiblings()
@@ -119,8 +123,9 @@ final class CallPreparation {
     }
   }
 
-  /// Returns true if a call must not run yet, because a query of other nodes has started for it, or
-  /// because it has been answered here.
+  /// Starts the checks that a request needs before it runs, such as asking other nodes for an
+  /// earlier attempt. Returns true if the request must not run now, because it waits for such a
+  /// check or has already been answered.
   boolean defers(NodeCall call) {
     machine.sequences().recordRequest(call.request().envelope().operation());
     if (call.request().envelope().attempts().ageNanos() > 0) {
@@ -139,10 +144,12 @@ final class CallPreparation {
             || pastReads.start(call));
   }
 
-  /// Returns whether this replica may have evicted its record of the client's write numbers, and so
-  /// cannot recognize a retry. If the write states the age of its first attempt, its client ID must
-  /// also be expired by the current clock, so that an eviction during a clock jump does not block
-  /// new clients.
+  /// Returns whether this replica may have discarded the write numbers of the call's client as
+  /// expired, and so cannot recognize a retry.
+  ///
+  /// A clock that jumps ahead can make valid clients look expired. A write that states the age of
+  /// its first attempt therefore counts only if its client ID has also expired by the current
+  /// clock.
   private boolean isFromEvictedClient(NodeCall call) {
     OperationId id = call.request().envelope().operation();
     return WriteName.of(id).isOfCaller()
@@ -150,8 +157,9 @@ final class CallPreparation {
         && (WriteAttempts.isUndated(call) || id.expires().millis() < host.wallMillis());
   }
 
-  /// Rejects a write, and returns true, if this replica may have promised another node not to
-  /// execute it and then forgotten that promise, for example in a restart.
+  /// Rejects a write, and returns true, if this replica may have promised not to execute it and has
+  /// since forgotten the promise, for example in a restart. A replica makes that promise when
+  /// another node asks it for earlier attempts at the write, because that node may then execute it.
   boolean rejectIfForgotten(NodeCall call) {
     boolean isForgotten = counterPromises.mayBeForgotten(call);
     if (isForgotten) {
@@ -160,8 +168,8 @@ final class CallPreparation {
     return isForgotten;
   }
 
-  /// Returns whether a write that is ready to run is held, because a check has started of whether
-  /// other nodes have executed another attempt of it. The check resumes or rejects the write.
+  /// Starts to check whether other nodes have executed another attempt at a write that is ready to
+  /// run. Returns true if such a check is needed; it then resumes or rejects the write.
   boolean holdsWrite(NodeCall call) {
     return !call.equals(released)
         && (overtaken.check(call, this::releaseUnlessUnseen) || checksUnseen(call));
@@ -194,9 +202,10 @@ final class CallPreparation {
     }
   }
 
-  /// Returns whether the nodes that did not respond (`missing`) are enough to have acknowledged an
-  /// earlier attempt of this write, so that executing it could apply it twice. Always false for a
-  /// write whose duplicates a marker removes.
+  /// Returns whether the nodes that did not respond to a lookup (`missing`) are enough to have
+  /// acknowledged an earlier attempt at this write, so that executing it could apply it twice.
+  /// Returns false if a duplicate would be harmless, because the replicas would remove it by its
+  /// marker.
   private boolean mayRepeatAcknowledged(NodeCall call, List<NodeId> missing) {
     LeaderlessCapabilities terms = replica.terms();
     if (terms.needsPaxos(call)
@@ -211,8 +220,8 @@ final class CallPreparation {
   }
 
   /// Returns `nodes` without the node that is joining or leaving the partition, if that node cannot
-  /// add to a quorum. The source and destination of a move never count toward the same quorum, and
-  /// a joining node counts toward none before the move's cutover.
+  /// add to a quorum. The source and the destination of a replica move never count toward the same
+  /// quorum, and the destination counts toward none while it is still copying.
   private List<NodeId> withoutSurplusGuest(List<NodeId> nodes) {
     Move move = replica.terms().descriptor().peers().move();
     if (move == null || move.resizes() || machine.table().quorums().sloppy()) {
@@ -242,9 +251,9 @@ final class CallPreparation {
     return max;
   }
 
-  /// Executes a write that an unreachable node may already have acknowledged, if repeating it is
-  /// harmless, and otherwise rejects it. Only a delete can be harmless: if every value that it
-  /// replaces precedes all of its attempts.
+  /// Handles a write of which an unreachable node may already have acknowledged an earlier attempt:
+  /// executes it if repeating it is harmless, and otherwise rejects it. Only a delete can be
+  /// harmless, and only if every value that it removes was written before its first attempt.
   private void executeIfHarmless(NodeCall call) {
     SessionNeed session = call.sessionNeed();
     if (!(call.request().operation() instanceof Operation.Delete delete)
@@ -282,9 +291,9 @@ final class CallPreparation {
     prepared = null;
   }
 
-  /// Intercepts a peer's message before the protocol receives it. Returns true if the message
-  /// belongs to a `PartitionPolls` query, even a finished one, or is a lookup that must be logged
-  /// before it is answered.
+  /// Handles a peer's message before the leaderless protocol receives it, and returns true if the
+  /// protocol must not receive it now. That applies to the messages of polls ([PartitionPolls]),
+  /// even finished ones, and to a lookup that must be logged before it is answered.
   boolean receive(NodeId from, LeaderlessMessage message, Runnable redeliver) {
     long id =
         switch (message) {

@@ -48,8 +48,9 @@ final class ConflictHandover {
   private long pageFirst;
   private long dueNanos;
 
-  /// This node's clock floor (a lower bound of its future timestamps) when the entries before
-  /// [#end] existed. It may be reported once they have been handed over.
+  /// The clock floor (a lower bound of this node's future timestamps) from when the current round
+  /// of the handover started. It may be reported to the replicas once they have the conflict log
+  /// entries of that round, those before [#end].
   private HybridTime pendingFloor = HybridTime.ZERO;
 
   private HybridTime reportableFloor = HybridTime.ZERO;
@@ -68,9 +69,11 @@ final class ConflictHandover {
   }
 
   /// Returns the clock floor (a lower bound of its future timestamps) that this handoff node may
-  /// report: the latest one whose conflict entries have reached a replica. Also sends the remaining
-  /// entries. The replicas retain tombstones after that floor, and can therefore still record those
-  /// deletes in the entries.
+  /// report, and sends its remaining conflict log entries to a replica.
+  ///
+  /// The result lags behind `floor` until the entries from before then have reached a replica.
+  /// Replicas retain the tombstones that are later than the reported floor, so they can still tell
+  /// whether the keys of those entries were deleted afterward.
   HybridTime limit(HybridTime floor, List<NodeId> replicas) {
     if (!replicas.isEmpty() && isHandedOver(end, replicas)) {
       reportableFloor =

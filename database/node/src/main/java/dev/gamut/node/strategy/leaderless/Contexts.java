@@ -22,8 +22,9 @@ final class Contexts {
   /// context would supersede values that the client never read. Origins of a table from which items
   /// were copied are accepted too.
   ///
-  /// An isolated node does not know the origins of new replicas. It accepts an unknown origin if
-  /// the context also has a lower, known one, or if the client has a later epoch of the partition.
+  /// A node that is cut off from the catalog does not know the origins of new replicas. An unknown
+  /// origin is therefore accepted if it may be new: the context also has a lower origin of this
+  /// partition, or the client knows a later epoch.
   static boolean belongsTo(
       Context context, long requestEpoch, TableSpec table, PartitionDescriptor partition) {
     boolean mayBeNew = NameGeneration.partitionEpoch(requestEpoch) > partition.epoch();
@@ -41,10 +42,12 @@ final class Contexts {
     return true;
   }
 
-  /// Adds the operation IDs of a stored item's writes ([NameDots]) to the context that a read
-  /// returns, so that a write with that context also replaces their retries. A network partition
-  /// can precede its detection, so every context needs the IDs. They are omitted while the cluster
-  /// may have nodes of release 0.5.0, which reject them.
+  /// Adds the operation IDs of an item's writes ([NameDots]) to the causal context that a read
+  /// returns. A write with that context then also replaces retries of those writes, which get other
+  /// dots if they run across a network partition.
+  ///
+  /// Every context gets the IDs, because a network partition may not have been detected yet. They
+  /// are omitted while the cluster may have nodes of release 0.5.0, which reject them.
   static Item withNames(
       Item shown, Item stored, Frontier common, MergeRules rules, ReplicaHost host) {
     return rules.keepsSiblings()

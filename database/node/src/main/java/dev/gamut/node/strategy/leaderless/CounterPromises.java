@@ -14,17 +14,20 @@ import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.replication.leaderless.message.LeaderlessMessage;
 import java.util.Map;
 
-/// Persists the promises that a counter table's replica makes when it answers a lookup: not to
-/// execute that write itself. This applies only to writes with application-assigned IDs. Their
-/// first attempts can appear minutes old, because HTTP has no send time. Without stored promises, a
-/// restarted or new replica would have to reject them for that long.
+/// Persists the promises of a counter table's replica not to execute a write itself. The replica
+/// makes one when it answers another node's lookup of that write, so that an increment is not
+/// applied twice.
+///
+/// Only promises for application-assigned operation IDs are stored. The first attempt of such a
+/// write can appear minutes old, because HTTP has no send time. Without stored promises, a
+/// restarted or new replica would have to reject these writes for that long.
 final class CounterPromises {
   private final ReplicaHost host;
   private final ReplicaMoveTask.Shared replica;
   private final ClientSequences sequences;
 
-  /// Whether the cluster version allowed storing promises when this replica started, so that none
-  /// is missing from its log.
+  /// Whether this replica's log has every promise not to execute a write that the replica has made.
+  /// That is so if the cluster version already allowed logging them when it started.
   private final boolean areComplete;
 
   CounterPromises(ReplicaHost host, ReplicaMoveTask.Shared replica) {
@@ -34,8 +37,9 @@ final class CounterPromises {
     this.areComplete = host.clusterVersion().isAtLeast(ClusterVersion.V0_6);
   }
 
-  /// Returns whether the response to a lookup must be withheld until its promise is durable, and if
-  /// so, logs the promise. The sender repeats the request.
+  /// Returns whether the response to a lookup must wait, because the replica has yet to log its
+  /// promise not to execute that write itself. If so, logs the promise. The response follows when
+  /// the sender repeats its request.
   boolean withholds(LeaderlessMessage.RetryLookupRequest request) {
     WriteName name = request.name();
     if (!replica.machine().rules().counts()

@@ -35,8 +35,9 @@ final class CutoverGate {
           "the table is being migrated, and this node has not yet learned from the catalog"
               + " whether the cutover completed");
 
-  /// Widens the period before the cutover in which a retried write may have been first sent, to
-  /// allow for clock skew and for errors in the age that the retry reports.
+  /// The margin by which the estimated first attempt of a retried write may follow a cutover, and
+  /// still count as possibly sent to the replaced table. It allows for clock skew, and for errors
+  /// in the age that the retry reports.
   private static final long MARGIN_MILLIS = 2_000;
 
   private final ReplicaHost host;
@@ -52,6 +53,11 @@ final class CutoverGate {
 
   private List<Held> held = new ArrayList<>();
 
+  /// A call that waits until a cutover no longer blocks this replica.
+  ///
+  /// @param untilNanos when the call is rejected, early enough for its client to learn that it was
+  ///     not executed
+  ///
   /// @param untilNanos when the call is rejected, early enough for its client to learn that it was
   ///   not executed
   private record Held(NodeCall call, long untilNanos) {}
@@ -190,7 +196,7 @@ final class CutoverGate {
     return retries.isReused(call.request().envelope().operation(), call.request().operation());
   }
 
-  /// Rejects the held calls that have waited for half of their remaining time.
+  /// Rejects the calls that a cutover has blocked for half of the time that they had left.
   void expire() {
     rejectDue(host.monotonicNanos());
   }

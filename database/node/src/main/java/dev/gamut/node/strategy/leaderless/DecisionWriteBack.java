@@ -21,7 +21,8 @@ final class DecisionWriteBack {
   private final NodeId self;
   private final PaxosHost replica;
 
-  /// The operations that have proposed a write and not responded yet, by Paxos round.
+  /// The Paxos operations that have proposed a write and whose clients have no response yet, by
+  /// Paxos round.
   private final Map<Long, PaxosOperation> proposals = new LinkedHashMap<>();
 
   DecisionWriteBack(NodeId self, PaxosHost replica) {

@@ -42,51 +42,54 @@ record DeleteViews(
     Consumer<NodeCall> proceed) {
   private static final long AHEAD_MILLIS_MAX = LeaderlessConfig.defaults().aheadMillisMax();
 
-  /// How much older than a delete attempt a value's timestamp can be, although the value was
-  /// written after it. Allows for clock skew and for the attempt's time in transit.
+  /// The margin by which a value's timestamp can precede a delete attempt although the value was
+  /// written after it. It allows for clock skew, and for the attempt's time in transit.
   private static final long MARGIN_MILLIS = 2_000;
 
   /// The reason to look for other attempts before a delete is executed.
   enum Doubt {
     NONE,
 
-    /// The view has a value that may be later than this attempt.
+    /// The values that the delete has read include one that may have been written after this
+    /// attempt was sent.
     LATER_VALUE,
 
     /// A replica has received another attempt.
     RETRIED
   }
 
-  /// A delete with the result of its read.
+  /// A delete together with the values that it will replace, which it has read from a quorum (its
+  /// view).
   ///
   /// @param view the merged item of the replicas that responded
   /// @param hasAll whether as many replicas responded as the read wanted, not only the minimum
   record ViewedDelete(NodeCall call, Item view, boolean hasAll, Doubt doubt)
       implements DelegatingCall {
-    /// Returns whether the delete is known to replace the values of all replicas that it should
-    /// read. False while other attempts are being looked up, because one of them may have read
-    /// fewer.
+    /// Returns whether the delete is known to replace the values of as many replicas as it should
+    /// read. Returns false until a lookup has ruled out other attempts at the delete, because one
+    /// of those may have read fewer replicas and been the one that took effect.
     boolean isComplete() {
       return hasAll && doubt == Doubt.NONE;
     }
 
-    /// Returns this delete after a lookup that has found no other attempt.
+    /// Returns a copy of this delete which records that a lookup has found no other attempt at it.
     ViewedDelete confirmed() {
       return new ViewedDelete(call, view, hasAll, Doubt.NONE);
     }
 
-    /// Returns the causal context with which the delete replaces the values in its view. The view's
-    /// timestamp is omitted if it is too far in the future, because it would block the delete. That
-    /// is safe: the conflict policies that use views do not order deletes by time.
+    /// Returns the causal context with which the delete replaces the values that it has read. Their
+    /// timestamp is omitted if it is too far in the future, because the delete would have to wait
+    /// for it. That is safe, because only last-writer-wins orders deletes by time, and its deletes
+    /// read no values.
     Context context(long wallMillis) {
       boolean isAhead = view.time().millis() - wallMillis >= AHEAD_MILLIS_MAX;
       return new Context(view.seen(), isAhead ? HybridTime.ZERO : view.time());
     }
   }
 
-  /// Returns the call whose other attempts are to be looked up. A delete whose view may have a
-  /// later value is marked as delayed, so that its lookup must be conclusive. Other calls are
-  /// unchanged.
+  /// Returns the call to use when looking up the other attempts at a write. A delete that has read
+  /// a value which may be newer than itself is marked as delayed, so that it runs only if the
+  /// lookup rules out every other attempt. Any other call is returned unchanged.
   static NodeCall forLookup(NodeCall call, long nowNanos) {
     if (!(call instanceof ViewedDelete viewed && viewed.doubt() == Doubt.LATER_VALUE)) {
       return call;
@@ -106,9 +109,10 @@ record DeleteViews(
     return nowNanos - call.arrivedNanos() >= Request.SENT_AGAIN_NANOS;
   }
 
-  /// Returns whether another attempt of this write may already have been acknowledged, so that this
-  /// attempt's view could include values written after that. Always false for counters, whose
-  /// replicas execute only one attempt, and for last-writer-wins, which reads no views.
+  /// Returns whether another attempt at this delete may already have been acknowledged. The values
+  /// that this attempt reads could then include later writes, which it must not remove. Always
+  /// false for counters, whose replicas execute only one attempt, and for last-writer-wins, whose
+  /// deletes read no values.
   boolean mayBeAbandoned(NodeCall call) {
     ConflictPolicy policy = terms.table().quorums().conflict();
     return (policy == ConflictPolicy.SIBLINGS || policy == ConflictPolicy.ADD_WINS)

@@ -12,9 +12,9 @@ import dev.gamut.replication.paxos.PaxosMessage;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Delays storing a batch of writes until their causal dependencies ([PendingDependencies]) are
-/// active, so that every reader of a write inherits them. This covers the writes that a leaderless
-/// replica coordinates or commits; any other comes from a node that has already activated them.
+/// Delays storing a batch of writes until readers are certain to inherit their causal dependencies
+/// ([PendingDependencies]). It covers only the writes that this leaderless replica coordinates, or
+/// commits through Paxos. Any other write comes from a node that has already done the same.
 final class DependencyGate implements Applier.Gate {
   private final PendingDependencies pending;
   private final List<WriteName> writes = new ArrayList<>();
@@ -23,7 +23,8 @@ final class DependencyGate implements Applier.Gate {
     this.pending = pending;
   }
 
-  /// Records a write of the batch being applied, so that its dependencies are activated.
+  /// Records a write of the batch that is being applied, so that its causal dependencies are
+  /// activated for readers before the batch is stored.
   void applied(Write write) {
     writes.add(write.sibling().name());
   }

@@ -32,7 +32,8 @@ final class DotGapRepair {
   private final PeerScan scan;
   private PartitionDescriptor descriptor;
 
-  /// The gaps that the current scan checks, except those found in undecided proposals.
+  /// The missing dots of former replicas that the current scan will mark as seen. A dot is removed
+  /// if the scan finds it in an undecided Paxos proposal.
   private Frontier candidates = Frontier.EMPTY;
 
   private Frontier closing = Frontier.EMPTY;
@@ -57,7 +58,8 @@ final class DotGapRepair {
     candidates = Frontier.EMPTY;
   }
 
-  /// Starts or advances a scan, and closes the remaining gaps when it is complete.
+  /// Starts or advances the search for the missing dots of former replicas among undecided Paxos
+  /// proposals. When it is complete, marks those that it has not found as seen.
   void runMaintenance() {
     Frontier all =
         isResponsible() && core.seen().coversAll(closing) ? core.antiEntropy().everybodys() : null;
@@ -118,8 +120,9 @@ final class DotGapRepair {
     };
   }
 
-  /// Marks the gaps as seen. They are logged with an empty item under the partition's first key,
-  /// because other replicas can fetch only dots that have a key.
+  /// Marks missing dots of former replicas as seen, so that they no longer leave gaps in the
+  /// frontier. They are logged with an empty item under the partition's first key, because other
+  /// replicas can fetch only dots that have a key.
   private void closeGaps(Frontier gaps) {
     if (gaps.isEmpty()) {
       return;

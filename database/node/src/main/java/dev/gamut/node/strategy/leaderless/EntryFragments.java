@@ -71,9 +71,9 @@ final class EntryFragments implements Consumer<LogEntry> {
     return fragments;
   }
 
-  /// Passes a recovered log entry to the sink, joining fragments into their record. Skips
-  /// incomplete records: one without its start has been applied, and one without its end was never
-  /// acknowledged.
+  /// Passes a recovered log entry to the sink, joining fragments into their record. Incomplete
+  /// records are skipped. If the first fragments are missing, the record has already been applied;
+  /// if the last ones are, it was never acknowledged.
   @Override
   public void accept(LogEntry entry) {
     if (entry.payload().isEmpty() || entry.payload().get(0) != FORMAT) {

@@ -34,15 +34,17 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /// Corrects a page of the change feed for a reader that has switched to this replica from another
-/// (a failover). A change below the reader's [FeedFloor], the bound of what it has already
-/// received, can be older than one that the other replica delivered. If the reader then resumed
-/// from a position that it saved before the failover, it would keep the older state.
+/// (a failover). Replicas receive writes in different orders, so a change on this page can be older
+/// than one that the reader already has. That can affect any change within the reader's
+/// [FeedFloor], the upper bound of what it has received. A reader that resumed from a position
+/// saved before the failover would then keep the older state.
 ///
 /// Each of these changes is therefore replaced by the key's current state. If this replica lacks
 /// writes of the floor, that state can be older too, and a [Marker.Redelivery] makes every replica
 /// deliver the key again. See decision 48.
 final class FailoverPage {
-  /// A timestamp this long after a failover is later than those of all writes before it.
+  /// The allowance for clock skew. A timestamp that is this much later than a reader's failover
+  /// cannot belong to a write from before the failover.
   private static final long SKEW_MILLIS = 3_000;
 
   private static final Limit SIZE_MAX =
@@ -59,17 +61,21 @@ final class FailoverPage {
   private final Result.ChangesResult page;
   private final FeedFloor floor;
 
-  /// The leading records of the page that are below the floor.
+  /// The records at the start of the page that may be older than what the reader has already
+  /// received, because they are within its [FeedFloor].
   private final List<ChangeRecord> records = new ArrayList<>();
 
-  /// The records of writes that this replica coordinated after the failover.
+  /// The positions in `records` of the writes that this replica coordinated after the reader
+  /// switched to it.
   private final BitSet ownLaterRecords = new BitSet();
 
   /// The keys whose items already have a write or marker that makes the feed deliver them again, so
   /// that they need no new marker.
   private final SortedSet<Bytes> repeated = new TreeSet<>();
 
-  /// Like `repeated`, but for the changes in [#ownLaterRecords], for which more markers qualify.
+  /// The keys that need no new redelivery marker if their change is in [#ownLaterRecords]. It
+  /// includes `repeated`, and also the keys with a marker of this replica whose timestamp is in the
+  /// future.
   private final SortedSet<Bytes> repeatedIfOwn = new TreeSet<>();
 
   private final SortedSet<Bytes> suspect = new TreeSet<>();
@@ -133,14 +139,16 @@ final class FailoverPage {
     return time.millis() - SKEW_MILLIS > floor.failoverMillis() && !isFuture(time);
   }
 
-  /// Returns whether a change may precede the failover. A newer write changes its key on every
-  /// replica, after all positions from before the failover.
+  /// Returns whether a change may have been written before the reader switched to this replica. A
+  /// later write needs no correction, because every replica's feed lists it after all positions
+  /// that the reader saved before.
   private boolean isOld(ChangeRecord.ItemChange change) {
     Item after = change.after();
     return after == null || !isNew(after.time());
   }
 
-  /// Responds with the corrected page, once its markers are durable.
+  /// Replaces the page's possibly outdated changes by the current states of their keys, and
+  /// responds with the result once any redelivery markers that this needs are durable.
   ///
   /// @param isFinal whether the table has been replaced, so that all replicas have the same items
   /// @param isClosed whether the replica has stopped, in which case the page must be discarded
@@ -172,8 +180,9 @@ final class FailoverPage {
     return markers.write(key, new Marker.Redelivery());
   }
 
-  /// Reads the current items of `keys` in batches. Reads every key, even one whose state cannot fit
-  /// into the page, to find its redelivery markers. Otherwise each marker would cause another one.
+  /// Reads the current items of `keys` in batches. It reads every key, even one whose item cannot
+  /// fit into the page, to see whether it already has a redelivery marker. Otherwise the redelivery
+  /// of a key would write another marker for it, endlessly.
   private void readItems(SortedSet<Bytes> keys, BooleanSupplier isClosed, Runnable done) {
     if (isClosed.getAsBoolean()) {
       done.run();
@@ -195,8 +204,9 @@ final class FailoverPage {
     new KeyListReader(markers.host().store(), stored, SIZE_MAX.getInt(), found).read();
   }
 
-  /// Records which keys of a batch will be delivered again without a new marker. Retains the items
-  /// themselves only for the first batch, to bound memory.
+  /// Records which keys of a batch of items the change feed will deliver again anyway, so that they
+  /// need no redelivery marker. Retains the items themselves only for the first batch, to bound
+  /// memory.
   private void recordItems(SortedSet<Bytes> keys, Store.Page items) {
     Map<Bytes, Item> states = current.isEmpty() ? current : new HashMap<>();
     keys.forEach(key -> states.put(key, Item.NOTHING));
@@ -213,7 +223,8 @@ final class FailoverPage {
     }
   }
 
-  /// Returns the corrected page. A key whose current state does not fit is redelivered instead.
+  /// Returns the page with each possibly outdated change replaced by the current state of its key.
+  /// A key whose state does not fit into the page is delivered again later instead.
   private Result corrected() {
     List<Result.EncodedChange> all = new ArrayList<>(page.records());
     long freeBytes =

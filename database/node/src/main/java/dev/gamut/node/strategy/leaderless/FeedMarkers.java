@@ -10,8 +10,9 @@ import dev.gamut.replication.leaderless.message.LogRecord;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 
-/// Writes the markers that add a change to the feed of every replica. A marker has a new dot, so
-/// that change follows all existing positions, whichever replica serves them.
+/// Writes markers into leaderless items, to add a change for their keys to the change feed of every
+/// replica. A marker is replicated like a write and has a new dot, so consumers receive that change
+/// whichever replica they read from, and wherever they resume.
 ///
 /// @param appender logs a record
 /// @param exchange starts anti-entropy, which replicates the markers

@@ -29,8 +29,9 @@ import org.jspecify.annotations.Nullable;
 /// items that the replica copies. This class adds the other keys in the feeds of the source
 /// replicas, mainly deleted keys whose tombstones have been collected.
 ///
-/// An old write can arrive late. The backfill therefore first stops omitting old values, and the
-/// feeds are read only once the sources have every write that it may have omitted.
+/// A write with an old timestamp can arrive late, and must not be missed. The backfill therefore
+/// first stops omitting old values. The source replicas' feeds are read only once those replicas
+/// have every write that it may have omitted until then.
 ///
 ///     request    9 · id varint · start of the backfill ms varint · position bytes
 ///     page       10 · id varint · optional next position bytes · time i64 · backfill record
@@ -50,13 +51,14 @@ final class FeedTransfer {
   private final ChangeFeed feed;
   private final PeerScan scan;
 
-  /// The frontiers at which the feed being read, and the oldest feed read so far, start.
+  /// The writes that precede the first change in a source replica's feed: for the feed that is
+  /// being read, and for the one that reaches back furthest so far.
   private @Nullable Frontier current;
 
   private @Nullable Frontier oldest;
 
-  /// A frontier that includes every write that the backfill has omitted as too old; null while the
-  /// backfill still omits writes.
+  /// The writes that this new replica may have omitted from its feed as too old while copying
+  /// items; null while it still omits such writes.
   private @Nullable Frontier omitted;
 
   private List<NodeId> sources = List.of();
@@ -81,8 +83,8 @@ final class FeedTransfer {
                             .bytes(from)));
   }
 
-  /// Returns the time from which the backfill has every written value, so that the source replicas
-  /// need not list those keys.
+  /// Returns the time from which this new replica's feed has every written value, from copying the
+  /// items. The source replicas need not send the keys of those values.
   private long backfillStartMillis() {
     return Math.max(0, replica.log().applier().position().time().millis() - feed.backfillMillis());
   }
@@ -177,7 +179,8 @@ final class FeedTransfer {
     private HybridTime time = HybridTime.ZERO;
     private @Nullable Frontier since;
 
-    /// Whether the next record is the first of the feed, whose frontier becomes [#since].
+    /// Whether the next record is the first of the feed. The writes that precede that record are
+    /// reported as [#since].
     private boolean isAtStart;
 
     private long bytes;

@@ -88,7 +88,8 @@ final class Incarnation {
     log(false);
   }
 
-  /// Logs that the [RebuildHandover] is complete.
+  /// Logs that this replica has passed its writes to the other replicas, so that a rebuild may
+  /// discard it ([RebuildHandover]).
   void release() {
     isReleased = true;
     log(false);
@@ -99,7 +100,8 @@ final class Incarnation {
   }
 
   /// Logs which writes every replica is known to have, on an add-wins table. A retried put replaces
-  /// those writes, and a node that restarts in isolation could not otherwise determine them.
+  /// exactly those writes. Without the record, a node that restarts while it reaches no other
+  /// replica could not determine them.
   void recordConverged(Frontier writes, Consumer<Frontier> onDurable) {
     if (machine.rules().conflict() == ConflictPolicy.ADD_WINS
         && !converged.coversAll(writes)
@@ -110,9 +112,9 @@ final class Incarnation {
     }
   }
 
-  /// Returns the writes that every replica is known to have. Call it once the log is applied.
-  /// Release 0.5.0 does not log them, and its retries replace every value, so all writes from
-  /// before an upgrade are included.
+  /// Returns the writes that every replica is known to have, which a retried put on an add-wins
+  /// table replaces. Call it once the log is applied. All writes from before an upgrade are
+  /// included, because release 0.5.0 does not log this set, and its retries replace every value.
   Frontier recoverConverged(TableSpec table) {
     boolean isUpgrading =
         hasOldMarker

@@ -23,9 +23,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the items of a leaderless replica for transfer to other replicas. A stored item's causal
-/// context omits the bases of the replica's frontier (each origin's consecutive dots), so this
-/// class adds them back.
+/// Reads the items of a leaderless replica for transfer to other replicas. To save space, a stored
+/// item's causal context omits the dots that the replica has seen without gaps (the bases of its
+/// frontier). The receiver needs the full context, so this class adds them back.
 final class ItemTransferReader {
   /// The maximum number of keys in a page. Their items are read sequentially.
   private static final int KEYS_MAX = 512;
@@ -46,9 +46,10 @@ final class ItemTransferReader {
     this.machine = machine;
   }
 
-  /// Reads an item with its full context. The context must match the stored state exactly, because
-  /// superseded dots are recorded only in the frontier's bases. If the item changes during the
-  /// read, the store may return either state, so the item is read again.
+  /// Reads an item with its full causal context, which includes the replica's frontier. The item
+  /// and the frontier must be from the same moment, because only the frontier shows which writes
+  /// the item has superseded. If the item changes during the read, the store may return either
+  /// state, so the item is read again.
   void item(Bytes encodedKey, Consumer<Item> done) {
     Frontier bases = machine.rules().known(machine.seen());
     PendingItemReads.Read pendingRead = machine.pendingReads().startRead(encodedKey);
@@ -105,9 +106,10 @@ final class ItemTransferReader {
         .run();
   }
 
-  /// Restricts a handoff node's response to the writes that it rejected, or that its items contain
-  /// or supersede. Its dot log can also list discarded writes: those that the journal replayed at a
-  /// restart, or that were discarded during the read. The receiver would treat them as superseded.
+  /// Removes from a handoff node's response the dots of writes that the node has already discarded,
+  /// which its dot log can still list after a restart or a concurrent collection. The receiver
+  /// would wrongly treat those writes as superseded. The dots that remain are those that the items
+  /// contain or supersede, and those that the node rejected.
   private List<TransferredItem> stillHeld(List<TransferredItem> items, Frontier wanted) {
     List<TransferredItem> held = new ArrayList<>(items.size());
     for (TransferredItem each : items) {

@@ -299,9 +299,9 @@ final class LeaderlessCalls {
         new Result.Page(items, stored.page().next()), stored.known(), stored.isSettled());
   }
 
-  /// Returns whether a call is the first attempt of an add-wins put on a handoff node. Such a put
-  /// replaces the values that its coordinator has, so a handoff node must first read them from the
-  /// replicas.
+  /// Returns whether a call is the first attempt of an add-wins put, and this node is a handoff
+  /// node. Such a put replaces the values that its coordinator has. A handoff node does not have
+  /// the key's values, so it must first read them from the replicas.
   private boolean isAddOnHandoffNode(NodeCall call) {
     return !machine.rules().replica()
         && machine.rules().conflict() == ConflictPolicy.ADD_WINS

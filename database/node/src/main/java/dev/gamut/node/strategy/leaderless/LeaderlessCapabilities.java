@@ -86,8 +86,8 @@ record LeaderlessCapabilities(
     return replicaCount() / 2 + 1;
   }
 
-  /// Returns how many replicas a read needs in order to overlap the copies of every acknowledged
-  /// write.
+  /// Returns how many replicas a read must query so that at least one of them has every
+  /// acknowledged write.
   private int regularReaders() {
     return replicaCount() + 1 - copies;
   }
@@ -156,9 +156,10 @@ record LeaderlessCapabilities(
             regularReaders(), replicaCount()));
   }
 
-  /// Returns the consistency level for the receipt of an unconditional write, or of a conditional
-  /// write whose retry is answered by a lookup. The earlier attempt that a lookup finds is credited
-  /// with the stronger level only if it could not have succeeded with fewer replicas.
+  /// Returns the consistency level that the receipt of a write reports. It applies to unconditional
+  /// writes, and to a conditional write whose retry has found an earlier attempt. Such an attempt
+  /// is reported as linearizable only if a majority suffices for that level, because it may have
+  /// been decided by no more replicas.
   Level.Kind writeLevel(NodeCall call) {
     if (needsPaxos(call)) {
       int needed = Math.max(decisionReaders(false).wanted(), decisionCopies(true).wanted());

@@ -107,8 +107,8 @@ final class LeaderlessLog {
     listener = newListener;
   }
 
-  /// Sets the clock that caps the time of new log entries. Retention periods are measured in that
-  /// time, so a write with a future timestamp would otherwise end them early.
+  /// Sets the clock that caps the timestamps of new log entries. Retention periods are measured by
+  /// those timestamps, so a write from a clock that is ahead would otherwise end them early.
   void limitTime(Supplier<HybridTime> clock) {
     timeLimit = clock;
   }

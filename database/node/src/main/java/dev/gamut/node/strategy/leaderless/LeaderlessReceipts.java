@@ -50,8 +50,9 @@ record LeaderlessReceipts(
     return isSeen ? receipt.seeing(SessionMark.NONE.and(version.dot())) : receipt;
   }
 
-  /// Returns the receipt of a write that was applied in the table that this one replaced. Every
-  /// replica has its effect, but perhaps not its dot, so a session must not wait for that dot.
+  /// Returns the receipt for the retry of a write that was applied before a migration, in the table
+  /// that this one replaced. It adds nothing to the session token: every replica has the write's
+  /// effect, but perhaps not its dot, so the session must not wait for that dot.
   @Nullable Receipt ofInherited(NodeCall call, Level.Kind level, Outcome outcome) {
     Version version = outcome.written();
     Receipt receipt = version == null ? null : ofWrite(call, level, descriptor.replicas(), version);
@@ -70,9 +71,10 @@ record LeaderlessReceipts(
     return ofFound(call, level, asked, answered, stored.at(expiry.now()).shown(), stored);
   }
 
-  /// Returns the receipt of a call that read `found`, the visible part of `stored`. If a session
-  /// finds no value, the receipt has the version of the delete, so that the session's next write
-  /// gets a later timestamp. Markers are ignored, because they never win against that write.
+  /// Returns the receipt of a call that has read the item `stored`, of which the client sees
+  /// `found`. If a session finds no value, the receipt has the version of the key's tombstone, so
+  /// that the session's next write gets a later timestamp than the delete. Markers are ignored,
+  /// because they never win against that write.
   private @Nullable Receipt ofFound(
       NodeCall call,
       Level.Kind level,
@@ -89,8 +91,9 @@ record LeaderlessReceipts(
         : receipt.expiringIn(found.deadlineMillis() - expiry.now()).seeing(markOf(call, stored));
   }
 
-  /// Returns the writes of an item that the client's session must record. This needs the stored
-  /// item, because results omit tombstones, and the version of a counter is not that of a write.
+  /// Returns the writes that a session has seen by reading an item, to be added to its token. They
+  /// are taken from the stored item, because the result omits tombstones, and a counter's result
+  /// does not have the versions of its writes.
   private SessionMark markOf(NodeCall call, Item stored) {
     SessionMark seen = SessionMark.NONE;
     if (hasSession(call)) {

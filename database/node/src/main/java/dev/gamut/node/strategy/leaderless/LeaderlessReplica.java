@@ -274,8 +274,9 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     }
   }
 
-  /// Handles migration requests, calls to an unfinished migration target, and retries of writes to
-  /// the replaced table. Returns false for any other call.
+  /// Handles a call that an online migration affects: a migration request, a call to a target table
+  /// that is still being filled, or the retry of a write to the table that this one replaced.
+  /// Returns false for any other call.
   private boolean interceptForMigration(NodeCall call) {
     if (call.request().operation()
         instanceof Operation.MigrationOperation(MigrationRequest request)) {

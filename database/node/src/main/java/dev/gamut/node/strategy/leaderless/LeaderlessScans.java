@@ -137,9 +137,10 @@ final class LeaderlessScans {
     }
   }
 
-  /// Returns the session mark for a page of a scan. A page has many items and omits deleted ones,
-  /// so the mark has the last write of each origin on this replica, even if earlier ones are
-  /// missing. A replica without that write could return older data.
+  /// Returns what a session has seen by reading a page of a scan: the last write of each origin on
+  /// this replica, even if earlier ones are missing. A page reflects many writes, including deletes
+  /// that it does not show, so they are not listed individually. A replica that lacks one of these
+  /// last writes could return older data.
   ///
   /// Writes in `common` are omitted because every replica has them. Otherwise the mark would grow
   /// with each replica move, which adds an origin.

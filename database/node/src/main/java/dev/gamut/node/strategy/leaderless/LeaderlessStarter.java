@@ -233,9 +233,9 @@ public final class LeaderlessStarter {
     replica.start();
   }
 
-  /// Returns the time since which this replica remembers every lookup that it has answered. Earlier
-  /// lookups went to a previous process or, on a counter table, to the replica that this one
-  /// replaces.
+  /// Returns the time since which this replica remembers every lookup that it has answered, and
+  /// thus every write that it has promised not to execute. Earlier lookups went to a previous
+  /// process or, on a counter table, to the replica that this one replaces.
   private long lookupsKnownSinceNanos() {
     if (group != null) {
       return host.startedNanos();

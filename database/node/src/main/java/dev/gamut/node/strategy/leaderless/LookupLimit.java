@@ -10,21 +10,25 @@ import dev.gamut.wire.Envelope;
 /// A lookup that is unlikely to complete ends early, and the attempt that caused it is rejected. A
 /// client whose attempts were all rejected can send the write as a new one, which needs no lookup.
 record LookupLimit(long untilNanos, Rejection rejection) {
-  /// Limits the lookup of a write that was delayed in transit. Only the client knows whether it has
-  /// sent another attempt, and a rejection is faster than waiting for a slow replica or site.
+  /// The time limit for the lookup of a write that was delayed in transit. It is short because the
+  /// client knows whether it has sent another attempt, so rejecting the write is faster than
+  /// waiting for a slow replica or site.
   private static final long DELAYED_LOOKUP_NANOS = 500_000_000;
 
-  /// The time limit of an ordinary lookup that may be rejected. If a delayed write has less time
-  /// than this left, its lookup may take most of the remainder: every attempt of a distant client
-  /// is delayed, and the replicas may never respond within `DELAYED_LOOKUP_NANOS`.
+  /// The time limit of an ordinary lookup whose write can be rejected.
+  ///
+  /// If a delayed write has less than this left until its deadline, its lookup may use most of that
+  /// time, instead of only `DELAYED_LOOKUP_NANOS`. Otherwise a distant client might never succeed,
+  /// because all its attempts are delayed, and the replicas may never respond that quickly.
   private static final long LONG_LOOKUP_NANOS = 2_000_000_000L;
 
   /// The time before the deadline that a long lookup leaves for the client to send one more
   /// attempt, which may arrive without delay.
   private static final long LAST_ATTEMPT_NANOS = 300_000_000;
 
-  /// When an inconclusive lookup rejects its attempt, so that the client can send it again.
-  /// Otherwise the client is told that the outcome is unknown.
+  /// Specifies when a write is rejected if its lookup can neither find nor rule out an earlier
+  /// attempt. A rejection lets the client send the write again. Without one, the client is told
+  /// that the outcome is unknown.
   enum Rejection {
     NEVER,
     ON_TIMEOUT,

@@ -24,10 +24,12 @@ record LookupQuorums(
     return isReplaced ? 1 : rounds.reaches(copies) ? copies : terms.majority();
   }
 
-  /// Returns when an inconclusive lookup rejects a write that this replica has no record of. Any
-  /// lookup can come to need an unreachable node, if another replica does not remember as far back
-  /// as the first attempt, as after a restart or move. It can also time out, because a damaged
-  /// replica does not respond although its node is reachable.
+  /// Returns the rule for rejecting a write that this replica has no record of, if its lookup is
+  /// inconclusive.
+  ///
+  /// Any lookup can turn out to need an unreachable node, when another replica does not remember as
+  /// far back as the first attempt, as after a restart or move. It can also time out although all
+  /// nodes are reachable, because a damaged replica does not respond.
   LookupLimit.Rejection rejection(NodeCall call) {
     if (Contexts.hasUnreachableNode(terms.descriptor(), host)) {
       return LookupLimit.Rejection.ALWAYS;

@@ -44,7 +44,8 @@ final class MigrationParticipant {
   private final CutoverGate gate;
   private final OrphanedProposals orphans;
 
-  /// The write outcomes for the target, encoded for the cutover attempt [#pagedFor].
+  /// The pages of write outcomes that the migration's target table needs in order to recognize
+  /// retries. They were encoded for the cutover attempt [#pagedFor].
   private List<Bytes> pages = List.of();
 
   private long pagedFor;
@@ -170,8 +171,9 @@ final class MigrationParticipant {
             });
   }
 
-  /// Copies the source table's record of evicted clients into this replica's `ClientSequences`,
-  /// which sends it to the partition's other nodes. A restart repeats this.
+  /// Copies the record of which expired clients the replaced table had evicted into this replica's
+  /// `ClientSequences`. From there it reaches the partition's other nodes, so that they do not take
+  /// a retry from such a client for a new write. A restart repeats this.
   private void inheritEvictions() {
     LeaderlessStateMachine machine = replica.machine();
     machine
@@ -218,8 +220,9 @@ final class MigrationParticipant {
     }
   }
 
-  /// Returns whether the replica has applied every write to which it assigned a dot, and every
-  /// proposal of a former replica that it may have helped to decide.
+  /// Returns whether the replica has no unfinished writes, so that a cutover can proceed. It must
+  /// have applied every write to which it assigned a dot, and every Paxos proposal of a former
+  /// replica that it may have helped to decide.
   private boolean isDrained() {
     return replica.log().isIdle()
         && !replica.core().isBusy()

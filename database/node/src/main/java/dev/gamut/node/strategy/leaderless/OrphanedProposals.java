@@ -46,7 +46,8 @@ final class OrphanedProposals {
     descriptor = next;
   }
 
-  /// Returns whether every orphaned proposal has been passed to this replica's proposer.
+  /// Returns whether every undecided proposal of a former replica that this acceptor holds has been
+  /// passed to this replica's proposer for completion.
   boolean areFinished() {
     return descriptor.peers().former().isEmpty() || completedEpoch == descriptor.epoch();
   }

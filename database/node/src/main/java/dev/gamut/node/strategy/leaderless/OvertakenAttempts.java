@@ -22,13 +22,15 @@ import java.util.function.Consumer;
 /// applies to writes with application-assigned IDs that would otherwise skip a lookup: first
 /// attempts, and *confined* retries, which state that all attempts went to this replica or site.
 ///
-/// A delay before the gateway cannot be detected, so a node that has looked up the write may have
-/// executed a later attempt. It may also merely have rejected an earlier one, so the write proceeds
-/// if all such nodes confirm that they have not applied it.
+/// An attempt can be delayed before it reaches the gateway, where nothing detects the delay. So if
+/// another node has looked up the same write, that node may have executed a later attempt. It may
+/// also merely have rejected an earlier one. The write therefore proceeds if all such nodes confirm
+/// that they have not applied it.
 record OvertakenAttempts(
     ReplicaHost host, ReplicaMoveTask.Shared replica, RemoteLookups lookups, PartitionPolls polls) {
-  /// The minimum time for which a node that has answered the check of a first delete attempt
-  /// reports that write as contested to lookups, so that no retry runs concurrently.
+  /// Before the first attempt of a delete runs, its replica asks other nodes whether they have
+  /// executed a retry. This is the minimum time for which such a node then reports the delete as in
+  /// progress to lookups, so that no retry runs concurrently.
   private static final long VALID_NANOS_MIN = 1_000_000_000L;
 
   /// Starts to ask other nodes whether they have executed another attempt of a write, and then
@@ -53,9 +55,10 @@ record OvertakenAttempts(
             new Check(call, write.encodedKey(), nodes, needsQuorum, proceed));
   }
 
-  /// Returns whether a majority must rule out other attempts of a write. That applies to a
-  /// last-writer-wins delete, which also replaces writes that this replica has not received. If no
-  /// write quorum is reachable, the delete is rejected anyway.
+  /// Returns whether a majority of the replicas must confirm that they have executed no other
+  /// attempt at a write. That applies to a last-writer-wins delete, because a late one would also
+  /// remove newer values that this replica has not received. It is not needed if no write quorum is
+  /// reachable, because the delete is then rejected anyway.
   private boolean needsQuorum(NodeCall call) {
     int quorum = replica.paxos().terms().writeQuorum(call);
     return deletesByTime(call)
@@ -83,8 +86,9 @@ record OvertakenAttempts(
         : write.carriedValue() != null && rules.conflict() != ConflictPolicy.SIBLINGS;
   }
 
-  /// Returns whether an attempt may have skipped all or part of a lookup because it claims to be
-  /// the first, or claims that all attempts went to this replica or site.
+  /// Returns whether an attempt may have skipped all or part of the lookup of other attempts,
+  /// because its sender states that it is the first, or that all attempts went to this replica or
+  /// site. A delay in transit can make that statement false.
   private boolean reliesOnItsClaim(NodeCall call, WriteName name) {
     return !WriteAttempts.mayBeRetry(call)
         || (call.request().envelope().attempts().isOfSite()
@@ -147,13 +151,15 @@ record OvertakenAttempts(
       }
     }
 
-    /// Returns whether the write is the first attempt of a last-writer-wins delete. It has made no
-    /// lookup that holds off other attempts, and it replaces every value written before it runs.
+    /// Returns whether the write is the first attempt of a last-writer-wins delete. Such a delete
+    /// is unsafe to run late: it removes every value written before it runs, and it has made no
+    /// lookup that would keep other nodes from running a retry.
     private boolean isFirstDelete() {
       return deletesByTime(call) && !WriteAttempts.mayBeRetry(call);
     }
 
-    /// Returns whether a node may have executed a retry since the responses were sent.
+    /// Returns whether the other nodes' responses may be outdated, because a node may have executed
+    /// a retry of the write since they were sent.
     private boolean isObsolete() {
       WriteName name = WriteName.of(call.request().envelope().operation());
       return host.monotonicNanos() - startNanos >= validNanos
@@ -162,8 +168,8 @@ record OvertakenAttempts(
     }
 
     /// Returns whether this first attempt has waited so long that the gateway may have sent a
-    /// retry. It must then be rejected, after which the gateway sends an attempt that no other
-    /// overtakes.
+    /// retry. It must then be rejected. The gateway sends another attempt after the rejection,
+    /// which no retry can overtake.
     private boolean mayHaveBeenResent() {
       Attempts attempts = call.request().envelope().attempts();
       return attempts.equals(Attempts.FIRST)

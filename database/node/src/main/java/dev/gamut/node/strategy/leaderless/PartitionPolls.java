@@ -22,7 +22,8 @@ import java.util.function.Predicate;
 /// behalf of a client's call. A poll ends when the responses suffice, when all reachable nodes have
 /// responded, or at its time limit.
 final class PartitionPolls {
-  /// Separates the ids of polls from those of the protocol and of [QuorumRounds].
+  /// The lowest request ID of a poll. Polls share their message types with the leaderless protocol
+  /// and with [QuorumRounds], so the ID tells to which of them a response belongs.
   static final long FIRST_ID = 1L << 61;
 
   private static final Limit RESEND_NANOS =
@@ -35,8 +36,8 @@ final class PartitionPolls {
   /// Limits the wait for a replica that does not respond although its node is reachable.
   private static final long OPTIONAL_WAIT_NANOS_MAX = 3_000_000_000L;
 
-  /// Limits the first poll of a put with a sloppy quorum, so that the client has time for further
-  /// attempts. The lookup of such a put waits equally long.
+  /// The time limit of the first poll on behalf of a put with a sloppy quorum. It leaves the client
+  /// time for further attempts. The lookup of such a put has the same limit.
   private static final Limit FIRST_WAIT_NANOS =
       new Limit(
           "leaderless.poll-first-wait",
@@ -44,8 +45,8 @@ final class PartitionPolls {
           Duration.ofMillis(200),
           Duration.ofMillis(800));
 
-  /// Limits the polls of a sloppy put whose earlier poll has timed out. It is short enough for two
-  /// polls to end before the put counts as delayed.
+  /// The time limit of the polls for a put with a sloppy quorum, once an earlier poll for it has
+  /// timed out. Two such polls end before the put has waited long enough to be rejected as delayed.
   private static final long REPEATED_WAIT_NANOS = Request.SENT_AGAIN_NANOS / 3;
 
   private final ReplicaHost host;
@@ -53,8 +54,9 @@ final class PartitionPolls {
   private final Map<Long, RunningPoll> running = new LinkedHashMap<>();
   private long lastId;
 
-  /// Sloppy puts that have waited for an unresponsive node. That delay can cause their rejection
-  /// (see [WriteAttempts#isRepeatable]), so their next attempts wait only briefly.
+  /// The puts with a sloppy quorum whose poll has timed out on an unresponsive node. Such a delay
+  /// can cause a put to be rejected ([WriteAttempts#isRepeatable]), so their next attempts wait
+  /// only briefly.
   private final Set<WriteName> timedOut = new HashSet<>();
 
   /// One request and the evaluation of its responses.

@@ -53,8 +53,8 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
   private final DecisionWriteBack writeBack;
   private final Map<Long, PaxosOperation> attempts = new LinkedHashMap<>();
 
-  /// For each key that has a [#complete] operation, the ballot that this replica's acceptor has yet
-  /// to see committed; [Ballot#NONE] once it has.
+  /// The keys whose undecided Paxos proposal this replica is completing ([#complete]). Each maps to
+  /// the ballot that the local acceptor has yet to see committed, or to [Ballot#NONE] once it has.
   private final Map<Bytes, Ballot> completing = new HashMap<>();
 
   private Loop.@Nullable Timer timer;
@@ -99,9 +99,9 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
     }
   }
 
-  /// Starts an operation's Paxos round. For a session, it first reads the local item, which has the
-  /// writes that the session has seen, because the majority of promises may not include this
-  /// replica.
+  /// Starts an operation's Paxos round. For a session's request, it first reads the local item,
+  /// which contains the writes that the session has seen. The items that arrive with the promises
+  /// might lack those writes, because that majority need not include this replica.
   private void prepare(NodeCall call, PaxosOperation attempt, PaxosEvent.Begin begin) {
     if (call.sessionNeed() == null || replica.terms().table().quorums().conditionalOnly()) {
       step(begin);
@@ -175,8 +175,8 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
   /// ballot.
   ///
   /// Callers share one operation per key, which ends without a proposal once that ballot is
-  /// committed. Every proposal leaves other acceptors undecided for a round trip, which would make
-  /// their replicas start more rounds.
+  /// committed. Needless proposals must be avoided: each leaves the other acceptors undecided for a
+  /// round trip, so that their replicas would start rounds of their own.
   void complete(Bytes encodedKey, Ballot accepted) {
     Ballot awaited = completing.get(encodedKey);
     if (awaited == null || awaited.compareTo(accepted) < 0) {
@@ -269,8 +269,8 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
   }
 
   /// Collects the key's items from the replicas' promises, and chooses what to propose. A round
-  /// that skipped the prepare phase has no promises. It uses the local item, because this replica
-  /// made the key's last decision.
+  /// that skipped the prepare phase has no promises, and uses the local item instead. That item is
+  /// current, because a round skips the phase only if this replica made the key's last decision.
   private void collectViews(PaxosEffect.Choose choose) {
     if (choose.views().isEmpty()) {
       replica.item(choose.key(), item -> choose(choose, Map.of(host.self(), item)));
@@ -359,9 +359,10 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
     }
   }
 
-  /// Stores this replica's own write after another proposer has decided it. The only replica that
-  /// has applied the write may lose its data, which would leave a permanent gap in this replica's
-  /// dots. If the item's timestamp is too far in the future, tries again later.
+  /// Stores a write that this replica proposed, and that another proposer has completed. It does
+  /// not wait for anti-entropy, because the only replica that has applied the write could lose its
+  /// data, leaving a permanent gap in this replica's dots. If the item's timestamp is too far in
+  /// the future, tries again later.
   private void settle(Bytes encodedKey, Version assigned, Item known) {
     long waitMillis = Math.min(replica.aheadMillis(known.time()), SETTLE_RETRY_MILLIS_MAX);
     if (waitMillis <= 0) {
@@ -388,8 +389,9 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
     return stored == null ? replica.appliedVersion(attempt) : stored;
   }
 
-  /// Returns the version with which a dot was decided. The proposals of an attempt share the dot
-  /// but have different timestamps, and any of them may have been decided.
+  /// Returns the version with which an operation's write was decided. An operation can make several
+  /// proposals, which have the same dot but different timestamps, and any of them may be the one
+  /// that was decided.
   private Version decided(PaxosOperation attempt, Version assigned, Item merged) {
     Item.Sibling sibling = merged.sibling(assigned.dot());
     Version known = sibling == null ? replica.appliedVersion(attempt) : sibling.version();

@@ -55,8 +55,9 @@ interface PaxosHost {
   /// Returns whether this replica knows a different write with the same operation ID.
   boolean isIdReused(NodeCall call);
 
-  /// Adds a dot that this replica assigned to a proposal to its frontier, through the log, so that
-  /// the dot leaves no gap. Does nothing if the frontier has it.
+  /// Adds the dot of one of this replica's Paxos proposals to its frontier, through the log, once
+  /// the proposal's outcome is known. The dot would otherwise remain a gap. Does nothing if the
+  /// frontier already has it.
   ///
   /// @param known an item that contains or supersedes the write; [Item#NOTHING] if the write was
   ///   never decided

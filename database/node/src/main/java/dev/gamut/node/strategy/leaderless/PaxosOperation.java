@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 final class PaxosOperation {
   final Bytes encodedKey;
 
-  /// Null after the response, and for internal operations that only resolve a dot or a key.
+  /// The client's request. Null once it has a response, and for internal operations that only
+  /// complete an earlier proposal.
   @Nullable NodeCall call;
 
   /// Fires at the call's deadline.
@@ -29,8 +30,8 @@ final class PaxosOperation {
   /// dot. After a restart, this may be the version of any proposal with that dot.
   @Nullable Version version;
 
-  /// The version that another attempt of the same write produced, if this operation has assigned a
-  /// different dot that must be resolved first.
+  /// The version with which another attempt at the same write was applied, or null. It is reported
+  /// to the client once the outcome of the dot that this operation has itself proposed is known.
   @Nullable Version earlier;
 
   /// The merge of the key's items that the operation has read from replicas, including values that
@@ -55,11 +56,12 @@ final class PaxosOperation {
   /// The round that waits for enough replicas to store the result; null until the result is known.
   QuorumRounds.@Nullable Round writeBack;
 
-  /// Runs when it is decided that the key remains unchanged.
+  /// The action to run once Paxos has decided a round of this operation that leaves the key
+  /// unchanged.
   Runnable done = () -> {};
 
-  /// Whether the operation was started by [PaxosCoordinator#complete], and so can end without a
-  /// proposal.
+  /// Whether the operation only completes an earlier proposal ([PaxosCoordinator#complete]). It
+  /// then ends without a proposal of its own if that one is committed meanwhile.
   boolean isCompletion;
 
   PaxosOperation(Bytes encodedKey, @Nullable NodeCall call) {

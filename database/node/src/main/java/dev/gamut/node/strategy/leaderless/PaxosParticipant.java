@@ -98,8 +98,8 @@ final class PaxosParticipant implements PaxosHost {
             config);
   }
 
-  /// Restarts all Paxos rounds with the current set of acceptors, which changes in a new epoch, and
-  /// when a joining node locks this replica (see `CutoverLock`).
+  /// Restarts all Paxos rounds with the current set of acceptors. The set changes in a new epoch,
+  /// and when a joining node starts to count toward this replica's quorums (see `CutoverLock`).
   void reconfigure(PartitionDescriptor next) {
     isIncomplete = LeaderlessRoles.isIncomplete(next, host.self());
     coordinator.reconfigure(
@@ -143,9 +143,9 @@ final class PaxosParticipant implements PaxosHost {
         || (operation instanceof ReadChangedKeys keys && keys.settles());
   }
 
-  /// Continues a replica scan once the items have every write that this acceptor has helped to
-  /// decide, and marks its page as settled. After half of the call's remaining time, the scan
-  /// continues without that mark.
+  /// Runs a backup's scan of this replica once its items contain every write that its Paxos
+  /// acceptor has helped to decide, and marks the resulting page as settled. If that takes more
+  /// than half of the call's remaining time, the scan runs anyway, without the mark.
   void completeDecisions(PartitionDescriptor descriptor, NodeCall call, Consumer<NodeCall> scan) {
     Consumer<Boolean> then = isSettled -> scan.accept(isSettled ? settled(call) : call);
     if (replica.machine().acceptor().count() == 0) {
@@ -268,9 +268,10 @@ final class PaxosParticipant implements PaxosHost {
             });
   }
 
-  /// Removes the accepted and committed ballots from a promise of a joining or rebuilding replica.
-  /// Such a replica can have copied a decision that its item still lacks. If it reported the
-  /// decision, the proposer would neither complete the proposal nor see its value.
+  /// Removes the accepted and committed ballots from the Paxos promise of a replica that is joining
+  /// or being rebuilt. Such a replica may have copied the record of a decision before the decided
+  /// value has reached its item. If it reported that decision, the proposer would consider the
+  /// proposal complete, and yet not see its value.
   private static PaxosMessage withoutHistory(PaxosMessage answer) {
     return answer instanceof PaxosMessage.Promise(long id, Ballot ballot, _, _, Bytes view)
         ? new PaxosMessage.Promise(id, ballot, AcceptorState.NOTHING.prepare(ballot), 0, view)

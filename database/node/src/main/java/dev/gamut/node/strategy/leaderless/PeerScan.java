@@ -70,7 +70,8 @@ final class PeerScan {
     }
   }
 
-  /// Moves past a page of acceptor states, or returns false if it is not the requested one.
+  /// Accepts a peer's page of Paxos acceptor states, so that the scan advances to the next one.
+  /// Returns false if it is not the page that was requested.
   boolean handlePage(NodeId sender, AcceptorStateReader.Page page) {
     boolean isExpected = advance(sender, page.id(), page.next());
     if (isExpected) {
@@ -79,7 +80,8 @@ final class PeerScan {
     return isExpected;
   }
 
-  /// Moves past a page of any content, or returns false if it is not the requested one.
+  /// Accepts a peer's page, whatever its content, so that the scan continues at `next`. Returns
+  /// false if it is not the page that was requested.
   boolean advance(NodeId sender, long id, @Nullable Bytes next) {
     if (requestId == 0 || id != requestId || !sender.equals(remainingPeers.peekFirst())) {
       return false;

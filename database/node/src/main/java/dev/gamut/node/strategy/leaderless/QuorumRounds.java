@@ -23,9 +23,10 @@ import java.util.function.LongFunction;
 
 /// Sends a request to the other replicas of the site, and repeats it until enough have responded.
 ///
-/// Deletes and Paxos operations use these rounds to overlap the table's quorums. That can take more
-/// replicas than the operation itself needs, so a round has two thresholds ([Goal]). It ends at the
-/// lower one only if the remaining replicas are unreachable or have not responded for long.
+/// Deletes and Paxos operations use these rounds to reach enough replicas to intersect the table's
+/// read or write quorums. That can take more replicas than the operation itself needs, so a round
+/// has two thresholds ([Goal]). It ends at the lower one only if the remaining replicas are
+/// unreachable or have not responded for long.
 final class QuorumRounds {
   /// The lowest request ID of a round. Rounds use the message types of the leaderless protocol, so
   /// their IDs must not overlap with its IDs.
@@ -60,7 +61,7 @@ final class QuorumRounds {
     }
   }
 
-  /// The threshold that a round reached.
+  /// Which of its two thresholds a round reached: the required or the wanted number of replicas.
   enum Reached {
     WANTED,
     REQUIRED,

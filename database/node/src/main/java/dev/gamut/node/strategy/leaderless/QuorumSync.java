@@ -25,9 +25,10 @@ import org.jspecify.annotations.Nullable;
 /// Determines when every write of a partition is on W replicas (the write quorum) again after the
 /// table's quorums have changed. Until then the partition is *unsynchronized* ([GuaranteedCopies]).
 ///
-/// Each participant repeatedly reports to the others which change of W it knows and, once its
-/// earlier requests have finished, its frontier. The first frontiers together contain every write
-/// with too few copies. A replica that sees all replicas cover them notifies the catalog.
+/// Each node repeatedly reports to the others which change of W it knows. Once the requests that it
+/// started before that change have finished, it also reports its frontier. Together, the first
+/// frontiers that the nodes report contain every write that may have too few copies. A replica that
+/// sees that all replicas have those writes notifies the catalog.
 ///
 /// After W was lowered, a node with an older catalog reads too few replicas. Its reads are
 /// therefore ignored, and writes keep the former W until such nodes cannot form a read quorum.
@@ -103,9 +104,10 @@ final class QuorumSync {
     return new LeaderlessCapabilities(table, partition, host.self(), copies, this::heldWriteQuorum);
   }
 
-  /// Returns the lowest write quorum with which an earlier attempt of a retried write may have been
-  /// acknowledged. The current quorum is not enough, because replicas that synchronize after a
-  /// quorum change do not learn the operation IDs of writes that were already replaced.
+  /// Returns the lowest write quorum with which an earlier attempt at a retried write may have been
+  /// acknowledged, which determines how many replicas its lookup must ask. A raised quorum does not
+  /// apply to that attempt: the replicas then copy each other's items, but not the operation IDs of
+  /// writes that were already replaced.
   int earlierQuorum(NodeCall call, int quorum) {
     long now = host.monotonicNanos();
     int current = copies < tableWrite ? Math.min(copies, quorum) : quorum;
@@ -149,7 +151,9 @@ final class QuorumSync {
     return timer != null && state.formerWrite() > 0 && !informed.contains(node);
   }
 
-  /// Returns whether a message belongs to a read or lookup that may query too few replicas.
+  /// Returns whether a message belongs to a read or lookup by a node that may not know that the
+  /// write quorum was lowered. That node may query too few replicas to see every acknowledged
+  /// write.
   boolean isOutdatedRead(NodeId from, LeaderlessMessage message) {
     return isOutdated(from)
         && (message instanceof LeaderlessMessage.DigestRequest

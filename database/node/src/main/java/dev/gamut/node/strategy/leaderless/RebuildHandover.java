@@ -34,7 +34,8 @@ final class RebuildHandover {
   private final Incarnation incarnation;
   private long pausedUntilNanos = Long.MIN_VALUE;
 
-  /// The writes to hand over; null until the earlier writes have finished.
+  /// The writes that other replicas must have before this one is rebuilt; null until the writes
+  /// that were in flight when the handover started have finished.
   private @Nullable Frontier owed;
 
   private boolean isFlushRequested;

@@ -14,17 +14,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// Durably records that another node has looked up a write with an application-assigned ID, and may
-/// therefore execute it; see [OvertakenAttempts]. After a lookup from another site, a retry's claim
-/// that all attempts went to this site is no longer trusted. Counters have [CounterPromises]
-/// instead.
+/// Durably records that another node has looked up a write with an application-assigned ID. That
+/// node may go on to execute the write, so this one must check before it runs a delayed attempt
+/// ([OvertakenAttempts]). After a lookup from another site, a retry's claim that all attempts went
+/// to this site is no longer trusted. Counter tables use [CounterPromises] instead.
 record RemoteLookups(ReplicaHost host, ReplicaMoveTask.Shared replica) {
   /// How long the response to a lookup waits for its log record, if the record need not be durable.
   private static final long LOG_WAIT_NANOS = 400_000_000;
 
-  /// Returns whether a lookup must be logged first, and if so, runs `redeliver` afterwards. If the
-  /// disk hangs, or is full and the journal's reserve exhausted, a lookup that [#mustBeDurable]
-  /// receives no response. Others are recorded in memory.
+  /// Logs that another node has looked up a write, if that must be recorded before the response.
+  /// Returns true if so, and runs `redeliver` afterward.
+  ///
+  /// If the disk hangs or has no space left, a lookup whose record [#mustBeDurable] receives no
+  /// response. Any other is then recorded only in memory, and answered.
   boolean defers(NodeId from, RetryLookupRequest request, Runnable redeliver) {
     WriteName name = request.name();
     recordRetry(name);
@@ -53,9 +55,9 @@ record RemoteLookups(ReplicaHost host, ReplicaMoveTask.Shared replica) {
     return false;
   }
 
-  /// Returns whether a lookup by `from` must be on disk before it is answered. That is so if this
-  /// node could later execute a delayed attempt with a write quorum of nodes that all missed the
-  /// retry.
+  /// Returns whether a lookup by `from` must be recorded on disk before it is answered. That is so
+  /// if this node could otherwise forget it, and later execute a delayed attempt together with a
+  /// write quorum of nodes that all missed the retry.
   private boolean mustBeDurable(NodeId from) {
     LeaderlessCapabilities terms = replica.paxos().terms();
     return endsConfinement(from)
@@ -88,8 +90,8 @@ record RemoteLookups(ReplicaHost host, ReplicaMoveTask.Shared replica) {
   }
 
   /// Returns the other nodes that may have executed a retry of a write, because they have sent this
-  /// node a lookup for it. If a lookup from outside this site or replica is recorded, but its
-  /// sender is no longer in the partition, returns all other nodes.
+  /// node a lookup for it. Returns all other nodes if such a lookup came from outside the site or
+  /// replica that the write was confined to, and its sender has since left the partition.
   List<NodeId> requesters(WriteName name) {
     ClientSequences sequences = replica.machine().sequences();
     List<NodeId> others = new ArrayList<>(replica.paxos().terms().descriptor().participants());
@@ -100,8 +102,8 @@ record RemoteLookups(ReplicaHost host, ReplicaMoveTask.Shared replica) {
         : nodes;
   }
 
-  /// Tells `nodes`, which are in this site and may have missed a lookup, who has looked up the
-  /// write. This is sent before the response to the lookup.
+  /// Tells `nodes` which nodes have looked up a write, and so may execute it. The recipients are in
+  /// this site, and may have missed the lookup. This is sent before the response to the lookup.
   private void share(WriteName name, List<NodeId> nodes) {
     var page = ClientSequences.lookup(name, requesters(name), true, host.wallMillis());
     for (NodeId node : nodes) {

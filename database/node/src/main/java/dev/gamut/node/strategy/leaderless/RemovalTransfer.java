@@ -25,8 +25,8 @@ final class RemovalTransfer {
   static final int REQUEST = 7;
   static final int PAGE = 8;
 
-  /// The prefix of a position that requests fencing tokens instead of removed writes. It sorts
-  /// after the positions of all removed writes.
+  /// The prefix of a transfer position that requests a page of fencing tokens. It sorts after the
+  /// positions of all pages of removed writes, so the tokens are copied last.
   private static final Bytes END = Bytes.wrap(new byte[] {-1, -1, -1});
 
   private final ReplicaHost host;

@@ -12,12 +12,14 @@ import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 
-/// Reports in a receipt the earlier writes that a session cannot have seen because this replica
-/// lacks them ([SessionGaps]), so that the session does not wait for them later. This is done only
-/// while a node is unreachable; otherwise, anti-entropy soon delivers those writes.
+/// Reports in a receipt which earlier writes this replica lacks ([SessionGaps]). A session token
+/// normally implies all writes up to the last one that it lists. The session cannot have seen
+/// these, so it need not wait for them later. This is done only while a node is unreachable,
+/// because anti-entropy otherwise soon delivers them.
 record ReplicaGaps(
     ReplicaHost host, PartitionDescriptor partition, LeaderlessStateMachine machine) {
-  /// Returns whether the receipt of a call can report gaps.
+  /// Returns whether the receipt of a call can list the earlier writes that this replica lacks, so
+  /// that the session does not wait for them.
   boolean appliesTo(NodeCall call) {
     Bytes session = call.request().envelope().session();
     return !session.isEmpty()

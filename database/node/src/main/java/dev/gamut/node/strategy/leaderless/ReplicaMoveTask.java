@@ -45,8 +45,8 @@ final class ReplicaMoveTask {
           Duration.ofMillis(1),
           Duration.ofMillis(200));
 
-  /// How long a move's cutover may wait for an unreachable joining node, and thereby block a
-  /// quorum, before the move is canceled.
+  /// How long a replica move may block a quorum before it is canceled. In the move's last phase,
+  /// quorums must include the joining node, so they are blocked if that node is unreachable.
   private static final long BLOCKED_NANOS_MAX = Duration.ofSeconds(3).toNanos();
 
   private static final RarePath EARLY_CANCEL = new RarePath("leaderless.blocked-move");
@@ -111,8 +111,8 @@ final class ReplicaMoveTask {
   }
 
   /// Returns the clock floor (a lower bound of its future timestamps) that a handoff node may
-  /// report. It is held back until the node's conflict log has reached a replica, and this call
-  /// also advances that transfer.
+  /// report to the replicas. It lags behind `floor` until the node's conflict log has reached a
+  /// replica. This call also advances that transfer.
   private HybridTime reportableFloor(HybridTime floor) {
     boolean isExempt = ownMove() != null || !host.clusterVersion().isAtLeast(ClusterVersion.V0_6);
     return isExempt
@@ -174,8 +174,8 @@ final class ReplicaMoveTask {
     }
   }
 
-  /// Returns whether the reachable replicas would form one of the table's quorums, if the cutover
-  /// did not also require the unreachable joining node.
+  /// Returns whether a replica move is all that blocks a quorum: the reachable replicas would form
+  /// one of the table's quorums, but the move also requires the joining node, which is unreachable.
   private boolean isQuorumBlocked() {
     NodeId joining = LeaderlessRoles.joiningNode(descriptor);
     if (joining == null || !suppliesJoiningNode() || !host.isUnreachable(joining)) {
@@ -285,9 +285,9 @@ final class ReplicaMoveTask {
 
   /// Reads a page of acceptor states, after applying all current log entries.
   ///
-  /// The requester treats the page's frontier as all writes that this replica has. There is
-  /// therefore no response while the replica stores writes that its frontier does not list yet, and
-  /// the requester retries.
+  /// The requester relies on the page's frontier to list every write that this replica has. While
+  /// the replica is catching up, it can store writes that its frontier does not list yet. It then
+  /// does not respond, and the requester retries.
   private void readPage(long id, Bytes from, Consumer<AcceptorStateReader.Page> answer) {
     replica
         .log()
@@ -358,7 +358,8 @@ final class ReplicaMoveTask {
     adopt(new PaxosMessage.Raise(page.floor()));
   }
 
-  /// Requests a page only when the previous one is applied, so that pages do not pile up in memory.
+  /// Requests the next page of acceptor states, unless an earlier page has yet to be applied, so
+  /// that pages do not pile up in memory.
   private void proceedOnceAdopted() {
     if (adopting == 0) {
       scan.proceed();

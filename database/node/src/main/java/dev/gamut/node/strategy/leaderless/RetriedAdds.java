@@ -12,9 +12,10 @@ import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.wire.Operation;
 import org.jspecify.annotations.Nullable;
 
-/// Determines what the retry of an add-wins put replaces: the values that precede its first
-/// attempt. Its coordinator may not know which values have converged, for example after a restart,
-/// and session marks omit those.
+/// Determines which values the retry of an add-wins put replaces: those written before its first
+/// attempt. They are selected by timestamp, because their dots may be unknown. Session tokens omit
+/// the writes that every replica has, and the coordinator may have forgotten which those are, for
+/// example in a restart.
 final class RetriedAdds {
   private static final long SKEW_MILLIS = 1_000;
 
@@ -56,9 +57,10 @@ final class RetriedAdds {
     return new Context(Frontier.EMPTY, new HybridTime(before));
   }
 
-  /// Returns the context for a put that does not state whether it is a retry: it replaces the
-  /// values up to its session's timestamp. Returns null during a network partition, because a retry
-  /// of one of those values may have replaced this put.
+  /// Returns the causal context for an add-wins put that does not state whether it is a retry. The
+  /// put replaces the values up to its session's timestamp. Returns null while a node is
+  /// unreachable, because one of those values may itself be a retry that has replaced an earlier
+  /// attempt at this put.
   private static @Nullable Context ofUndated(
       NodeCall call, LeaderlessCapabilities terms, ReplicaHost host) {
     SessionNeed session = call.sessionNeed();

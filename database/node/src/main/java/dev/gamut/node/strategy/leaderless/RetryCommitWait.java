@@ -73,9 +73,9 @@ final class RetryCommitWait implements DelegatingCall, PartitionPolls.Poll {
     }
   }
 
-  /// Returns how much longer the acknowledgment must wait for the maximum clock skew to pass. The
-  /// age of the applied write counts toward the wait, less the skew, by which that age is
-  /// uncertain.
+  /// Returns how much longer the acknowledgment must wait until the maximum clock skew has passed.
+  /// If the write was applied earlier, the time since then counts toward the wait. That time is
+  /// reduced by the skew, because it is derived from another node's timestamp.
   private long remainingNanos() {
     long skewNanos = host.withRoundTrips(SKEW_NANOS, 1);
     long ageNanos = Math.max(0, host.wallMillis() - written.time().millis()) * MILLI;

@@ -35,8 +35,8 @@ public final class RetryNotices {
   private static final Limit INTERVAL_NANOS =
       new Limit("leaderless.retry-notice-nanos", 10_000_000, 100_000, 5_000_000);
 
-  /// The minimum interval before notices are repeated, per client listed in them, so that large
-  /// notices are repeated less often.
+  /// The minimum interval before a notice of retried writes is sent again, for each client that it
+  /// lists. Large notices are thus repeated less often.
   private static final long NANOS_PER_CLIENT = 100_000;
 
   private final ReplicaHost host;
@@ -47,16 +47,17 @@ public final class RetryNotices {
   private int pendingRecords;
 
   private static final class Outgoing {
-    /// A random ID that distinguishes this sequence of notices from those of earlier processes and
-    /// epochs.
+    /// A random ID for the notices that this replica sends in this process and epoch, so that a
+    /// peer does not confuse their numbers with those of earlier ones.
     final long stream;
 
     long sent;
     boolean hasMore;
     long requestDueNanos = Long.MIN_VALUE;
 
-    /// When notices are next repeated ahead of a response. Requests have their own time, because
-    /// they are also sent, and lost, until the moment that a node reconnects.
+    /// The earliest time at which unacknowledged notices of retries are sent again ahead of a
+    /// response. Requests have a separate time, because they are sent even while the peer is
+    /// disconnected, so the notices that precede them may all have been lost.
     long responseDueNanos = Long.MIN_VALUE;
 
     Outgoing(long stream) {
@@ -80,7 +81,9 @@ public final class RetryNotices {
     this.sequences = replica.machine().sequences();
   }
 
-  /// Reads the channel of a message. A wrapped message is unwrapped, and counts as plain.
+  /// Reads the channel byte at the start of a peer's message. If the message is wrapped in a header
+  /// that requires earlier notices of retries, skips that header and returns the plain protocol
+  /// channel.
   public static int readChannel(ByteReader in) throws MalformedException {
     int channel = in.u8();
     if (channel != LeaderlessReplica.NOTICES || in.u8() != MESSAGE) {
@@ -95,8 +98,9 @@ public final class RetryNotices {
     outgoing.clear();
   }
 
-  /// Sends a message to a node, preceded by notices of the changes to `ClientSequences` after
-  /// `acknowledged`, the last change that the node has confirmed.
+  /// Sends a protocol message to a node, preceded by notices of the client write numbers that the
+  /// node may be missing. These are the changes to `ClientSequences` after `acknowledged`, the last
+  /// change that the node has confirmed.
   void send(NodeId node, long acknowledged, LeaderlessMessage message) {
     Outgoing peer = outgoing.computeIfAbsent(node, _ -> new Outgoing(host.seed() >>> 8));
     boolean isResponse =

@@ -29,7 +29,8 @@ final class SequenceExchange {
   static final int PAGE = 5;
   static final int ACKNOWLEDGMENT = 6;
 
-  /// The ID of a page that takes effect on arrival, before it is logged.
+  /// The special page ID with which a node sends write numbers that the receiver must use
+  /// immediately. The numbers in other pages take effect only once the receiver has logged them.
   static final long URGENT = 0;
 
   private static final Limit INTERVAL_NANOS =
@@ -45,16 +46,16 @@ final class SequenceExchange {
   private final ClientSequences sequences;
   private final Map<NodeId, Peer> peers = new TreeMap<>();
 
-  /// The last change to the write numbers that this node must deliver before it leaves the
-  /// partition; -1 while it still applies writes.
+  /// The number of the last change to the clients' write numbers that this node must deliver before
+  /// it leaves the partition; -1 while it still applies writes.
   private long lastOwnChange = -1;
 
   private static final class Peer {
     long acknowledged;
 
-    /// The change up to which the peer is known to have all write numbers. It advances only when
-    /// the last page of a series is acknowledged, because earlier pages omit the clients that
-    /// changed again.
+    /// The number of the last change up to which the peer is known to have all client write
+    /// numbers. It advances only when the peer has acknowledged a page that reaches the latest
+    /// change. An earlier page omits the clients whose numbers have changed again since.
     long complete;
 
     long sent;

@@ -37,11 +37,13 @@ import org.jspecify.annotations.Nullable;
 /// the request's session has seen.
 ///
 /// The read asks every node of the partition, in all sites. It is complete when the responses cover
-/// the session's mark, or when all nodes have responded. Deletes and add-wins puts need it only
-/// after a token overflow, because they can carry the mark instead; see [SessionRequests#past].
+/// the session's mark, or when all nodes have responded. Deletes and add-wins puts normally need no
+/// such read, because they can replace the writes in the mark without having them
+/// ([SessionRequests#past]). They need it if the session token has overflowed, and so has no mark.
 ///
-/// Under last-writer-wins, a write needs it if the session's timestamp is in the future. Following
-/// that timestamp instead would spread it to every key that the session writes.
+/// Under last-writer-wins, a write needs the read if the session's timestamp is in the future.
+/// Giving the write an even later timestamp instead would spread the wrong time to every key that
+/// the session writes.
 ///
 /// @param resume receives a call once the item is stored
 record SessionPastReads(
@@ -59,9 +61,9 @@ record SessionPastReads(
     REQUIRED
   }
 
-  /// A write for which the values that its session has seen were read from other nodes. If it is an
-  /// add-wins put that may be a retry, it replaces only `past`, and merely hides other recent
-  /// values.
+  /// A write together with the values of its key that its session has seen, which were read from
+  /// other nodes. If it is an add-wins put that may be a retry, it replaces only those values, and
+  /// merely hides other recent ones.
   ///
   /// @param past the key's writes up to the session's timestamp, which include all that it has seen
   record PutWithPast(NodeCall call, Frontier past) implements DelegatingCall {}
@@ -125,9 +127,10 @@ record SessionPastReads(
     }
   }
 
-  /// Returns whether a session has seen only writes of this handoff node, so that this node's clock
-  /// is already past all of them. The marks of a sloppy table omit only writes of a table that it
-  /// replaced.
+  /// Returns whether a session has seen only writes that this handoff node coordinated, so that
+  /// this node's clock is already past all their timestamps. The session's mark can show that only
+  /// on a table with sloppy quorums that has replaced no other table, because other marks may omit
+  /// writes.
   private boolean hasSeenOnlyOwnHints(@Nullable SessionMark mark, PartitionDescriptor partition) {
     long origin = partition.originOf(host.self());
     return mark != null
@@ -205,8 +208,9 @@ record SessionPastReads(
         .seeing(receipt.seen());
   }
 
-  /// Returns an unconditional write with its wait on this node counted as a delay in transit,
-  /// because another attempt may have been executed meanwhile. Other calls are unchanged.
+  /// Returns an unconditional write marked as delayed by the time that it has waited on this node,
+  /// because another attempt at it may have been executed elsewhere meanwhile. Any other call is
+  /// returned unchanged.
   NodeCall delayed(NodeCall call) {
     if (!call.request().operation().isUnconditionalWrite()) {
       return call;
@@ -270,10 +274,10 @@ record SessionPastReads(
                   .anyMatch(node -> hasAssigned(node, last) && !missing.contains(node)));
     }
 
-    /// Returns whether a dot in an item's context proves that the item reflects that write. A
-    /// client's context can add the dot without the write's [Marker.SessionPast]. Under the
-    /// conflict policies that rely on that marker, the item can then retain what the write
-    /// replaced.
+    /// Returns whether a dot in an item's causal context proves that the item reflects all effects
+    /// of that write. It does under last-writer-wins and for counters. Under the other policies, a
+    /// write replaces some values through its [Marker.SessionPast]. A client's context can add the
+    /// write's dot without that marker, so the item may still have those values.
     private boolean contextProvesWrites() {
       return switch (machine.rules().conflict()) {
         case LAST_WRITER_WINS, COUNTER -> true;
@@ -285,9 +289,10 @@ record SessionPastReads(
       return partition.originOf(node) == Origins.owner(dot.origin());
     }
 
-    /// Returns whether a write that the session has seen may be lost: no response has it, and the
-    /// replica that coordinated it was removed or may have lost data. Responses omit the dots after
-    /// a gap, so loss on a current replica is suspected only for a call that can be retried.
+    /// Returns whether a write that the session has seen may be permanently lost. That is so if no
+    /// node has reported it, and the replica that coordinated it has been removed or may have lost
+    /// data. Nodes do not report the dots after a gap, so the write may exist after all. A loss on
+    /// a current replica is therefore assumed only for a call that can be retried.
     private boolean isLost(Dot last) {
       long origin = last.origin();
       boolean mayBeReverted =

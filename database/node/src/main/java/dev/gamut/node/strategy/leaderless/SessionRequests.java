@@ -29,8 +29,8 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /// Enforces session guarantees on a leaderless replica. A write gets a later timestamp than any
-/// that its session has seen in any table, unless that one is in the future ([SessionPastReads]). A
-/// replica that lacks writes that the session has seen rejects the session's reads.
+/// that its session has seen in any table, unless that timestamp is in the future
+/// ([SessionPastReads]). A read is rejected if the replica lacks writes that its session has seen.
 record SessionRequests(
     ReplicaHost host,
     PartitionDescriptor descriptor,
@@ -103,9 +103,9 @@ record SessionRequests(
             || write.condition() instanceof Condition.Seen);
   }
 
-  /// Returns the dots of the writes that the session has seen and that this write replaces, even if
-  /// they reach a replica after it. Empty for a counter reset, which must know the totals that it
-  /// removes.
+  /// Returns the dots of the writes that the call's session has seen, and that this write therefore
+  /// replaces, even on a replica that receives them after it. Empty for a counter reset, which can
+  /// remove only totals whose values it knows.
   static Frontier past(NodeCall call, ConflictPolicy policy) {
     if (call instanceof SessionPastReads.PutWithPast put) {
       return put.past();
@@ -132,8 +132,9 @@ record SessionRequests(
     return past.isEmpty() ? past : past.join(SessionNeed.puts(call.request().envelope().session()));
   }
 
-  /// On a handoff node, redirects the delete of a session whose token has overflowed to a replica,
-  /// and returns true. It needs [SessionPastReads], whose result a handoff node cannot store.
+  /// Redirects a session's delete from a handoff node to a replica, and returns true, if the
+  /// session token has overflowed and no longer lists the writes to replace. They must then be
+  /// copied from other nodes ([SessionPastReads]), and a handoff node cannot store such copies.
   private boolean needsReplica(NodeCall call, SessionNeed need) {
     Operation operation = call.request().operation();
     boolean needsReplica =
@@ -152,8 +153,9 @@ record SessionRequests(
   }
 
   /// Wraps a session's scan or query so that the session's later writes win against the deletes
-  /// that the result reflects. A page omits deleted items, so its receipt reports the replica's
-  /// latest timestamp instead, and the earlier writes that the replica lacks.
+  /// that the result reflects. A page does not show deleted items, so its receipt reports the
+  /// replica's latest timestamp instead of theirs. The receipt also lists the earlier writes that
+  /// the replica lacks, which the session cannot have seen.
   NodeCall observingDeletes(NodeCall call) {
     if (!(call.request().operation() instanceof Operation.PagedRead)
         || call.sessionNeed() == null) {

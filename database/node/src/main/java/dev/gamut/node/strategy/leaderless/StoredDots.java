@@ -36,7 +36,8 @@ public record StoredDots(long epoch, int writeQuorum, boolean isComplete, Fronti
         : null;
   }
 
-  /// Returns whether the replicas that have all of some writes form a write quorum.
+  /// Returns whether `writes` have reached a write quorum: enough of the replicas have each stored
+  /// all of them.
   public static boolean isQuorum(
       Map<NodeId, StoredDots> replicas,
       Frontier writes,

@@ -17,10 +17,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Sweeps a replica's items for *untracked* tombstones, which the dot log (the in-memory map from
-/// recent dots to their keys) does not have: they predate the process, were evicted from the dot
-/// log, or arrived in a full sync. On a handoff node, it finds the writes that have been delivered
-/// to the replicas in the same way.
+/// Scans a replica's items for tombstones that the dot log (the in-memory map from recent dots to
+/// their keys) does not list. These *untracked* tombstones predate the process, were evicted from
+/// the dot log, or arrived in a full sync. On a handoff node, the same scan finds the writes that
+/// have been delivered to the replicas. One such scan is a *sweep*.
 ///
 /// A sweep reads the whole partition, so it starts only once an untracked dot is collectable. It
 /// reads one page at a time, and the next one when the tombstones have been removed. On a busy loop
@@ -33,10 +33,12 @@ final class TombstoneCleanup {
   /// About how much the removal of a tombstone writes.
   private static final int DELETE_BYTES = 64;
 
-  /// After this many requests, a loop counts as busy for the rest of a maintenance interval.
+  /// The number of requests in a maintenance interval above which the event loop counts as busy, so
+  /// that the scan for tombstones slows down.
   private static final int IDLE_REQUESTS_MAX = 32;
 
-  /// Tombstones are sparse in a page that has more items than this for each of them.
+  /// The number of items per tombstone above which a scanned page counts as having few tombstones.
+  /// A busy event loop scans such regions more slowly.
   private static final int ITEMS_PER_TOMBSTONE_MAX = 8;
 
   private static final RarePath YIELD = new RarePath("leaderless.sweep-yield");
@@ -46,13 +48,15 @@ final class TombstoneCleanup {
   private final Collector collector;
   private final boolean isHandoffNode;
 
-  /// By origin, a range that contains the untracked tombstones left for the next sweep.
+  /// For each origin, a range of dots that may include tombstones which the dot log does not list.
+  /// The next scan of all items looks for them.
   private final Map<Long, Range> untracked = new TreeMap<>();
 
-  /// The untracked dots that the current sweep is responsible for.
+  /// The dots whose tombstones the current scan of all items looks for, because the dot log does
+  /// not list them.
   private Frontier sought = Frontier.EMPTY;
 
-  /// The start of the next page; null between two sweeps.
+  /// The key at which the current scan for tombstones continues; null if no scan is running.
   private @Nullable Bytes from;
 
   private Frontier collectable = Frontier.EMPTY;
@@ -87,12 +91,14 @@ final class TombstoneCleanup {
     collectable = dots;
   }
 
-  /// Registers dots that may be untracked tombstones. Their writes must be in the store.
+  /// Registers dots that may be tombstones which the dot log does not list, so that a later scan of
+  /// all items finds them. Their writes must already be in the store.
   void addUntracked(Frontier dots) {
     dots.forEach(this::addUntracked);
   }
 
-  /// Registers a dot that may be an untracked tombstone. Its write must be in the store.
+  /// Registers a dot that may be a tombstone which the dot log does not list, so that a later scan
+  /// of all items finds it. Its write must already be in the store.
   void addUntracked(Dot dot) {
     addUntracked(dot.origin(), dot.sequence(), dot.sequence());
   }
@@ -101,7 +107,8 @@ final class TombstoneCleanup {
     untracked.merge(origin, new Range(first, last), Range::hull);
   }
 
-  /// Starts a sweep if one is due, or resumes one that has yielded.
+  /// Starts a scan of all items for collectable tombstones if one is due, or resumes one that has
+  /// paused because the event loop was busy.
   void runMaintenance() {
     requestsBeforeInterval = host.backpressure().requestCount();
     if (from == null) {

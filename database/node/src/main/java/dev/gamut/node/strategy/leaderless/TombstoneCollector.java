@@ -97,8 +97,9 @@ final class TombstoneCollector {
     }
   }
 
-  /// Handles an applied log record: continues with the next batch after a collection, and registers
-  /// the tombstones of a partial merge for a sweep.
+  /// Reacts to an applied log record. After one that removed tombstones, logs the next batch. After
+  /// one that merged a peer's items without listing their dots, registers their tombstones for a
+  /// scan of all items.
   void applied(LogRecord record) {
     if (record instanceof LogRecord.Collect) {
       pendingRecords--;
@@ -108,8 +109,9 @@ final class TombstoneCollector {
     }
   }
 
-  /// Registers the tombstones of an item for a sweep. A partial merge can store them without adding
-  /// their dots to the dot log.
+  /// Registers the tombstones of an item that was copied from a peer for a later scan of all items.
+  /// A partial merge stores them without adding their dots to the dot log, so nothing else would
+  /// find them.
   private void addUnlistedTombstones(TransferredItem merged) {
     for (Item.Sibling sibling : merged.item().siblings()) {
       if (sibling.value().isTombstone()) {
@@ -118,8 +120,8 @@ final class TombstoneCollector {
     }
   }
 
-  /// Removes the values that expired by `millis`, once their dots are collectable like those of
-  /// tombstones. Returns whether there were any.
+  /// Removes the values of these items that had expired by `millis`, and returns whether there were
+  /// any. A value is removed only once its dot could be garbage-collected, as for a tombstone.
   private boolean expire(List<EncodedItem> items, long millis) {
     List<Bytes> encodedKeys = new ArrayList<>();
     boolean hasMarked = false;

@@ -11,7 +11,8 @@ import dev.gamut.replication.leaderless.antientropy.CatchUp;
 final class TransferPages {
   private static final long RETRY_NANOS = 10_000_000;
 
-  /// Limits the wait of a page to about a second, which is less than the request timeout.
+  /// How often a received page is postponed because the node has no capacity to log it. The total
+  /// wait is about a second, which is less than the timeout of the page's request.
   private static final Limit RETRIES_MAX = new Limit("leaderless.page-retries", 100, 0, 3);
 
   private static final RarePath SATURATED = new RarePath("leaderless.page-delay");

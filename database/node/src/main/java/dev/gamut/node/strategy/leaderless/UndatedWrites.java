@@ -24,9 +24,10 @@ import java.util.function.Consumer;
 /// application-assigned operation ID, but does not state the age of its first attempt. This replica
 /// alone cannot tell if it lags, or if it received the key only after the write had been replaced.
 ///
-/// An unconditional put needs all nodes only if the replica has copied items since it last checked
-/// a write of that client. Otherwise, a majority suffices where write quorums overlap, and markers
-/// protect the put where they do not.
+/// For an unconditional put, all nodes are asked only if the replica has copied items from a peer
+/// since it last checked a write of that client, because copied items omit the IDs of replaced
+/// writes. Otherwise a majority suffices if write quorums overlap. If they do not, markers in the
+/// item remove a duplicate.
 ///
 /// @param migration has the outcomes from before a migration, which handoff nodes and new replicas
 ///   do not inherit
@@ -36,7 +37,8 @@ record UndatedWrites(
     Leaderless core,
     ClientSequences sequences,
     MigrationRecords migration) {
-  /// What the other nodes reported about an undated write.
+  /// What the other nodes reported when asked whether a write, which does not state whether it is a
+  /// retry, had been applied.
   ///
   /// @param isRetry whether a node has applied the write, or may have forgotten it
   /// @param missing the nodes that did not respond
@@ -139,10 +141,12 @@ record UndatedWrites(
       done.accept(new Finding(isRetry, isComplete ? List.of() : unanswered));
     }
 
-    /// Returns whether this is a handoff node that cannot recognize the retry of an earlier write,
-    /// because no replica has responded or sent it the clients' write numbers. A handoff node that
-    /// started with a migration or in a later epoch has not made the replicas retain their markers,
-    /// so only they know the earlier writes.
+    /// Returns whether this is a handoff node that cannot tell whether a write is a retry, because
+    /// no replica has responded, or has ever sent it the clients' write numbers.
+    ///
+    /// This applies only to a handoff node that started after a migration or in a later epoch. The
+    /// replicas did not retain the markers of earlier writes for it, so only they can recognize
+    /// those writes.
     private boolean missesEarlierWrites() {
       PartitionDescriptor partition = terms.descriptor();
       return partition.peers().fallbacks().contains(terms.self())

@@ -36,8 +36,8 @@ record UnseenAttempts(
   /// the transit time that the attempt's age omits.
   private static final long MARGIN_MILLIS = 2_000;
 
-  /// A frontier that intersects the replaced writes of every session whose token has overflowed,
-  /// and so identifies such sessions.
+  /// A frontier for detecting markers that were written by a session whose token had overflowed.
+  /// Such a marker replaces all writes up to a timestamp, and so always intersects this frontier.
   private static final Frontier OVERFLOW = Marker.SessionPast.until(new HybridTime(1));
 
   /// Starts to check whether a possibly retried put could restore a replaced value, and then
@@ -115,9 +115,10 @@ record UnseenAttempts(
       this.unanswered = coordinators(call);
     }
 
-    /// Asks the other nodes for their items, unless the local item rules out a replaced attempt.
-    /// They are always asked if a possible coordinator is unreachable, because the replacing write
-    /// may then have reached only another node so far.
+    /// Starts to ask the other nodes for the key's item, to see whether an earlier attempt at this
+    /// put was applied and then replaced. The put proceeds immediately if the local item rules that
+    /// out, and all nodes that may have coordinated an attempt are reachable. Otherwise the
+    /// replacing write may have reached only another node so far.
     void start(Item local) {
       boolean needsPoll = unanswered.stream().anyMatch(host::isUnreachable) || mayRestore(local);
       if (!needsPoll || !polls.start(call, shared.paxos().terms().descriptor(), false, this)) {
@@ -178,8 +179,9 @@ record UnseenAttempts(
       return mayBeUnseen && shared.core().known(key, name) == null && !identifiesPut(local);
     }
 
-    /// Returns the dots that an item's writes have replaced without listing their operation IDs,
-    /// since the earliest possible attempt of this put. Any of them could be such an attempt.
+    /// Returns the dots of the writes that were replaced in an item since this put could first have
+    /// been sent, and whose operation IDs the item does not record. Any of them could be an earlier
+    /// attempt at this put.
     private Frontier replacedByDots(Item item) {
       Frontier pasts = Markers.sessionPastsSince(item, earliestMillis(call));
       return omitsPuts(item) ? pasts.join(item.context()) : pasts;

@@ -59,9 +59,10 @@ final class WriteAttempts {
         && (core.known(write.encodedKey(), name) != null || core.mayHaveForgotten(name));
   }
 
-  /// Returns whether a write may have been applied according to the client's used write numbers,
-  /// although this replica does not remember its outcome. Not for counters, whose used numbers also
-  /// include [CounterPromises], unless the write does not state its age.
+  /// Returns whether a write may have been applied although this replica does not remember its
+  /// outcome, because the client's write number is recorded as used. On a counter table, that
+  /// record also includes writes that were only looked up ([CounterPromises]), so it counts there
+  /// only for a write that does not state the age of its first attempt.
   static boolean isLate(NodeCall call, LeaderlessStateMachine machine, Leaderless core) {
     WriteName name = WriteName.of(call.request().envelope().operation());
     if (isUndated(call)) {
@@ -88,9 +89,9 @@ final class WriteAttempts {
             && !machine.rules().counts());
   }
 
-  /// Returns whether a first attempt may have been sent before the oldest retry that this replica
-  /// remembers, so that a retry may have overtaken it unnoticed. A retry whose attempts all went to
-  /// this site counts as a first attempt sent at its arrival.
+  /// Returns whether the first attempt at a write may be so old that this replica would have
+  /// forgotten a retry of it. That retry may have been executed first. A retry whose attempts all
+  /// went to this site is treated like a first attempt that was sent when it arrived.
   static boolean isForgotten(NodeCall call, Leaderless core) {
     Envelope envelope = call.request().envelope();
     return call.request().operation() instanceof Operation.Write
@@ -117,15 +118,17 @@ final class WriteAttempts {
     return remaining;
   }
 
-  /// Returns whether a write should be rejected at once if no write quorum is reachable. If only
-  /// this replica applied it, the lookup of its retry could be blocked: a lookup needs all replicas
-  /// for a counter, and after the write quorum was lowered, which an isolated node cannot know.
+  /// Returns whether a write should be rejected immediately if no write quorum is reachable,
+  /// because storing it on this replica alone could block its retry. The retry's lookup can need
+  /// all replicas: on a counter table, or after the write quorum was lowered, which an isolated
+  /// node cannot rule out.
   static boolean blocksRetries(NodeCall call, LeaderlessCapabilities terms) {
     return call.request().operation() instanceof Operation.Write write
         && (write.derivesValue() || terms.writeQuorum(call) > 1);
   }
 
-  /// Returns whether a request is a delete that replaces whatever precedes its execution.
+  /// Returns whether a request is a delete that removes whatever value the key has when it runs,
+  /// rather than specific values that the client has read.
   static boolean deletesLatest(NodeCall call, MergeRules rules) {
     return call.request().operation() instanceof Operation.Write write
         && write.deletes()

@@ -21,9 +21,10 @@ import java.util.Map;
 final class LeaseCountdown {
   private static final long MILLI = 1_000_000;
 
-  /// Once the logged remainder of a lease is at most the full lease divided by this number, the
-  /// leader logs no further remainder, only the expiration. The extra time that leader changes can
-  /// then add is negligible.
+  /// Determines when the leader stops logging the remaining time of a lease: once the logged
+  /// remainder is at most the full lease divided by this number. After that it logs only the
+  /// expiration. A new leader counts down from the logged remainder again, which by then adds
+  /// negligible time.
   private static final Limit PARTS_MAX = new Limit("lock.lease-parts", 8, 4, 64);
 
   private final Map<ClaimId, Lease> leases = new HashMap<>();
@@ -85,8 +86,8 @@ final class LeaseCountdown {
     leases.put(claim.claim.id(), new Lease(nowNanos + lease * MILLI, lease, false));
   }
 
-  /// Returns the time that the claim is guaranteed without a renewal. It is capped by the logged
-  /// time, which is all that the next leader knows.
+  /// Returns for how long the claim is certain to remain valid without a renewal. It is capped by
+  /// the remaining time in the log, because a new leader would know only that.
   long leftMillis(ClaimState claim, long nowNanos) {
     Lease lease = leaseOf(claim, nowNanos);
     return Math.clamp((lease.expiresNanos - nowNanos) / MILLI, 0, lease.loggedMillis);

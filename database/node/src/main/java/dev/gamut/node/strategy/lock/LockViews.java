@@ -23,8 +23,8 @@ final class LockViews {
   /// The maximum number of holders, and of waiters, that are listed for a lock.
   private static final int MEMBERS_MAX = 16;
 
-  /// Replaces the claim IDs in descriptions of the backup schedule's lock, which nodes hold. Any
-  /// client that knew such an ID could release or renew the claim.
+  /// The claim ID that is reported instead of the real ones for the backup schedule's lock, which
+  /// the nodes themselves hold. Any client that knew a real ID could release or renew that claim.
   private static final ClaimId HIDDEN = new ClaimId(0, 0);
 
   private final LockTable locks;

@@ -37,7 +37,8 @@ public final class Acceptor {
   /// Never iterated.
   private final Map<Bytes, AcceptorState> unwritten = new HashMap<>();
 
-  /// The responses by log index, until the replica takes them.
+  /// The acceptor's responses to applied Paxos requests, by log index, until the replica takes and
+  /// sends them.
   private final Map<Long, PaxosMessage> answers = new HashMap<>();
 
   private BallotFloor floor = BallotFloor.NONE;
@@ -51,8 +52,8 @@ public final class Acceptor {
     this.floorKey = StoreKeys.floor(descriptor);
   }
 
-  /// Returns the stored floor, which is the promise for all keys. The effects of all earlier
-  /// requests are in the store too.
+  /// Returns the stored floor: the ballot that this acceptor has promised for all keys at once. The
+  /// effects of all requests that precede it in the log are in the store too.
   public BallotFloor floor() {
     return writtenFloor;
   }
@@ -113,7 +114,8 @@ public final class Acceptor {
     return BallotFloor.read(in);
   }
 
-  /// Returns the round below which states may have been dropped, according to a floor record.
+  /// Decodes the stored record of the acceptor's promise for all keys, and returns the Paxos round
+  /// below which per-key states may have been garbage-collected.
   public static long collectedBelow(Bytes record) throws MalformedException {
     return floor(new ByteReader(record)).settledBelow();
   }

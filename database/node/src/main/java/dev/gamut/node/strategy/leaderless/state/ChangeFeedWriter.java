@@ -40,9 +40,9 @@ public final class ChangeFeedWriter {
     this.rules = rules;
   }
 
-  /// Makes the feed's changes include operation IDs whenever `isSupported` reports that all nodes
-  /// accept them in contexts. Each replica has its own feed, so they need not start at the same
-  /// write.
+  /// Makes the causal contexts in the change feed include operation IDs whenever `isSupported`
+  /// reports that all nodes accept such contexts. Each replica has its own feed, so replicas need
+  /// not start to do so at the same write.
   public void listNamesIf(BooleanSupplier isSupported) {
     listsNames = isSupported;
   }
@@ -80,8 +80,9 @@ public final class ChangeFeedWriter {
         || feed.omits(orTombstone(shown(item), item), entry);
   }
 
-  /// Returns whether a migration or restore loaded a value, as opposed to a client writing it. The
-  /// partition's own origins are excluded, because its first ones also precede the cutover.
+  /// Returns whether a value was loaded by a migration or restore, rather than written by a client.
+  /// Loaded values have origins from before the cutover. This partition's first origins are also
+  /// that old, so they are excluded.
   private boolean wasLoaded(Item.Sibling value) {
     long origin = value.dot().origin();
     return TableState.of(table).mayHaveInherited(origin) && !feed.partition().isOrigin(origin);
@@ -93,8 +94,9 @@ public final class ChangeFeedWriter {
     return orNull(orTombstone(shown(stored), stored));
   }
 
-  /// Records the states of keys whose values a migration has changed. They have no dots, so their
-  /// record has an empty frontier, with which a reader that fails over starts before all of them.
+  /// Records in the change feed the current states of keys whose values a migration has changed.
+  /// These changes have no dots, so the record has an empty frontier. A reader that switches to
+  /// this replica therefore resumes before all of them, and misses none.
   void announced(LogEntry entry, List<Bytes> keys, Map<Bytes, Item> items, Store.Batch batch) {
     Item deleted = Item.of(new Version(entry.time(), Version.NONE.dot()), Value.TOMBSTONE);
     for (Bytes key : keys) {
@@ -142,8 +144,9 @@ public final class ChangeFeedWriter {
     feed.applied(record instanceof LogRecord.Expire of ? at(entry, of) : entry, before, batch);
   }
 
-  /// Returns the entry with the time of its expiration, if that is later. The log's time is
-  /// otherwise that of the last write.
+  /// Returns a log entry that removes expired values, with its timestamp raised to the time of the
+  /// expiration. The change feed would otherwise date the expiration at the last write, because the
+  /// log's time advances only with writes.
   private static LogEntry at(LogEntry entry, LogRecord.Expire expire) {
     HybridTime then = HybridTime.ofMillis(expire.millis());
     return then.compareTo(entry.time()) > 0

@@ -8,12 +8,13 @@ import java.util.Map;
 import java.util.Set;
 
 /// Tracks which parts ([SequenceWindow#parts]) of each client's write numbers in [ClientSequences]
-/// have changed, and numbers the changes. Only changed parts are stored or sent, so the cost does
-/// not grow with the number of writes that a client has made.
+/// have changed, and gives each change a sequence number. Only changed parts are stored or sent to
+/// peers, so the cost does not grow with the number of writes that a client has made.
 final class ChangedParts {
   record Part(long client, long index) {}
 
-  /// The number of each part's last change, in ascending order.
+  /// The sequence number of the last change to each part of a client's write numbers, in ascending
+  /// order of those changes.
   private final LinkedHashMap<Part, Long> changes = new LinkedHashMap<>();
 
   final Set<Part> unsaved = new LinkedHashSet<>();

@@ -22,7 +22,8 @@ public final class CutoverLock {
     log = action;
   }
 
-  /// Sets whether the lock starts open in an epoch that the replica is about to enter.
+  /// Sets whether the lock is open at the start of an epoch that the replica is about to enter.
+  /// While it is open, the replica's quorums need not include the joining node.
   public void prepare(long epoch, boolean isOpen) {
     openEpoch = isOpen ? epoch : NONE;
   }
@@ -31,7 +32,8 @@ public final class CutoverLock {
     runningEpoch = epoch;
   }
 
-  /// Returns whether a node is joining in the current epoch, and has not locked this replica.
+  /// Returns whether a node is joining the partition in the current epoch, and has not yet
+  /// requested this replica's state. Until it does, this replica's quorums need not include it.
   public boolean isOpen() {
     return isOpenIn(runningEpoch);
   }
@@ -40,8 +42,9 @@ public final class CutoverLock {
     return openEpoch == epoch;
   }
 
-  /// Closes the lock for the rest of the current epoch, and logs that. The caller must wait until
-  /// the journal is durable before it responds to the joining node.
+  /// Makes this replica's quorums include the joining node for the rest of the current epoch, and
+  /// logs that. The caller must wait until the journal is durable before it responds to the joining
+  /// node.
   public void lock() {
     if (isOpen()) {
       openEpoch = NONE;

@@ -15,7 +15,8 @@ final class DotChunk {
   private static final Limit ENTRIES_MAX = new Limit("leaderless.dot-chunk-entries", 256, 1, 20);
   private static final int FIRST_ENTRIES = 16;
 
-  /// The log index, origin, sequence number, key end offset and flags of an entry.
+  /// The memory that an entry uses apart from its key, in bytes: its log index, origin, sequence
+  /// number, key end offset and flags.
   private static final int ENTRY_BYTES = 3 * Long.BYTES + Integer.BYTES + 1;
 
   private static final byte UNSETTLED = 1;

@@ -45,9 +45,9 @@ public final class DotLog {
     return last;
   }
 
-  /// Evicts the oldest entries until the dot log fits into `bytesMax`. Peers that are missing them
-  /// then need a full sync. A sweep must find the evicted tombstones, so an entry is evicted only
-  /// once its write is in the store.
+  /// Evicts the oldest entries until the dot log fits into `bytesMax`. A peer that is missing their
+  /// writes then has to copy all items. Their tombstones can then be found only by a scan of the
+  /// store, so an entry is evicted only once its write is in the store.
   ///
   /// @param evictUpTo the log index up to which entries are evicted regardless of the size
   /// @param written the log index up to which writes are in the store
@@ -159,8 +159,9 @@ public final class DotLog {
     forget(collected);
   }
 
-  /// Returns the keys of the oldest wanted dots, each with its wanted dots, in log order. No wanted
-  /// dot is skipped, so that the receiver's frontier grows without new gaps.
+  /// Finds the writes that a peer has missed. Returns the keys of the oldest dots in `wanted`, each
+  /// with its wanted dots, in log order. No wanted dot is skipped, so that the peer's frontier
+  /// grows without new gaps.
   ///
   /// @param countMax the maximum number of keys
   public SequencedMap<Bytes, Frontier> find(Frontier wanted, int countMax) {

@@ -25,7 +25,8 @@ public final class FutureTimestamps {
   private HybridTime latest = HybridTime.ZERO;
   private HybridTime saved = HybridTime.ZERO;
 
-  /// The latest timestamp with which a write was logged and then given a higher one when applied.
+  /// The highest original timestamp of any write whose timestamp was raised when it was applied. A
+  /// write with a later timestamp was applied as logged.
   private HybridTime raised = HybridTime.ZERO;
 
   FutureTimestamps(ConflictPolicy policy) {
@@ -63,8 +64,9 @@ public final class FutureTimestamps {
     }
   }
 
-  /// Returns whether a write may have been applied with a higher timestamp than the logged one. A
-  /// retry must not return the logged version then, or the session's next write could lose to it.
+  /// Returns whether a write may have been applied with a higher timestamp than the one in its log
+  /// record. The response to a retry must not report the logged version then, because the session's
+  /// next write could get a timestamp between the two, and lose to this one.
   boolean mayBeRaised(Version logged) {
     return logged.time().compareTo(raised) <= 0;
   }

@@ -45,9 +45,10 @@ final class HandoffConflicts {
     return Absence.of(entry.lost()) == Absence.UNKNOWN;
   }
 
-  /// Returns a handoff node's conflict log entry without its mark of incompleteness, because this
-  /// replica can track the key's later writes. The mark remains if the replica has already removed
-  /// the winning value and its successors.
+  /// Converts a conflict log entry that a handoff node has passed to this replica. The entry is
+  /// marked as incomplete, because a handoff node does not see the key's later writes. The mark is
+  /// removed, unless this replica cannot see them either, because it has already removed the
+  /// winning value and its successors.
   private static LostValue adopt(LostValue entry, Item stored, Frontier seen) {
     boolean isRemoved =
         seen.covers(entry.winner().dot())

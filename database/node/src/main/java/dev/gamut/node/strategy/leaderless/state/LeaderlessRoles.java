@@ -144,9 +144,10 @@ public final class LeaderlessRoles {
         : List.of();
   }
 
-  /// Returns whether a node acts as a Paxos acceptor. A joining or rebuilding replica does so only
-  /// if the rest of each quorum knows all earlier decisions. That holds if the rest is a majority
-  /// of the current replicas, or the only other replica.
+  /// Returns whether a node acts as a Paxos acceptor. A replica that is joining or being rebuilt
+  /// does not know all earlier decisions, so it does only if the other members of each quorum do.
+  /// That holds if they are a majority of the current replicas, or if there is only one other
+  /// replica.
   public static boolean promises(PartitionDescriptor partition, NodeId node) {
     if (partition.isRebuilding(node)) {
       return partition.replicas().size() == 2;

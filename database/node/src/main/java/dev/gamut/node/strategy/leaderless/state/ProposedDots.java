@@ -48,8 +48,8 @@ public final class ProposedDots {
     this.origin = origin;
   }
 
-  /// Records the dot of an applied proposal if this replica assigned it. A dot that is already seen
-  /// is removed by [#save].
+  /// Records the dot of a Paxos proposal that the acceptor has applied, if this replica assigned
+  /// that dot. If the frontier already has the dot, [#save] removes it again.
   public void proposed(PaxosMessage.Accept accept, Store.Batch batch) {
     if (PaxosRecord.proposal(accept.proposal()) instanceof LogRecord.ReplicatedWrite(Write write)
         && Origins.owner(write.dot().origin()) == origin) {

@@ -15,7 +15,7 @@ import dev.gamut.storage.Store;
 /// siblings. These dots are in the frontier, although their writes were neither stored nor
 /// superseded. They are saved in the same batch as the items.
 public final class RejectedDots {
-  /// The number of latest sequence numbers for which rejections are retained.
+  /// For how many of this replica's latest dots it remembers whether their writes were rejected.
   public static final Limit RETAINED = new Limit("leaderless.refused-dots", 1_024, 4, 32);
 
   private final Store store;

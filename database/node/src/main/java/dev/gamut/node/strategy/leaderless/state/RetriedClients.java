@@ -4,8 +4,9 @@ import dev.gamut.model.WriteName;
 import dev.gamut.model.internal.TableHistory;
 import java.util.LinkedHashMap;
 
-/// Tracks the last change of [ClientSequences] that may have recorded a retried write. Peers must
-/// receive that change before this replica's later messages. A client that has retried is
+/// Tracks which clients have retried a write, and the last change of [ClientSequences] that may
+/// have recorded such a write. Peers must receive that change before this replica's later messages,
+/// so that they do not execute a delayed attempt at the write. A client that has retried is
 /// remembered for as long as its ID can be valid.
 final class RetriedClients {
   private record Retries(long highest, long lastMillis) {}
