@@ -40,24 +40,28 @@ public final class Admission {
   /// wait.
   private static final int WAIT_FACTOR = 4;
 
-  /// How many excess interactive requests (a burst) are queued regardless of the estimated wait. A
-  /// loop that has been idle or has just started overestimates the cost of a request many times.
-  /// This covers the largest batch, and its retransmission after a pause.
+  /// The number of excess interactive requests that are queued as a burst, regardless of the
+  /// estimated wait. The estimate can be far too high on an event loop that has been idle or has
+  /// just started. The number covers the largest batch that a client sends, and its retransmission
+  /// after a pause.
   private static final int BURST_MAX = 2 * Limits.BATCH_COUNT_MAX;
 
   /// A request with no more time than this until its deadline is never queued, even in a burst.
   private static final long BURST_REMAINING_NANOS = 1_000_000_000L;
 
-  /// After the queue has overflowed [#BURST_MAX], the load counts as sustained: bursts are not
-  /// queued again until no interactive request has failed to be queued for this long.
+  /// Once more than [#BURST_MAX] interactive requests have been queued, the load counts as
+  /// sustained, and bursts are no longer queued. They are queued again when no interactive request
+  /// has been turned away for this many seconds.
   private static final double BURST_RECOVERY_SECONDS = 1;
 
-  /// Caps the work admitted between two load samples at this multiple of the maximum queueing
-  /// delay, because the load may have multiplied since the last sample.
+  /// The work that is admitted between two load samples is limited to this multiple of the maximum
+  /// queueing delay. The rate limits alone would not suffice, because the load may have multiplied
+  /// since the last sample.
   private static final int SAMPLE_CAP_DELAYS = 5;
 
-  /// A table that has used less than this fraction (1/n) of `sampleCap` may exceed that cap,
-  /// because it did not cause the spike in load.
+  /// When the cap on the requests admitted between two load samples is reached, a table that has
+  /// used less than 1/n of that cap may still exceed it, because it did not cause the spike in
+  /// load. This is n.
   private static final int EXEMPT_DIVISOR = 8;
 
   private static final RarePath SHARE_EXCEEDED = new RarePath("admission.share-exceeded");
@@ -131,7 +135,8 @@ public final class Admission {
 
   /// Queues a rejected request if its deadline allows, and returns whether it did.
   ///
-  /// @param refusal the rejection by [#check] or by another stage; only the former is queued
+  /// @param refusal the error that would be sent. The request is queued only if [#check] returned
+  ///     it, and not another admission stage
   /// @param proceed runs when the request is released, and [#check] then admits it
   boolean hold(Envelope request, Result.Refused refusal, Runnable proceed) {
     TableId table = tables.tableOf(request.partition());
@@ -182,7 +187,8 @@ public final class Admission {
     passed += released;
   }
 
-  /// Returns whether enough requests are in flight that a delay of the loop can be blamed on them.
+  /// Returns whether enough requests are in flight to explain a delay of the event loop. With
+  /// fewer, the delay has another cause, and rejecting requests would not help.
   boolean hasManyInFlight() {
     return inFlight >= config.underWayMin();
   }
@@ -307,7 +313,8 @@ public final class Admission {
     /// current rate, which may be low because few requests were admitted.
     private static final double PEAK_SECONDS = 0.5;
 
-    /// Below this utilization, background work dominates, so the cost of a request is not updated.
+    /// The utilization of the event loop below which the estimated cost of a request is not
+    /// updated, because background work would dominate the measurement.
     private static final double WORKING_MIN = 0.25;
 
     private static final double SMOOTHING = 0.1;

@@ -40,8 +40,8 @@ public record AdmissionConfig(
     return new AdmissionConfig(0, 20 * MILLI, 50, 0.85, 0.75);
   }
 
-  /// Returns a copy with another `underWayMin`, for loops that are much slower than those of a
-  /// server.
+  /// Returns a copy with another minimum number of requests in flight at which an event loop can
+  /// count as overloaded. Used for loops that are much slower than those of a server.
   public AdmissionConfig withUnderWayMin(int requests) {
     return new AdmissionConfig(
         sampleNanos, delayNanosMax, requests, batchBusyMax, backgroundBusyMax);

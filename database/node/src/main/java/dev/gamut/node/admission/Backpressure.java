@@ -59,8 +59,8 @@ public final class Backpressure {
           RETRY_MILLIS,
           null);
 
-  /// The rejection of a leaderless write when only this node's store lags. Its reason is
-  /// `RECOVERING`, which makes a client try another replica, unlike `OVERLOADED`.
+  /// The error for a leaderless write when only this node's store cannot keep up. It has the reason
+  /// `RECOVERING` instead of `OVERLOADED`, because that makes the client try another replica.
   private static final Result.Refused USE_OTHER_REPLICA =
       Result.Refused.of(
           Result.Reason.RECOVERING, "this node's store is catching up: retry on another replica");
@@ -121,8 +121,9 @@ public final class Backpressure {
     backlogBytes += bytes;
   }
 
-  /// Counts the replicas that may request pages of data from other replicas, and thus share the
-  /// backlog limit. `count` is negative when they close.
+  /// Adds `count` to the number of this loop's replicas that may request pages of data from other
+  /// replicas. They share the limit on unapplied log entries, so the number determines the page
+  /// size. `count` is negative when they close.
   public void addPageReceivers(int count) {
     pageReceivers += count;
   }
@@ -215,9 +216,11 @@ public final class Backpressure {
   }
 
   /// Delays a write according to the pressure of its replicas' stores. Calls `done` now or within
-  /// [WritePacer#DELAY_NANOS_MAX]: with null when the write may proceed, or with its rejection. The
-  /// prepare requests of transactions can be rejected too, although they have priority `CONTROL`:
-  /// in an unbounded queue, each would wait until its coordinator had given up.
+  /// [WritePacer#DELAY_NANOS_MAX]: with null when the write may proceed, or with its rejection.
+  ///
+  /// The prepare requests of transactions can be rejected too, although they have priority
+  /// `CONTROL`. Their queue would otherwise grow until each waited longer than its coordinator
+  /// does.
   public void pace(
       Request write,
       long deadlineNanos,

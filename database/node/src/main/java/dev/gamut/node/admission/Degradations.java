@@ -21,13 +21,14 @@ public final class Degradations {
   private static final long ONSET_NANOS = 1_000_000_000;
   private static final long END_NANOS = 10 * ONSET_NANOS;
 
-  /// Load samples that show overload and are further apart than this do not count as one persistent
-  /// overload.
+  /// The longest gap between two load samples that show overload for them to count as the same,
+  /// persistent overload.
   private static final long GAP_NANOS = ONSET_NANOS / 2;
 
   private static final Degradation SCANS_OFF = Degradation.NONE.withoutScans();
 
-  /// Maps the table of a global index to the indexed table, if that declares `scans=off`.
+  /// Maps the table that stores a global index to the table that it indexes, if the latter is
+  /// configured to reject scans during overload (`scans=off`).
   private Map<TableId, TableId> indexed = Map.of();
 
   private Map<TableId, Degradation> declared = Map.of();

@@ -36,8 +36,8 @@ final class FairShares {
     return table.tryAdmit();
   }
 
-  /// Returns the cause under which rejections are counted: `TABLE_SHARE` if only some tables are
-  /// throttled, and `BUSY` if all are.
+  /// Returns the cause under which rejected requests are counted: `TABLE_SHARE` if only the tables
+  /// above their fair share are throttled, and `BUSY` if all tables are.
   RefusalCounters.Cause cause() {
     return hasTableBelowShare ? RefusalCounters.Cause.TABLE_SHARE : RefusalCounters.Cause.BUSY;
   }

@@ -7,8 +7,9 @@ package dev.gamut.node.admission;
 public final class LoadMonitor {
   private static final double SMOOTHING = 0.3;
 
-  /// A loop's delay is blamed on its requests only up to this multiple of the time that it worked
-  /// meanwhile. If a loop gets less than half a CPU, the rest of its delay has other causes.
+  /// An event loop's delay is attributed to its requests only up to this multiple of the time that
+  /// the loop worked during the delay. If the loop gets less than half a CPU, the rest of the delay
+  /// has other causes, and rejecting requests would not reduce it.
   private static final int TIMES_WORK = 2;
 
   private final long delayNanosMax;

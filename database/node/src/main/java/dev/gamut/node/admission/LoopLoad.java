@@ -12,8 +12,9 @@ package dev.gamut.node.admission;
 public record LoopLoad(double working, double late, double queue, double disk, double store) {
   public static final LoopLoad NONE = new LoopLoad(0, 0, 0, 0, 0);
 
-  /// Returns the higher of utilization and delay. A fully utilized loop need not be late, and a
-  /// loop that is starved of CPU time is late although it works little.
+  /// Returns the load of the event loop itself: the higher of its utilization and its relative
+  /// delay. Both matter, because a fully utilized loop need not be late, and a loop that is starved
+  /// of CPU time is late although it works little.
   public double loop() {
     return Math.max(working, late);
   }

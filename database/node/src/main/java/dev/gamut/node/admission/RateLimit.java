@@ -24,8 +24,8 @@ final class RateLimit {
   private double growth = GROWTH;
   private double unusedSeconds;
 
-  /// Whether the last load sample showed overload. A limit is first imposed only after two in a
-  /// row, because a single one may be caused by a past pause.
+  /// Whether the last load sample showed overload. A limit is first imposed only after two such
+  /// samples in a row, because a single one may reflect a pause that is already over.
   private boolean wasOverloaded;
 
   double perSecond() {

@@ -29,8 +29,9 @@ public final class StorePressure {
   /// The pressure at which a store accepts no writes.
   static final double STALLED = 1;
 
-  /// From this pressure on, delaying writes has failed to relieve a store. Its node transfers
-  /// leadership, and the other replicas no longer slow down for it.
+  /// The store pressure from which a store counts as lagging, because delaying writes has failed to
+  /// relieve it. Its node then transfers leadership away, and the other replicas no longer slow
+  /// down for it.
   static final double LAGGING = 0.75;
 
   /// Below this pressure, a node may be given leadership. The gap to [#LAGGING] keeps leadership

@@ -18,8 +18,8 @@ final class TableRequests {
   /// The smoothed number of arriving requests per second.
   double rate;
 
-  /// The fraction of arriving requests that is admitted. `credit` accumulates it, so that
-  /// admissions are spread evenly over the arrivals.
+  /// The fraction of the table's arriving requests that is admitted. Each arrival adds it to
+  /// `credit`, and a request is admitted when that reaches 1, which spreads the admissions evenly.
   private double admittedFraction = 1;
 
   private double credit;

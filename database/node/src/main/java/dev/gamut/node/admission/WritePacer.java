@@ -46,7 +46,8 @@ final class WritePacer {
   /// A class of writes with its own queue and relative rate: the writes of one priority, or the
   /// steps of a data transfer between replicas.
   enum Traffic {
-    /// Has a high rate, because a snapshot must be faster than the writes that it catches up with.
+    /// The steps of a data transfer between replicas. They have a high rate, because a replica that
+    /// receives a snapshot must catch up faster than clients write.
     TRANSFER(4),
     CONTROL(4),
     INTERACTIVE(1),
@@ -122,8 +123,8 @@ final class WritePacer {
   private final class Queue {
     private final ArrayDeque<Delayed> waiting = new ArrayDeque<>();
 
-    /// The earliest time for the queue's next write, at which the earlier ones have been paid for
-    /// at the allowed rate.
+    /// The earliest time at which the queue's next write may run. By then, the earlier writes have
+    /// taken as long as their size requires at the allowed rate.
     private long nextNanos = clock.monotonicNanos();
 
     private boolean isScheduled;

@@ -269,8 +269,9 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
         : applied(TableMigrations.withoutRelated(catalog, version, table).without(version, name));
   }
 
-  /// Splits a table that has no partitions yet at the given keys. The first split wins, so a retry
-  /// is harmless. A table with a planned split (`PlannedSplit`) is split by a migration instead.
+  /// Divides a table that has no partitions yet at the given keys. Only the first such request
+  /// takes effect, so a retry is harmless. A table that was created with one provisional partition
+  /// (`PlannedSplit`) is divided by an online migration instead.
   private static Alteration preSplit(
       Catalog catalog, LogEntry entry, TableId id, @Nullable List<Bytes> splitAt) {
     Table table = catalog.table(id);

@@ -31,10 +31,11 @@ public final class ClientGrants {
 
   private ClientGrants() {}
 
-  /// Returns the client id for the catalog's grant with the given number. Every cluster counts
-  /// grants from 1, so the id includes the time and the cluster's random instance id: a client that
-  /// outlives its cluster must not share its id with a client of the next one. Ids increase, and
-  /// are never stored in the catalog.
+  /// Returns the client ID for the catalog's grant with the given number.
+  ///
+  /// Every cluster counts its grants from 1, so the ID also includes the time and the cluster's
+  /// random instance ID. A client that outlives its cluster then does not share its ID with a
+  /// client of the next one. IDs increase, and are never stored in the catalog.
   static long clientId(long instance, long number, long grantedMillis) {
     return (instance >>> 13)
         + Math.min(grantedMillis, CLIENT_MILLIS_MAX) * CLIENTS_PER_MILLI

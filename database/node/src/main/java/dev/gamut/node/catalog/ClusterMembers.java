@@ -83,8 +83,9 @@ final class ClusterMembers {
     return null;
   }
 
-  /// Returns why a table cannot do without a node, or null if it can. Even a node that has no
-  /// replica of the table may be the last one that could receive replicas from others.
+  /// Returns why a node cannot leave because a table depends on it, or null if the table can do
+  /// without it. A table can depend even on a node that has none of its replicas, if no other node
+  /// could receive the replicas of those that are leaving.
   static @Nullable String dependencyError(Catalog catalog, Table table, Member member) {
     boolean hasReplica =
         table.partitions().stream()

@@ -36,18 +36,20 @@ import org.jspecify.annotations.Nullable;
 /// replaced. They show whether a write to the table's name is new, or retries one that the former
 /// table may have applied.
 ///
-/// The change of the name creates a record, the departure ([NameDeparture]), and each node with a
-/// replica of the table then adds its numbers. This is replicated state of the catalog's group, so
-/// it survives restarts and membership changes, and any node can respond alone. It is not part of
-/// the [Catalog], which every client downloads. A departure is retained for as long as a client id
-/// can be valid.
+/// When a table loses its name, the catalog creates a record called a departure ([NameDeparture]).
+/// Each node with a replica of the table then adds the write numbers that it has seen. This is
+/// replicated state of the catalog's group, so it survives restarts and membership changes, and any
+/// node can respond alone. It is not part of the [Catalog], which every client downloads. A
+/// departure is retained for as long as a client id can be valid.
 public final class FormerWrites {
-  /// The size limit for the write numbers of all departures (tables that lost their names). Beyond
-  /// it, the oldest keep only the highest number of each client ID that predates them.
+  /// The size limit for the write numbers that are retained for all dropped, renamed or replaced
+  /// tables. Beyond it, the oldest records retain only the highest number of each client that
+  /// existed when the table lost its name.
   private static final Limit BYTES_MAX = new Limit("catalog.departure-bytes", 2 << 20, 20, 200);
 
-  /// The size limit for the departures whose write numbers are already incomplete or summarized.
-  /// Beyond it, the oldest of them discard all their numbers.
+  /// The size limit for the records of dropped, renamed or replaced tables whose write numbers have
+  /// already been summarized, or are incomplete. Beyond it, the oldest of those records discard all
+  /// their numbers.
   private static final int REMAINING_BYTES_MAX = 2 << 20;
 
   private static final String PREFIX = "departure/";
@@ -63,8 +65,9 @@ public final class FormerWrites {
   private boolean isHeaderChanged;
   private boolean isLoading;
 
-  /// Whether the cluster granted client ids before it had the random instance id that later client
-  /// ids include.
+  /// Whether the cluster granted any client IDs before it had its random instance ID. Later client
+  /// IDs include the instance ID, so these earlier ones must be recognized as this cluster's in
+  /// another way.
   private boolean hasUnmarkedIds;
 
   FormerWrites(Store store, PartitionDescriptor descriptor) {
@@ -135,8 +138,9 @@ public final class FormerWrites {
         || (hasUnmarkedIds && ClientGrants.isOf(id, 0, granted));
   }
 
-  /// Updates the departures after a change that the catalog has accepted: starts one for each table
-  /// that loses its name, or adds the write numbers that a node has reported.
+  /// Updates the records of tables that have lost their names, after a change that the catalog has
+  /// accepted. Creates a record for each table that the change drops, renames or replaces, or adds
+  /// the write numbers that a node has reported.
   void track(Catalog before, Catalog after, CatalogChange change, long millis) {
     if (!after.clusterVersion().isAtLeast(ClusterVersion.V0_6)) {
       return;
@@ -233,9 +237,9 @@ public final class FormerWrites {
     }
   }
 
-  /// Returns a departure that is shrunk, if necessary, toward the remaining space. Its largest sets
-  /// of write numbers are summarized first, so that one busy client does not cost the others
-  /// theirs.
+  /// Returns the record of a dropped, renamed or replaced table, shrunk as far as possible toward
+  /// the space that `usedBytes` leaves of `bytesMax`. The clients with the most write numbers are
+  /// summarized first, so that one busy client does not displace the numbers of the others.
   private NameDeparture fitted(NameDeparture departure, int usedBytes, long bytesMax) {
     long excessBytes = usedBytes + departure.sizeBytes() - bytesMax;
     if (excessBytes <= 0) {

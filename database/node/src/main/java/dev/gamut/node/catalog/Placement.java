@@ -20,8 +20,9 @@ import java.util.TreeMap;
 
 /// Chooses the replicas of new partitions by consistent hashing with bounded load (Mirrokni et al.
 /// 2018) over highest-random-weight order (Thaler and Ravishankar 1998). Adding or removing a node
-/// thus affects few partitions, and no node exceeds its share by more than a quarter. Of the chosen
-/// nodes, the one that is the preferred leader of the fewest partitions comes first.
+/// thus affects few partitions, and no node exceeds its share by more than a quarter. The first
+/// replica is the preferred leader. It is on the chosen node that is so far preferred for the
+/// fewest partitions.
 ///
 /// If every node has a site, replicas are spread over the sites as evenly as the load bound allows.
 /// The preferred leader is in a site with the most replicas, so that its majority is as near as
@@ -183,8 +184,8 @@ final class Placement {
     return chosen;
   }
 
-  /// Returns a partition's handoff nodes: the first other nodes in its hash order, up to as many as
-  /// it has replicas.
+  /// Chooses a partition's handoff nodes: the nodes without a replica that rank highest in the
+  /// partition's hash order of nodes, at most as many as it has replicas.
   List<NodeId> fallbacks(PartitionId partition, List<NodeId> replicaNodes) {
     return ordered(partition, nodes).stream()
         .filter(node -> !replicaNodes.contains(node))

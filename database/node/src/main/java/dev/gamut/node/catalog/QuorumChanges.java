@@ -23,8 +23,9 @@ final class QuorumChanges {
         : altered;
   }
 
-  /// Records that a partition's replicas have all earlier writes, or that a lower write quorum is
-  /// forced. Returns the same catalog if the step is outdated.
+  /// Applies a step of a change to a leaderless table's quorums: records that a partition's
+  /// replicas have all writes from before the change, or that a lower write quorum is forced.
+  /// Returns the same catalog if the step is outdated.
   static Catalog apply(Catalog catalog, long version, CatalogChange.QuorumStep step) {
     return switch (step) {
       case CatalogChange.Synchronized report -> synchronize(catalog, version, report);

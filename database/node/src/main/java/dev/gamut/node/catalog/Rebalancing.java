@@ -57,8 +57,9 @@ public final class Rebalancing {
 
   private final Set<PartitionId> moving = new HashSet<>();
 
-  /// A destination node and a kind of replica. The move of a leaderless replica waits for its
-  /// source, which may be down, and must not block the moves of other replicas.
+  /// A node as the destination of one kind of replica, leaderless or Raft. A node receives one
+  /// replica of each kind at a time. The kinds are separate because the move of a leaderless
+  /// replica can wait for a source that is down, and must not block other moves meanwhile.
   private record Receiver(NodeId node, boolean isLeaderless) {}
 
   private final Silence silence;
@@ -206,9 +207,9 @@ public final class Rebalancing {
     changes.add(new CatalogChange.ResizePartition(partition.id(), node));
   }
 
-  /// Chooses the node for an additional replica. Returns null while the best candidates are
-  /// receiving other replicas, or while a replica is on a leaving node, because that one moves
-  /// first.
+  /// Chooses the node for an additional replica of a partition. Returns null if the choice must
+  /// wait: the best nodes are still receiving other replicas, or one of the partition's replicas is
+  /// on a leaving node and has to move first.
   private @Nullable NodeId chooseNodeToAdd(PartitionDescriptor partition) {
     if (partition.replicas().stream().anyMatch(this::isLeaving)) {
       return null;
@@ -234,8 +235,9 @@ public final class Rebalancing {
     }
   }
 
-  /// Cancels the removal of a running replica while a remaining one is down: the Raft group refuses
-  /// to lose its live majority, and the replica that is down can be removed instead.
+  /// Cancels the removal of a running replica if another replica of the partition is down, so that
+  /// the latter can be removed instead. The Raft group would reject a removal that leaves it
+  /// without a running majority.
   private void reconsiderRemoval(Table table, PartitionDescriptor partition) {
     Move move = partition.peers().move();
     if (move != null
@@ -251,9 +253,9 @@ public final class Rebalancing {
 
   /// Returns whether a replica is down and should be removed before a running one.
   ///
-  /// With asynchronous replication it may hold acknowledged writes that no other replica has, and
-  /// then its group keeps it until it returns. So it is chosen only if removing a running replica
-  /// would leave no live majority, which the group refuses in any case.
+  /// With asynchronous replication, a replica that is down may have the only copy of acknowledged
+  /// writes, and its Raft group does not remove it until it returns. It is then chosen only if
+  /// removing a running replica is impossible too, because that would leave no running majority.
   private boolean isDispensable(Table table, PartitionDescriptor partition, NodeId node) {
     int remaining = partition.replicas().size() - (partition.peers().move() == null ? 1 : 0);
     long down = partition.replicas().stream().filter(silence.silent()::contains).count();
@@ -311,9 +313,10 @@ public final class Rebalancing {
     }
   }
 
-  /// Keeps a move from waiting for a lost node. The move continues without a lost source, and is
-  /// canceled if its destination is lost. A lost leaderless replica that is neither is discarded,
-  /// and moves after the current move.
+  /// Keeps a replica move from waiting for a lost node. If that node is the source, the move
+  /// continues without it. If it is the destination, the move is canceled. If it holds another
+  /// leaderless replica of the partition, that replica is discarded now, and moves after the
+  /// current move.
   private void unblockMove(PartitionDescriptor partition, Move move, NodeId lost) {
     if (move.resizes()) {
       unblockResize(partition, move, lost);
@@ -349,8 +352,9 @@ public final class Rebalancing {
         && !partition.isRebuilding(lost);
   }
 
-  /// Returns whether a move whose destination is lost can be canceled at its current stage. If it
-  /// is already being undone (`WITHDRAWING`), canceling again stops waiting for the destination.
+  /// Returns whether a replica move whose destination is lost can be canceled at its current stage.
+  /// A move that is already being undone (`WITHDRAWING`) can be canceled again, which makes it stop
+  /// waiting for the destination.
   private static boolean isCancelable(Move move) {
     return switch (move.stage()) {
       case RETIRING, JOINING, WITHDRAWING, ADDING -> true;
@@ -485,8 +489,9 @@ public final class Rebalancing {
     }
   }
 
-  /// Ranks the candidates for a move: first by the source's replica count, then by its surplus in
-  /// the table, and then by whether the move balances the preferred leaders.
+  /// Ranks the replicas that could move to a joining node. Those on the node with the most replicas
+  /// come first, then those whose node has the largest surplus of that table's replicas, and then
+  /// those whose move would even out the preferred leaders.
   private Comparator<Candidate> byNeed(NodeId to) {
     return Comparator.comparingInt((Candidate candidate) -> replicas(candidate.from().id()))
         .thenComparingInt(

@@ -16,9 +16,9 @@ import dev.gamut.model.internal.TableState;
 import java.util.List;
 import java.util.TreeMap;
 
-/// Lets a node leave although it stores tables that migrations have replaced. They hold only a
-/// change feed and reports of lost writes, which no client writes, so their replicas can be fewer
-/// and on any nodes.
+/// Lets a node leave the cluster although it stores tables that migrations have replaced. Such a
+/// table holds only a change feed and reports of lost writes, and no client writes to it. It can
+/// therefore have fewer replicas than its specification requires, on any nodes.
 public final class ReplacedTables {
   private ReplacedTables() {}
 

@@ -112,9 +112,10 @@ final class ReplicaMoves {
             change.to(), to.site(), change.from(), from.site());
   }
 
-  /// Returns whether a move removes a handoff node from a leaderless partition, after it has handed
-  /// its writes to a replica. This applies only to nodes that are leaving the cluster: earlier
-  /// releases have no such nodes, and reject the move.
+  /// Returns whether a requested move is the retirement of a handoff node, which hands its writes
+  /// to a replica and then leaves the partition. This is allowed only for a node that is leaving
+  /// the cluster. Earlier releases would reject such a move, but a cluster that runs them has no
+  /// leaving nodes.
   private static boolean isRetirement(
       Catalog catalog, PartitionDescriptor partition, CatalogChange.MoveReplica change) {
     Member from = catalog.member(change.from());
@@ -212,10 +213,12 @@ final class ReplicaMoves {
     };
   }
 
-  /// Advances the move of a Raft replica. The group changes its members in its own log; the catalog
-  /// sets the target, and is notified when it is reached. A cancellation can come too late, after
-  /// the new replica has replaced a lost one. If the new replica is lost as well, the catalog does
-  /// not wait for the group to remove it.
+  /// Returns the catalog after the move of a Raft replica has completed a stage or was canceled.
+  /// The catalog only sets the target; the Raft group changes its members in its own log, and
+  /// reports when it is done.
+  ///
+  /// A cancellation can come too late, after the new replica has replaced a lost one. If the new
+  /// replica is lost as well, the catalog does not wait for the group to remove it.
   private Catalog advanceOrdered(Move current, boolean isCanceled) {
     if (current.resizes() && !(isCanceled && current.isArriving())) {
       return resized(current, isCanceled);
@@ -238,9 +241,11 @@ final class ReplicaMoves {
     return with(null);
   }
 
-  /// Completes or cancels the addition or removal of a Raft replica. Lists the node in `former`, so
-  /// that it does not mistake the partition for a new one if it receives a replica again. If a
-  /// removal is canceled after the replica has left the group, the group adds it again.
+  /// Completes or cancels the addition or removal of a Raft replica. If a removal is canceled after
+  /// the replica has left the Raft group, the group adds it again.
+  ///
+  /// The node is recorded among the partition's former members. If it receives a replica again, it
+  /// then does not mistake the partition for a new one.
   private Catalog resized(Move current, boolean isCanceled) {
     NodeId node = current.guest();
     if (current.isArriving() || isCanceled) {
@@ -251,8 +256,10 @@ final class ReplicaMoves {
     return with(null);
   }
 
-  /// Returns the catalog after a partition has started to add or remove a replica, or has stopped
-  /// waiting for a lost replica that is being removed. Returns the same catalog if neither applies.
+  /// Applies a request to change a partition's number of replicas by one. Returns the catalog in
+  /// which the partition has started to add or remove a replica. If that removal is already in
+  /// progress and the replica is lost, the partition stops waiting for it instead. Returns the same
+  /// catalog if the request is outdated.
   static Catalog resize(Catalog catalog, long version, CatalogChange.ResizePartition change) {
     PartitionDescriptor partition = catalog.partitions().get(change.partition());
     if (partition == null) {

@@ -29,8 +29,9 @@ final class TableFactory {
         catalog.withCounters(next), version, id, PlannedSplit.initial(catalog, spec), null);
   }
 
-  /// Gives an initial partition to the range tables that release 0.5.0 created without any, if they
-  /// must be writable without a catalog majority ([PlannedSplit]).
+  /// Gives one initial partition to each range-partitioned table that release 0.5.0 created without
+  /// any, if the table must be writable without a catalog majority. Its first write would otherwise
+  /// need the catalog to create the partitions ([PlannedSplit]).
   static Catalog placeUnsplit(Catalog catalog, long version) {
     Catalog next = catalog;
     for (Table table : catalog.userTables()) {

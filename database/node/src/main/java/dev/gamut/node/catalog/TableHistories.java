@@ -20,7 +20,9 @@ import java.util.List;
 final class TableHistories {
   private TableHistories() {}
 
-  /// Returns the catalog after a change, with that change in its history.
+  /// Returns the catalog `after`, with the change that produced it recorded in its [TableHistory]
+  /// if that change alters, drops or renames a table. Nodes use that history to reject requests
+  /// that clients built from an older catalog.
   static Catalog track(Catalog before, Catalog after, CatalogChange change, long millis) {
     if (!before.clusterVersion().isAtLeast(ClusterVersion.V0_6)) {
       return after.clusterVersion().isAtLeast(ClusterVersion.V0_6) ? upgraded(after) : after;
@@ -41,9 +43,9 @@ final class TableHistories {
     return after.with(after.version(), history);
   }
 
-  /// Starts a new generation (see `NameGeneration`) for every user table after a cluster upgrade.
-  /// Nodes then reject requests made with an older catalog, so every client fetches the new cluster
-  /// version, on which its sessions and retries depend.
+  /// Makes nodes reject the requests that clients have built from a catalog from before a cluster
+  /// upgrade, by starting a new `NameGeneration` for every user table. Each client then fetches the
+  /// catalog and learns the new cluster version, on which its sessions and retries depend.
   private static Catalog upgraded(Catalog catalog) {
     if (catalog.userTables().isEmpty()) {
       return catalog;

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// and its indexes are created alongside the source table, and take over its name in one change.
 /// References by table id continue to mean the source table, and end with it.
 final class TableMigrations {
-  /// How long a replaced leaderless table serves lookups of write outcomes. This is longer than it
-  /// retains those outcomes.
+  /// How long a leaderless table remains after a migration has replaced it, so that retried writes
+  /// can still find their outcomes there. This is longer than the table retains those outcomes.
   private static final long LOOKUP_MILLIS = 60_000;
 
   private TableMigrations() {}
@@ -189,9 +189,9 @@ final class TableMigrations {
     return with(withoutTargets(catalog, version, table), version, table, remaining);
   }
 
-  /// Returns whether a table is loaded again from scratch instead of having a replica moved or
-  /// rebuilt. The replicas of a leaderless migration or restore target are filled individually, and
-  /// do not replicate to each other.
+  /// Returns whether a table has to be loaded again from scratch when it loses a replica. That
+  /// applies to a leaderless table while a migration or restore fills it. Its replicas are filled
+  /// individually and do not replicate to each other, so none can be moved or rebuilt.
   static boolean restartsOnReplicaLoss(Table table) {
     return TableState.of(table).isTarget() && table.spec().strategy().hasQuorums();
   }

@@ -206,9 +206,10 @@ final class TableRestores {
     return Alteration.applied(next);
   }
 
-  /// Returns why restored tables cannot replace the existing ones in one step (a swap), or null.
-  /// Restores from the same backup share their hidden tables, so another may have published some,
-  /// and an undo would reverse only those that were swapped together.
+  /// Returns why restored tables cannot replace the existing ones in one step, or null if they can.
+  /// Restores from the same backup share their hidden tables, so another restore may already have
+  /// published some of them. The rest must not be published separately, because an undo reverses
+  /// only the tables of one step.
   private static @Nullable String overlapFault(List<Table> tables) {
     if (tables.stream().map(TableRestores::swapNumber).distinct().count() <= 1) {
       return null;

@@ -2,8 +2,9 @@ package dev.gamut.node.clock;
 
 import dev.gamut.base.WallTime;
 
-/// A reading of a wall clock, expressed as its time when this process's monotonic clock was 0. That
-/// value changes only when the clock is set, so readings from different moments are comparable.
+/// A reading of a wall clock. It is stored as the time that the clock would have shown when this
+/// process's monotonic clock was 0. That value changes only when the wall clock is set, so readings
+/// from different moments can be compared.
 ///
 /// @param errorMillis the uncertainty that results from the round trip
 /// @param atNanos the monotonic time of the reading

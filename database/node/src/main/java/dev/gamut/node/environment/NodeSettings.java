@@ -98,8 +98,9 @@ public record NodeSettings(
     Invariant.require(replicasMax > 0, "at most %d replicas", replicasMax);
   }
 
-  /// Returns the catalog before any log entry. It must be equal on all nodes, although each has its
-  /// own configuration. So it has neither sites nor later addresses, which each node announces.
+  /// Returns the catalog as it is before any log entry. It must be equal on all nodes, although
+  /// each has its own configuration. It therefore contains no sites, and only the members' original
+  /// addresses; each node announces its current ones later.
   public Catalog firstCatalog() {
     return Catalog.first(
         cluster,
@@ -118,7 +119,8 @@ public record NodeSettings(
     return with(other, supported);
   }
 
-  /// Returns the settings of a node that keeps its cluster from exceeding the given version.
+  /// Returns a copy of these settings in which the node announces `version` as the latest that it
+  /// supports, which keeps the cluster from upgrading beyond it.
   public NodeSettings supporting(ClusterVersion version) {
     return with(admission, version);
   }

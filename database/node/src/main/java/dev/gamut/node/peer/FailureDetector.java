@@ -28,8 +28,9 @@ public final class FailureDetector {
   private static final int CHECKS_PER_HEARTBEAT = 4;
   private static final int CHECKS_PER_MESSAGE = 2;
 
-  /// How many periodic checks a peer's pause extends the silence that is tolerated from it: this
-  /// many or up to twice as many, which is at least 30 s with the defaults.
+  /// After a peer has recovered from a pause, longer silences are tolerated from it for a while.
+  /// This is that period, as a number of periodic checks. It can last up to twice as long, and is
+  /// at least 30 s with the defaults.
   private static final Limit CHECKS_REMEMBERED = new Limit("peer.pause-memory", 600, 20, 200);
 
   private final Loop loop;

@@ -47,23 +47,26 @@ import org.jspecify.annotations.Nullable;
 public final class CatalogRecovery {
   private static final long POLL_NANOS = 20_000_000L;
 
-  /// After this many polls for a current catalog, ten seconds in total, the reason for the wait is
-  /// logged.
+  /// After this many checks for an up-to-date catalog at startup, which take ten seconds in total,
+  /// the node logs why it is still waiting.
   private static final int POLLS_UNTIL_LOGGED = 500;
 
-  /// The record of a disk loss stores the origin below which this node's replicas were lost. This
-  /// value stands in until the node has the catalog, and thus knows which replicas it had.
+  /// A placeholder in the record of a disk loss. That record stores the origin (replica ID) below
+  /// which this node's replicas were lost, which the node knows only once it has recovered the
+  /// catalog.
   private static final long UNKNOWN_ORIGIN = 0;
 
-  /// With at most this many initial nodes, empty disks do not prove that the cluster is new. More
-  /// are a majority of the catalog's voters. See [Bootstrap].
+  /// The number of initial nodes up to which their empty disks do not prove that the cluster is
+  /// new, because it may have grown since. With more initial nodes, they are a majority of the
+  /// catalog's voters, so the catalog would be lost in any case. See [Bootstrap].
   private static final int FEW_FOUNDERS = 2;
 
   /// How long a node on a new host waits to be contacted by an existing cluster. Peers dial an
   /// unreachable member about every four seconds, alternating with its previous address.
   private static final long LISTEN_NANOS = 8_000_000_000L;
 
-  /// How long a node withholds its catalog from clients while a leader may still send a newer one.
+  /// How long a restarted node withholds its catalog from clients, because a leader may still send
+  /// it a newer one.
   private static final long LEADER_WAIT_NANOS = 2_000_000_000L;
 
   private final NodeId self;
@@ -74,8 +77,9 @@ public final class CatalogRecovery {
   private final RecoveredReplicas replicas;
   private boolean current;
 
-  /// The last index of the catalog's log at startup, or after the replica recovered lost entries;
-  /// -1 while it recovers.
+  /// The index up to which the catalog's log must be applied for the node to be as current as
+  /// before it stopped. It is the log's last index at startup, or after the replica has recovered
+  /// lost entries; -1 while it recovers.
   private long knownIndex = -1;
 
   /// The commit index with which the catalog's replica started; -1 before that.
@@ -194,8 +198,9 @@ public final class CatalogRecovery {
     }
   }
 
-  /// Durably records that the disk was empty, because the journal will soon contain the catalog's
-  /// group again. The only node of a new cluster has lost nothing, and needs no record.
+  /// Durably records that the node started with an empty disk. The catalog's replica is about to
+  /// write to the journal, after which a restart could no longer tell. The only node of a new
+  /// cluster has lost nothing, and needs no record.
   private void recordEmptyDisk(Runnable done) {
     if (isEmptyDiskRecorded || isFounder()) {
       done.run();
@@ -278,8 +283,8 @@ public final class CatalogRecovery {
   }
 
   /// Completes recovery once the catalog replica has applied an entry of the current leader's term.
-  /// A node with an older copy of its disk does not know how far its log had reached, but has all
-  /// those entries by then.
+  /// Used if the disk is an older copy: the node then does not know how far its log had reached,
+  /// but it has all of those entries once it has such an entry.
   private void awaitTerm(AppliedPosition applied, Runnable recovered) {
     Replica replica = first.replicas().get(PartitionId.CATALOG);
     if (replica != null

@@ -139,9 +139,10 @@ public final class RecoveredReplicas {
     return isDoubted ? RecoveredGroup.damaged(id, Bytes.EMPTY) : null;
   }
 
-  /// Returns whether a Raft replica from an older copy of the disk must vote anyway, because too
-  /// many other voters are recovering from older copies. The voters that are not recovering then
-  /// form exactly one majority, so every leader has the log of each intact replica.
+  /// Returns whether a Raft replica from an older copy of the disk must vote although it is
+  /// outdated, because too many other voters are outdated too. Just enough of them vote to form one
+  /// majority with the intact replicas. Every leader then needs the votes of all intact replicas,
+  /// and so has all their log entries.
   private boolean mustVote(
       PartitionDescriptor partition, @Nullable RecoveredGroup group, NodeId self) {
     if (rollback.recovering().isEmpty()) {
@@ -151,9 +152,10 @@ public final class RecoveredReplicas {
     return voters.contains(self) && rollback.needsThisNode(voters);
   }
 
-  /// Returns forced rebuilds for this node's leaderless replicas from an older copy of the disk
-  /// that block the rebuild of another replica, provided that a remaining replica has seen a later
-  /// state of this node. Outdated replicas cannot serve, because they would reuse dots.
+  /// Returns requests to forcibly rebuild those of this node's leaderless replicas that come from
+  /// an older copy of the disk and block the rebuild of another replica. A rebuild is requested
+  /// only if a remaining replica has seen a later state of this node. An outdated replica cannot
+  /// simply serve, because it would assign dots again.
   public List<CatalogChange.RebuildReplica> forcedRebuilds(Catalog catalog, NodeId self) {
     if (outdatedOrigins.isEmpty()) {
       return List.of();

@@ -14,8 +14,8 @@ import java.util.List;
 record Rollback(List<NodeId> recovering, List<NodeId> witnesses) {
   static final Rollback NONE = new Rollback(List.of(), List.of());
 
-  /// Returns whether some of a partition's nodes are recovering from outdated disks, and the rest
-  /// have no majority without this node.
+  /// Returns whether a partition can have no majority without this node's outdated replica, because
+  /// some of its other nodes are recovering from outdated disks too.
   boolean needsThisNode(List<NodeId> group) {
     long absent = group.stream().filter(recovering::contains).count();
     return absent > 0 && group.size() - absent - 1 <= group.size() / 2;
