@@ -21,6 +21,7 @@ resources:
 # Memory of a node in MiB, at most resources.limits.memory. Default: derived from that limit.
 memory: null
 # Event loops of a node. Default: derived at the first start. Can only be raised to a multiple.
+# Without a CPU limit, the default counts all cores of the host, so set this on large hosts.
 loops: null
 # text or json.
 logFormat: json

@@ -52,8 +52,9 @@ import picocli.CommandLine.Option;
       "  gamut serve --config /etc/gamut/node.json",
       "",
       "Exit codes: 0 or 143 the node was stopped or removed from the cluster; 2 the"
-          + " configuration or data directory is not usable; 3 the node ran out of memory; 70 the"
-          + " node detected an internal error or a disk fault."
+          + " configuration or data directory is not usable; 3 the node ran out of memory; 4 it"
+          + " stopped with unreplicated async writes; 70 it detected an internal error or a disk"
+          + " fault."
     })
 public final class ServeCommand implements Callable<Integer> {
   @Mixin private OutputOptions output = new OutputOptions();
