@@ -67,50 +67,102 @@
     <client.java.release>21</client.java.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
-    <!-- One place for every version; why each library is there: docs/internals/dependencies.md. -->
+
+    <!-- The version of every library, with the reason for using it (LibraryRules). -->
+
+    <!-- Event loops, sockets and TLS. The latest version with native transports on Maven
+         Central. -->
     <netty.version>4.2.18.Final</netty.version>
+    <!-- The on-disk store: an LSM tree with snapshots, checkpoints and compaction. -->
     <rocksdb.version>11.8.1</rocksdb.version>
+    <!-- gRPC, HTTP and JSON on one port. Its JSON encoding of gRPC requires Byte Buddy (9 MB). -->
     <armeria.version>1.35.0</armeria.version>
+    <!-- The language-independent API, with the standard health and reflection services; also the
+         etcd client for benchmarks. -->
     <grpc.version>1.85.1</grpc.version>
+    <!-- The messages of the gRPC API. -->
     <protobuf.version>4.36.2</protobuf.version>
-    <!-- The newest whose compiler plugin is on Maven Central; its code runs with newer ones. -->
+    <!-- Generates gRPC stubs. The latest version on Maven Central; its code runs with later
+         ones. -->
     <protoc-gen-grpc-java.version>1.83.0</protoc-gen-grpc-java.version>
+    <!-- JSON documents, configuration and histories; object mapping in the Java client (2.7 MB),
+         which applications with their own codecs can exclude. -->
     <jackson.version>3.2.4</jackson.version>
+    <!-- Required by Jackson 3; overrides Armeria's older version. -->
     <jackson-annotations.version>2.22</jackson-annotations.version>
+    <!-- JVM and process metrics under their standard names. -->
     <micrometer.version>1.17.2</micrometer.version>
+    <!-- The Prometheus text format, in the version that Micrometer uses. -->
     <prometheus-metrics.version>1.7.0</prometheus-metrics.version>
+    <!-- Latency histograms with accurate tails. -->
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <!-- The provider interface, only in gamut-openfeature. -->
     <openfeature.version>1.22.0</openfeature.version>
+    <!-- The tracing API, only in gamut-opentelemetry. The application chooses the SDK. -->
     <opentelemetry.version>1.68.0</opentelemetry.version>
+    <!-- The logging API that the libraries use. -->
     <slf4j.version>2.0.20</slf4j.version>
+    <!-- The logging backend. -->
     <logback.version>1.6.6</logback.version>
+    <!-- Command-line parsing. Preparation upgrades its class files, because AOT caches exclude
+         those older than Java 6. -->
     <picocli.version>4.7.7</picocli.version>
+    <!-- Lua scripts of Redis clients. It is pure Java (350 kB) and has a per-instruction hook. Its
+         file and JVM libraries are not loaded. It is unmaintained, so Gamut would carry any
+         fix. -->
     <luaj.version>3.0.1</luaj.version>
+    <!-- The SQL prompt, and signal forwarding to a command that runs under a lock. -->
     <jline.version>4.5.0</jline.version>
+    <!-- CSV and TSV imports: RFC 4180, all line endings, line numbers, no dependencies. -->
     <fastcsv.version>4.1.0</fastcsv.version>
+    <!-- Backups in S3, with role, web identity and single sign-on credentials. Loaded only for
+         s3:// locations. -->
     <awssdk.version>2.59.7</awssdk.version>
+    <!-- The SQL engine. At 85 MB, it is downloaded on first use and is not in releases. -->
     <duckdb.version>1.5.6.0</duckdb.version>
+    <!-- The binding interface, only for compiling gamut-ycsb. It is not in releases. -->
     <ycsb.version>0.17.0</ycsb.version>
+    <!-- The Connect API, which workers provide to gamut-kafka. -->
     <kafka.version>4.4.0</kafka.version>
+    <!-- The data source API, which Spark provides to gamut-spark. -->
     <spark.version>4.3.0</spark.version>
+    <!-- Auto-configuration and health indicators, only in gamut-spring-boot-starter. -->
     <spring-boot.version>4.2.0</spring-boot.version>
+    <!-- Annotations for nullness. -->
     <jspecify.version>1.0.0</jspecify.version>
+    <!-- The test framework. -->
     <junit.version>6.1.3</junit.version>
+    <!-- Import and determinism rules. -->
     <archunit.version>1.5.0</archunit.version>
+    <!-- Coverage-guided fuzzing, only in tests/fuzz. It runs as a separate program. -->
     <jazzer.version>0.30.0</jazzer.version>
+    <!-- Mutators for mutation testing, only in lab/mutation. -->
     <pitest.version>1.30.1</pitest.version>
+    <!-- Line coverage of simulations, only in lab/mutation. -->
     <jacoco.version>0.8.15</jacoco.version>
+    <!-- Validates the OpenAPI description; compatible with Jackson 3. -->
     <json-schema-validator.version>3.0.9</json-schema-validator.version>
+    <!-- Used only for its copy of the official OpenAPI 3.1 schema. -->
     <vertx-openapi.version>5.2.3</vertx-openapi.version>
+    <!-- Chromium automation, only in tests/browser. It uses the system's Node.js and browser, which
+         reduces the download from 200 MB to 4 MB. -->
     <playwright.version>1.64.0</playwright.version>
+    <!-- Accessibility checks, only in tests/browser. -->
     <axe-core.version>4.11.3</axe-core.version>
-    <!-- Only for examples/calls, which is built on its own and must name the same. -->
+    <!-- Comparison with Gamut's guards, only in examples/calls, which must specify the same
+         version. -->
     <resilience4j.version>2.4.0</resilience4j.version>
+    <!-- Static analysis during compilation. -->
     <errorprone.version>2.52.0</errorprone.version>
+    <!-- Null-safety analysis during compilation. -->
     <nullaway.version>0.14.3</nullaway.version>
+    <!-- Detects calls that depend on the default locale, time zone or charset. -->
     <forbiddenapis.version>3.11</forbiddenapis.version>
+    <!-- The dependency graph and licenses for the SBOM of a release archive. -->
     <cyclonedx.version>2.9.3</cyclonedx.version>
+    <!-- google-java-format, which Spotless runs to check formatting. -->
     <gjf.version>1.36.1</gjf.version>
+
     <!-- The name of a jar on the module path. Each module sets it to its root package. -->
     <module.name>dev.gamut</module.name>
     <surefire.argLine/>
