@@ -25,8 +25,7 @@ final class LayoutRules {
   static final Map<String, String> RELEASED_PACKAGES = Map.of("io", "world", "rpc", "channel");
 
   private static final Pattern RELEASED_TYPE =
-      Pattern.compile(
-          ".*/(world/(ClientWorld|Steps|package-info)|channel/(ChannelStatus|package-info))\\.java");
+      Pattern.compile(".*/(world|channel)/(ClientWorld|Steps|ChannelStatus|package-info)\\.java");
 
   @Test
   void aModuleHasOneNameForItsDirectoryArtifactAndPackage() {
