@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 ///     if (cached == null || CACHE_MISS.isTaken()) { … }
 ///
 /// A point must be a static final field, which is how a campaign finds those that never fire. See
-/// `docs/internals/simulation-points.md`.
+/// `lab/simulation/README.md`.
 public final class Buggify {
   private static final InheritableThreadLocal<@Nullable Controller> CONTROLLER =
       new InheritableThreadLocal<>();

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 /// A reported violation is certain. A search that reaches its limits reports the history as
 /// undecided. The transaction checker can miss anomalies when the order of writes is unknown.
 ///
-/// See `docs/internals/checking.md`.
+/// See `lab/checker/README.md`.
 public final class Checks {
   /// Editors of Windows put it before the text.
   private static final String BYTE_ORDER_MARK = "\ufeff";

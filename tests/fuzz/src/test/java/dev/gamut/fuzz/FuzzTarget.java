@@ -5,7 +5,7 @@ import dev.gamut.base.RandomSource;
 import java.io.IOException;
 import java.util.List;
 
-/// A parser with its seed inputs and its oracle. See `docs/internals/fuzzing.md`.
+/// A parser with its seed inputs and its oracle. See `tests/fuzz/README.md`.
 public interface FuzzTarget {
   /// Returns valid inputs, from which the fuzzer derives others.
   List<Bytes> seeds(RandomSource random) throws IOException;

@@ -59,6 +59,8 @@ import picocli.CommandLine.Parameters;
           + " later time, or never.",
       "",
       "If the check fails, the command explains the violation and shows it on a timeline."
+          + " lab/checker/README.md in the source repository defines the models, levels and"
+          + " anomalies."
     },
     footer = {
       "",

@@ -43,7 +43,7 @@ import java.util.stream.Stream;
 /// The files of a failed round are retained. To cover a new feature, add an entry to [#ACTIONS] or
 /// [#workloads].
 ///
-/// See `docs/internals/fault-test.md`.
+/// See `lab/commands/README.md`.
 final class FaultTest {
   static final List<Action> ACTIONS =
       List.of(

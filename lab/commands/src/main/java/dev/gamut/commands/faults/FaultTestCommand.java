@@ -43,7 +43,7 @@ import picocli.CommandLine.Option;
       "",
       "The test runs in rounds of a few minutes, each of which performs every action. It stops"
           + " after the first round with a violation, and then keeps the data, logs and histories."
-          + " See docs/internals/fault-test.md."
+          + " See lab/commands/README.md in the source repository."
     },
     footer = {
       "",

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 /// threads, the iteration order of hash maps or `Set.of`, or floating-point functions outside
 /// `StrictMath`. Each purpose has its own source of random numbers.
 ///
-/// `ClusterRun` runs a whole cluster in this world. See `docs/internals/simulation.md`.
+/// `ClusterRun` runs a whole cluster in this world. See `lab/simulation/README.md`.
 public final class SimulatedWorld {
   // A livelock can slow simulated time so much that a run never reaches a deadline.
   private static final long EVENTS_MAX = 10_000_000;

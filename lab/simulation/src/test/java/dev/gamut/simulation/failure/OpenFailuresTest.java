@@ -24,6 +24,6 @@ final class OpenFailuresTest {
         problems.add(file + " is open");
       }
     }
-    assertEquals(List.of(), problems, "see \"Failure records\" in docs/internals/simulation.md");
+    assertEquals(List.of(), problems, "see \"Failure records\" in lab/simulation/README.md");
   }
 }

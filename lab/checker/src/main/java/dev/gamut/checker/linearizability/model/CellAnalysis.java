@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// **Unnoticed writes.** What an operation writes is noticed when some operation that can come
 /// after it depends on that value or version. All unnoticed writes leave the same state, since
 /// nothing can tell them apart; and an indeterminate one that nothing can tell from no write at all
-/// is left out. Both are argued in docs/internals/checking.md.
+/// is left out.
 record CellAnalysis(List<CellOperation> cells, CellNames names) {
   List<CellOperation> run() {
     inheritDeadlines();
