@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// Raises the [ClusterVersion] on the catalog leader, once every member that is not lost has
 /// announced that it supports the new version. Runs on the first loop.
 ///
-/// A cluster that no client has written to waits only for the members that are running, so that its
-/// first table has the current formats even if one of its initial nodes has not started.
+/// A new cluster, to which no client has written, waits only for the members that are running. Its
+/// first table thus gets the current formats even if one of the initial nodes has not started.
 final class ClusterUpgrade {
   private final NodeContext node;
   private final CatalogProposals proposals;

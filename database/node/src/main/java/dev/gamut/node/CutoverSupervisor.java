@@ -192,9 +192,9 @@ final class CutoverSupervisor {
     }
   }
 
-  /// Records when this node first saw each cutover attempt and table lock, and which nodes are
-  /// reachable. Catalog followers do so too, so that a new leader does not restart a lock's
-  /// timeout.
+  /// Records when this node first saw each cutover attempt and each table lock, from which their
+  /// timeouts count, and which nodes are reachable. Catalog followers do this too, so that a
+  /// timeout does not restart when one of them becomes the leader.
   void timeLocks(Catalog latest) {
     Set<Long> locks = new HashSet<>();
     for (TableHistory.Fence fence : latest.history().fences().values()) {

@@ -38,8 +38,9 @@ final class DroppedTables {
   /// group with a running majority elects a leader well within this time.
   private static final long NO_LEADER_NANOS = 60_000_000_000L;
 
-  /// If `advance` was not called for this long, this node has not led the catalog continuously, and
-  /// restarts its timing of the partitions that have no leader.
+  /// If the removal of dropped tables was not advanced for this long, this node has not led the
+  /// catalog continuously. It then restarts its measurement of how long each partition has had no
+  /// leader.
   private static final long INTERRUPTED_NANOS = 10_000_000_000L;
 
   private static final RarePath CLOSE_RETRIED = new RarePath("catalog.close-retried");

@@ -145,8 +145,9 @@ final class ForeignDataRemoval {
     ReplicaDataRemoval.write(shard.store(), batch, () -> true, () -> shard.event(event));
   }
 
-  /// Adds the deletion of all dropped tables to the batch. The catalog no longer has their key
-  /// ranges, but table ids are never reused, so every assigned id that it does not list is deleted.
+  /// Adds the deletion of the data of all dropped tables to the batch. The catalog no longer lists
+  /// them. But table IDs are never reused, so every ID that the catalog has assigned and does not
+  /// list belongs to a dropped table.
   private void removeForgottenTables() {
     Set<Integer> ends = new TreeSet<>();
     catalog.tablesWithReplicas().stream().map(Table::id).forEach(id -> ends.add(id.value()));

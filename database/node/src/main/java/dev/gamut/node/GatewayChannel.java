@@ -70,8 +70,8 @@ public final class GatewayChannel {
         });
   }
 
-  /// Runs a task if this node leads the given single-partition table, and the table contains the
-  /// item that marks a Redis commit as unfinished.
+  /// Runs a task if this node leads the given single-partition table, and a large Redis commit in
+  /// it is unfinished, as a special item in the table shows.
   public void ifCommitIsPending(Table table, Runnable task) {
     PartitionId partition = table.partitions().getFirst().id();
     Bytes marker =

@@ -68,7 +68,8 @@ final class LaterEpochs {
     return replicas + handoffNodes >= quorumSize(request, quorums, partition.replicas().size());
   }
 
-  /// Estimates how many nodes a request needs. The replica enforces the exact quorum.
+  /// Estimates how many replicas a request needs, to decide whether this node can serve it. The
+  /// replica enforces the exact quorum.
   private static int quorumSize(Request request, Quorums quorums, int replicas) {
     int requested = request.envelope().quorum();
     if (requested != 0) {

@@ -61,9 +61,10 @@ final class MemberCheck {
     }
   }
 
-  /// Asks the other members whether this node is still a member, if it knows no catalog leader. The
-  /// leader also notifies running nodes that were declared lost, because a non-voting node that was
-  /// paused still assumes that it has a leader, and would not ask.
+  /// Asks the other members whether this node is still a member, if it knows no catalog leader.
+  ///
+  /// On the catalog leader, also notifies the running nodes that were declared lost. Such a node
+  /// might not ask: if it does not vote and was paused, it still assumes that it has a leader.
   void runMaintenance() {
     if (membershipStatus(self) == DECLARED_LOST) {
       declaredLost();

@@ -37,8 +37,8 @@ final class MemberLiveness {
           Duration.ofSeconds(1),
           Duration.ofSeconds(10));
 
-  /// How long a replica stays where an operator has moved it, even if its site then has too many of
-  /// the partition's replicas.
+  /// How long rebalancing leaves a replica where an operator has moved it, even if its site then
+  /// has too many of the partition's replicas.
   private static final Limit PINNED_NANOS =
       new Limit(
           "catalog.move-pinned",

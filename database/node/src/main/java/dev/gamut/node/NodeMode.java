@@ -24,8 +24,8 @@ final class NodeMode {
   private boolean isDiskInDoubt;
   private Mode mode = Mode.RECOVERING;
 
-  /// The mode that startup or shutdown has requested. Other conditions, such as a full disk,
-  /// override it only if it is `NORMAL`.
+  /// The mode that the node's life cycle has set: recovering, normal or draining. Other conditions,
+  /// such as a full disk, override it only if it is `NORMAL`.
   private Mode requested = Mode.RECOVERING;
 
   /// @param changed receives each new mode

@@ -46,7 +46,7 @@ final class ReceivedSequences {
     /// outcome. They include the numbers of all writes that have none yet.
     SequenceWindow unsettled = SequenceWindow.EMPTY;
 
-    /// The number of calls without a definite outcome.
+    /// The number of the client's writes that are in flight or have ended with an unknown outcome.
     long pending;
 
     Writes(Writer writer) {

@@ -50,8 +50,9 @@ final class RegisteredReplica {
     this.kind = kind;
   }
 
-  /// Returns whether a descriptor refers to this replica, and not to a successor on the same node.
-  /// A Raft replica that left its group and rejoined retains its term and vote, so it is the same.
+  /// Returns whether a new descriptor of the partition still refers to this replica, and not to a
+  /// new one on the same node, such as the result of a rebuild. A Raft replica always counts as the
+  /// same, because it retains its term and vote even if it leaves its group and rejoins.
   boolean isSameReplica(PartitionDescriptor next, NodeId self) {
     if (kind.ordersWrites()) {
       return true;

@@ -27,7 +27,8 @@ final class ReplicaLimit {
   private final int replicasMax;
   private final Supplier<Catalog> catalog;
 
-  /// The number of replicas of tables that have been proposed but are not yet in the catalog.
+  /// The number of replicas of the tables whose creation has been proposed, but is not yet in the
+  /// catalog. They already count against the limit.
   private long underWay;
 
   /// @param replicasMax the limit on the average number of replicas per node

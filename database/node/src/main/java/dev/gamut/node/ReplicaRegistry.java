@@ -101,7 +101,8 @@ final class ReplicaRegistry {
 
   private boolean isAsking;
 
-  /// How many consecutive confirmations of the catalog took longer than `CONFIRMATION_NANOS`.
+  /// How many consecutive times the catalog leader took longer than `CONFIRMATION_NANOS` to confirm
+  /// that this node's catalog is the newest.
   private int slowConfirmations;
 
   private int starting;
@@ -287,9 +288,9 @@ final class ReplicaRegistry {
     }
   }
 
-  /// Reconfigures or removes a replica. No replica is removed before the catalog has been
-  /// recovered: the stored catalog may be older than the last one that this node knew, which may
-  /// have assigned the replica to this node again.
+  /// Applies a changed descriptor to a replica, or removes the replica if this node no longer has
+  /// it. No replica is removed until the node has recovered its catalog after a restart: the stored
+  /// catalog may be older than one that assigned the replica to this node again.
   ///
   /// @param next the partition's current descriptor, or null if the partition no longer exists
   private void reconfigureOrRemove(RegisteredReplica entry, @Nullable PartitionDescriptor next) {

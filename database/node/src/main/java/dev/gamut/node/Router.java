@@ -426,9 +426,10 @@ final class Router {
     return refused == null ? replicaLimit.check(change) : refused;
   }
 
-  /// Returns a retryable rejection of a node's removal until the catalog's Raft group can do
-  /// without its vote, or else null. A node exits when it learns of its removal. If it were one of
-  /// two voters, the other could not remove it from the group.
+  /// Rejects the removal of a node, with a retryable error, until the catalog's Raft group can do
+  /// without its vote. Returns null once it can. The delay is needed because a node exits when it
+  /// learns of its removal. If it were one of two voters, the other would have no majority to
+  /// remove it from the group.
   private Result.@Nullable Refused checkLeaving(NodeId leaving, Replica catalogReplica) {
     boolean isInUse =
         catalog.get().partitionsWithReplicas().values().stream()

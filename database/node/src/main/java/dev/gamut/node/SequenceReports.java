@@ -58,13 +58,14 @@ final class SequenceReports {
     final SortedMap<Long, SequenceWindow> clients = new TreeMap<>();
     int waitingLoops;
 
-    /// Whether every replica had reapplied the log that it recovered at startup when its write
-    /// numbers were read. Otherwise, some numbers may be missing.
+    /// Whether the report has all write numbers that this node applied in the table. It is false if
+    /// a replica was read before it had reapplied its log after a restart.
     boolean isComplete;
 
-    /// The numbers of the writes that were in flight, by client. A table that was not locked can
-    /// still apply them, so its replicas are read once more before the report's last page is sent.
-    /// Writes that are still in flight then count as applied.
+    /// The numbers of the writes that were in flight when the report was collected, by client. A
+    /// table that was not locked can still apply them, so its replicas are read once more before
+    /// the report's last page is sent. Writes that are still in flight then are reported as
+    /// applied.
     final SortedMap<Long, SequenceWindow> pending = new TreeMap<>();
 
     boolean isRepeated;
@@ -134,8 +135,9 @@ final class SequenceReports {
             && first.reachability().isUnreachable(peer, Long.MAX_VALUE));
   }
 
-  /// Starts a report of write numbers for each table that has lost its name and awaits one from
-  /// this node. Must be called before the table's replicas are removed, because it reads them.
+  /// Starts to report to the catalog which write numbers this node has seen in each dropped,
+  /// renamed or replaced table that awaits such a report. Must be called before the table's
+  /// replicas are removed, because it reads them.
   void follow() {
     for (NameDeparture departure : awaited()) {
       if (!reports.containsKey(departure.number())) {

@@ -11,8 +11,8 @@ import dev.gamut.wire.Operation;
 import dev.gamut.wire.TransactionRequest.Step;
 import org.jspecify.annotations.Nullable;
 
-/// The effect of a transaction on one key. It is computed before the transaction is decided, and
-/// written unchanged afterward.
+/// The effect of a transaction on one key: its new value, or that it was only read. It is computed
+/// before the transaction is decided, and written unchanged afterward.
 ///
 /// The format is `encoded key bytes · flags u8 · end i64 · value`. The last two fields are present
 /// only if flagged.

@@ -53,8 +53,9 @@ import org.jspecify.annotations.Nullable;
 /// catalog version and is immutable.
 ///
 /// Privileges are checked when a request arrives, never when a log entry is applied, because
-/// replicas could then diverge. A request between nodes is checked only if it specifies a user. A
-/// forwarded request for a table does, because the forwarding node may have missed a revocation.
+/// replicas could then diverge. A request from another node is checked only if it specifies a user.
+/// A client's request for a table that a node forwards does specify one, because the forwarding
+/// node may have missed a revocation.
 public final class Access {
   /// The principal (user name) of a caller whose identity has not been established, for example by
   /// a gateway. Such a caller may only connect.
@@ -155,7 +156,8 @@ public final class Access {
     return status.withKeysOf(each -> mayRead(caller, principal, each, named.get(each)));
   }
 
-  /// Returns whether a caller may see the keys of a partition in a node's status.
+  /// Returns whether a caller may see the item keys of a partition that a node's status reports,
+  /// such as hot keys and those of slow requests.
   ///
   /// @param table the table recorded with a slow request, used if a migration has since removed the
   ///   partition
@@ -244,8 +246,9 @@ public final class Access {
     return isForAnyUser(request.operation()) ? null : AUTHENTICATION_REQUIRED;
   }
 
-  /// Returns the request with the caller's user name as its principal, if the response depends on
-  /// the user. Another node may serve the request, and knows the caller only by that name.
+  /// Returns the request with the caller's user name attached (as its principal), if the response
+  /// depends on the user. The request may be served by another node, which knows the caller only by
+  /// that name.
   public Request withPrincipal(Caller caller, Request request) {
     boolean dependsOnUser =
         request.envelope().mayBeForwardedToReplica()
@@ -495,8 +498,9 @@ public final class Access {
     return name == null ? rejectUnknown(table) : checkPrivilege(user, right, name);
   }
 
-  /// Rejects a request for a table whose name this node does not know yet. It must not be
-  /// forwarded, because other nodes would trust this node to have authorized it.
+  /// Rejects a request for a table whose name this node does not know yet, and whose privileges it
+  /// therefore cannot check. The request must not be forwarded, because other nodes would trust
+  /// this node to have authorized it.
   private static Result.Refused rejectUnknown(Object what) {
     return Result.Refused.forNow(
         Result.Reason.STALE_EPOCH, what + " is not known to this node yet");

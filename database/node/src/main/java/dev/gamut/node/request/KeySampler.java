@@ -21,13 +21,14 @@ import java.util.TreeMap;
 /// A uniform sample of bounded size is retained for each partition and second (reservoir sampling,
 /// Vitter's algorithm R), so a burst does not displace earlier samples.
 final class KeySampler {
-  /// The mean number of requests from one sample to the next.
+  /// The mean number of requests from one sampled request to the next.
   static final int DISTANCE = 64;
 
   static final int SECONDS = 10;
   static final int SAMPLES_PER_SECOND = 16;
 
-  /// The maximum number of sampled partitions. Beyond it, a new one replaces the least busy one.
+  /// The maximum number of partitions whose keys an event loop samples. Beyond it, a new partition
+  /// replaces the least busy one.
   private static final Limit PARTITIONS_MAX = new Limit("request.sampled-partitions", 64, 1, 3);
 
   /// The size above which a sampled key counts as long. A partition's samples retain only
@@ -94,8 +95,9 @@ final class KeySampler {
       return written.isEmpty() ? Bytes.EMPTY : written.get(written.size() * 9 / 10);
     }
 
-    /// Returns a copy of a key to store in a sample, so that the request's frame can be freed.
-    /// Returns no bytes for a long key if the partition already has too many.
+    /// Returns a copy of a key to store in a sample, so that the sample does not retain the
+    /// request's whole frame. To bound memory, returns no bytes for a long key if the partition's
+    /// samples already have too many long keys.
     private Bytes retain(Bytes encodedKey) {
       if (!KEY_SIZE_MAX.isExceededBy(encodedKey.length())) {
         return encodedKey.copy();

@@ -21,7 +21,8 @@ final class KeySamples {
   private int written;
   private int appended;
 
-  /// The estimated number of requests that some samples represent.
+  /// The estimated number of requests that a group of samples, such as those of one key,
+  /// represents.
   private static final class Requests {
     private double reads;
     private double writes;

@@ -42,7 +42,8 @@ public final class RecentLoad {
     private int refusedBefore;
     private long refusedTotal;
 
-    /// Null until a latency is recorded, because most tables are idle.
+    /// The table's recent request latencies. Null until one is recorded, to save memory, because
+    /// most tables are idle.
     private @Nullable RecentLatencies times;
 
     private @Nullable RecentLatencies timesBefore;
@@ -138,8 +139,9 @@ public final class RecentLoad {
     window.refusedTotal++;
   }
 
-  /// Returns whether a valid request was rejected that could have succeeded at another time. A
-  /// redirect is not a failure, because the client immediately retries elsewhere.
+  /// Returns whether a rejection counts as a failure in the table's metrics: the request was valid,
+  /// and could have succeeded at another time. A redirect does not count, because the client
+  /// immediately retries elsewhere.
   private static boolean isFailure(Envelope envelope, Result.Refused refused) {
     return switch (refused.reason()) {
       case STALE_EPOCH -> false;

@@ -67,13 +67,14 @@ public final class RequestCounters {
     return times;
   }
 
-  /// Returns the loop's recent load. It is empty in a [#copy].
+  /// Returns the event loop's request load of the last few seconds. It is empty in a [#copy] of
+  /// these counters.
   public RecentLoad recent() {
     return recent;
   }
 
-  /// Returns the record of how callers use each table, which shows what a migration could break. It
-  /// is empty in a [#copy].
+  /// Returns the record of which kinds of requests each table has served, which shows what a
+  /// migration could break. It is empty in a [#copy] of these counters.
   public TableUses uses() {
     return uses;
   }

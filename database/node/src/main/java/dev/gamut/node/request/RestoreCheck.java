@@ -70,7 +70,8 @@ public final class RestoreCheck {
         : null;
   }
 
-  /// Returns whether a request was routed by a name that one of its tables no longer has.
+  /// Returns whether a client routed a request by a table name that is outdated, because one of the
+  /// request's tables has since been renamed or replaced.
   ///
   /// @param table the table of the request's partition; null if it is unknown
   static boolean usesPreviousName(

@@ -5,8 +5,9 @@ import dev.gamut.model.NameGeneration;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
 
-/// Restricts the catalog to what a caller may read. The privileges come from the same catalog, so
-/// one version always looks the same to a user.
+/// Restricts the catalog that a caller receives to the tables that it may read. The privileges come
+/// from the same catalog version, so a given version always looks the same to a user, who can cache
+/// it.
 public final class VisibleCatalog {
   private VisibleCatalog() {}
 

@@ -68,7 +68,8 @@ public final class WriteCheck {
     return null;
   }
 
-  /// Returns why the state machine could not evaluate a read condition, or null if it can.
+  /// Returns why the condition that a transaction attaches to a read is one that the state machine
+  /// cannot evaluate, or null if it is valid.
   private static @Nullable String fault(Condition read) {
     if (read instanceof Condition.Fenced) {
       return "a fencing token applies only to writes, not to reads";
@@ -156,8 +157,8 @@ public final class WriteCheck {
         : "'" + table.name() + "' is an index and cannot be written directly";
   }
 
-  /// Returns whether a write carries a fencing token of a global index's lock. Only the holder of
-  /// that lock may write the index table.
+  /// Returns whether a write to the table of a global index carries a fencing token of that index's
+  /// lock. Only the worker that holds the lock may write to that table.
   private static boolean hasLock(Operation.Write write, TableSpec table) {
     return write.condition() instanceof Condition.Fenced(String lock, _, _)
         && lock.equals(GlobalIndex.lockOf(table.name()));

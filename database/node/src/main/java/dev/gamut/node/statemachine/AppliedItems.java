@@ -124,7 +124,8 @@ final class AppliedItems {
     return last.get(key);
   }
 
-  /// Called when the pending batch is in the store.
+  /// Discards the remembered changes of the pending batch. Called when that batch is in the store,
+  /// from which later reads then see them.
   void written() {
     if (indexedCount > 0) {
       last.clear();

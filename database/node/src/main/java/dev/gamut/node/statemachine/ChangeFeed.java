@@ -51,8 +51,8 @@ public final class ChangeFeed {
   /// default.
   private static final int RECORD_PARTS_BITS = 10;
 
-  /// How long expired changes wait for a write to delete them, before a log entry is proposed only
-  /// for that purpose.
+  /// How long expired change feed records may wait for a write, which deletes them as a side
+  /// effect. After that, a log entry is proposed only to delete them.
   private static final long TRIM_DELAY_MILLIS = 30_000;
 
   private static final String STATE = "changes";
@@ -93,7 +93,8 @@ public final class ChangeFeed {
   /// if the backfill has omitted or dropped a change.
   private @Nullable Frontier backfillSince;
 
-  /// The log time at which the feed started to record only keys, for backups; otherwise 0.
+  /// The log time at which the feed started to record only the changed keys, for incremental
+  /// backups of a table that has no change feed; otherwise 0.
   private long trackedMillis;
 
   /// The records up to this log index may contain only the changed keys, without their values.
@@ -117,7 +118,8 @@ public final class ChangeFeed {
     this.bytesMax = bytesMax;
   }
 
-  /// Returns the descriptor that the feed's partition had when this replica started.
+  /// Returns the descriptor that the feed's partition had when this replica started. Its replica
+  /// set may have changed since.
   public PartitionDescriptor partition() {
     return descriptor;
   }
@@ -164,28 +166,30 @@ public final class ChangeFeed {
     return retentionMillis;
   }
 
-  /// Returns the index after which every change is retained with its values.
+  /// Returns the log index after which the feed retains every change with its values.
   public long from() {
     return Math.max(from, valuesFrom);
   }
 
-  /// Returns the index after which the key of every change is retained.
+  /// Returns the log index after which the feed retains at least the key of every change.
   public long keysFrom() {
     return from;
   }
 
-  /// Returns the time of the [#last] change. If there is none, returns when the feed started to
-  /// record keys for backups, or 0.
+  /// Returns the time of the last retained change. If there is none, returns the time at which the
+  /// feed started to record keys for backups, or 0.
   public long lastMillis() {
     return stretches.isEmpty() ? trackedMillis : stretches.getLast().lastMillis();
   }
 
-  /// Returns when the feed started to record keys for backups; 0 if it was already enabled then.
+  /// Returns the time at which the feed started to record changed keys for backups; 0 if the table
+  /// already had a change feed then.
   public long trackedMillis() {
     return trackedMillis;
   }
 
-  /// Sets the supplier of the log index after which changes come from clients ([#begin]).
+  /// Sets the supplier of the log index after which changes come from clients, rather than from a
+  /// migration or restore that filled the table ([#begin]).
   public void setFirstClientIndex(LongSupplier index) {
     begin = index;
   }
@@ -309,7 +313,8 @@ public final class ChangeFeed {
         && nowMillis - oldest.lastMillis() - TRIM_DELAY_MILLIS > retentionMillis;
   }
 
-  /// Returns whether other replicas may retain older changes, because this feed started later.
+  /// Returns whether this leaderless replica's feed started later than those of other replicas may
+  /// have, so that they may retain older changes.
   public boolean hasShortHistory() {
     return sinceMillis > 0;
   }
@@ -395,8 +400,9 @@ public final class ChangeFeed {
     return isKeysOnly ? bytesMax >> KEYS_PARTS_BITS : bytesMax;
   }
 
-  /// Writes the pending changes as records that each fit in a message, unless a single change is
-  /// larger. Returns their total size.
+  /// Writes the changes of the log entry that is being applied to the feed, and returns their total
+  /// size. They are divided into records that each fit in a message, unless a single change is
+  /// larger.
   private long write(LogEntry entry, @Nullable Frontier seen, Store.Batch batch) {
     long size = 0;
     int number = 0;

@@ -238,7 +238,8 @@ final class ClientOutcomes {
     return Math.max(from, to - NEWEST_MAX.getInt());
   }
 
-  /// Drops the outcomes below a sequence number, which the client will not retry.
+  /// Drops the outcomes of the client's writes below a sequence number. The client has reported
+  /// those writes as finished, and will not retry them.
   void forgetBelow(long lowest, LongConsumer older) {
     if (lowest <= lowestUnfinished) {
       return;

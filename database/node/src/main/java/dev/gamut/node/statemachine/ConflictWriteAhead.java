@@ -6,9 +6,10 @@ import dev.gamut.storage.Store;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/// Makes the changes to a [ConflictLedger] durable before the changes to the items. This is needed
-/// while a rebuild of the replica may discard the journal, from which a restart would otherwise
-/// recover the ledger. A replay can then add a ledger entry twice, and readers merge the copies.
+/// Makes the changes to a [ConflictLedger] durable before the changes to the items. Normally both
+/// are written together, and a restart recovers them from the journal. But a rebuild of the replica
+/// may discard the journal, and must not lose the ledger. With separate writes, a replay can add a
+/// ledger entry twice; readers merge such copies.
 public final class ConflictWriteAhead {
   private final Store store;
   private final PartitionDescriptor partition;
@@ -29,8 +30,8 @@ public final class ConflictWriteAhead {
     return StoreKeys.state(partition, "rebuild");
   }
 
-  /// Writes the ledger's changes before the items whenever `condition` holds, until `closed`
-  /// reports that the replica is closed.
+  /// Makes the ledger's changes durable before those of the items, whenever `condition` is true.
+  /// `closed` reports whether the replica has been closed, which ends this.
   public void enable(BooleanSupplier condition, BooleanSupplier closed) {
     isNeeded = condition;
     isClosed = closed;

@@ -89,8 +89,8 @@ public final class DeduplicationTable {
 
   private Set<Chunk> changedOlder = Set.of();
 
-  /// Summarizes the entries that are in the log but not yet applied, to predict the outcome of a
-  /// later entry.
+  /// Summarizes the log entries that precede a new write and are not yet applied, so that the
+  /// write's outcome can be predicted before it is applied.
   ///
   /// @param grantedMillis the latest grant time of the client ids in those entries
   /// @param lowestUnfinished the highest value that the later entry's client has sent in them as
@@ -401,8 +401,9 @@ public final class DeduplicationTable {
     client.forgetBelow(lowest, number -> changedOlder(client, number));
   }
 
-  /// Sets the time of the entry that is about to be applied. The first entry of each minute removes
-  /// the expired clients, which is the same log position on every replica.
+  /// Sets the log time to that of the entry that is about to be applied. The first entry of each
+  /// minute also removes the expired clients, so every replica removes them at the same log
+  /// position.
   public void advanceTime(HybridTime now) {
     long period = ClientOutcomes.EXPIRY_MILLIS.get();
     boolean isNextPeriod = now.millis() / period != logMillis / period;

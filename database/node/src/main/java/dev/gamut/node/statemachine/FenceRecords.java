@@ -163,7 +163,8 @@ public final class FenceRecords {
         });
   }
 
-  /// Passes the stored tokens to `done`, or a [FencingTokens#summary] if they exceed a page.
+  /// Passes all stored fencing tokens to `done` or, if they do not fit into one page, a
+  /// [FencingTokens#summary] of them.
   public void summarize(Consumer<FencingTokens> done) {
     header(
         header -> {

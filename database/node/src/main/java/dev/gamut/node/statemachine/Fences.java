@@ -133,7 +133,8 @@ public final class Fences {
     return locks.containsKey(RedisItems.EXECUTOR_LOCK);
   }
 
-  /// Permanently stops evicting fencing tokens, so that the store retains one for every lock.
+  /// Makes the partition retain a fencing token for every lock from now on, instead of evicting the
+  /// lowest ones beyond a limit as release 0.5.0 does.
   public void retainAll(Store.Batch batch) {
     if (!header.retainsAll()) {
       long highest = lowestFirst.isEmpty() ? 0 : lowestFirst.last().token();
@@ -259,7 +260,8 @@ public final class Fences {
         : new FencingTokens(header.floor(), tokens).encode();
   }
 
-  /// Encodes the in-memory state that must be equal on all replicas, for a simulation to compare.
+  /// Encodes the in-memory fencing token state that must be equal on all replicas, so that a
+  /// simulation can compare it.
   Bytes inMemoryState() {
     return new ByteWriter().bytes(header.encode()).bool(knowsExecutor()).raw(toBytes()).take();
   }
@@ -280,8 +282,9 @@ public final class Fences {
         (tokens, next) -> done.accept(new FencePage(new FencingTokens(floor, tokens), next, at)));
   }
 
-  /// Returns the tokens raised after the request's log position, or null unless the cache has them
-  /// all and they fit a page. This spares a cutover a scan of the store while the table is locked.
+  /// Returns the fencing tokens that were raised after the request's log position, from the cache.
+  /// Returns null if the cache may not have them all, or if they exceed a page. A cutover thus
+  /// usually avoids scanning the store while the table is locked.
   private @Nullable SortedMap<String, Long> cachedChanges(MigrationRequest.ReadFences request) {
     if (!header.retainsAll() || cachedAfter == null || cachedAfter.isAfter(request.after())) {
       return null;

@@ -32,13 +32,15 @@ public final class ItemWriter {
     return indexes;
   }
 
-  /// Returns whether [#write] needs the item that it replaces, for an index or the change feed.
-  /// This can differ between replicas, so replicated state must not depend on it.
+  /// Returns whether [#write] must be given the item that it replaces, to update an index or the
+  /// change feed. Replicas learn of an index at different times, so the answer can differ between
+  /// them, and replicated state must not depend on it.
   boolean needsOld() {
     return indexes.needOld() || hasChangeFeed();
   }
 
-  /// Returns whether the change feed records values. The log determines this, so replicas agree.
+  /// Returns whether the change feed records values. Only log entries change this, so all replicas
+  /// agree on it, and replicated state may depend on it.
   boolean hasChangeFeed() {
     return changes != null && changes.recordsValues();
   }

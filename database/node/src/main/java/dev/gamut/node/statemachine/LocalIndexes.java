@@ -33,7 +33,8 @@ public final class LocalIndexes {
   /// The highest ID of any index that the table has had since the replica started.
   private long latestId;
 
-  /// The index whose build is reading a page of items. It may be dropped before the read completes.
+  /// The index whose build is waiting for a page of items from the store; null if none is. The
+  /// index may be dropped before that read completes.
   private @Nullable DerivedEntries building;
 
   /// A lower bound on the time at which the next item expires. The search for expired items is
@@ -101,7 +102,8 @@ public final class LocalIndexes {
     return null;
   }
 
-  /// Returns whether even an unconditional write must read the old item.
+  /// Returns whether the table has an index, in which case even an unconditional write must read
+  /// the old item in order to remove its index entries.
   boolean needOld() {
     return !indexes.isEmpty();
   }
@@ -181,8 +183,8 @@ public final class LocalIndexes {
         from == null ? first : from, StoreKeys.behind(all), countMax, Integer.MAX_VALUE);
   }
 
-  /// Requests another scan of the expiry notes, after some were skipped because their items cannot
-  /// be deleted yet.
+  /// Requests another scan for expired items, after the last one skipped some that could not be
+  /// deleted yet.
   public void requestExpiryScan() {
     nextExpiryMillis = 0;
   }

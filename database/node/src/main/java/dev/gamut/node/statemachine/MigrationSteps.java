@@ -110,8 +110,9 @@ public final class MigrationSteps {
     return marks.isDropped();
   }
 
-  /// Returns whether the outcome of a write may be lost, because the table that this one replaced
-  /// had already dropped the outcomes of the write's client as expired.
+  /// Returns whether a write may have been applied although its outcome is not stored. That is so
+  /// if the table that this one replaced in a migration had already dropped the outcomes of the
+  /// write's client as expired.
   public boolean mayBeEvicted(OperationId id) {
     return outcomes.adopted(InheritedWrites.evictionOf(id)) != null && outcomes.stored(id) == null;
   }

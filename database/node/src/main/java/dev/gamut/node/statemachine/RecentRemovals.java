@@ -9,10 +9,10 @@ import dev.gamut.model.Token;
 import dev.gamut.wire.RedisItems;
 import java.util.LinkedHashMap;
 
-/// Remembers an upper bound for the last write of each missing key of an ordered replica, so that
-/// Redis commands can detect a key that was created and deleted again. The bound is exact for keys
-/// that a reader has asked to watch, and shared by a hash bucket for the others. It is in memory
-/// only, and no log entry depends on it.
+/// Remembers when each missing key of an ordered replica was last written, so that Redis commands
+/// can detect a key that was created and deleted again. The version is exact for keys that a reader
+/// has asked to watch. For other keys it is an upper bound, shared by a hash bucket. This state is
+/// only in memory, and no log entry depends on it.
 public final class RecentRemovals {
   private static final Limit WATCHED_MAX = new Limit("state.watched-count", 16_384, 16, 64);
   private static final int BUCKET_COUNT = 1_024;
@@ -23,7 +23,8 @@ public final class RecentRemovals {
   /// The last write of each watched key, by the hash of the key, least recently watched first.
   private final LinkedHashMap<Long, Version> watched = new LinkedHashMap<>();
 
-  /// For each hash bucket of keys, the highest log index of a write whose key is now missing.
+  /// For each hash bucket of keys, the highest log index of a write to any of its keys that is now
+  /// missing. It is an upper bound for the last write of each of them.
   private long[] buckets = NO_BUCKETS;
 
   /// The log index after which every removal of a key has been recorded; -1 until it is known.

@@ -44,8 +44,8 @@ import org.jspecify.annotations.Nullable;
 public final class SingleLeaderStateMachine implements StateMachine {
   private static final Limit DELETES_MAX = new Limit("state.recent-deletes", 10_000, 1, 4);
 
-  /// The number of log entries between attempts to delete the records of deletes and applied writes
-  /// that no report of a lost write needs any longer.
+  /// The number of log entries between attempts to delete the records that only serve to check
+  /// writes that are reported as lost: those of recent deletes, and the IDs of applied writes.
   private static final Limit TRIM_INTERVAL = new Limit("state.watch-trim-entries", 1_024, 1, 32);
 
   private final TableStateMachine table;
@@ -55,8 +55,9 @@ public final class SingleLeaderStateMachine implements StateMachine {
   private final ConflictLedger ledger;
   private final LossEvidence evidence;
 
-  /// The time and key of the latest deletes, which show that the key of a lost write was deleted
-  /// later. The ledger also records deletes, but release 0.5.0 reads only these records.
+  /// The time and key of the most recent deletes. They show whether the key of a lost write was
+  /// deleted later, in which case it should not be restored. The ledger also records deletes, but
+  /// release 0.5.0 reads only these records.
   private final LatestRecords deletes;
 
   private final FormerLeaders formerLeaders;

@@ -56,8 +56,9 @@ public final class TransactionLocks {
   /// are in the store, because readers must wait until then.
   private final Set<TransactionId> holders = new TreeSet<>();
 
-  /// The lock holders that overwrite more bytes than a table with a change feed allows. A feed
-  /// cannot be enabled until they finish.
+  /// The prepared transactions that overwrite more bytes than would be allowed in a table with a
+  /// change feed, which has to record the old values too. A feed cannot be enabled until they
+  /// finish.
   private final Set<TransactionId> replacingMuch = new TreeSet<>();
 
   /// The holder of the lock on all keys, which is also in `holders`; null if there is none.
@@ -237,8 +238,8 @@ public final class TransactionLocks {
     }
   }
 
-  /// Returns the transactions that a read must wait for. It need not wait for those that acquire
-  /// locks later, because they cannot have been acknowledged before it started.
+  /// Returns the transactions whose locks a read must wait for. It need not wait for transactions
+  /// that acquire locks later, because they cannot have been acknowledged before the read started.
   public Set<TransactionId> blockersOf(Operation.Read operation) {
     if (holders.isEmpty()) {
       return Set.of();

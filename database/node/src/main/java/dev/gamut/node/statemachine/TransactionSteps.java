@@ -97,9 +97,9 @@ final class TransactionSteps {
         : List.of();
   }
 
-  /// Returns whether the size of the items that a transaction overwrites is counted, which a change
-  /// feed limits. A prepare always counts it, because the table may have a change feed by the time
-  /// the transaction finishes.
+  /// Returns whether a transaction must add up the size of the items that it overwrites. That size
+  /// is limited in a table with a change feed, which records the old items. A prepare always counts
+  /// it, because the table may have a change feed by the time the transaction finishes.
   private boolean isReplacedCounted(Command command) {
     return Defect.COUNT_BY_OWN_INDEXES.isPlanted()
         ? writer.needsOld()

@@ -57,7 +57,8 @@ import org.jspecify.annotations.Nullable;
 /// class.
 public final class ConsensusReplica extends EventProcessor<RaftEvent> implements Replica {
   /// The delays after startup at which the preferred leader (the partition's first replica) starts
-  /// an election, unless it knows a leader by then.
+  /// an election if it knows no leader, so that a new or restarted group need not wait for an
+  /// election timeout.
   private static final long[] CAMPAIGN_DELAYS_NANOS = {10_000_000L, 60_000_000L, 300_000_000L};
 
   private final ReplicaHost host;
@@ -533,7 +534,8 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
     return items.hasDroppedItems();
   }
 
-  /// Discards and restarts the log while a snapshot is installed.
+  /// Performs the steps of a snapshot installation that affect the log: discards the old log, and
+  /// starts a new one after the snapshot.
   private final class LogRestart implements Snapshots.Steps {
     private final RaftEffect.InstallChunk chunk;
 

@@ -39,7 +39,8 @@ public final class ConsensusStarter {
   private final StrategySettings settings;
   private final NonVotingMarker nonVotingMarker;
 
-  /// Whether the replica must catch up before it votes, as recorded by the [NonVotingMarker].
+  /// Whether the replica has lost data that it acknowledged, and must catch up before it votes, as
+  /// recorded by the [NonVotingMarker].
   private boolean behind;
 
   public ConsensusStarter(

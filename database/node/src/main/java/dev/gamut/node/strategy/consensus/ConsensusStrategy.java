@@ -39,7 +39,8 @@ public final class ConsensusStrategy implements Strategy {
         : items;
   }
 
-  /// Returns a callback that wraps the Raft replica of a lock or single-leader partition.
+  /// Returns a callback that receives a started Raft replica and passes it on to `done`, wrapped in
+  /// a lock or single-leader replica if the table needs one.
   private static Consumer<@Nullable Replica> wrapping(
       Recovered recovered, Consumer<@Nullable Replica> done) {
     return replica ->

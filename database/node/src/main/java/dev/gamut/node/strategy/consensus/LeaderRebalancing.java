@@ -33,8 +33,8 @@ final class LeaderRebalancing {
   private static final Limit LAG_MAX = new Limit("consensus.transfer-lag", 1_000, 10, 30);
   private static final long BACKOFF_NANOS_MIN = 1_000_000_000L;
 
-  /// How long a leader that has succeeded the preferred replica waits before returning leadership
-  /// to it. That replica may have resigned because its node is about to stop.
+  /// How long a leader that has taken over from the preferred replica waits before it returns
+  /// leadership to that replica, which may have resigned because its node is about to stop.
   private static final long RESIGNING_NANOS = 2_000_000_000L;
 
   /// The initial backoff before a resigning leader tries another successor.

@@ -44,8 +44,8 @@ final class LinearizableReads {
   /// The batches of reads whose read index is confirmed but not yet applied, in index order.
   private final ArrayDeque<Confirmed> confirmed = new ArrayDeque<>();
 
-  /// The tasks passed to `confirmLeadership` in this event loop turn. Once the confirmation is
-  /// requested, they move to `unconfirmedTasks`, by Raft read ID.
+  /// The tasks that wait for a majority to confirm this leader, and arrived in the current event
+  /// loop iteration. When the confirmation is requested, they move to `unconfirmedTasks`.
   private final List<Runnable> arrivedTasks = new ArrayList<>();
 
   private final Map<Long, List<Runnable>> unconfirmedTasks = new HashMap<>();

@@ -26,7 +26,8 @@ final class LogTrimmer {
   private final LogArchive archive;
   private final Consumer<RaftEvent> step;
 
-  /// The entries of Raft's log up to this index are only in the archive; 0 if there are none.
+  /// The index up to which the entries of Raft's log have been truncated from the journal, and
+  /// exist only in the [LogArchive]; 0 if there are no such entries.
   private long archivedUpTo;
 
   private boolean isClosed;
@@ -67,8 +68,9 @@ final class LogTrimmer {
     }
   }
 
-  /// Returns the index of the first entry that a follower will need after its snapshot; 0 if no
-  /// follower needs any, or if neither the journal nor the archive can retain them.
+  /// Returns the index of the first log entry to retain for a follower that is receiving a
+  /// snapshot, and will need the entries after it. Returns 0 if no follower needs any, or if
+  /// neither the journal nor the archive has space for them.
   private long firstRetained(Raft raft) {
     long retained = raft.firstRetainedIndex();
     if (retained == 0) {

@@ -56,9 +56,9 @@ final class NonVotingMarker {
     write(batch, () -> true, () -> store.flush(done));
   }
 
-  /// Deletes the non-voting marker after the replica has caught up. Does nothing once `isOpen` is
-  /// false, because the next replica of the partition on this node uses the same key and may have
-  /// set its own marker.
+  /// Deletes the marker that keeps the replica from voting, after it has caught up. Does nothing
+  /// once `isOpen` reports that the replica is closed: the partition's next replica on this node
+  /// uses the same key, and may have set its own marker.
   void clear(BooleanSupplier isOpen) {
     write(new Store.Batch().delete(key), isOpen, () -> {});
   }

@@ -23,8 +23,9 @@ final class ReplicaReads {
   /// has applied every write that was acknowledged before then.
   private long freshAsOfNanos = Long.MIN_VALUE;
 
-  /// A log position that the leader has confirmed, but that this replica may not have applied yet.
-  /// Once it is applied, so is every write that was acknowledged before `nextNanos`.
+  /// A log position that the leader has confirmed as current, but that this replica may not have
+  /// applied yet. Once it is applied, the replica has every write that was acknowledged before
+  /// `nextNanos`.
   private long nextPosition;
 
   private long nextNanos = Long.MIN_VALUE;

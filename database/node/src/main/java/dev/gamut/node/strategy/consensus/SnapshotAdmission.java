@@ -20,18 +20,20 @@ import org.jspecify.annotations.Nullable;
 /// keeps its old state until then. Three kinds of snapshots need no slot: those of the catalog,
 /// those of one chunk, and those from a release before 0.5.0, which cannot be deferred.
 final class SnapshotAdmission {
-  /// A snapshot of at most this many chunks counts as small when the replica requests one of the
-  /// node's slots for incoming snapshots.
+  /// The number of chunks up to which an incoming snapshot counts as small. A node limits the
+  /// concurrent small and large snapshots separately, so that a small one never waits for a large
+  /// one.
   private static final Limit SMALL_CHUNKS_MAX =
       new Limit("consensus.small-snapshot-chunks", 64, 0, 4);
 
-  /// The number of maintenance rounds without a snapshot chunk after which the replica gives up its
-  /// snapshot slot. Rounds are counted instead of time, so that a pause of this node does not
-  /// count.
+  /// The number of maintenance rounds without a chunk after which an incoming snapshot stops
+  /// counting against the node's limit on concurrent snapshots. Rounds are counted instead of time,
+  /// so that a pause of this node does not count.
   private static final Limit IDLE_ROUNDS_MAX = new Limit("consensus.snapshot-idle-rounds", 5, 1, 2);
 
-  /// For how many election timeouts a replica without a snapshot slot asks the leader to postpone
-  /// the snapshot. The request is repeated in every maintenance round.
+  /// For how many election timeouts a replica asks the leader to postpone a snapshot, because its
+  /// node is already receiving as many as it may. The request is repeated in every maintenance
+  /// round.
   private static final int DEFERRAL_TIMEOUTS = 3;
 
   private enum State {
@@ -44,7 +46,8 @@ final class SnapshotAdmission {
     LAPSED
   }
 
-  /// The identity of the latest snapshot that needed a slot.
+  /// Identifies the latest snapshot for which this replica requested permission (a slot) from its
+  /// node.
   private record Offer(NodeId from, long term, long snapshotId) {}
 
   private final ReplicaHost host;

@@ -25,7 +25,8 @@ final class StrangerFilter {
   private final boolean isCatalog;
   private final long gracePeriodNanos;
 
-  /// When the group was last observed to have a leader.
+  /// When this replica last saw its Raft group have a leader. For a grace period after that, a
+  /// catalog replica ignores vote requests from unknown nodes.
   private long leaderSeenNanos;
 
   StrangerFilter(ReplicaHost host, PartitionId partition, RaftConfig raft) {

@@ -428,8 +428,9 @@ public final class AppliedStateReader {
     answer(call, guarantee, new Result.Page(items, nextKey), expired);
   }
 
-  /// Returns the scan range with higher limits on entries and bytes, or null if the limit that
-  /// ended `page` is already at its maximum.
+  /// Returns a scan's range with a higher limit on entries or bytes, to read again after `page`
+  /// contained nothing to return. Returns null if the limit that ended `page` is already at its
+  /// maximum.
   private Store.@Nullable Range widen(Store.Range range, Store.Page page) {
     int count = Math.min(range.countMax() * WIDENING, host.limits().page(EXAMINED_MAX));
     int bytes = Math.min(range.bytesMax() * WIDENING, Limits.PAGE_SIZE_MAX);
@@ -505,7 +506,8 @@ public final class AppliedStateReader {
     return a.compareTo(b) <= 0 ? a : b;
   }
 
-  /// Lets the store drop a request's read once the request has timed out, and then rejects it.
+  /// Tells the store when a request has timed out, so that the store can skip its queued read. The
+  /// request is then rejected.
   private record ReadDeadline(ReplicaHost host, NodeCall call) implements Store.Caller {
     @Override
     public boolean isWaiting() {

@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
 public final class ChangeFeedReader {
   private static final long MILLI = 1_000_000L;
 
-  /// The size to which a change record is shortened before it is sent. A frame, and by default a
-  /// gRPC message, holds 4 MiB, which includes positions and versions. Only a record with both the
-  /// old and the new siblings of a key can be larger.
+  /// The size to which a change record is shortened before it is sent. It leaves space for
+  /// positions and versions within 4 MiB, the limit of a frame and the default limit of a gRPC
+  /// message. Only a record that has both the old and the new siblings of a key can be larger.
   private static final int RECORD_SIZE_MAX = (4 << 20) - (32 << 10);
 
   private static final Result FEED_STARTING =
@@ -162,7 +162,8 @@ public final class ChangeFeedReader {
     return isExpired ? FeedFloor.NONE : floor;
   }
 
-  /// Translates a position from another replica's feed, and reads from there.
+  /// Reads changes for a consumer whose position comes from another replica's feed. The position is
+  /// first translated to one in this replica's log.
   private void translateAndRead(Waiting reader) {
     PartitionPosition all = progress.position();
     PartitionPosition foreign = reader.position();

@@ -5,7 +5,8 @@ import dev.gamut.node.statemachine.ChangeFeed;
 
 /// Copies the retention period of a change feed from the catalog into the partition's log.
 public final class ChangeRetention {
-  /// The minimum interval between checks that this node's catalog is the latest.
+  /// The minimum interval between checks that this node's catalog is the latest. The check precedes
+  /// a change of the retention period, so that an outdated catalog cannot revert it.
   private static final long CHECK_INTERVAL_NANOS = 1_000_000_000L;
 
   private final ReplicaHost host;

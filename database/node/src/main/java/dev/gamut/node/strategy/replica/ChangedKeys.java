@@ -36,6 +36,10 @@ public final class ChangedKeys {
   private final boolean isTracked;
   private LongSupplier from;
 
+  /// Creates a reader of the keys that have changed so far.
+  ///
+  /// @param reached the position up to which the feed is in the store
+  ///
   /// @param reached the position up to which the feed is in the store
   /// @param records scans the feed
   public ChangedKeys(

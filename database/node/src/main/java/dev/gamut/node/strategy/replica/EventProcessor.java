@@ -27,7 +27,8 @@ public abstract class EventProcessor<E> {
     drainQueue();
   }
 
-  /// Runs `change`, which may cause events, and processes those events only after it has returned.
+  /// Runs `change`, and only then passes the events that it has caused to the state machine, so
+  /// that the state machine never sees a partly made change.
   public final void feedAfter(Runnable change) {
     running = true;
     change.run();

@@ -38,8 +38,8 @@ public record FeedFloor(Frontier dots, long failoverMillis) {
     return new FeedFloor(dots, stored.last(TIME));
   }
 
-  /// Encodes a consumer's next feed position, together with its floor (the upper bound on the
-  /// writes that it has received) raised to include `applied`.
+  /// Encodes a consumer's next position in the change feed. The position includes an upper bound on
+  /// the writes that the consumer has received, which is this floor raised to include `applied`.
   ///
   /// @param applied has the last dots that the replica had applied at that position
   Bytes encode(PartitionPosition position, Frontier applied) {

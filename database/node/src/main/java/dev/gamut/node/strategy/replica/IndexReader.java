@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// Queries a partition's local index. It scans a range of index entries and reads the item of each.
 /// An item is returned only if it still matches the entry.
 final class IndexReader {
-  /// The maximum number of entries examined for a page, so that a document with a long list cannot
-  /// block the loop.
+  /// The maximum number of index entries examined for one page of results. A document with a long
+  /// list has many entries but is returned only once, and must not block the event loop.
   private static final int ENTRIES_MAX = 10_000;
 
   private static final Limit SCAN_COUNT = new Limit("replica.index-read-entries", 1_000, 1, 4);

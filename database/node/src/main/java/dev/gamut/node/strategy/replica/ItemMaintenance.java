@@ -34,8 +34,8 @@ public final class ItemMaintenance {
   private final LongSupplier now;
   private final Expired expired;
 
-  /// Where the scan of expiry records (the store's index of items by TTL deadline) resumes; null to
-  /// start from the first record.
+  /// The key at which the scan of the expiry index, which orders items by TTL deadline, resumes;
+  /// null to start at the beginning.
   private @Nullable Bytes expiryScanFrom;
 
   /// The applier on which a page of maintenance work is in progress; null if there is none. A
@@ -170,8 +170,8 @@ public final class ItemMaintenance {
       }
     }
 
-    /// Starts the next page of maintenance work, after the delay that backpressure requires for the
-    /// bytes that this page has written.
+    /// Schedules the next step of an index build or of deleting expired items. It is delayed
+    /// according to the bytes that this step has written, if the store is under pressure.
     private void runNext() {
       long bytes = batch.sizeBytes() + (long) due.size() * DELETE_BYTES;
       host.backpressure().paceMaintenance(partition, bytes, ItemMaintenance.this::runSoon);

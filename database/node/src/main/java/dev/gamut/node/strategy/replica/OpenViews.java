@@ -81,14 +81,15 @@ public final class OpenViews {
     long usedNanos;
     boolean isStandby;
 
-    /// Identifies the viewed data: equal for two views of a partition only if their items are the
-    /// same. See [Result.ViewDetails#state].
+    /// A number that identifies the viewed data. Two views of a partition have the same number only
+    /// if they have the same items. See [Result.ViewDetails#state].
     long state;
 
     /// The user whose backup reads this view; null if the view is not for a backup.
     @Nullable String backupUser;
 
-    /// A view of the change feed at the same moment; null if changes are not tracked.
+    /// A view of the partition's change feed at the same moment as its items, for incremental
+    /// backups; null if changes are not tracked.
     Store.@Nullable View records;
 
     @Nullable ChangedKeys changes;
@@ -156,8 +157,8 @@ public final class OpenViews {
     add(id, view);
   }
 
-  /// Returns a view, marks it as in use and restarts its idle timeout, or returns null if it is not
-  /// open.
+  /// Returns an open view, or null if there is none with this ID. Restarts its idle timeout, and
+  /// marks it as used by a client, so that it counts toward the limit on views.
   @Nullable OpenView use(PartitionId partition, long id) {
     OpenView view = open.getOrDefault(partition, Map.of()).get(id);
     if (view != null) {

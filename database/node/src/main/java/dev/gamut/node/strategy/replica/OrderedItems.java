@@ -79,8 +79,9 @@ public final class OrderedItems {
                             && (migration == null || !migration.isBeingFilled())));
   }
 
-  /// Reports the state machine's in-memory state at the applied position to the simulator. Does so
-  /// only while the applier is idle, because the state may otherwise be ahead of that position.
+  /// Reports the state machine's in-memory state to the simulator, which compares it between
+  /// replicas at the same log position. Does nothing unless the applier is idle, because the state
+  /// may otherwise be ahead of the applied position.
   private static void reportState(
       ReplicaHost host, PartitionDescriptor descriptor, StateMachine machine, Applier applier) {
     ReplicaObserver probe = host.probe();

@@ -44,9 +44,10 @@ final class PositionSearch {
     new PositionSearch(store, feed, known, found).search(from + 1, feed.last());
   }
 
-  /// Searches the changes at log indexes `first` to `last` for the last one before which the
-  /// replica had seen only writes that the consumer has seen. A binary search is valid, because the
-  /// set of seen writes only grows along the log.
+  /// Searches the changes at log indexes `first` to `last` for the latest point at which the
+  /// consumer can resume: the last change before which the replica had seen only writes that the
+  /// consumer has seen too. A binary search works because the replica's set of seen writes only
+  /// grows along the log.
   private void search(long first, long last) {
     if (first > last) {
       found.accept(best);
@@ -71,8 +72,8 @@ final class PositionSearch {
         });
   }
 
-  /// Returns the writes that the replica had seen before the change in a feed record; empty for an
-  /// ordered partition, whose records do not store them.
+  /// Returns the writes that the replica had seen before the change in a feed record. The result is
+  /// empty for an ordered partition, whose records do not store that set.
   static Frontier seen(Store.Entry entry) {
     try {
       Frontier seen = ChangeRecord.seen(entry.value());

@@ -45,8 +45,8 @@ public interface Replica {
     return true;
   }
 
-  /// Returns whether this replica is the leader, and cannot acknowledge writes without a node whose
-  /// disk is full.
+  /// Returns whether this replica is the leader, and can acknowledge writes only with the help of a
+  /// node whose disk is full. The router then rejects writes that need disk space.
   default boolean needsFullDisk() {
     return false;
   }
@@ -123,8 +123,9 @@ public interface Replica {
     return true;
   }
 
-  /// Removes a departing node from quorums. The node stops as soon as it learns that it has left
-  /// the cluster, so no quorum may depend on it by then. Called repeatedly until it returns true.
+  /// Starts to remove a node that is leaving the cluster from this partition's quorums. The node
+  /// stops as soon as it learns that it has left, so no quorum may depend on it by then. Called
+  /// repeatedly until it returns true.
   ///
   /// @return whether quorums no longer depend on the node
   default boolean release(NodeId leaving) {

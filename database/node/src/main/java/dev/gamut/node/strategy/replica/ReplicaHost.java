@@ -96,10 +96,12 @@ public interface ReplicaHost {
   void logLost(String message);
 
   /// Returns the index up to which the replica should truncate its log because the journal needs
-  /// the space, even if a slow follower then needs a snapshot; 0 if there is no pressure.
+  /// the space, even if a slow follower then needs a snapshot. Returns 0 if the journal does not
+  /// need it.
   long logPressure();
 
-  /// Returns the reporter of bulk transfers to this replica.
+  /// Returns the object that logs and counts the progress of a bulk transfer to this replica, such
+  /// as a Raft snapshot.
   TransferProgress transfer();
 
   /// Requests one of the slots that limit how many Raft snapshots the node receives concurrently.
@@ -177,7 +179,8 @@ public interface ReplicaHost {
   /// event loop owns it.
   Catalog catalog();
 
-  /// Returns the means to reach the leaders of other partitions.
+  /// Returns the interface through which the replica sends requests to the leaders of other
+  /// partitions, as a transaction coordinator does.
   OtherPartitions others();
 
   /// Returns whether another node has stopped, or has been silent for an election timeout.

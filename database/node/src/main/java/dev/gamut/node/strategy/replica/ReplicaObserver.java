@@ -17,7 +17,8 @@ public interface ReplicaObserver {
   /// A term, and the node that received this replica's vote in it.
   record Ballot(long term, @Nullable NodeId vote) {}
 
-  /// A sequence of entries with the same term, which extends to the start of the next run.
+  /// A sequence of consecutive log entries with the same term. It starts at `firstIndex`, and
+  /// extends to the start of the next run.
   record Run(long firstIndex, long term) {}
 
   /// The recovered state with which a replica starts.

@@ -48,7 +48,7 @@ public interface StepObserver {
   /// @param copies the number of replicas that the read requires to have it
   void returning(PartitionId partition, Dot write, int copies);
 
-  /// A leaderless replica has applied more of its log.
+  /// Reports the state of a leaderless replica after it has applied more of its log.
   void progressed(PartitionId partition, LeaderlessProgress progress);
 
   /// A leaderless replica is about to discard the tombstones of these writes, or a handoff node is

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// implement this interface in a new package and list it in
 /// [dev.gamut.node.strategy.StrategyRegistry].
 public interface Strategy {
-  /// Creates the state machine that applies a replica's log; by default, that of [#tableMachine].
+  /// Creates the state machine that applies a replica's log. The default is the one for totally
+  /// ordered writes to items, from [#tableMachine].
   default StateMachine newStateMachine(
       Table table, PartitionDescriptor partition, StateMachineHost host) {
     return tableMachine(table, partition, host);

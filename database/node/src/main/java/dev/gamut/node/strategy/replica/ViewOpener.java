@@ -46,8 +46,9 @@ public final class ViewOpener {
 
   private long lastId;
 
-  /// The number of applied log entries that only opened a view. They change no item, so they are
-  /// subtracted from the log position that identifies a view's data.
+  /// The number of applied log entries that only opened a snapshot's view. A view's data is
+  /// identified by its log position minus this number, so that two views compare as equal if only
+  /// such entries lie between them.
   private long viewEntries;
 
   private @Nullable Consumer<NodeCall> log;
@@ -98,8 +99,9 @@ public final class ViewOpener {
     barrier.serve(call, snapshot, coordinators -> open(call, snapshot, partition, coordinators));
   }
 
-  /// Opens a view on this replica if `entry`, the last one applied to the store, requests one. The
-  /// view is a standby until a client uses it.
+  /// Opens a snapshot's view on this replica if `entry`, the last one applied to the store,
+  /// requests one. Every replica does so, in order that the snapshot can continue on it after a
+  /// failover.
   public void applied(LogEntry entry, PartitionDescriptor partition) {
     if (Command.opensView(entry)
         && Command.of(entry).operation() instanceof Operation.SnapshotOperation snapshot) {

@@ -22,7 +22,8 @@ final class PendingWrite implements LoggedCall, DelegatingCall {
   long term;
   HybridTime time = HybridTime.ZERO;
 
-  /// The result of the applied write while its response waits for more replicas; otherwise null.
+  /// The result of the applied write, while the response is withheld until as many replicas have
+  /// the write as the table requires; otherwise null.
   private @Nullable Result result;
 
   private @Nullable Receipt receipt;
@@ -87,7 +88,8 @@ final class PendingWrite implements LoggedCall, DelegatingCall {
     call.answer(response, responseReceipt);
   }
 
-  /// Sends the delayed response, with a receipt that lists the replicas that have the write.
+  /// Sends the response that was withheld until enough replicas had the write. Its receipt lists
+  /// those replicas.
   void release(List<NodeId> replicas) {
     if (result != null && !isAnswered) {
       answerNow(result, receipt == null ? null : receipt.answeredBy(replicas));

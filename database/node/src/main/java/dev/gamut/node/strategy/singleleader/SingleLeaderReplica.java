@@ -58,7 +58,8 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
   /// The number of replicas that must have a write before it is acknowledged.
   private int copies;
 
-  /// Writes to acknowledge as soon as they are durable on this node, in log order.
+  /// The `async` writes that wait to become durable on this node, in log order. They are
+  /// acknowledged as soon as they are.
   private final ArrayDeque<PendingWrite> undurable = new ArrayDeque<>();
 
   /// Committed writes whose response waits for more replicas, in log order.
@@ -85,7 +86,8 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
   /// when it is applied.
   private int locking;
 
-  /// The number of lost writes since the last log event.
+  /// The number of writes that were recorded as lost since this replica last wrote a log message
+  /// about them.
   private int unreportedLosses;
 
   private record WaitingRead(long index, NodeCall call, Runnable serve) {}
@@ -204,9 +206,9 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
     view.announceRead();
   }
 
-  /// Returns whether this replica has acknowledged writes that a failover could still lose. That
-  /// remains so after it steps down, until it applies them or an entry of a later term: each
-  /// earlier write is then either committed or discarded.
+  /// Returns whether this replica has acknowledged writes that a failover could still lose. The
+  /// risk remains after it stops leading. It ends when the replica has applied those writes, or any
+  /// entry of a later term, because each of them is then either committed or discarded.
   @Override
   public boolean hasWritesAtRisk() {
     return machine.isInTerm(acknowledgedTerm) && machine.writtenIndex() < acknowledgedIndex;

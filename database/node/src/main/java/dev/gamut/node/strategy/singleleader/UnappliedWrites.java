@@ -11,8 +11,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Predicts the outcome of writes that are in a leader's log but not yet applied. A write may be
-/// acknowledged early only if its outcome is certain, and that depends on the preceding writes: one
-/// may be a duplicate, exhaust the client's deduplication slots, or cause its client ID to expire.
+/// acknowledged before it is applied only if it is certain to succeed. The preceding writes can
+/// prevent that: one may be an earlier attempt at the same write, fill the client's limit on stored
+/// outcomes, or cause its client ID to expire.
 final class UnappliedWrites {
   private final SingleLeaderStateMachine machine;
   private final ArrayDeque<Unapplied> writes = new ArrayDeque<>();
@@ -24,8 +25,8 @@ final class UnappliedWrites {
   private long term;
   private long grantedMillis;
 
-  /// A write that is in the log but not yet applied. It omits the payload to save memory, because
-  /// applied writes are removed from the queue only when further writes arrive.
+  /// A write that is in the log but not yet applied. It omits the payload, because it can stay in
+  /// memory for long: applied writes are removed from the queue only when further writes arrive.
   private record Unapplied(long index, OperationId id) {}
 
   private static final class ClientWrites {

@@ -20,12 +20,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Tracks one attempt at a two-phase commit, so that its coordinator can release the participants'
-/// locks when the attempt certainly cannot commit: it has proposed no decision, or the log has
-/// applied the decision without effect.
+/// locks as soon as the attempt certainly cannot commit. That is so if it ends without proposing a
+/// decision, or if the log has applied its decision without effect.
 ///
-/// A commit that a leader proposes without a majority stays in doubt, and keeps the participants
-/// locked, until the majority returns. The leader therefore confirms its leadership while they
-/// prepare. If it is deposed instead, it has proposed nothing and can release them.
+/// If a leader that has lost its majority proposed the commit, the outcome would stay unknown, and
+/// the participants locked, until the majority returned. The leader therefore confirms its
+/// leadership while they prepare. If it turns out to be deposed, it has proposed nothing, and can
+/// release their locks.
 final class CommitAttempt {
   private static final Limit RETRY_NANOS =
       new Limit("transaction.release-retry", ofMillis(200), ofMillis(100), ofSeconds(1));
@@ -124,8 +125,8 @@ final class CommitAttempt {
     return proposal != null && (isConfirmed || participants.isEmpty());
   }
 
-  /// Asks the participants to release this attempt's locks, unless its commit may have been
-  /// proposed.
+  /// Asks the participants to release the locks of this commit attempt. Does nothing if the
+  /// decision to commit may already have been proposed.
   void release() {
     if (!isReleased && !mayCommit()) {
       isReleased = true;

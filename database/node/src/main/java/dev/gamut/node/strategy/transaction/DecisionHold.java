@@ -64,13 +64,15 @@ final class DecisionHold implements ViewOpener.SnapshotBarrier {
 
   final WritePause writes = new WritePause();
 
-  /// While a commit decision is delayed, no further snapshot may start to delay decisions after
-  /// this time. Overlapping snapshots could otherwise delay it indefinitely.
+  /// The time until which further snapshots may join those that are delaying a commit decision.
+  /// Later ones are rejected while the decision waits, because overlapping snapshots could
+  /// otherwise delay it indefinitely.
   private long joinUntilNanos;
 
   private List<Decision> heldBack = new ArrayList<>();
 
-  /// The partitions of each decision that is proposed and not yet applied.
+  /// For each commit decision that has been proposed but not yet applied, the partitions of its
+  /// transaction. A snapshot of one of them waits for it.
   private final List<Set<PartitionId>> proposed = new ArrayList<>();
 
   /// One snapshot's request to delay commit decisions until its views are open.
@@ -174,8 +176,8 @@ final class DecisionHold implements ViewOpener.SnapshotBarrier {
   }
 
   /// Returns whether a prepared transaction may write outside its coordinator's partition, so that
-  /// a snapshot could contain only part of it. A batch of an `async` or `local` table writes only
-  /// that partition.
+  /// a snapshot could contain only part of it. Returns false for a batch of writes to an `async` or
+  /// `local` table, which writes only the coordinator's partition.
   private boolean mayWriteOutsideHome(Prepared prepared) {
     return prepared.steps().stream().anyMatch(EvaluatedStep::isWritten)
         || host.catalog().tables().values().stream()

@@ -46,8 +46,8 @@ public final class LockQueue {
   /// The response to a transaction whose keys were reserved for it without waiting.
   static final Result GRANTED = new Result.Missing();
 
-  /// The response to a transaction whose keys were reserved for it after it waited for others,
-  /// which shows the coordinator that the keys are contended.
+  /// The response to a transaction whose keys were reserved for it after it waited for others. It
+  /// differs from `GRANTED` so that the coordinator learns that the keys are contended.
   static final Result GRANTED_AFTER_WAIT = new Result.Written(new Outcome.Applied(Version.NONE));
 
   static final Result COLLISION = new Result.Written(Outcome.Aborted.COLLISION);
@@ -56,8 +56,9 @@ public final class LockQueue {
       Result.Refused.forNow(
           Result.Reason.RECOVERING, "the transaction coordinator has requested the locks again");
 
-  /// How long keys stay reserved for a transaction that does not lock them. It may be waiting for
-  /// its turn in another partition, or its coordinator may have failed.
+  /// How long keys stay reserved for a transaction that has reached the head of the queue and has
+  /// not locked them yet. It may still be waiting in the queue of another partition, or its
+  /// coordinator may have failed.
   private static final Limit RESERVATION_NANOS =
       new Limit("transaction.reservation", ofMillis(1_500), ofMillis(1), ofMillis(300));
 
@@ -304,7 +305,8 @@ public final class LockQueue {
   }
 
   /// Frees the keys that are reserved for a transaction whose coordinator has abandoned its commit
-  /// attempt. A request that is still queued stays, because it may belong to a retry.
+  /// attempt. If the transaction is still waiting in the queue, it stays there, because that
+  /// request may come from a retry.
   void release(TransactionId id) {
     Turn turn = turns.get(id);
     if (turn != null && turn.isHeld) {
@@ -399,8 +401,8 @@ public final class LockQueue {
     proceed();
   }
 
-  /// Rejects all waiting requests, and all later requests to queue for keys, after a migration has
-  /// replaced the table. Such a table stays locked, so they would wait in vain.
+  /// Rejects all waiting requests, and all later requests to wait for keys, because a migration has
+  /// replaced the table. A replaced table remains locked permanently, so they would wait in vain.
   public void tableReplaced() {
     isReplaced = true;
     endAll(Refusals.REPLACED);

@@ -70,7 +70,8 @@ public final class LockWaits {
     }
   }
 
-  /// Rejects the reads that have waited for half of their remaining time.
+  /// Rejects each read that has waited for a lock for half of the time that it had left, so that
+  /// its client learns of that before the deadline.
   public void expire(long nowNanos) {
     if (waiting.isEmpty()) {
       return;

@@ -75,8 +75,8 @@ final class PendingTransaction {
   private List<Integer> fingerprints = List.of();
   private Outcome.@Nullable Aborted abortReason;
 
-  /// The deadline of the current phase, early enough to report an abort before the client times
-  /// out.
+  /// The deadline of the transaction's current phase (waiting for keys, or preparing). It is early
+  /// enough to report an abort before the client times out.
   private long untilNanos;
 
   /// The participants that have not responded to the prepare request.
@@ -437,7 +437,9 @@ final class PendingTransaction {
     }
   }
 
-  /// Logs an abort. Only the log determines the outcome, because another leader may have committed.
+  /// Proposes to abort the transaction in the coordinator's log. The client receives the result of
+  /// that entry, which can be a commit, because an earlier leader may already have committed the
+  /// transaction.
   private void abort(Outcome.Aborted abortCause) {
     isAwaitingTurns = false;
     coordinator.queue.leave(id);
@@ -476,8 +478,9 @@ final class PendingTransaction {
         id, participants, isCommitted(result) && coordinator.state.mayAwaitCommit(id));
   }
 
-  /// Returns the result to send to the clients. If a retry with the same operation ID could have
-  /// another outcome, for example because of a migration, returns an error that causes that retry.
+  /// Returns the result to send to the clients that wait for this transaction. If a retry with the
+  /// same operation ID could have another outcome, for example because of a migration, returns an
+  /// error instead, which makes them retry.
   private Result forCallers(Result result) {
     if (isReused(result)
         && isDecidedInOtherFormat(first.request(), id, coordinator.state.retries())) {

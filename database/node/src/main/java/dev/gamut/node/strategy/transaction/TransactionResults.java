@@ -31,7 +31,8 @@ final class TransactionResults {
 
   private TransactionResults() {}
 
-  /// Returns the abort for a participant that does not accept the operation ID.
+  /// Returns the abort of a transaction whose participant could not prepare it because of its
+  /// operation ID, for example because the client's ID has expired.
   static Outcome.Aborted unprepared(Outcome.Cause cause) {
     return cause == Outcome.Cause.TOO_MANY_UNFINISHED
         ? TOO_MANY_UNFINISHED
@@ -86,7 +87,8 @@ final class TransactionResults {
     return result instanceof Result.Written(Outcome outcome) && outcome.written() != null;
   }
 
-  /// Returns the abort for a partition that was not ready in time, attributed to its first step.
+  /// Returns the abort of a transaction for which a partition did not respond successfully in time.
+  /// The abort names the first of the transaction's steps in that partition as its cause.
   static Outcome.Aborted missing(
       PartitionId partition, List<Step> steps, Result.@Nullable Refused lastError) {
     if (OtherPartitions.DROPPED.equals(lastError)) {
