@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 public final class LoadSampler {
   private static final long IDLE_NANOS = 1_000_000_000L;
 
-  /// The interval at which requests that admission control has queued are released. A release never
-  /// covers more elapsed time than this, so that a late timer does not release a flood of requests.
+  /// The interval at which requests that admission control has queued are released. The elapsed
+  /// time that counts toward one release is capped, so that a late timer does not release a flood
+  /// of requests.
   private static final long RELEASE_NANOS = 2_000_000;
 
   private static final long RELEASE_NANOS_MAX = 20_000_000;

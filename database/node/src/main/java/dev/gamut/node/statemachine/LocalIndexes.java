@@ -33,8 +33,8 @@ public final class LocalIndexes {
   /// The highest ID of any index that the table has had since the replica started.
   private long latestId;
 
-  /// The index whose build is waiting for a page of items from the store; null if none is. The
-  /// index may be dropped before that read completes.
+  /// The index that is being built; null if there is none. It may be dropped while the build waits
+  /// for a page of items from the store.
   private @Nullable DerivedEntries building;
 
   /// A lower bound on the time at which the next item expires. The search for expired items is

@@ -61,7 +61,8 @@ final class QuorumRounds {
     }
   }
 
-  /// Which of its two thresholds a round reached: the required or the wanted number of replicas.
+  /// The highest threshold that a round reached: the wanted number of replicas, only the required
+  /// number, or neither.
   enum Reached {
     WANTED,
     REQUIRED,
