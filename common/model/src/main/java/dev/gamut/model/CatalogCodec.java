@@ -10,7 +10,37 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.UUID;
 
-/// A [Catalog] as it is stored and sent.
+/// Encodes a [Catalog] for the store and the wire, in the lowest format that can represent it. A
+/// field without a type is a varint, `x*` is a count followed by that many `x`, and a number in
+/// parentheses is the first format that has the field.
+///
+///     catalog   format u8 · cluster u64 × 2 · cluster version u8 (12) · instance ID i64 (12)
+///               · version · member* · table* · Flag* (3) · user* (7) · dropped table* (9)
+///               · pending (10) · pending replicas are tracked u8 (11) · backups (11)
+///               · history (12) · next table · next partition · next origin · next client
+///               · next node (8)
+///     member    node · address text · HTTP address text · site text (6)
+///               · state u8 (8): 0 active, 1 joining, 2 draining, 3 lost
+///     table     ID · TableSpec, with the TTL (2) · IndexSpec* (2) · PartitionDescriptor*
+///               · degradation and default level (3) · (option text · value text)* (5)
+///     user      name text · SHA-256 of the token bytes · (table text · privilege u8)* · changed ms
+///     pending   (node · lowest pending origin)*
+///     backups   has schedule u8 · schedule · set at ms · status · track changes u8
+///     schedule  ID i64 · location text · interval ms · retention ms · continuous u8
+///               · key file text
+///     status    node text · opened u8 · last backup ms · last restore point ms · gap start ms
+///               · gap end ms · error text
+///     history   (table · generation · lock version · lock duration ms)*
+///               · (kind u8 · time ms · table · previous name text · previous TTL ms)*
+///               · time of the last drop or rename that was discarded early
+///
+/// Privileges are 0 read, 1 write and 2 admin. History events are 0 altered, 1 renamed and 2
+/// dropped. Format 4 adds single-leader tables, whose split points are followed by `mode u8 · sync
+/// replicas u8 · continues u8`, with mode 0 for async, 1 for semi-sync and 2 for sync. Format 6
+/// adds the conflict policies 2 (counter) and 3 (add-wins). New table options need no new format.
+///
+/// The catalog that is sent to clients omits the users, dropped tables, pending replicas and backup
+/// state. It has format 12 only if the request specifies that format in its `use` field.
 final class CatalogCodec {
   private CatalogCodec() {}
 

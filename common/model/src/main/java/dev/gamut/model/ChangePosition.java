@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 /// previous one · position bytes)…`. The witnesses are stored as partition 0, which no table has,
 /// so clients of earlier releases pass them on unchanged.
 ///
+/// A position within a record counts its delivered changes in the witness of partition 2^30 + ID. A
+/// position above 18 KiB, or about 1,000 partitions, omits the witnesses that detect a rollback.
+///
 /// @param table the table of the feed; [TableId#CATALOG] for [#START] and [#NOW]
 /// @param partitions the [PartitionPosition] of each partition, as returned by the nodes
 /// @param witnesses for some partitions, a change that was read, usually the last one

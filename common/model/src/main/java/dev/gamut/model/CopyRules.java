@@ -67,8 +67,9 @@ public final class CopyRules {
     return fingerprint(planned).equals(fingerprint(current)) ? null : wasChanged(planned);
   }
 
-  /// Returns a target that the catalog rejects if the table has [#changedSince] it was planned.
-  /// Before [ClusterVersion#V0_6], only the caller can check this.
+  /// Returns a target that the catalog rejects if the table has [#changedSince] it was planned. Its
+  /// option `plannedFor` is `table ID/signed CRC-32C of the specification`. Before
+  /// [ClusterVersion#V0_6], only the caller can check this.
   public static TableSpec plannedFor(Table planned, TableSpec wanted, Catalog catalog) {
     return catalog.clusterVersion().isAtLeast(ClusterVersion.V0_6)
         ? wanted.with(wanted.settings().with(PLANNED_FOR, fingerprint(planned)))

@@ -339,9 +339,14 @@ public record DocumentChange(List<Step> steps, @Nullable Value initial, long ttl
     return size;
   }
 
-  /// Serializes this change as `count varint · steps · flags u8 · ttl varint · document`, where the
-  /// last two are present only if flagged. A step consists of its type, its field, and its JSON
-  /// value or numbers.
+  /// Serializes this change. Bracketed fields are present only if their flag is set.
+  ///
+  ///     change  count varint · step… · flags u8 · [2: TTL ms varint, 0 for none] · [1: document]
+  ///     step    1 add     · path text · amount text · flags u8 · [1: minimum text]
+  ///                       · [2: maximum text]
+  ///             2 set     · path text · JSON bytes
+  ///             3 remove  · path text
+  ///             4 append  · path text · JSON bytes
   public void write(ByteWriter out) {
     out.varint(steps.size());
     for (Step step : steps) {

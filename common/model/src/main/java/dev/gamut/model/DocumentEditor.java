@@ -9,11 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Takes the steps of a [DocumentChange]. What no step is about stays as its writer spelled it. Of
-/// a name that is there twice the last counts, as for nearly every parser.
+/// Applies the steps of a [DocumentChange]. Every replica does this independently, so the result
+/// and the rejection messages are part of the log format:
 ///
-/// Every replica does this for itself: what it comes to, the reasons in words too, is part of the
-/// log's format.
+/// - Numbers of up to 38 digits are added exactly and written in full.
+/// - If a name occurs twice in an object, its last value is used.
+/// - New names are appended to their object, and all other bytes are preserved.
 final class DocumentEditor {
   /// Steps look through the document, and one that takes away a name does so for each time that it
   /// is there: so many bytes of it together.

@@ -321,12 +321,17 @@ public record Item(List<Sibling> siblings, Frontier context) {
     return bases.isEmpty() ? this : new Item(siblings, context.join(bases));
   }
 
-  /// Serializes this item. Format 1 has one or more siblings and nothing else: `format u8 = 1 ·
-  /// count varint · (version 24 bytes · value)*`.
+  /// Serializes this item in the lowest format that can represent it:
   ///
-  /// Format 2 is `format u8 = 2 · count varint · (version 24 bytes · name · value)* · context`,
-  /// where a value can be a tombstone and the context is a [Frontier]. Format 3 has the same
-  /// layout, and its last siblings are [Marker]s. Format 4 adds [RepeatedValues].
+  ///     1  ordered writes     1 · count varint · (version · value)…
+  ///     2  concurrent writes  2 · count varint · (version · name · value)… · context frontier
+  ///     3  with markers       as 2, with Markers as the last siblings; from cluster version 1
+  ///     4  above 2 MiB, with  as 3, but each value is 0 · value, or
+  ///        repeated puts      earlier sibling varint, from 1 · TTL ms varint
+  ///
+  ///     version  time i64 · origin i64 · sequence i64
+  ///     value    kind u8 · TTL ms varint, if 0x40 is added to the kind · bytes
+  ///     kind     0 bytes, 1 document, 255 tombstone
   public void write(ByteWriter out) {
     boolean ordered = isOrdered();
     int format = ordered ? ORDERED : CONCURRENT;

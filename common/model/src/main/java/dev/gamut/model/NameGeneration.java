@@ -15,6 +15,9 @@ import java.util.List;
 ///
 /// An alteration or upgrade starts a generation too, which is recorded in a
 /// [dev.gamut.model.internal.TableHistory.Fence].
+///
+/// A client that has probed the nodes before it changes a name specifies catalog format 12 in the
+/// `use` field of its request. Otherwise the node probes them.
 public final class NameGeneration {
   static final String OPTION = "generation";
 

@@ -10,6 +10,15 @@ import org.jspecify.annotations.Nullable;
 
 /// The outcome of a write, as recorded in the replicated state. It belongs to the operation, not to
 /// an individual attempt.
+///
+/// The encoding is a kind (u8) and its fields:
+///
+///     0  applied     version
+///     1  rejected    current version
+///     2  unknown     cause u8
+///     3  updated     version · count varint · number text…
+///     4  impossible  current version · reason text
+///     5  aborted     position of the step plus 1, or 0, varint · reason text
 public sealed interface Outcome {
   /// The write was applied with the given version.
   record Applied(Version version) implements Outcome {}

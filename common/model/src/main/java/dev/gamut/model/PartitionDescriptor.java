@@ -15,6 +15,18 @@ import org.jspecify.annotations.Nullable;
 /// A partition as the catalog describes it: a contiguous range of encoded keys, its replicas, and
 /// the epoch of this description. The first replica is the preferred leader. Immutable.
 ///
+/// In the encoding, a field without a type is a varint. `count` is the number of replicas, combined
+/// with flags that indicate further fields:
+///
+///     ID · table · epoch · origin · first key bytes · (0 | 1 · end key bytes) · count u8 · node…
+///     0x80  leaderless   count u8 · handoff node… · the origin of each replica and handoff node
+///     0x40  has moved    count · former origin… · (0 | 1 · move)
+///     0x20  rebuilding   count u8 · node…
+///     move  from · to · origin · lost u8 · stage u8
+///
+/// A totally ordered partition keeps its epoch during a move, uses only the stages joining,
+/// withdrawing, adding and removing, and counts them in the move's `origin`.
+///
 /// @param from the inclusive lower bound; empty for the start of the table
 /// @param to the exclusive upper bound; null for the end of the table
 /// @param origin the origin of the writes in the partition's log; if each replica has its own log,

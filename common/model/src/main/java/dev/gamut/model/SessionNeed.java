@@ -15,6 +15,11 @@ import org.jspecify.annotations.Nullable;
 /// What a request says of its session: `stamp i64 · known bool · mark`. A [CausalPast] and
 /// [dev.gamut.model.internal.SessionGaps] can follow.
 ///
+/// From cluster version 1, the form `stamp i64 · 2 · count varint · node varint…` follows a token
+/// overflow, and lists the replicas that may have the only copies of the session's past. A token
+/// records them in its mark of partition 0: origin `o` sets bit `o % 63` of the sequence of entry
+/// `2097147 + o / 63 % 4`.
+///
 /// @param stamp the latest that the session has seen, in any table: what it writes is stamped later
 /// @param mark what it has seen of the request's partition; null when that is not known any more
 public record SessionNeed(HybridTime stamp, @Nullable SessionMark mark) {

@@ -39,6 +39,9 @@ import org.jspecify.annotations.Nullable;
 /// | `cutover` | the table that is copied | see [Cutover] |
 /// | `replacedBy` | the table that was replaced, while its changes are kept | the id of the copy |
 /// | `until` | the same | how long that is, in milliseconds since 1970 |
+///
+/// The target table is named `copy_N`. From catalog format 12 on, a replaced table retains the
+/// options `switched` and `origins` of the migration or restore that had filled it.
 public final class TableCopy {
   private static final String COPY_OF = "copyOf";
   private static final String COPIED_TO = "copiedTo";

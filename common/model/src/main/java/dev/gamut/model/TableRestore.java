@@ -18,6 +18,10 @@ import org.jspecify.annotations.Nullable;
 /// | `restoreAs` | until it is published | the name under which it will be published |
 /// | `restoreOf` | until the restore has finished | the backup and table that it is loaded from |
 /// | `restoredAt` | permanently | when it was staged, in milliseconds since 1970 |
+///
+/// A staged table is named `restore_N`. Its items have the time `restoredAt` and the origin
+/// `origins` − 1. The progress in its first partition is `1 u8 · regions varint · items varint ·
+/// values varint`.
 public final class TableRestore {
   /// The flag that holds the id of the backup while a whole cluster is being restored.
   public static final String CLUSTER_FLAG = "gamut.restore";

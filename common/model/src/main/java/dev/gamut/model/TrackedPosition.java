@@ -9,6 +9,8 @@ import dev.gamut.base.MalformedException;
 ///
 /// Format 1: `format u8 = 1 · position bytes · witness index LEB128 · witness millis LEB128`.
 ///
+/// Between the pages of one read, the witness index is positive and its time is 0.
+///
 /// @param witnessIndex the log index of a change at about this position; 0 for none. If a replica
 ///   has another change there, its disk was rolled back
 /// @param witnessMillis the time of that change; without one, the time at which tracking started,

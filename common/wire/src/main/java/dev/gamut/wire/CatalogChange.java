@@ -29,7 +29,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// A change of the catalog, which its group logs and applies.
+/// A change that the catalog's group logs and applies.
 public sealed interface CatalogChange extends Operation
     permits BackupChange,
         CatalogChange.OfNodes,
@@ -51,7 +51,7 @@ public sealed interface CatalogChange extends Operation
         CatalogChange.CountFrom,
         CatalogChange.GrantClient,
         CatalogChange.PreSplitTable {
-  /// The name of the table that must be there for it; null for none.
+  /// Returns the name of the table that must exist, or null if none is required.
   default @Nullable String table() {
     return null;
   }
@@ -66,8 +66,8 @@ public sealed interface CatalogChange extends Operation
     };
   }
 
-  /// Whether a catalog is as this change would make it. That tells a caller whose answer was lost
-  /// that it was made, by whomever.
+  /// Returns whether a catalog already reflects this change. A caller whose response was lost can
+  /// then conclude that the change was made, by itself or by another caller.
   default boolean isMadeIn(Catalog catalog) {
     return switch (this) {
       case CreateTable(TableSpec spec) ->
@@ -100,7 +100,7 @@ public sealed interface CatalogChange extends Operation
       case RenameTable(String from, String to) ->
           catalog.table(from) == null
               && has(catalog, to, found -> NameGeneration.of(found.spec()) != 0);
-      // A restore repeats its steps, which does no harm.
+      // The steps of a restore are idempotent.
       case OfRestore unused -> false;
       // Clients do not see the backup state.
       case BackupChange unused -> false;
@@ -120,7 +120,7 @@ public sealed interface CatalogChange extends Operation
         yield found != null && found.state() == state;
       }
       case RemoveMember(NodeId node) -> catalog.member(node) == null;
-      // Repeated it does no harm, and a node goes on with it.
+      // It is idempotent, and a node resumes it.
       case OfNodes unused -> true;
     };
   }
@@ -135,16 +135,16 @@ public sealed interface CatalogChange extends Operation
     return table != null && condition.test(table);
   }
 
-  /// What nodes propose by themselves, too. Repeated it does no harm.
+  /// An idempotent change that nodes also propose automatically.
   sealed interface OfNodes extends CatalogChange {}
 
-  /// Changes who keeps a partition, or how far that is.
+  /// Changes the replicas of a partition, or the stage of such a change.
   sealed interface ReplicaChange extends OfNodes {
     PartitionId partition();
   }
 
-  /// A node is reached there, and is in that site: as its configuration says, which may have
-  /// changed since it was last started.
+  /// Updates a node's addresses and site. The node proposes this when its configuration differs
+  /// from the catalog.
   record AnnounceMember(Member member) implements OfNodes {}
 
   /// A node accepts its [dev.gamut.model.PendingReplicas] with origins below the given one, and may
@@ -193,17 +193,17 @@ public sealed interface CatalogChange extends Operation
     }
   }
 
-  /// Changes which nodes there are, or what is wanted of one.
+  /// Changes the set of nodes, or the state of one.
   sealed interface MemberChange extends CatalogChange {}
 
-  /// A node joins that listens there. A repetition does no harm.
+  /// Adds a node. Idempotent.
   ///
-  /// @param node its id, which must be the next: so all nodes come to the same, even if they know
-  ///   others by different addresses
-  /// @param site empty where the cluster has none
+  /// @param node its ID, which must be the next one, so that all nodes compute the same result even
+  ///   if they know others by different addresses
+  /// @param site empty if the cluster has no sites
   record AddMember(NodeId node, String address, String httpAddress, String site)
       implements MemberChange {
-    /// Of a node that keeps its id if a member listens there already.
+    /// Returns the change for an address. A member that already has that address retains its ID.
     public static AddMember to(Catalog catalog, String address, String httpAddress, String site) {
       for (Member member : catalog.members()) {
         if (member.address().equals(address)) {
@@ -214,23 +214,23 @@ public sealed interface CatalogChange extends Operation
     }
   }
 
-  /// Has a node give its replicas to others, or take its share from them.
+  /// Makes a node hand its replicas to others, or receive its share from them.
   record SetMemberState(NodeId node, Member.State state) implements MemberChange {}
 
-  /// A node that joins has its share of the replicas. Nothing happens if people have decided
-  /// otherwise about it meanwhile.
+  /// Records that a joining node has its share of the replicas. Has no effect if an operator has
+  /// changed its state in the meantime.
   record MemberJoined(NodeId node) implements OfNodes, MemberChange {}
 
-  /// Ends a node's part in the cluster. It is refused while the node has replicas.
+  /// Removes a node. Rejected while the node has replicas.
   record RemoveMember(NodeId node) implements MemberChange {}
 
   record CreateTable(TableSpec spec) implements CatalogChange {}
 
-  /// Drops a table with all that is in it. Where it may have decided transactions its partitions
-  /// stay, for nodes only, until [ForgetTable].
+  /// Drops a table and its data. If it may have decided transactions, its partitions remain,
+  /// visible only to nodes, until [ForgetTable].
   record DropTable(String name) implements CatalogChange {}
 
-  /// Gives a table and its indexes another name, which no table may have.
+  /// Renames a table and its indexes. The new name must be unused.
   record RenameTable(String from, String to) implements CatalogChange {}
 
   /// Validates a change that [#removesName], without applying it, and produces a catalog version.
@@ -265,10 +265,10 @@ public sealed interface CatalogChange extends Operation
 
   record OfRestore(RestoreStep step) implements CatalogChange {}
 
-  /// Ends the partitions of a dropped table, whose transactions are finished everywhere.
+  /// Removes the partitions of a dropped table once all its transactions have finished.
   record ForgetTable(TableId id) implements OfNodes {}
 
-  /// Gives a table an index, which each replica builds by itself: a query before that waits.
+  /// Adds an index. Each replica builds it independently, and queries wait until then.
   record CreateIndex(String table, IndexSpec index) implements CatalogChange {
     void writeTo(ByteWriter out) {
       index.write(out.u8(index.scope() == IndexSpec.Scope.GLOBAL ? 43 : 18).text(table));
@@ -280,38 +280,38 @@ public sealed interface CatalogChange extends Operation
   /// Changes options of a table that is in use.
   record AlterTable(String table, TableAlteration change) implements CatalogChange {}
 
-  /// Begins to replace a table by a copy of itself, which the cluster then fills. Answered at once.
+  /// Starts an online migration. The response does not wait for the data to be copied.
   ///
-  /// @param wanted the table as it is to be, complete
+  /// @param wanted the complete specification of the target table
   record MigrateTable(TableSpec wanted) implements CatalogChange {}
 
-  /// A step by which a copy takes the place of its table. In another state than the one that it is
-  /// for, nothing happens: whoever took it looks at the catalog.
+  /// Advances an online migration. Has no effect if the migration is in another state, so the
+  /// sender reads the result from the catalog.
   ///
-  /// @param original the table that is copied
-  /// @param attempt for which the partitions are locked; 0 where there is none yet
+  /// @param original the source table
+  /// @param attempt the cutover attempt for which the partitions are locked; 0 if there is none yet
   record AdvanceMigration(TableId original, MigrationStep step, long attempt) implements OfNodes {}
 
   /// The numbers are part of the wire format.
   enum MigrationStep {
-    /// Begins an attempt to switch, whose number is the catalog's version after it.
+    /// Starts a cutover attempt, whose number is the resulting catalog version.
     SWITCH,
-    /// The copy has everything, and takes the place of the table: the attempt has succeeded.
+    /// Completes the attempt: the target table replaces the source.
     REPLACE,
-    /// The attempt has failed, and its locks are taken away.
+    /// Aborts the attempt, and starts to release its locks.
     UNLOCK,
-    /// They are.
+    /// Records that the locks are released.
     UNLOCKED,
-    /// Drops the copy.
+    /// Drops the target table.
     CANCEL,
-    /// Drops what is left of a table that was replaced: its changes are not kept any more.
+    /// Drops the remains of a replaced table, including its change feed.
     FORGET,
-    /// As [#REPLACE], and the values that the copy has no place for stay in a table of their own.
+    /// Like [#REPLACE], but retains the values that the target cannot store in a separate table.
     REPLACE_AND_KEEP,
-    /// The copy may take the place although there are such values.
+    /// Allows the cutover although the target cannot store some values.
     TAKE_LATEST,
-    /// Another copy begins in the place of the one whose id is given as the attempt: that one lacks
-    /// changes that are not kept any more, or its replicas differ.
+    /// Replaces the target whose ID is given as the attempt with a new one, because it lacks
+    /// changes that have expired, or its replicas differ.
     RESTART,
     /// Sets the limit of the cutover budget. This step and the following ones carry an argument in
     /// place of the attempt, here milliseconds, and apply only to a table with a
@@ -330,29 +330,29 @@ public sealed interface CatalogChange extends Operation
     /// Like [#LIMIT_BUDGET], unless the operator has set the limit.
     DEFAULT_LIMIT;
 
-    /// Whether release 0.4.0 knows it.
+    /// Returns whether release 0.4.0 supports this step.
     public boolean isOfFirstCopies() {
       return compareTo(RESTART) <= 0;
     }
 
-    /// Whether people ask for it. Nodes take the other steps.
+    /// Returns whether operators request this step. Nodes take the others.
     public boolean isOfOperator() {
       return this == CANCEL || this == TAKE_LATEST || this == LIMIT_BUDGET || this == ACCEPT_LOSS;
     }
   }
 
-  /// Sets a flag, or sets it anew.
+  /// Creates or replaces a feature flag.
   record SetFlag(Flag flag) implements CatalogChange {}
 
   record RemoveFlag(String flag) implements CatalogChange {}
 
-  /// Adds a user, or changes a part of one. What the part leaves out stays as it is when the change
-  /// is applied, so that two changes at the same time both take effect.
+  /// Adds a user, or changes a part of one. The rest is preserved, so two concurrent changes both
+  /// take effect.
   ///
-  /// @param user of which only that part counts. It has no token when its rights alone change
+  /// @param user only the given part is used. It has no token if only the privileges change
   record SetUser(User user, Part part) implements CatalogChange {
     public enum Part {
-      /// All of a user that is not there yet.
+      /// The whole of a new user.
       NEW,
       RIGHTS,
       TOKEN,
@@ -369,7 +369,7 @@ public sealed interface CatalogChange extends Operation
     }
   }
 
-  /// Gives a user rights beside those that it has, or takes some from it.
+  /// Grants or revokes privileges.
   record ChangeRights(String user, SortedMap<String, Right> rights, boolean isGrant)
       implements CatalogChange {
     public ChangeRights {
@@ -379,11 +379,10 @@ public sealed interface CatalogChange extends Operation
 
   record RemoveUser(String user) implements CatalogChange {}
 
-  /// Has a cluster that is restored from a backup count on above the numbers of the one before, so
-  /// that positions, sessions and client ids of then are known for others' here. Numbers that are
-  /// higher already stay.
+  /// Raises the ID counters of a restored cluster above those of its source, so that the source's
+  /// positions, sessions and client IDs are recognized as foreign. Higher counters are unchanged.
   ///
-  /// @param nextOrigin the time of day: fencing tokens are above it from then on
+  /// @param nextOrigin the wall-clock time, which all later fencing tokens exceed
   record CountFrom(int nextTable, long nextOrigin, long nextClient) implements CatalogChange {
     public CountFrom {
       Invariant.require(
@@ -395,14 +394,14 @@ public sealed interface CatalogChange extends Operation
     }
   }
 
-  /// Grants a client id that is good for a while.
+  /// Grants a client ID with the given lifetime.
   record GrantClient(long lifetimeMillis) implements CatalogChange {}
 
-  /// Gives a table that is cut later its partitions, or only asks whether it still has none. Either
-  /// is refused with [Result.Reason#ALREADY_EXISTS] once it is cut, by whomever: who has something
-  /// to read or write then finds the partitions in the catalog.
+  /// Creates the partitions of a table that has none yet, or only checks that it still has none.
+  /// Both are rejected with [Result.Reason#ALREADY_EXISTS] once the table is split. The caller then
+  /// finds the partitions in the catalog.
   ///
-  /// @param splitAt as in [TableSpec]; null only asks
+  /// @param splitAt as in [TableSpec]; null to only check
   record PreSplitTable(TableId id, @Nullable List<Bytes> splitAt) implements CatalogChange {
     public PreSplitTable {
       if (splitAt != null) {
@@ -412,36 +411,33 @@ public sealed interface CatalogChange extends Operation
     }
   }
 
-  /// Takes a replica to a node that has none, while reads and writes go on. Answered once it has
-  /// begun; the catalog tells when it has ended.
+  /// Starts moving a replica to a node that has none. The catalog shows when the move has finished.
   ///
-  /// @param lost whether the node that it is taken from will never come back with what it has: it
-  ///   is not waited for then
+  /// @param lost whether the source node's data is permanently lost, so that the move does not wait
+  ///   for it
   record MoveReplica(PartitionId partition, NodeId from, NodeId to, boolean lost)
       implements ReplicaChange {}
 
-  /// Takes an ordered partition one replica nearer to the number that its table is to have: on a
-  /// node that has one there is none any more, and on another one there is. Nothing happens when
-  /// the number is right, or a replica is under way.
+  /// Brings an ordered partition one replica closer to its table's replica count: removes the
+  /// node's replica, or adds one there. Has no effect if the count is correct or a replica is
+  /// moving.
   record ResizePartition(PartitionId partition, NodeId node) implements ReplicaChange {}
 
-  /// Takes a replica that is under way one stage further, or back, as long as the node that it is
-  /// taken to has not become a replica.
+  /// Advances a move by one stage, or cancels it if the destination is not a replica yet.
   ///
-  /// @param stage the one that has ended, see [dev.gamut.model.PartitionDescriptor#stage]; in
-  ///   another one nothing happens
+  /// @param stage the completed stage, see [dev.gamut.model.PartitionDescriptor#stage]. In another
+  ///   stage, the change has no effect
   record AdvanceMove(PartitionId partition, long stage, boolean back) implements ReplicaChange {}
 
-  /// Writes off what a replica of a leaderless partition has, which is rebuilt in its place from
-  /// what the others have. Answered once it has begun.
+  /// Discards the data of a leaderless replica, and starts rebuilding it from the others.
   ///
-  /// @param origin of the replica that is written off; if the node's is another one, that has
-  ///   happened
-  /// @param forced whether it is done even when what was acknowledged may be lost by it
+  /// @param origin the origin of the discarded replica. If the node's is different, the change has
+  ///   already been applied
+  /// @param forced whether to proceed even if acknowledged writes may be lost
   record RebuildReplica(PartitionId partition, NodeId node, long origin, boolean forced)
       implements ReplicaChange {}
 
-  /// A replica that is being rebuilt has taken over all that it must, in that epoch.
+  /// Reports that a rebuilding replica has copied all required state in the given epoch.
   record Rebuilt(PartitionId partition, long epoch, NodeId node) implements ReplicaChange {}
 
   /// A step that follows a change of W; see [dev.gamut.model.internal.GuaranteedCopies].

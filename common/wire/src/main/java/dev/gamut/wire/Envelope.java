@@ -11,7 +11,8 @@ import dev.gamut.model.OperationId;
 import dev.gamut.model.Priority;
 import dev.gamut.model.Quorums;
 
-/// The routing, deadline and consistency fields that accompany every operation.
+/// The routing, deadline and consistency fields that accompany every operation. See
+/// `docs/internals/formats/frames.md` for the layout.
 ///
 /// @param requestId unique on its connection; the response repeats it
 /// @param principal the user, who is authenticated elsewhere; empty for an anonymous request

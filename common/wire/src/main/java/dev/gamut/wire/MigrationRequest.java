@@ -13,18 +13,40 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What is asked of partitions when a table is replaced by a copy of itself
-/// ([dev.gamut.model.TableCopy]). The node that copies holds a lock, whose token it says: what it
-/// sent before it lost that is refused. All come from nodes only. Where one log orders the writes
-/// they go to the partition's leader, and elsewhere to each replica.
+/// A request to a partition of the source or target table of an online migration
+/// ([dev.gamut.model.TableCopy]). The copying node holds a lock and sends its fencing token, so
+/// requests from a former holder are rejected. A request goes to the leader of an ordered
+/// partition, and otherwise to each replica.
+///
+/// The encoding is a kind (u8) and its fields, in the notation of `OperationCodec`. `copier` is
+/// `token · step · catalog version`. Kinds 12 to 16, and additions in kind 3, require cluster
+/// version 1.
+///
+///     1   lock all        attempt · maximum size · WriteName
+///     2   unlock all      attempt
+///     3   adopt           copier · (key · (0, to remove | 1 · Item | 2 · Item, to add))*
+///     4   adopt state     copier · different key order u8 · page bytes
+///     5   note progress   copier · items · permille · keys with leftover values
+///                         · seconds remaining · progress bytes
+///     6   open            copier · attempt
+///     7   drop items
+///     8   converge        attempt
+///     9   merge outcomes  copier · page bytes*
+///     10  read outcomes   log index · maximum size · WriteName
+///     11  read losses     returns: retention of loss reports in ms · unreported node*
+///     12  announce        copier · key*
+///     13  open and watch  copier · attempt · time ms
+///     14  merge fences    floor · (lock text · token)*
+///     15  backfill        key* · Frontier?; only logged
+///     16  read fences     term · index · maximum size · start bytes; stops token eviction
 public sealed interface MigrationRequest {
-  /// Whoever copies a table, and how far it is.
+  /// Identifies the copying node and its progress.
   ///
-  /// @param token of its lock
-  /// @param step rises once all that was sent has been answered: a request with a lower one is a
-  ///   late repetition, and would undo later ones
-  /// @param catalogVersion of a catalog in which the copy had not taken the place, and no attempt
-  ///   at that was under way. Once a later one has succeeded, nothing is copied any more
+  /// @param token the fencing token of its lock
+  /// @param step increases once all earlier requests have their responses. A request with a lower
+  ///   step is a late duplicate, and would undo later ones
+  /// @param catalogVersion a version in which no cutover had completed or was in progress. Once a
+  ///   later cutover has succeeded, nothing more is copied
   record Copier(long token, long step, long catalogVersion) {
     void writeTo(ByteWriter out) {
       out.varint(token).varint(step).varint(catalogVersion);
@@ -35,19 +57,20 @@ public sealed interface MigrationRequest {
     }
   }
 
-  /// Is for a partition of the copy.
+  /// A request to a partition of the target table.
   sealed interface ForTarget extends MigrationRequest {
     Copier copier();
   }
 
-  /// Locks all keys of a partition that is copied, for an attempt to switch to the copy: nothing is
-  /// written behind this entry, and nothing read that could be older than what the copy has then.
-  /// Answered by a [Result.MigrationState] with what the partition knows of earlier writes, once no
-  /// transaction is prepared there any more, and no write is under way.
+  /// Locks all keys of a source partition for a cutover attempt. After this entry, the partition
+  /// accepts no write, and serves no read that could be older than the target table. The response
+  /// is a [Result.MigrationState] with the outcomes of earlier writes, and with the fencing tokens
+  /// if the partition still evicts them. It is sent once no transaction is prepared and no write is
+  /// in flight.
   ///
-  /// @param attempt its number in the catalog; one that was taken back locks nothing
-  /// @param from where the page of that begins; none for the first
-  /// @param sizeMax of the page, about
+  /// @param attempt the attempt's number in the catalog; an aborted attempt locks nothing
+  /// @param from where the page of outcomes starts; none for the first
+  /// @param sizeMax the approximate size of the page
   record LockAll(long attempt, int sizeMax, WriteName from) implements MigrationRequest {}
 
   /// Reads a page of the outcomes that an ordered partition remembers, without locking it. Answered
@@ -107,24 +130,24 @@ public sealed interface MigrationRequest {
     }
   }
 
-  /// Has a locked leaderless replica get at once what it lacks of the others. Answered by a
-  /// [Result.MigrationState] with the writes that it has seen, as a [Frontier].
+  /// Makes a locked leaderless replica fetch its missing writes immediately. The response is a
+  /// [Result.MigrationState] with its [Frontier].
   record Converge(long attempt) implements MigrationRequest {}
 
-  /// The attempt has failed. Leaderless replicas learn that from the catalog.
+  /// Releases the locks of a failed attempt. Leaderless replicas learn of it from the catalog.
   record UnlockAll(long attempt) implements MigrationRequest {}
 
-  /// A copy has taken the place of the table: only its changes are still wanted.
+  /// Drops the items of a replaced table, which retains only its change feed.
   record DropItems() implements MigrationRequest {}
 
-  /// Puts items as they are, with their versions, or removes them.
+  /// Writes items with their versions, or removes them.
   record Adopt(Copier copier, List<Adopted> items) implements ForTarget {
     public Adopt {
       items = List.copyOf(items);
     }
   }
 
-  /// @param item null for one that is gone
+  /// @param item null to remove the item
   /// @param isAddition whether a convergent replica adds the siblings to the stored ones, instead
   ///   of replacing them. Requires cluster version 1
   record Adopted(Bytes encodedKey, @Nullable Item item, boolean isAddition) {
@@ -187,28 +210,29 @@ public sealed interface MigrationRequest {
     }
   }
 
-  /// The same for a copy that release 0.4.0 began, whose fingerprints depend on the key order.
+  /// Like [MergeOutcomes], for a target without an identity, whose fingerprints depend on the key
+  /// order.
   ///
-  /// @param isReordered whether the copy has another order of keys
-  /// @param state as [Result.MigrationState] has it
+  /// @param isReordered whether the target has a different key order
+  /// @param state a page from a [Result.MigrationState]
   record AdoptState(Copier copier, boolean isReordered, Bytes state) implements ForTarget {}
 
-  /// Notes how far the copy is, for whoever goes on with it. Answered by a [Result.MigrationState]
-  /// with what was noted last.
+  /// Records the progress, so that another node can resume the migration. The response is a
+  /// [Result.MigrationState] with the progress that was recorded last.
   ///
-  /// @param progress what the next copier needs; empty to ask only
+  /// @param progress the state from which to resume; empty to only read it
   record NoteProgress(Copier copier, Figures figures, Bytes progress) implements ForTarget {
     public static NoteProgress ask(Copier copier) {
       return new NoteProgress(copier, Figures.NONE, Bytes.EMPTY);
     }
   }
 
-  /// How far a copy is, for people.
+  /// The progress that is shown to operators.
   ///
-  /// @param items that it has
-  /// @param permille of the table that it has
-  /// @param leftOver keys with values for which it has no place
-  /// @param secondsLeft until it has all, about; 0 when that is not known
+  /// @param items the number of items copied
+  /// @param permille the copied share of the table
+  /// @param leftOver the number of keys with values that the target cannot store
+  /// @param secondsLeft the estimated remaining time; 0 if unknown
   record Figures(long items, int permille, long leftOver, long secondsLeft) {
     public static final Figures NONE = new Figures(0, 0, 0, 0);
 
@@ -221,13 +245,13 @@ public sealed interface MigrationRequest {
     }
   }
 
-  /// The copy has everything. From here on every replica that has this entry answers reads, and
-  /// followers find the changes of callers, and none of those that filled it. A leaderless replica
-  /// answers with a hash of its items.
+  /// Marks the target as complete. From this entry on, a replica serves reads, and its change feed
+  /// contains the writes of clients but not those that filled it. A leaderless replica responds
+  /// with a hash of its items.
   ///
-  /// @param attempt a later one counts anew, an earlier one not at all
-  /// @param watchUntilMillis until when the copy serves [FindLatestWrite]; 0 before cluster version
-  ///   1
+  /// @param attempt a later attempt opens the target again; an earlier one is ignored
+  /// @param watchUntilMillis until when the target serves [FindLatestWrite]; 0 before cluster
+  ///   version 1
   record Open(Copier copier, long attempt, long watchUntilMillis) implements ForTarget {
     public Open(Copier copier, long attempt) {
       this(copier, attempt, 0);
@@ -242,7 +266,7 @@ public sealed interface MigrationRequest {
     }
   }
 
-  /// Bytes of items that it brings.
+  /// Returns the size of the items that this request carries, in bytes.
   default int size() {
     return switch (this) {
       case Adopt(var unused, List<Adopted> items) -> {

@@ -28,9 +28,102 @@ import java.util.Map;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/// Encodes an [Operation] as its number followed by its fields. The numbers are part of the wire
-/// format and of the catalog's log, so a new operation takes the next unused one.
-/// `docs/internals/formats/frames.md` describes the layouts.
+/// Encodes an [Operation] as its number (u8) followed by its fields. The numbers are part of the
+/// wire format and of the logs, so a new operation takes the next unused one. `OperationsPageTest`
+/// checks that every number is listed here.
+///
+/// A field without a type is a varint, a class name stands for that class's encoding, `key` is an
+/// encoded key as bytes, and `limits` is `maximum count · maximum size`. `x?` is u8 0, or u8 1
+/// followed by `x`. `x*` is a count followed by that many `x`.
+///
+///     1   get                     key
+///     2   put                     key · Condition · Value
+///     3   delete                  key · Condition
+///     4   scan                    first key · end key? · prefix bytes · limits; 2^30 added to a
+///                                 size of up to 1 MiB allows the node to return empty values
+///     5   create table            TableSpec.write; only the basic options
+///     6   drop table              name text
+///     7   grant client ID         lifetime ms
+///     8   read local catalog      known version
+///     9   read node status
+///     10  pre-split table         table · (split point bytes*)?
+///     11  read conflict log       partition · key? · exclusive upper record number · limits
+///     12  start replica move      partition · source node · target node · lost u8
+///     13  advance or cancel move  partition · completed stage · cancel u8
+///     14  start rebuild           partition · node · origin · forced u8
+///     15  finish rebuild          partition · epoch · node
+///     16  read latest catalog     known version
+///     17  create table            TableSpec.writeAll
+///     18  create local index      table text · IndexSpec
+///     19  drop index              table text · index text
+///     20  query local index       index · first entry bytes · end entry bytes? · page start bytes
+///                                 · limits
+///     21  set degradation         table text · Degradation
+///     22  set flag                Flag
+///     23  remove flag             name text
+///     24  set default level       table text · Level
+///     25  lock request            LockRequest
+///     26  choose leader           partition · node; sent to every replica. The chosen node rejects
+///                                 it as recovering until it leads, and the client retries
+///     27  alter table             table text · TableAlteration
+///     28  create table            TableSpec.writeWithSettings
+///     29  update document         key · Condition · DocumentChange · maximum size
+///     30  transaction step        TransactionRequest
+///     31  announce node           node · address text · HTTP address text · site text
+///     32  add or change user      new u8 · User; an existing user keeps its token if none is given
+///     33  remove user             name text
+///     34  read catalog and users  known version; −1 adds the token hashes, and −2 returns the
+///                                 backup state instead of the users
+///     35  add node                node · address text · HTTP address text · site text
+///     36  set node state          node · state u8: 1 joining, 2 draining, 3 lost
+///     37  remove node             node
+///     38  finish join             node
+///     39  replace token           User
+///     40  add or remove replica   partition · node
+///     41  read change feed        position bytes · limits · wait ms. A request for the current
+///                                 position with limits of 1 waits for a cutover, and returns a
+///                                 frontier with its gaps
+///     42  set feed retention      retention ms
+///     43  create global index     table text · IndexSpec
+///     44  grant or revoke         user text · grant u8 · (table text · privilege u8)*
+///     45  forget dropped table    table
+///     46  snapshot step           snapshot u64 · SnapshotStep u8
+///     47  read view               partition · view u64 · first key · limits
+///     48  close view              partition · view u64
+///     49  raise ID counters       next table · next origin · next client
+///     50  start migration         TableSpec.writeWithSettings
+///     51  advance migration       table · MigrationStep u8 · attempt or argument
+///     52  migration request       MigrationRequest; sent only by nodes, backups and restores
+///     53  scan stored items       first key · limits
+///     54  scoped snapshot step    snapshot u64 · SnapshotStep u8 · partition*, at least one; the
+///                                 envelope's epoch is ignored
+///     55  scan one replica        first key · limits · flags u8. With flag 1, the replica first
+///                                 spends up to half of the remaining time completing conditional
+///                                 writes. Flag 2 requests item format 3; without it, the replica
+///                                 subtracts its resets from counters and omits markers
+///     56  rename table            name text · new name text
+///     57  restore step 1 to 6     RestoreStep
+///     58  put with expiration     expiration ms · the fields of 2. The stored TTL is that time
+///                                 minus the write's timestamp
+///     59  accept replicas         node · origin
+///     60  record changed keys     retention ms
+///     61  read changes of view    partition · view u64 · position bytes · first key · limits
+///     62  list changed keys       position bytes · limits · settle u8
+///     63  read from one replica   the fields of 55 · key*
+///     64  change backup state     0 (remove schedule) | 1 · BackupSchedule | 2 · track changes u8
+///                                 | 3 · schedule ID u64 · BackupStatus
+///     65  restore step 7 or 8     RestoreStep
+///     66  raise cluster version   instance ID i64 · version u8
+///     67  prepare name change     lock duration ms, or 0 · operation 6, 56, 57 or 65
+///     68  step after change of W  catalog version · (0 · partition · epoch, if synchronized
+///                                 | 1 · table text, to force it)
+///     69  find former write       name text · current table · operation ID · catalog version
+///                                 · first attempt u8
+///     70  report write numbers    departure · node · u8: 0 more, 1 last, 2 lost · SequenceWindow
+///     71  find latest write       partition · key
+///
+/// Only nodes send 53, 59 and 60, and only the catalog leader proposes 38, 45 and 66. Catalog
+/// changes above 64 require cluster version 1.
 final class OperationCodec {
   private static final String WHEN_OVERLOADED = "whenOverloaded";
   private static final String DEFAULT_LEVEL = "defaultLevel";

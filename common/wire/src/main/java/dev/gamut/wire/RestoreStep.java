@@ -12,8 +12,19 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A catalog change of a restore, see [dev.gamut.model.TableRestore]. Encoded as `kind u8 ·
-/// fields`; `docs/internals/formats/frames.md` lists the fields.
+/// A catalog change of a restore, see [dev.gamut.model.TableRestore]. Staged tables are loaded with
+/// a [MigrationRequest], which users may send for that purpose only.
+///
+/// The encoding is a kind (u8) and its fields, in the notation of `OperationCodec`:
+///
+///     1  stage         TableSpec.writeWithSettings · TableSpec.write? · source text
+///     2  add index     table · scope u8 · IndexSpec
+///     3  publish       table* · replaces u8
+///     4  end           table*
+///     5  raise tokens  token
+///     6  exclude       table · node
+///     7  swap          table*
+///     8  undo          catalog version · name text*, sorted
 public sealed interface RestoreStep {
   /// The operation number of the steps that release 0.5.0 supports.
   int NUMBER = 57;

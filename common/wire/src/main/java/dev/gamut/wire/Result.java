@@ -27,6 +27,34 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A node's response to one attempt of an operation.
+///
+/// The encoding is a kind (u8) and its fields, in the notation of `OperationCodec`. A `page` is
+/// `(key · Item)* · next key?`.
+///
+///     1   written          Outcome
+///     2   found            Item
+///     3   missing
+///     4   page             page
+///     5   catalog          bytes
+///     6   changed          catalog version
+///     7   client ID        client · expiry i64
+///     8   status           NodeStatus
+///     9   rejected         reason u8 · message text · retry delay ms · leader, or 0
+///     10  conflicts        (time ms · LostValue)* · next bound · dropped · dropped at ms
+///     11  matches          (entry bytes · key · Item)* · examined · next bytes?
+///     12  lock             LockAnswer
+///     13  locks            LockPage
+///     14  changes          next position bytes · gone u8 · (position bytes · record bytes)*
+///     15  view             node · view u64 · time ms u64
+///     16  migration state  state bytes · next WriteName · Version
+///     17  scoped view      the fields of 15 · state · coordinator partition* · FencingTokens
+///     18  replica page     page · Frontier · settled u8
+///     19  tracked changes  state u8 · page · position bytes · settled u8
+///
+/// The state in 17 is the view's log position plus a random number that the replica draws when it
+/// starts, modulo 2^63. If the fencing tokens exceed a page, they include the lock
+/// `gamut.more-fencing-tokens`, their floor covers all of them, and the client reads them with
+/// [MigrationRequest.ReadFences].
 public sealed interface Result {
   /// The result of an operation that was executed.
   sealed interface Done extends Result

@@ -4,14 +4,14 @@ import dev.gamut.base.ByteReader;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 
-/// When a frame was sent, by the monotonic clock of the node at one end of its connection: the
-/// first message of the frame, `0 · nanos i64`. No request and no answer has the number 0.
+/// The time at which a frame was sent, by the monotonic clock of the node at one end of its
+/// connection. It is the frame's first message, `0 · nanos i64`. No request or response has ID 0.
 ///
-/// A request says how much time is left when it is sent. A frame may then lie in the buffers of a
-/// cut link or a paused node for longer than that, and its receiver can only tell by a clock that
-/// both ends know.
+/// A request specifies its remaining time when it is sent. The frame can then wait longer than that
+/// in the buffers of a broken link or a paused node, which the receiver can detect only with a
+/// clock that both ends know.
 public final class SendTime {
-  /// Of a frame that does not say it, or a node that does not know of it.
+  /// The time of a frame without a send time, or the clock of a node that does not report it.
   public static final long UNKNOWN = Long.MIN_VALUE;
 
   private static final int MESSAGE_SIZE = 9;
@@ -19,18 +19,18 @@ public final class SendTime {
 
   private SendTime() {}
 
-  /// Begins a frame with it.
+  /// Writes the send time as the first message of a frame.
   public static void write(MessageBatch emptyBatch, long nodeNanos) {
     emptyBatch.begin().varint(0).i64(nodeNanos);
     emptyBatch.end();
   }
 
-  /// [#UNKNOWN] if the frame does not say it.
+  /// Returns the send time of a frame, or [#UNKNOWN] if it has none.
   public static long of(Bytes frame) throws MalformedException {
     return isIn(frame) ? new ByteReader(frame.slice(SIZE - 8, SIZE)).i64() : UNKNOWN;
   }
 
-  /// The requests or answers of a frame.
+  /// Returns the requests or responses of a frame.
   public static ByteReader messages(Bytes frame) {
     return new ByteReader(isIn(frame) ? frame.slice(SIZE, frame.length()) : frame);
   }

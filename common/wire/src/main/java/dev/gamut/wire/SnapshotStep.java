@@ -2,13 +2,14 @@ package dev.gamut.wire;
 
 /// The steps of an [Operation.SnapshotOperation]. The ordinals are part of the wire format.
 public enum SnapshotStep {
-  /// Decide no transaction from now on; answered once all that were decided before are finished.
+  /// Holds back transaction decisions. Responds once all decided transactions have finished.
   HOLD,
-  /// Open a view; answered with a [Result.ViewResult].
+  /// Opens a view, and responds with a [Result.ViewResult].
   OPEN,
-  /// Decide them again; refused if one may have been decided since.
+  /// Releases the hold. Rejected if a transaction may have been decided in the meantime.
   RELEASE,
-  /// Like [#OPEN], but may use the views that are reserved for backups. Only in a cut with a scope.
+  /// Like [#OPEN], but succeeds beyond the limit of 100 views while its user has fewer than 10 such
+  /// views of the partition. Only a snapshot with a scope has this step.
   OPEN_FOR_BACKUP;
 
   public boolean opensView() {

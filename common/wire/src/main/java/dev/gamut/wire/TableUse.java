@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 ///          31      reserved, 0
 ///          32-63   release     Release.number
 ///
+/// The node status reports the latest 256 uses of each table and event loop as
+/// `use_TABLE_CODE_seconds_ago`, with the code in hexadecimal.
+///
 /// @param shape as the caller stated it, which may differ from the requests that implement it
 /// @param release of the client; [#UNKNOWN_RELEASE] if it does not describe its calls
 public record TableUse(ClientApi api, Release release, Intent intent, RequestShape shape) {

@@ -20,6 +20,40 @@ import org.jspecify.annotations.Nullable;
 /// partitions are *participants*. The operation id of the commit identifies the transaction.
 ///
 /// All but the [Submitted] requests are entries of a partition's log, and come from leaders only.
+///
+/// The encoding is a kind (u8) and its fields, in the notation of `OperationCodec`:
+///
+///     1   commit        step*
+///     2   prepare       coordinator partition · checksum u32 · step*
+///     3   decide        step* · other partition* · checksum u32, or 0 without other partitions
+///     4   abort         checksum u32 · Outcome.Aborted
+///     5   finish        id · committed u8
+///     6   forget        id*
+///     7   await turn    checksum u32 · (read u8 · written u8 · key)*
+///     8   close
+///     9   fingerprints  u32* · a request of kind 2, 3, 4 or 11
+///     10  batch         step*
+///     11  prepare       the fields of 2 · attempt i64
+///     12  release       id · attempt i64
+///
+///     step      position in the request · table · Condition
+///               · (1 · operation 2, 3 or 29 | 0 · key)
+///     id        client · sequence · checksum u32
+///     checksum  the CRC-32C of kind 1 as the client sent it, or 1 if that is 0
+///
+/// Kind 11 replaces kind 2 from cluster version 1. Its attempt is a random number, and a partition
+/// that is closed or locked for a cutover rejects it. A batch on one partition is logged as kind 3.
+/// From cluster version 1, a batch can end with reads of other tables, and then commits like kind
+/// 1; a replicated table decides for a `local` one.
+///
+/// Kind 7 returns [Result.Missing] if it did not wait, and otherwise an outcome with an empty
+/// version. An abort without a reason is a conflict, after which the transaction can be retried
+/// with a new ID.
+///
+/// In kind 9, the first fingerprint is the checksum of the steps as addressed to the tables that
+/// their identities specify. The others are values that an earlier attempt may have stored. A
+/// participant that sends an abort includes the fingerprint that it stored, unless that is the
+/// checksum.
 public sealed interface TransactionRequest {
   /// The maximum number of keys in a [Batch].
   int BATCH_STEP_COUNT_MAX = 32_768;

@@ -13,10 +13,10 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// Checks that the wire protocol specification lists exactly the operations that the codec reads.
+/// Checks that the comment of [OperationCodec] lists exactly the operations that the codec reads.
 final class OperationsPageTest {
-  private static final Path PAGE = Path.of("../../docs/internals/formats/frames.md");
-  private static final Pattern ROW = Pattern.compile("(?m)^\\| (\\d+) \\|");
+  private static final Path SOURCE = Path.of("src/main/java/dev/gamut/wire/OperationCodec.java");
+  private static final Pattern ROW = Pattern.compile("(?m)^/// {5}(\\d+) +[a-z]");
 
   /// Decodes an operation without fields. A known number succeeds or fails on a missing field.
   private static boolean isKnown(int number) {
@@ -29,14 +29,12 @@ final class OperationsPageTest {
   }
 
   @Test
-  void thePageListsEveryOperationInOrder() throws IOException {
-    String page = Files.readString(PAGE);
-    String table =
-        page.substring(page.indexOf("<!-- operations -->"), page.indexOf("<!-- /operations -->"));
+  void theCommentListsEveryOperationInOrder() throws IOException {
+    String source = Files.readString(SOURCE);
     List<Integer> listed =
-        ROW.matcher(table).results().map(row -> Integer.valueOf(row.group(1))).toList();
+        ROW.matcher(source).results().map(row -> Integer.valueOf(row.group(1))).toList();
     List<Integer> known =
         IntStream.range(0, 256).filter(OperationsPageTest::isKnown).boxed().toList();
-    assertEquals(known, listed, "update the table of operations in " + PAGE);
+    assertEquals(known, listed, "update the list of operations in " + SOURCE);
   }
 }

@@ -21,6 +21,25 @@ import java.util.List;
 
 /// Dispatches the messages of other nodes to this node's services and shards. Runs on the first
 /// loop.
+///
+/// A frame from a peer contains messages of the form `partition varint · epoch varint · body`. A
+/// replica drops messages of another epoch. `RaftCodec` encodes the body for ordered partitions.
+/// For leaderless ones, it starts with `channel u8 · kind u8`. These partition numbers are
+/// reserved:
+///
+///     2^63 − 1   CatalogProposals   a catalog change, sent to the catalog leader
+///     2^63 − 2   ClockMonitor       0 · nanos i64, or the response 1 · nanos i64 · wall ms i64
+///     2^63 − 3   OlderCopyMonitor   the durable position of a journal
+///     2^63 − 4   FailureDetector    liveness, with a u8 for each thing that the node supports:
+///                                   last operation · number of table options · last catalog
+///                                   format · last command format · last cluster version, which
+///                                   older nodes omit
+///     2^63 − 5   MemberCheck        u8: 1 query, 2 not a member, 3 declared lost, which the
+///                                   catalog leader also sends unasked
+///     2^63 − 9   StorePressure      percent u8 · flags u8, if any: 1 stopping, 2 read-only
+///     2^63 − 10  GatewayChannel     a frame between Redis services
+///     2^63 − 17  PeerRelay          a relayed frame
+///     2^63 − 18  DependencyNetwork  causal dependencies
 final class PeerMessageDispatcher implements Network.Receiver {
   private final Shards shards;
   private final ClockMonitor clocks;

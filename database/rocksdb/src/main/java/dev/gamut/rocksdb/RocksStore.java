@@ -31,7 +31,7 @@ import org.rocksdb.RocksDBException;
 /// [Flushes] tracks which writes are durable, [StoreHealth] turns errors into the store's
 /// condition, and [Reclaimer] frees the space of deleted keys.
 ///
-/// See `docs/internals/formats/store.md` and `docs/internals/decisions/0011-rocksdb.md`.
+/// `StoreKeys` describes the keys. See `docs/internals/decisions/0011-rocksdb.md`.
 public final class RocksStore implements Store {
   /// The interfaces that the store needs. The workers must end after the store; their jobs may be
   /// others'.

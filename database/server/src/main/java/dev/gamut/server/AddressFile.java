@@ -26,6 +26,17 @@ import org.jspecify.annotations.Nullable;
 ///     n1 db1:7400 db1:7401
 ///     n2 db2:7400 db2:7401
 ///
+/// A server process checks and updates the file after it has locked the directory, and before it
+/// opens a connection. Embedded nodes do not write it. Once the node knows a cluster, a change of
+/// `self` requires `--moved-from`.
+///
+/// The members' addresses come from `node.json`, without overrides, and are fixed once the node has
+/// served. A node whose store has no catalog replays the log from version 0. That version must not
+/// contain a later address, or the node would not announce it. A node that rebuilds an empty
+/// directory knows only the current addresses, so a replayed announcement can change nothing for
+/// it. Its catalog then has the same content as the others, but a lower version until the next
+/// change.
+///
 /// @param self the node's advertised address at its last start
 /// @param first the members with the addresses that they have in version 0 of the catalog
 record AddressFile(String self, List<Member> first) {

@@ -6,13 +6,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// Why an empty data directory may belong to a new cluster, in its file `begin`. The file is there
-/// until the node has served, so that an empty directory without it is that of a replaced disk.
+/// The file `begin`, which indicates that a data directory without a journal may belong to a new
+/// cluster. It is deleted once the node has served, so an empty directory without it is that of a
+/// replaced disk. Such a node waits for its peers even if it is configured with one or two nodes.
 ///
 ///     gamut begin 1
 ///     new-cluster
 ///
-/// The second line is `new-host` where the node made the directory by itself.
+/// `gamut up`, `gamut serve --new-cluster` and embedded nodes write `new-cluster`. A node that had
+/// to create its data directory writes `new-host`, and first listens for 8 seconds for connections
+/// from an existing cluster.
 public final class BootstrapFile {
   private static final String NAME = "begin";
   private static final String HEAD = "gamut begin 1";

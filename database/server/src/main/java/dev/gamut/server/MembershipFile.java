@@ -13,9 +13,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The file `members` of a data directory: a copy of what the catalog says of the cluster's nodes,
-/// for a node that starts and speaks to others before it has read its catalog. From the first copy
-/// on its configuration says where to find some of them, and no more.
+/// The file `members` of a data directory. The catalog defines the membership, but a node contacts
+/// its peers before it has read the catalog, so it keeps this copy. The file is written when the
+/// node joins two or more others through its seeds, when it first serves, and whenever the
+/// membership changes. Once the node has served, its configuration only supplies peer addresses.
 ///
 ///     gamut members 2
 ///     founders n1 n2 n3
@@ -23,12 +24,13 @@ import org.jspecify.annotations.Nullable;
 ///     others
 ///     next 5
 ///
-/// The founders are those with which this node began to serve. `next` is the first number that no
-/// node has had, and 0 while the cluster has the nodes that it began with. A sixth line says why
-/// the node must not serve with them.
+/// The founders are the nodes with which this node first served, and with which its catalog starts.
+/// `next` is the lowest node number never assigned, or 0 while the cluster has its initial nodes.
+/// An optional sixth line gives a reason why the node must not serve with this membership; the node
+/// then exits at startup.
 ///
-/// Earlier releases wrote `gamut members 1` with the voters and others that the node began with,
-/// and, once nodes had joined or left, the same lines about those of the time into `members-now`.
+/// Format 1 has two files, each with the lines `voters` and `others`: `members` for the founders
+/// and `members-now` for the current nodes. They are merged into one file at the next change.
 final class MembershipFile {
   private static final String NAME = "members";
   private static final String OLD_NOW = "members-now";

@@ -24,6 +24,16 @@ import java.util.regex.Pattern;
 ///     node n1
 ///     loops 1
 ///     instance fedcba9876543210
+///
+/// | Format | Releases | Adds |
+/// |---|---|---|
+/// | 1 | 0.1.0 to 0.4.0 | |
+/// | 2 | 0.5.0 | See below |
+/// | 3 | 0.6.0 | The formats of cluster version 1 |
+///
+/// Format 2 adds leaderless log records 10 to 12, change feed state 3, the state record `sync`,
+/// command formats 7 to 9, catalog formats 10 and 11, archived log entries, migration progress in
+/// format 2, and cloned stores.
 final class NodeIdentityFile {
   private static final String NAME = StoredLoops.FILE;
   private static final String FORMAT_NAME = "gamut data ";

@@ -11,17 +11,18 @@ import dev.gamut.base.Text;
 import dev.gamut.storage.Store.Entry;
 import java.util.List;
 
-/// A part of a partition's snapshot: entries in key order. The same bytes travel between nodes and
-/// lie in backups; see docs/internals/formats/snapshot.md.
+/// A part of a partition's snapshot, with entries exactly as in the store. The enclosing message
+/// identifies the partition, the log position and the transfer. Integers are little-endian.
 ///
 ///     offset 0   crc32c  u32      of every byte after this field
 ///            4   format  u8       1
 ///            5   last    u8       1 in the last chunk of a snapshot, otherwise 0
-///            6   number  u32      of this chunk, from 0
+///            6   number  u32      of this chunk, from 0 and less than 2^31
 ///           10   count   varint   of entries
 ///            …   entry*           key bytes · value bytes, each a varint length and the bytes
 ///
-/// Integers little-endian. Keys rise strictly, from chunk to chunk too.
+/// Keys are strictly ascending, within and across chunks. The snapshot of an empty partition is one
+/// chunk without entries. A chunk exceeds the requested size by at most one entry.
 ///
 /// @param number of the chunk in its snapshot, from 0
 /// @param last whether it ends the snapshot
@@ -58,7 +59,7 @@ record SnapshotChunk(int number, boolean last, List<Entry> entries) {
     return Math.toIntExact(size);
   }
 
-  /// Keys and values read are slices of `data`.
+  /// Decodes a chunk. Its keys and values are slices of `data`.
   static SnapshotChunk decode(Bytes data) throws MalformedException {
     ByteReader in = new ByteReader(data);
     int expected = in.i32();

@@ -15,23 +15,21 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Replaces a partition's data by a snapshot, so that a crash at any moment leaves the partition
-/// wholly old, wholly new, or marked:
+/// Replaces a partition's data with a snapshot, so that a crash leaves the partition entirely old,
+/// entirely new, or marked as installing:
 ///
-/// 1. [#begin] writes the mark, takes the applied position away, and waits until that survives a
-///    crash; then deletes the old data.
-/// 2. [#chunk] writes the new data, a batch a chunk.
-/// 3. [#finish] writes the caller's records (the applied position among them) and takes the mark
-///    away, in one batch, and waits until that survives a crash.
+/// 1. [#begin] writes the marker and removes the applied position. Once that is durable, it deletes
+///    the old data.
+/// 2. [#chunk] writes each chunk as one batch.
+/// 3. [#finish] writes the caller's records, including the applied position, and removes the marker
+///    in one batch. It waits until that is durable.
 ///
-/// As a store keeps a prefix of its batches, the mark survives whenever anything after it does, and
-/// it is gone only when all of the data is there. A partition found with the mark holds neither the
-/// old state nor the new: it must not be served, must count in no quorum, and is installed again
-/// from the start, as nothing of what was received is known to be whole.
+/// After a crash, a store retains a prefix of its batches, so the marker exists whenever the data
+/// is incomplete. A marked partition serves no requests, counts toward no quorum, and is installed
+/// again from the first chunk.
 ///
-/// Made and called on the loop of the store. Chunks may be handed over as they come, without
-/// waiting for the answers to those before: everything is done one after the other. Writes that
-/// stall are tried again by themselves.
+/// Runs on the store's loop. Steps are queued, so the caller need not wait for one chunk before it
+/// passes the next. Stalled writes are retried automatically.
 public final class SnapshotInstaller {
   private static final Bytes NOTHING_TO_SAY = Bytes.wrap(new byte[] {1});
 
@@ -103,20 +101,20 @@ public final class SnapshotInstaller {
     require(!isOurs(mark), "the mark %s lies in the snapshot", mark);
   }
 
-  /// Asks whether an installation was begun and not finished.
+  /// Checks whether an installation was started and not finished.
   public static void isInstalling(Store store, Bytes mark, Consumer<Boolean> answer) {
     store.get(mark, found -> answer.accept(found != null));
   }
 
-  /// Gives up the old data, once the mark survives a crash.
+  /// Deletes the old data once the marker is durable.
   public void begin(Runnable done) {
     begin(NOTHING_TO_SAY, Runnable::run, done);
   }
 
-  /// Gives up the old data, once the mark survives a crash and `givingUp` has gone on: what else
-  /// belonged to the old state may go there.
+  /// Deletes the old data once the marker is durable and `givingUp` has completed. That step can
+  /// delete the rest of the old state.
   ///
-  /// @param said in the mark, for who finds it after a crash
+  /// @param said the marker's value, which recovery can read after a crash
   public void begin(Bytes said, Step givingUp, Runnable done) {
     receive(Received.NOTHING, Received.CHUNKS);
     Batch marked = new Batch().put(mark, said).delete(position);
@@ -134,10 +132,11 @@ public final class SnapshotInstaller {
     return deletion;
   }
 
-  /// Takes the next chunk. Nothing of it is written when it is refused; the sender is then wrong,
-  /// or something in between, and the installation must begin anew.
+  /// Installs the next chunk. Nothing of a rejected chunk is written, and the installation must
+  /// restart.
   ///
-  /// @throws MalformedException when it is damaged, not the next, or holds other than the ranges
+  /// @throws MalformedException if the chunk is corrupt or out of sequence, or has keys outside the
+  ///   ranges
   public void chunk(Bytes data, Runnable done) throws MalformedException {
     check(received == Received.CHUNKS, "a chunk at %s", received);
     SnapshotChunk chunk = SnapshotChunk.decode(data);
@@ -186,13 +185,13 @@ public final class SnapshotInstaller {
     return working;
   }
 
-  /// Whether the last chunk was taken, so that [#finish] may be called.
+  /// Returns whether the last chunk has been accepted, so that [#finish] may be called.
   public boolean isWhole() {
     return received == Received.ALL;
   }
 
-  /// Makes the new state the partition's, together with `records`, and answers once that survives a
-  /// crash. Only when [#isWhole].
+  /// Commits the new state together with `records`, and responds once it is durable. Requires
+  /// [#isWhole].
   public void finish(Batch records, Runnable done) {
     receive(Received.ALL, Received.FINISH);
     derived.finish(records);
@@ -206,8 +205,7 @@ public final class SnapshotInstaller {
     enqueueLast(done);
   }
 
-  /// Gives up: nothing more is written and nothing more is answered. The partition stays marked, if
-  /// it was.
+  /// Aborts the installation without further writes or responses. An existing marker remains.
   public void cancel() {
     cancelled = true;
     waiting.clear();

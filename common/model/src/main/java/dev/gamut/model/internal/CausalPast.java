@@ -15,6 +15,19 @@ import java.util.List;
 /// The leaderless writes in a session's causal past that are not known to have W copies, so that a
 /// read quorum can miss them. Internal and immutable.
 ///
+/// A request appends `own mark · inherited mark · gaps, if any` to its session state. Receipts and
+/// tokens embed the past in a mark, under reserved origins:
+///
+///     receipt  2^62 + 2 × origin for own dots, and 1 more for inherited ones
+///     token    likewise from 2^21 + 8, in the mark of partition 0. That origin itself adds all
+///              marks to the own dots
+///     gaps     each of the eight preceding origins has a 1 above seven bytes of the encoded
+///              frontier, little-endian
+///
+/// In a prepare request, the origins of the own mark are the transaction's attempts. In a write,
+/// the gaps include recent puts under the origin 2^56 + client ID. In a token, recent put `i` has
+/// the origin 3 × 2^61 + `i` × 2^56 + client ID, and the sequence 2^10 × number + key hash.
+///
 /// See `docs/internals/protocols/causality.md`.
 ///
 /// @param own the writes that the session has made or observed

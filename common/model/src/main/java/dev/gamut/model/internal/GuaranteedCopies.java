@@ -19,8 +19,9 @@ import java.util.stream.Stream;
 /// node that held sloppy writes, until all its replicas have the writes from before. Immutable. An
 /// increase of R has the same effect if a node that misses it would keep a smaller quorum.
 ///
-/// The state is kept in two internal table options, which exist only meanwhile; see
-/// `docs/internals/protocols/leaderless-moves.md`.
+/// The state is kept in two internal table options, which exist only during that time. `copies` has
+/// the components in order, separated by commas. `discarded` lists the nodes whose sloppy writes
+/// were discarded, as `partition:node,…`.
 ///
 /// @param since the catalog version of the last such change of R or W
 /// @param formerWrite the highest W on which a node with an older catalog may base its reads; 0 if

@@ -20,6 +20,23 @@ import java.math.BigDecimal;
 /// A marker is stored as a tombstone whose bytes are the marker, with the version of the write that
 /// carries it. It is therefore replicated and collected like a tombstone of that write, but no
 /// context supersedes it.
+///
+/// Markers require cluster version 1. They are written as follows:
+///
+///     reset         by a counter reset; an item retains one per origin while the total continues
+///     session past  by a write whose coordinator lags behind its session, and by an expiration
+///                   in a table with a change feed
+///     redelivery    by a lagging replica to which a feed reader fails over
+///     attempt       by a retry; a sloppy put; a put with an application's ID, unless write
+///                   quorums overlap; a write that replaces a value that some replica lacks; and
+///                   a coordinator that reaches no quorum or finds a duplicate
+///     replaced      by a write that combines eight superseded attempts, or whose coordinator lags
+///                   behind its context or session. A context lists the IDs of its values and
+///                   latest markers, and a session those of up to 16 puts
+///     archived      by a write that finds eight replaced markers of 512 bytes
+///
+/// With 8 KiB of markers, an item marks only possible retries and puts under a lease. With 1.5 MiB,
+/// it rejects them.
 public sealed interface Marker {
   /// Records the total that a counter reset replaced. Later totals that continue it count only the
   /// difference.

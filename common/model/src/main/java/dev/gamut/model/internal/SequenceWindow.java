@@ -19,6 +19,10 @@ import java.util.stream.IntStream;
 /// A window is the union of its [#parts], each of which is small, so that it can be stored and sent
 /// incrementally.
 ///
+/// The windows of several clients are encoded in varints:
+///
+///     count · (client · floor · count · (first − previous last · last − first)… · exact frontier)…
+///
 /// @param summary ascending ranges that contain every used number up to the floor
 /// @param exact the numbers above the floor, in blocks: `n` is the dot `n % 1024 + 1` of the origin
 ///   `n / 1024`

@@ -8,28 +8,27 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// Which nodes a node takes for those of its cluster. While those are the ones that the cluster was
-/// made with, two nodes that differ in this would count their majorities of different nodes, and so
-/// might both have one. Once nodes have joined or left, the logs say who counts, and a node may be
-/// behind.
+/// A node's view of the members of its cluster. While a cluster has its initial nodes, two nodes
+/// with different views would count different majorities, and could both have one. Once nodes have
+/// joined or left, the logs define the quorums, and a node's view may lag.
 ///
-/// @param voters those that vote on the catalog, sorted; none if the node does not say it
-/// @param others sorted
-/// @param next the first id that no node has had; 0 where that is not known. Peers are not told
+/// @param voters the catalog's voters, sorted; empty if the node does not report them
+/// @param others the remaining nodes, sorted
+/// @param next the lowest node number never assigned; 0 if unknown. It is not sent to peers
 public record ClusterMembership(
     List<NodeId> voters, List<NodeId> others, Standing standing, int next) {
-  /// Where a node has this from.
+  /// The source of a membership. The ordinals are part of the wire format.
   public enum Standing {
-    /// Its configuration: it has not served yet.
+    /// The configuration: the node has not served yet.
     CONFIGURED,
-    /// It has served as one of them, and the cluster has those that it was made with.
+    /// The node has served, and the cluster still has its initial nodes.
     FOUNDED,
-    /// The catalog: nodes have joined or left. Releases that do not know this do not meet it, since
-    /// such changes wait until all nodes do.
+    /// The catalog, after nodes have joined or left. Such changes wait until all nodes support this
+    /// value.
     CHANGED
   }
 
-  /// Of a node of an earlier release.
+  /// The membership of a node that does not report one.
   public static final ClusterMembership UNKNOWN =
       new ClusterMembership(List.of(), List.of(), Standing.CONFIGURED);
 
@@ -44,7 +43,7 @@ public record ClusterMembership(
     others = others.stream().sorted().toList();
   }
 
-  /// Those that vote on the catalog first.
+  /// Returns all nodes, the voters first.
   public List<NodeId> all() {
     List<NodeId> all = new ArrayList<>(voters);
     all.addAll(others);
@@ -71,21 +70,20 @@ public record ClusterMembership(
     return new ClusterMembership(voters, others, other, next);
   }
 
-  /// The same by a catalog in which nodes have joined or left.
+  /// Returns this membership as that of a catalog in which nodes have joined or left.
   public ClusterMembership changed(NodeId nextNode) {
     return new ClusterMembership(voters, others, Standing.CHANGED, nextNode.value());
   }
 
-  /// Whether a node was one of these and is none any more.
+  /// Returns whether a node is a former member.
   boolean hasRemoved(NodeId node) {
     return !names(node) && node.value() < next;
   }
 
-  /// Whether two nodes may count on each other: neither could have a majority without the other
-  /// knowing.
+  /// Returns whether two nodes are compatible: neither could form a majority unknown to the other.
   ///
-  /// @param self whose membership this is
-  /// @param peer whose the other one is
+  /// @param self the node that has this membership
+  /// @param peer the node that has the other one
   boolean fits(NodeId self, ClusterMembership other, NodeId peer) {
     if (!isKnown() || !other.isKnown() || isOfSameNodes(other)) {
       return true;
@@ -102,13 +100,13 @@ public record ClusterMembership(
     return isChanged ? names(peer) : isOtherChanged && other.names(self);
   }
 
-  /// Whether a node that is counted in by others has founded a cluster alone: it has lost its disk,
-  /// and begun anew.
+  /// Returns whether a node has bootstrapped a cluster alone. If other nodes list it as a member,
+  /// it has lost its disk.
   private boolean isReborn() {
     return standing == Standing.FOUNDED && isAlone();
   }
 
-  /// Whether it names one node only.
+  /// Returns whether there is only one member.
   public boolean isAlone() {
     return voters.size() == 1 && others.isEmpty();
   }
@@ -146,7 +144,7 @@ public record ClusterMembership(
     return nodes;
   }
 
-  /// As people read it; who votes matters only where not all do.
+  /// Returns a description, which identifies the voters only if some members do not vote.
   @Override
   public String toString() {
     return others.isEmpty()

@@ -5,9 +5,8 @@ import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 
-/// The last frame from the side that closes a connection deliberately. Payload, format 1:
-///
-///     offset 0   text   text   why, for people
+/// The last frame from the side that closes a connection deliberately. Its payload, in format 1, is
+/// the reason as `text`.
 public record Goodbye(String text) {
   public Bytes encode() {
     return new ByteWriter(64).text(text).take();

@@ -6,16 +6,15 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.wire.SendTime;
 
-/// What hello and welcome have said since the first release, each `code u8 · bytes`:
+/// The optional fields of a hello or welcome, each encoded as `code u8 · bytes`. Unknown codes are
+/// skipped.
 ///
-///     0   clock        i64   the node's monotonic clock when it accepted the connection
-///                            (welcome)
-///     1   membership   served u8 · voters · others (hello of a peer), both
-///                      `count LEB128 · number LEB128 …`
-///     3   instance     i64   the instance id of the cluster that the dialer expects (hello)
-///     4   round trip   i64   nanoseconds to the node's most distant peer (welcome)
-///
-/// Codes that are not known are skipped.
+///     0  clock       welcome          i64: the node's monotonic clock at acceptance
+///     1  membership  hello of a peer  standing u8 · voters · others, each as
+///                                     count varint · node varint…
+///     2  token       hello, over TLS  the user's token in UTF-8
+///     3  instance    hello            i64: the instance ID that the dialer expects
+///     4  round trip  welcome          i64: nanoseconds to the node's most distant peer
 record HandshakeOptions(
     long clockNanos,
     ClusterMembership membership,
@@ -28,7 +27,7 @@ record HandshakeOptions(
   private static final int INSTANCE = 3;
   private static final int ROUND_TRIP = 4;
 
-  /// What leaves room for the rest of a handshake frame. Clusters of hundreds of nodes say nothing.
+  /// Leaves space for the rest of a handshake frame. A larger membership is omitted.
   private static final int MEMBERSHIP_SIZE_MAX = Hello.HANDSHAKE_SIZE_MAX - 256;
 
   Bytes encode() {

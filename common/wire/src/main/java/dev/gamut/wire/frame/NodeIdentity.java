@@ -11,14 +11,14 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Who a node is when streams are opened, and what it says to whoever else claims to be somebody.
-/// Two clusters that share a host name, or two nodes that share a number, must never exchange a
-/// message: each would take the other's votes and entries for its own.
+/// Identifies a node in handshakes, and validates the identity of the other end. Two clusters that
+/// share a host name, or two nodes that share a number, must never exchange messages, because each
+/// would accept the other's votes and entries.
 ///
-/// @param incarnation drawn at random by each start of the process, and never 0
-/// @param payloadSizeMax what this node accepts in a frame from a client
-/// @param membership which nodes it takes for those of its cluster, at the time
-/// @param instance the instance id of its cluster; 0 until the node knows it
+/// @param incarnation chosen at random at each start of the process; never 0
+/// @param payloadSizeMax the largest payload that this node accepts from a client
+/// @param membership the node's current view of the members
+/// @param instance the instance ID of its cluster; 0 until the node knows it
 public record NodeIdentity(
     UUID cluster,
     NodeId node,
@@ -28,7 +28,7 @@ public record NodeIdentity(
     String software,
     Supplier<ClusterMembership> membership,
     LongSupplier instance) {
-  /// Bytes of payload in a frame, unless configured otherwise.
+  /// The default payload limit of a frame, in bytes.
   public static final int DEFAULT_PAYLOAD_SIZE_MAX = 4 << 20;
 
   /// The largest payload that peers and clients accept from a node. Replicas limit siblings
@@ -42,7 +42,7 @@ public record NodeIdentity(
         payloadSizeMax >= Hello.HANDSHAKE_SIZE_MAX, "payload limit too small: %d", payloadSizeMax);
   }
 
-  /// One that does not say which nodes there are.
+  /// Creates an identity that does not report the members.
   public NodeIdentity(
       UUID cluster,
       NodeId node,
@@ -61,7 +61,7 @@ public record NodeIdentity(
         () -> 0);
   }
 
-  /// What to say when dialling a peer.
+  /// Returns the hello with which this node dials a peer.
   public Hello hello(NodeId target) {
     return new Hello(
         versions,
@@ -77,8 +77,8 @@ public record NodeIdentity(
         instance.getAsLong());
   }
 
-  /// What to say to whoever dialled. Whether there is room, and whether the peer's number is in use
-  /// by another process, is for the caller to judge.
+  /// Returns the response to a hello. The caller checks the connection limit, and whether another
+  /// process uses the peer's node number.
   public HandshakeResponse answer(Hello hello) {
     int version = versions.newestCommon(hello.versions());
     if (version == 0) {
@@ -180,7 +180,7 @@ public record NodeIdentity(
     return new Refused(reason, versions, text);
   }
 
-  /// What is wrong with a peer's welcome to [#hello], or null.
+  /// Returns why a peer's response to [#hello] is unacceptable, or null if it is valid.
   public @Nullable String objection(NodeId target, Welcome welcome) {
     if (welcome.version() < versions.min() || welcome.version() > versions.max()) {
       return Text.format(

@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 /// The next catalog depends only on the current one and the log entry, so all nodes compute the
 /// same catalogs. Nodes apply an entry at different times, so a node's catalog may be out of date.
 ///
-/// See `docs/internals/formats/store.md` for the record format.
+/// `CatalogCodec` describes the record format.
 public final class CatalogStateMachine implements StateMachine {
   private static final String RECORD = "catalog";
 

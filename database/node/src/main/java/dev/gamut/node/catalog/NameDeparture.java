@@ -20,6 +20,13 @@ import java.util.TreeMap;
 /// had used for writes to it, so that their retries can be recognized. Only [FormerWrites] modifies
 /// the collections.
 ///
+/// The catalog's partition retains these state records for 37 hours. Fields without a type are
+/// varints:
+///
+///     departures   last number · has client IDs from before catalog format 12 u8
+///     departure/N  1 u8 · N · catalog version · time ms · name text · table · lost u8 · copies
+///                  · count · pending node… · SequenceWindow; client + 2^62 is possibly rejected
+///
 /// @param version the catalog version in which the table lost the name
 /// @param isLost whether the write numbers of client IDs granted before `millis` will never be
 ///   complete

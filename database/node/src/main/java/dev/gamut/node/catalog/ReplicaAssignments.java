@@ -17,6 +17,17 @@ import java.util.TreeMap;
 /// Accepting replicas costs a node one more catalog change before it can start them. It is
 /// therefore required only of a node that joins, and for partitions that could not recover if a
 /// node with an empty disk mistook its new replica for a lost one.
+///
+/// These replicas are pending:
+///
+/// - On a node that has just joined, all with an origin assigned after the join, because any number
+///   of new nodes can be empty at the same time.
+/// - The only replica of a new partition, because no other exists to rebuild it from.
+/// - Both replicas of a new leaderless or multi-leader partition that has two.
+/// - Those of a leaderless or multi-leader table that a restore loads, because the loss of one
+///   aborts the restore.
+///
+/// An accepted replica is treated as lost on an empty disk, even if it was never written.
 final class ReplicaAssignments {
   private ReplicaAssignments() {}
 

@@ -15,6 +15,13 @@ import java.util.List;
 /// a write quorum yet. Once the dependency is active, readers of the scope come to depend on that
 /// dot, and on the earlier dots of its origin.
 ///
+/// A list of dependencies is encoded in varints:
+///
+///     count · (table · key bytes · origin · sequence · attempt · WriteName · withdrawn u8)…
+///
+/// Table 0 stands for any table, and an empty key for any key. Keys are hash-encoded, and a hash
+/// (i64) replaces everything beyond 72 bytes.
+///
 /// @param attempt a random ID of the request that sent the dependent write; 0 once the dependency
 ///   is active
 record Dependency(Scope scope, Dot dot, State state, long attempt, WriteName write) {

@@ -20,6 +20,10 @@ import java.util.TreeMap;
 /// [DependencyPages] is the state record of a journal group that has no log entries. A loop's
 /// records become durable in order, so a write is never logged before its dependencies. Runs on
 /// that loop.
+///
+/// The group is 2^62 + 2^16 × page + loop, and its state is `1 u8` and up to 48 dependencies. If a
+/// crash loses some, because more than 4 MiB waited for a stalled or full journal, they become a
+/// wildcard.
 final class DependencyJournal {
   private static final long FIRST_GROUP = 1L << 62;
   private static final long LOOPS = 1 << 16;

@@ -11,6 +11,18 @@ import java.util.function.Consumer;
 /// A network that prefixes every frame to a peer with this node's latest [Dependencies] (the
 /// *tail*), while it has any. The peer's [DependencyReceiver] therefore learns a write's
 /// dependencies before the write, whichever protocol carries it. Thread-safe.
+///
+/// The tail has the last 96 dependencies. Fields without a type are varints:
+///
+///     0  tail               range
+///     1  poll               poll · partition
+///     2  poll response      poll · epoch · W u8 · complete u8 · frontier
+///     3  fetch              process · position
+///     4  fetch response     range
+///     5  position request   sent before a cutover
+///     6  position response  process · position
+///
+///     range                 process · from · to · latest position · dependencies
 public final class DependencyNetwork implements Network {
   /// The partition id of the messages of this package. Their first byte is their kind.
   public static final PartitionId CHANNEL = new PartitionId(Long.MAX_VALUE - 17);

@@ -22,6 +22,13 @@ import java.util.function.BiConsumer;
 /// Maintains a node's causal [Dependencies]: stores them in the journal and sends them to its peers
 /// until the writes that they refer to have reached a write quorum. There usually are none. Runs on
 /// the node's first event loop.
+///
+/// Until they are confirmed, dependencies precede their write in the journal, on every peer link,
+/// and in a transaction's prepare requests and responses. An index worker passes them from the
+/// change feed to its deletes and seals. A cutover waits until most catalog voters have them.
+///
+/// Above 200,000 dependencies, the node forgets those that a rejection has *withdrawn*, and
+/// activates the largest groups of one table and origin for their whole table.
 final class DependencyRegistry {
   /// The maximum number of dependencies, which bounds their memory. Simulations do not lower it,
   /// because exceeding it is overload.

@@ -31,8 +31,11 @@ import org.jspecify.annotations.Nullable;
 /// A frame is relayed at most once, and may be lost or reordered like any other. Release 0.5.0
 /// ignores these messages, so a detour forms only among nodes that support it.
 ///
-/// [#send] and [#isWritable] are thread-safe; everything else runs on the first loop. See
-/// `docs/internals/formats/frames.md` for the format.
+/// [#send] and [#isWritable] are thread-safe; everything else runs on the first loop.
+///
+/// A message is alone in its frame, and is `kind u8 · node varint · frame`. Kind 0 probes the
+/// direct link, 1 asks the receiver to forward the frame to the node, and 2 delivers it from the
+/// node.
 public final class PeerRelay implements Network {
   /// The partition id of relay messages, each of which has a frame of its own.
   public static final PartitionId CHANNEL = new PartitionId(Long.MAX_VALUE - 16);

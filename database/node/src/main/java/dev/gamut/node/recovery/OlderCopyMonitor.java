@@ -44,6 +44,13 @@ import org.jspecify.annotations.Nullable;
 /// reports read from journals contradict it, a node therefore runs a [RollbackSurvey] first, and
 /// [RecoveredReplicas] lets just enough outdated replicas vote for a majority that includes all
 /// intact ones.
+///
+/// Messages, and the store's record of a rollback, are:
+///
+///     report    0 · number i64 · position
+///     query     1 · number i64 · position; older nodes omit the position
+///     response  2 · number i64 · known u8 · position, if known · flags u8; older nodes omit flags
+///     record    generation varint · first current origin varint · Rollback
 public final class OlderCopyMonitor {
   /// The reserved partition id under which journal positions are exchanged.
   public static final PartitionId CHANNEL = new PartitionId(Long.MAX_VALUE - 2);

@@ -13,6 +13,12 @@ import java.util.function.Consumer;
 /// sender need not retain much log meanwhile. Large and small snapshots have separate slots, so a
 /// small partition never waits for a large one. Slots are granted in request order. Used on the
 /// first loop only.
+///
+/// There are two slots of each kind, and a small snapshot has up to 64 chunks (16 MiB). Snapshots
+/// of the catalog and those of a single chunk need no slot. Without a free slot, the receiver
+/// retains its state and defers the snapshot, and the leader closes its view. A transfer that makes
+/// no progress for five seconds releases its slot. If it resumes, the limit is exceeded until a
+/// transfer ends.
 final class SnapshotSlots {
   private static final Limit SLOTS = new Limit("shard.snapshot-slots", 2, 1, 1);
 

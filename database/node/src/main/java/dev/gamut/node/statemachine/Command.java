@@ -15,8 +15,8 @@ import dev.gamut.wire.TransactionRequest;
 ///
 /// The encoding is `format u8 · epoch varint · operation id · operation`, with the last two as on
 /// the wire. Replaying an old log must give the same result as before, so every change to the rules
-/// adds a format. The format constants and `docs/internals/formats/journal.md` list what each one
-/// added. Formats 4 and 5 are not commands, see [LogEntry].
+/// adds a format. The format constants list what each one added. Formats 4 and 5 are not commands,
+/// see [LogEntry].
 ///
 /// A command of any format may contain a fencing token, which release 0.1.0 cannot read.
 ///

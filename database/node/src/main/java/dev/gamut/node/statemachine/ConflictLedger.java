@@ -49,6 +49,21 @@ import org.jspecify.annotations.Nullable;
 /// at millis varint · stretches varint · (values varint · bytes varint · first at millis varint ·
 /// last at millis varint)*`. The oldest stretch is first, and the last value precedes the next
 /// number. Only releases up to 0.5.0 dropped values early.
+///
+/// In a value, the reserved client ID 2^63 − 1 with number 0 means that the key can be absent only
+/// because of a later write, and with number 1 that later writes were not recorded; see
+/// `LostValue.Absence`. The empty state record `rebuild` makes the next replica inherit the
+/// conflict log.
+///
+/// Replication messages carry both values, because only the replica that discards one records it.
+/// An add-wins table records the value that is hidden from readers.
+///
+///     recorded      a value that loses to a delete, to a Paxos decision, or as such a decision
+///                   identical concurrent values, except on add-wins tables
+///                   a value that the put's context covers but its coordinator has not received
+///     not recorded  a value that the writer already had, or that loses to its own retry
+///                   a delete that loses
+///                   values that a client replaced before any replica stored them together
 public final class ConflictLedger {
   private static final int FORMAT = 1;
   private static final Limit STRETCHES = new Limit("state.conflict-stretches", 64, 20_000, 500_000);

@@ -22,6 +22,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// All store keys start with the key of a ledger entry number that is never used or read. Release
 /// 0.5.0 therefore accepts them in a snapshot, and ignores them.
+///
+/// After that key:
+///
+///     (nothing)                          current generation u8 · used generations u8
+///                                        · its first entry varint · next entry varint
+///     generation u8 · 00 · index varint  one of the 4,096 words of the Bloom filter
+///     generation u8 · 01 · …             the removed writes of the watched keys, and of all keys
+///                                        until former leaders have reported
 final class ConflictWatches {
   private final Store store;
   private final Bytes stateKey;

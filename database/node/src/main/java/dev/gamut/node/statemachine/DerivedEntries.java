@@ -28,6 +28,13 @@ import org.jspecify.annotations.Nullable;
 /// few notes. It is rounded up unless that could delay reclamation by more than
 /// [#NOTE_DELAY_MILLIS_MAX]. Otherwise it is rounded down, and the note is replaced by a precise
 /// one when it is due.
+///
+/// Notes are the entries of index 0, and start with their time (u64, milliseconds since 1970). The
+/// value of an index entry is the same item's previous entry, so that a query reads each item once.
+/// It is empty for the first entry, and for an item with several values.
+///
+/// Build progress is `1 u8 · complete u8 · items varint · encoded key at which to resume`. A
+/// complete index ends with `01` once it has all overflow markers.
 public final class DerivedEntries {
   /// The index id under which expiry notes are stored. Real indexes have higher ids.
   static final long EXPIRY = 0;

@@ -11,7 +11,14 @@ import org.jspecify.annotations.Nullable;
 /// Encodes and decodes the stored state of a [ChangeFeed]. It uses the earliest format that can
 /// represent the state, so that older releases can read it if possible.
 ///
-/// See `docs/internals/formats/store.md`.
+/// Fields without a type are varints:
+///
+///     format u8
+///     · since ms                      from format 2: when this leaderless replica was created
+///     · keys only u8 · values from index · start of tracking ms              from format 3
+///     · frontier                      in format 4: after which the backfill is complete, with
+///                                     origin 2^63 − 1 until its transfer ends
+///     · retention ms · from index · count · (last index · size · first ms · last ms)…
 record FeedState(
     long sinceMillis,
     boolean isKeysOnly,

@@ -23,6 +23,8 @@ import java.util.TreeMap;
 /// when it is finished. The item that an unconditional write replaces counts toward the size limit
 /// only if the replica reads it, for an index or a change feed. Replicas may therefore diverge if
 /// more than 16 MiB are replaced.
+///
+/// The prepared record is `1 u8 · operation id · time i64 · prepare request`.
 final class Format1Transactions {
   static final int FORMAT = 1;
   private static final TransactionEvaluation.Bounds BOUNDS =

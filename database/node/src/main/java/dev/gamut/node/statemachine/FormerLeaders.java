@@ -19,6 +19,9 @@ import java.util.stream.Stream;
 /// current log lacks, and have not yet reported them. For each, it records the period in which
 /// those writes may have occurred. It also records the leaders that have lost their disk, and so
 /// can never report. This is replicated state, changed only by applied entries.
+///
+/// The record `former/NODE` is `node varint · after ms varint · replaced at ms varint`; node 0 has
+/// the current leader. `gone/INDEX` has the same value for a former leader whose disk was lost.
 final class FormerLeaders {
   private static final int NODES_MAX = 1_000;
   private static final int LOST_DISKS_MAX = 100;

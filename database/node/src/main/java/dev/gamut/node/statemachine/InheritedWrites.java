@@ -23,6 +23,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A page is `fences bytes · outcomes`. Only the first page of a partition can contain fencing
 /// tokens. Outcomes are encoded by [DeduplicationTable#writeFrom].
+///
+/// After a migration, the outcome of a retry is *unknown* if:
+///
+/// - The target table rejects such writes.
+/// - It precedes the latest 4,096 numbered writes of a leaderless or multi-leader partition.
+/// - It increments a leaderless counter whose replaced table was dropped.
+/// - Two merged partitions received different requests with its ID.
 public final class InheritedWrites {
   /// How long a target table retains the outcomes of a leaderless source. It exceeds the lifetime
   /// of a client id, because leaderless replicas do not know when one expires.

@@ -11,6 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 /// A log entry as a state machine receives it, independent of the replication strategy.
 ///
+/// A replica passes two other kinds of log entries to its table in formats that are never stored or
+/// sent: a lost entry as `4 · index varint · term varint · time i64 · content`, and the record of a
+/// replica that has joined the term with the prefix 5.
+///
 /// @param payload a [Command], a [Joined] record, a lost entry ([#asLost]), or empty for a no-op
 public record LogEntry(long index, long term, HybridTime time, Bytes payload) {
   private static final int FORMAT = 1;

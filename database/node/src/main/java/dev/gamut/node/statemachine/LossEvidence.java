@@ -23,7 +23,23 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The latest records are in memory. From the first term that starts at cluster version 0.6.0,
 /// older ones are *spilled*: they remain in the store, and are read only to check a reported entry.
-/// See `docs/internals/formats/store.md`.
+///
+/// In the names of the records, a log index has 16 hexadecimal digits, or 15 after `repeated/d`:
+///
+///     term/INDEX       term varint: of the entries from this index on. The latest 1,000
+///     repeated/INDEX   client varint · sequence varint: a write that a former leader may also
+///                      have received. 10,000: the latest, or the first of the current term
+///     repeated/dINDEX  time i64 · encoded key: a delete after a lost write, in older data
+///     noted/INDEX      index varint · term varint: an entry of another log that is already
+///                      recorded as lost. The latest 100,000
+///     spilled          kinds in use u8 · retain until ms varint · count varint · node varint…,
+///                      the voters that have not joined the term
+///     spilled · kind u8 · value
+///                      a spilled term (1), write (2) or report (4). A term has the first index
+///                      of the next term (varint), and the others are empty
+///
+/// Spilled writes are retained until all voters have joined for 10 minutes and no loss range
+/// remains. Spilled terms and reports are retained permanently.
 final class LossEvidence {
   private static final Limit TERMS_MAX = new Limit("state.recent-terms", 1_000, 1, 2);
   private static final Limit RETRIES_MAX = new Limit("state.recent-retries", 10_000, 1, 4);

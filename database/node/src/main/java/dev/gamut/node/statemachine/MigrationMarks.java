@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// It is one record: `1 u8 · locked for LEB128 · unlocked LEB128 · opened for LEB128 · opened at
 /// LEB128 · token LEB128 · step LEB128 · hash i64 · figures · progress bytes`.
+///
+/// `locked for` is 2^63 − 1 once the items are dropped. The progress is a `BuildProgress`.
 public final class MigrationMarks {
   private static final int FORMAT = 1;
   private static final String RECORD = "copy";

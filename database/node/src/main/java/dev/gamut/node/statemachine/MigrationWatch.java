@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// Records the deletes and expirations ([RemovedWrites]) of all keys of a migrated table, for as
 /// long as a table that it has replaced can list conflicts or lost writes. The records show whether
 /// the key of such a lost value has been written since.
+///
+/// They have the prefix `copy/removed/`. The record `copy/until` is the end of their retention
+/// (milliseconds, varint).
 public final class MigrationWatch {
   private final Store store;
   private final TableId table;

@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 /// Stores the version of each key's latest write that has left no trace in the items: a delete, or
 /// a value that has expired. It uses no memory, and adding a record needs no read.
 ///
+/// A record maps `prefix · key bytes` to that version. If older siblings remained or the record was
+/// copied, the inverted time (u64) follows the key.
+///
 /// @param prefix the common prefix of the records' keys in the store
 record RemovedWrites(Store store, Bytes prefix) {
   private ByteWriter key(Bytes encodedKey) {

@@ -27,6 +27,11 @@ import org.jspecify.annotations.Nullable;
 /// at a record in an unknown format. Fingerprints are therefore stored as the outcomes of a client
 /// id that cannot exist. Such a release stores them, never reads them, and drops them when the id
 /// expires. The version field of one such outcome contains six fingerprints.
+///
+/// A fingerprint is the CRC-32C of the operation's wire encoding, and 0 means none. The client id
+/// has its highest bit set. Six writes share a *rejected* outcome whose sequence number is a
+/// multiple of six, and write `n` occupies the 32 bits from bit 32 × (`n` mod 6). A write inherited
+/// from a leaderless table has the CRC-32C of `key hash i32 · value hash i32`.
 public final class RequestFingerprints {
   /// The value for a write that has no stored fingerprint. Any later write with the same operation
   /// ID is then treated as its retry.

@@ -35,6 +35,10 @@ import org.jspecify.annotations.Nullable;
 /// A transaction is evaluated once, against the items at that time. The new values are stored, and
 /// written when it finishes. That cannot fail, because the locks have prevented conflicting
 /// changes.
+///
+/// The records are named `transaction/p` and `transaction/d`, followed by the client, sequence and
+/// checksum in hexadecimal. The record `transactions` is 1 once the log contains a command of
+/// format 6, and permanently 2 once the table is dropped.
 public final class Transactions {
   private static final String PREPARED = "transaction/p";
   private static final String DECIDED = "transaction/d";

@@ -14,8 +14,43 @@ import dev.gamut.redis.protocol.RespCodec;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Encodes a [Message] as a type byte followed by its fields. See
-/// `docs/internals/formats/redis.md`.
+/// Encodes a [Message] as a type (u8) followed by its fields. A receiver ignores unknown types and
+/// trailing fields. A field without a type is a varint, and `x*` is a count followed by that many
+/// `x`. Types 1 to 9 start with the attachment.
+///
+///     1   open             table text · incarnation i64 · unfinished job*
+///     2   run              job · connection · user text · resent u8 · cancelled u8 · content
+///     3   cancel           job
+///     4   done             job*
+///     5   close
+///     6   opened
+///     7   moved            has leader u8 · leader · reason text · in doubt u8 · unstarted job*,
+///                          which older nodes omit
+///     8   replied          job · reply · is a failure u8
+///     9   blocked          job · timeout ms · word bytes*
+///     10  hello            Redis port
+///     11  subscribed       kind u8 · name bytes · user text · added u8
+///     12  publish          table text · channel bytes · payload bytes · sharded u8
+///     13  load script      script bytes
+///     14  flush scripts
+///     15  delivered        incarnation i64 · job
+///     16  sync
+///     17  synced           nanoseconds since the last publication
+///     18  pin script       script bytes
+///     19  release scripts
+///     20  cached script    script bytes · load time in microseconds i64
+///     21  last flush       time in microseconds i64
+///     22  handover         table text · in doubt u8 · origin i64 · last commit · first mark i64
+///                          · end time · bucket time*
+///     23  started          table text · origin i64 · first index · fence index
+///
+/// The content of a job starts with its kind (u8): 1 command, 2 `WATCH`, 3 transaction, and 4 a
+/// transaction followed by the watched keys of other databases, `(table text · key bytes · version
+/// · digest bytes)*`. Kind 4 and type 23 require cluster version 1.
+///
+/// The reply to `WATCH` ends with each key's digest. It is empty except for a stream, where it is
+/// 16 bytes of the SHA-256 of `header text · expiration time i64`, without white space and
+/// `"next":N`.
 final class MessageCodec {
   private MessageCodec() {}
 

@@ -20,6 +20,10 @@ import tools.jackson.core.ObjectReadContext;
 ///
 ///     {"@redis":{"format":1,"type":"list","id":"9f…","count":5000,"next":5162}}
 ///
+/// `type` is `hash`, `set`, `zset`, `list` or `stream`, and `id` is a random 64-bit number. A
+/// stream adds `last`, `added` and `deleted` and, from cluster version 1, `revision`, which is 0 if
+/// absent.
+///
 /// @param next see [Elements#takeNumber]
 /// @param counters null unless it is a stream
 /// @param revision counts the commits that have changed a stream for `WATCH`, so that its

@@ -40,6 +40,13 @@ import java.util.stream.Collectors;
 ///
 /// If only its replies or conditions make a commit large, the deciding entry writes its keys, so
 /// that they remain isolated from other interfaces.
+///
+/// The marker has format 2 from cluster version 1. It has 0 chunks until the decision. With 0
+/// chunks and 1 applied write, watched keys are being checked, and Redis reads of locked keys wait.
+/// Format 1 has no locks: the executor skips the keys that are newer than the last chunk.
+///
+/// While the marker exists, the table cannot be migrated to one without an executor. An import
+/// rejects the marker and the staged items.
 final class StagedCommit {
   static final Bytes UNDECIDED =
       new ByteWriter().u8(StagedWrites.FORMAT_WITH_LOCKS).varint(0).varint(0).take();

@@ -9,7 +9,12 @@ import dev.gamut.base.MalformedException;
 import java.util.List;
 
 /// The binary form in which nodes exchange and store replies. Unlike RESP, it is the same for both
-/// protocol versions. See `docs/internals/formats/redis.md`.
+/// protocol versions. A reply is a type (u8) and its content:
+///
+///     0  status   bytes    4  string     bytes
+///     1  error    bytes    5  nil        is an array u8
+///     2  integer  i64      6  Boolean    u8
+///     3  double   i64      7  aggregate  Resp.Shape u8 · count varint · reply…
 public final class RespCodec {
   /// The largest reply that a client receives.
   public static final int REPLY_SIZE_MAX = 16 << 20;

@@ -19,6 +19,9 @@ import java.util.function.LongSupplier;
 /// The holder may execute the write until its lease expires. If another attempt were acknowledged
 /// meanwhile, the holder's could replace the client's next write. A replica that has the write
 /// grants no more leases, so an acknowledgment waits for at most one lease duration.
+///
+/// A lease lasts 2 seconds or two round trips, during which the lookups of other nodes wait too. A
+/// restarted replica assumes that leases exist.
 final class LookupLeases {
   private final LeaderlessState state;
   private final LongSupplier durationNanos;

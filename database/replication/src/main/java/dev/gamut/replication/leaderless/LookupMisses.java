@@ -13,6 +13,13 @@ import java.util.Set;
 /// intersect if they are sloppy, small or in different sites, so other nodes may have acknowledged
 /// an earlier attempt. The retry then proceeds only if a second execution is harmless: for a put,
 /// if those nodes still have its marker.
+///
+/// With sloppy quorums, the lookup includes the handoff nodes. If the unreachable nodes form a
+/// write quorum, an application's delete is not retried, and a put only while its marker exists and
+/// their leases last. Strict quorums that need not overlap bypass unreachable nodes only for a
+/// last-writer-wins put, or an application's delete with a context. A write that wins by its
+/// timestamp must be sent again if it was delayed, its lookup was slow, or its key was written in
+/// the meantime.
 record LookupMisses(
     LeaderlessState state,
     AntiEntropy antiEntropy,

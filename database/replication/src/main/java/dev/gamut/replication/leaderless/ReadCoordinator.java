@@ -27,6 +27,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Quorums are counted among replicas. With sloppy quorums, handoff nodes are also queried, and
 /// count, if a read has waited too long for replicas or too few are reachable.
+///
+/// It queries the replicas with the lowest recent latency, and speculates for at most 10% of reads.
+/// A replica that has delayed a read for 100 ms, or whose process has exited, is queried last until
+/// it responds again. When a process exits, the reads that wait for it query all other nodes.
+///
+/// A read takes the frontier's base before it reads the item, and reads again if the item has
+/// changed, so that its context never covers unseen writes.
 final class ReadCoordinator {
   private static final RarePath FETCH_ITEM = new RarePath("leaderless.digest-mismatch");
 

@@ -27,6 +27,10 @@ import java.util.Map;
 /// A replica counts as storing the result if it returned the same siblings, because a replica whose
 /// item or frontier includes a write also reflects everything that the write superseded. Replicas
 /// return only applied data, which is durable.
+///
+/// An atomic read queries max(R, N + 1 − W, W) replicas, and skips the write-back if they agree.
+/// Otherwise it sends the result to the stale replicas, after `resendNanos` to all replicas, and
+/// waits until any W have it.
 final class ReadRepair {
   private final LeaderlessState state;
   private final ReplicaSet replicaSet;

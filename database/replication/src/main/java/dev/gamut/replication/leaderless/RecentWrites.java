@@ -33,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 /// first. A chain ends at the first overwritten entry, so entries never need to be unlinked. Every
 /// write searches this structure, which is rarely in the CPU cache, so an unknown ID usually costs
 /// only one access to its bucket.
+///
+/// By default, it has up to 32,768 IDs per partition, for 30 seconds if space permits.
 final class RecentWrites {
   private static final Limit FIRST_CAPACITY =
       new Limit("leaderless.recent-ids-initial", 256, 1, 32);

@@ -41,6 +41,11 @@ import org.jspecify.annotations.Nullable;
 /// Under last-writer-wins, that quorum must have the same timestamp, which decides conflicts. An
 /// attempt that is not found may still exist on a replica that was not queried; [DuplicateWrites]
 /// then removes the duplicate. A counter increment cannot be undone that way; see [RetryPromises].
+///
+/// A replica's memory must extend 2 seconds before the first attempt. Where timestamps decide, a
+/// write that was executed twice has that of its latest attempt. A retry with a TTL, or under
+/// last-writer-wins, is backdated to its arrival, but not past the latest write of its key or
+/// partition, respectively.
 final class RetryLookup {
   /// The transit time allowed for a lookup request. A slower request understates the write's age,
   /// so a replica that restarted meanwhile could wrongly rule the write out. Its response is

@@ -12,6 +12,16 @@ import org.jspecify.annotations.Nullable;
 /// retry coordinator that it never received the write. This stops a delayed first attempt.
 ///
 /// The record is in memory and bounded; [#mayLack] reports which attempts are too old for it.
+///
+/// A replica rejects a first attempt that was sent before it started or before its oldest retained
+/// promise, and another replica handles it. Requests carry their time in transit. HTTP and gRPC
+/// requests have no send time, so they are assumed to be as old as their connection or, for
+/// HTTP/1.1, the previous response, up to two minutes.
+///
+/// Other replicas redirect a retry to the partition's first one, so that concurrent retries cannot
+/// deadlock. The outcome is unknown immediately if a participant's history is too short, and at the
+/// deadline if one does not respond. When a participant leaves the partition, the others discard
+/// their earlier history, because its writes cannot be looked up.
 final class RetryPromises {
   static final Limit COUNT_MAX = new Limit("leaderless.retry-promises", 8_192, 1, 4);
 

@@ -10,6 +10,8 @@ import java.util.TreeSet;
 /// could follow the acknowledgment and replace later writes. So a lookup waits until its rivals
 /// have responded, which shows that they know of it, and until those with lower node IDs have
 /// finished.
+///
+/// The wait lasts at most 2 seconds or two round trips.
 final class RivalLookups {
   /// A rival has finished if it has not repeated its request for this many resend intervals.
   private static final int SILENT_INTERVALS = 3;

@@ -11,6 +11,11 @@ import dev.gamut.replication.leaderless.state.LeaderlessState;
 import org.jspecify.annotations.Nullable;
 
 /// Orders a client's write after the timestamps of its context and of its session's past.
+///
+/// Tokens are not authenticated, so a timestamp beyond the permitted clock skew is not trusted. A
+/// last-writer-wins write then reads the session's past of the key instead. If that fails, a node
+/// follows the timestamp only while no majority confirms its clock and a node of the partition is
+/// unreachable. The same applies to contexts, and to add-wins puts after a token overflow.
 final class TokenStamps {
   private TokenStamps() {}
 

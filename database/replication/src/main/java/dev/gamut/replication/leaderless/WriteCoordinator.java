@@ -30,6 +30,9 @@ import java.util.Map;
 /// Under load, an overdue write is usually still in a replica's queue, and a second copy would only
 /// lengthen that queue. As in TCP (RFC 8985), a write therefore counts as lost when the replica has
 /// acknowledged a later one. The newest writes have no later ones, and are retransmitted as probes.
+///
+/// By default, a write is overdue after 100 ms, and the 32 newest are probes. A site that has been
+/// unresponsive for ten seconds is sent no writes.
 final class WriteCoordinator {
   private static final Limit PROBE_WRITES = new Limit("leaderless.probe-writes", 32, 1, 2);
 

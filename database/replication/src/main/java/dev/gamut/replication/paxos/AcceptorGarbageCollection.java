@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Removes an acceptor's Paxos state for keys that are no longer in use. See
-/// `docs/internals/protocols/paxos.md` (Collecting) for why that is safe.
+/// `docs/internals/protocols/paxos.md`.
 ///
 /// It scans all key states repeatedly; each scan is a *lap*. It raises a floor that rejects old
 /// ballots for all keys at once ([BallotFloor]), and has proposals below that floor finished if
@@ -23,6 +23,27 @@ import org.jspecify.annotations.Nullable;
 /// drops the states below the round at which all are settled. It pauses while a replica moves.
 ///
 /// Clocks affect only when states are collected, not whether that is safe.
+///
+/// Safety requires that a proposer discovers every proposal that may have been decided, and treats
+/// none as undecided that a later decision has superseded. With P for the rejected rounds and S for
+/// the settled ones:
+///
+/// - A deleted promise is below P, so P rejects every ballot that the promise rejected.
+/// - A state without an undecided proposal has applied the decision that followed its acceptance,
+///   or a later one. Decisions carry the entire state, and every promise includes the item.
+/// - Another acceptor may have a proposal that the deleted decision superseded. It is below S, so
+///   that acceptor does not consider it undecided.
+/// - One acceptor may report an undecided proposal and settle afterward, while a second responds
+///   after deleting its state. Each promise therefore includes S, and the proposer requests any
+///   promise with an undecided proposal below it again.
+/// - An acceptor that has deleted the continued promise rejects a continuation. A proposer attempts
+///   none below its own replica's P.
+/// - A late prepare or accept request is below P. A late commit creates no state.
+///
+/// During a move, the joining replica could copy an undecided proposal from one acceptor, and miss
+/// the decision that another had deleted; hence the pause. It adopts the highest floors that it
+/// copies. Confirmations from earlier epochs or runs are discarded. Nothing is copied from a lost
+/// replica, whose promises matter only as part of a majority whose other members are copied.
 public final class AcceptorGarbageCollection {
   private static final long NEVER = Long.MIN_VALUE;
 

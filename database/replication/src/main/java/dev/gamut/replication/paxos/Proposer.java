@@ -27,6 +27,26 @@ import java.util.Map;
 /// outcome is looked up in what a quorum holds, and it is reported as failed only after a proposal
 /// that changes nothing has been decided at a higher ballot.
 ///
+/// Further rules:
+///
+/// - The backoff range doubles with each consecutive rejection, up to `backoffNanosMax` or four
+///   times the duration of the key's last prepare phase, whichever is longer. A competitor needs up
+///   to three round trips without interruption, so a fixed limit would cause a livelock between
+///   distant replicas. They can still preempt each other for a few seconds.
+/// - A proposal is logged as soon as its dot is assigned, even if the journal is full, so that a
+///   crash cannot lose that dot and retain later ones. A round that a change of acceptors has
+///   invalidated receives no dot.
+/// - The proposals of one attempt share a dot but not a timestamp. The client receives the
+///   timestamp of the decided one.
+/// - An acceptor repeats a lost promise for the same ballot. If it rejects a request only because
+///   it lags, the proposer continues unless too many do so.
+/// - A slow continuation returns to the prepare phase only if some acceptor has rejected it.
+/// - A read decides a proposal without changes only if it consulted its own replica alone.
+/// - A proposer that reaches no majority rejects new operations.
+/// - Before cluster version 1, acceptors ignore proposals more than 500 ms ahead of their clock,
+///   which can block the key until that time. A proposer that meets one when it retries reports an
+///   unknown outcome.
+///
 /// See `docs/internals/protocols/paxos.md`.
 public final class Proposer {
   /// Keys whose last ballot is remembered, so that the next operation needs one round trip.

@@ -11,6 +11,18 @@ import dev.gamut.replication.raft.message.Role;
 /// Runs the candidate's side of an election (Raft §3.4), preceded by a pre-vote (§9.6). A replica
 /// raises its term only if a majority would vote for it, so that a node that returns from a network
 /// partition does not depose a working leader.
+///
+/// A failed pre-vote disrupts nothing, so it is retried after one quarter to one half of the
+/// minimum election timeout. This interval, not the timeout, determines the longest write outages.
+///
+/// When a process exits, its host closes its connections and rejects new ones. A follower that
+/// learns this of its leader starts a pre-vote after one sixteenth to one quarter of that timeout.
+///
+/// An overloaded node can stall, and resume with an expired timer and unread heartbeats. If the
+/// timer fires at least half a heartbeat interval late, a follower waits another timeout before it
+/// campaigns, and a leader starts a round and waits equally long before it steps down. This is
+/// granted only once until a peer responds, so a failed leader is replaced even if every timer is
+/// late.
 final class Candidate {
   private final RaftState state;
   private final RoleTransitions roles;

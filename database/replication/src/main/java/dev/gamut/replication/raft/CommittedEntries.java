@@ -11,6 +11,13 @@ import java.util.List;
 /// Passes committed entries to the node to apply, each once and in order, with a limit on the bytes
 /// that await application. An entry is applied only once it is locally durable, even if other
 /// replicas have committed it, because the store must never be ahead of its own journal.
+///
+/// A follower's state is needed only for reads, and a batch costs little more than one entry when
+/// the CPU cache is cold. By default, a follower therefore applies entries when 64 are committed,
+/// when one has waited 500 ms, or when a read arrives. If it is connected to the leader and its
+/// disk keeps up, an eventual read misses at most the writes of the last 50 ms, the longest delay
+/// of a commit notification. Such a read never waits for disk I/O, however: while entries wait for
+/// the old value of a conditional write, it returns the state before them.
 final class CommittedEntries {
   private static final RarePath EARLY_APPLY = new RarePath("raft.early-apply");
   private static final long NOTHING = Long.MAX_VALUE;

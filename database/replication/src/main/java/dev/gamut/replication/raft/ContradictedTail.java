@@ -15,6 +15,9 @@ import java.util.List;
 ///
 /// This state need not survive a restart, because entries that were not truncated are reported
 /// again.
+///
+/// If the leader fails before it has replicated those records, they are in its own tail, and it
+/// reports them in turn.
 final class ContradictedTail {
   private final RaftState state;
 

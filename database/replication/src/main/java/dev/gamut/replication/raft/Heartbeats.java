@@ -5,6 +5,17 @@ import dev.gamut.replication.raft.message.RaftTimer;
 
 /// Schedules and sends a leader's heartbeats. Periodic heartbeats start a round that confirms
 /// leadership, and additional ones announce a new commit index to idle followers.
+///
+/// - Periodic heartbeats are sent at multiples of the interval on a clock that all leaders of a
+///   node share, so those for one peer coalesce into one frame.
+/// - A heartbeat carries the full commit index. Each follower caps it at the prefix of its log that
+///   it knows to match in this term.
+/// - The response reports both the durable and the received log position. A lost acknowledgment
+///   therefore cannot stall a full pipeline, and a lost message is detected within two heartbeats
+///   without per-message timers.
+/// - A commit notification goes only to followers that have been sent no entry for
+///   `commitNoticeNanos`. It starts no round and usually gets no response, because followers
+///   respond once per round.
 final class Heartbeats {
   private static final long NEVER = Long.MAX_VALUE;
 

@@ -7,6 +7,8 @@ package dev.gamut.replication.raft;
 /// The leader protects these entries from the start of a snapshot until the follower has caught up
 /// or has been unresponsive for too long. Heartbeats carry the first protected index
 /// ([RaftState#firstRetained]), so that the next leader has the entries too.
+///
+/// A follower has caught up when it is less than the minimum election timeout behind.
 final class LogRetention {
   /// The value of an index when no entry is protected.
   static final long NONE = 0;

@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 /// An empty replica cannot distinguish a new group from a lost log. If every other voter is empty
 /// too, the group is new. Another voter may determine that first and start an election, so an empty
 /// replica that receives a query immediately queries the sender, while that is still empty.
+///
+/// A replica's first wrapped response invalidates its earlier acknowledgments, which the leader
+/// identifies by their round.
 public final class Recovery {
   private final RaftState state;
   private final RoleTransitions roles;

@@ -11,6 +11,16 @@ import dev.gamut.replication.raft.message.RaftMessage.AppendEntries;
 import java.util.List;
 
 /// Sends the leader's log to followers: from memory, from the journal, or as a snapshot.
+///
+/// After any membership change, a new replica starts from a snapshot even if the leader has the
+/// entire log, because a table's initial state can depend on the members that its first replicas
+/// saw. A leader that has applied nothing sends the log instead, because it may need that follower
+/// to commit.
+///
+/// A departing voter is sent its removal only after all earlier entries are committed. Otherwise,
+/// when four voters shrink to three, it could have an uncommitted entry and reject both surviving
+/// voters, which need its vote. In a group of two, the removal is not delayed, because a new leader
+/// could not commit without it.
 final class Replicator {
   private final RaftState state;
   private final CommittedEntries applier;

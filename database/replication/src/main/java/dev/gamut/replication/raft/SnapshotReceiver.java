@@ -18,6 +18,17 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The current leader starts a transfer or, if there is no leader, another replica (a relay) does.
 /// The sender can complete it in a later term.
+///
+/// Chunks of a running transfer are accepted in any term, and do not count as contact with a
+/// leader. Meanwhile, this replica responds to a new leader's heartbeats but not to its entries, so
+/// that leader starts no snapshot of its own. If a former leader becomes unresponsive, the receiver
+/// waits as long as the transfer has run, by default between 2 and 75 seconds. It does not wait for
+/// a process that has exited.
+///
+/// Without the vote of an installing replica, a group of two would deadlock when its leader
+/// restarted, as would a group of three in which another replica lost its log. The snapshot can be
+/// older than the discarded log, because a leader may not have applied all its entries. The replica
+/// then votes again only after it has caught up.
 final class SnapshotReceiver {
   private static final long NEVER = Long.MAX_VALUE;
   private static final RarePath REJECTED = new RarePath("raft.snapshot-rejected");

@@ -27,6 +27,15 @@ import org.jspecify.annotations.Nullable;
 /// A leader starts a transfer, or a [#relay]. A snapshot contains only committed state and stays
 /// valid in every later term, so a leader that steps down *detaches* its running transfers and
 /// completes them. All messages of a transfer carry the term in which it started.
+///
+/// The sender retains its view and its position until the receiver has been unresponsive for
+/// `snapshotTimeoutNanos`, by default 75 seconds. If either process exits, the transfer restarts.
+///
+/// A new replica receives no snapshot until a membership change is committed. Snapshots do not
+/// carry the initial configuration, and a node that joins the catalog group starts with one in
+/// which it may be a voter. The snapshot must replace that configuration before recovery finishes.
+/// Its configuration may be newer than its data. A learner that is not in it yet keeps running,
+/// because the entry that adds it follows.
 final class SnapshotSender {
   private static final RarePath EARLY_RESEND = new RarePath("raft.chunks-resent");
 

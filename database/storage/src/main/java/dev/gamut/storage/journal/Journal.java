@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
 /// The writer thread owns the segments and the index of groups and entries, so nothing is locked
 /// and a loop never waits. A batch is acknowledged only after it has been synced.
 ///
-/// See `docs/internals/formats/journal.md` for the layout, the lifetime of a record, and how a torn
-/// write is distinguished from corruption.
+/// `Format` describes the layout, `LogScan` how a torn write is distinguished from corruption, and
+/// [SegmentRecycler] the lifetime of a segment.
 public final class Journal implements AutoCloseable {
   private static final Limit ROUNDS_A_JOB_MAX = new Limit("journal.rounds-per-job", 64, 0, 2);
 

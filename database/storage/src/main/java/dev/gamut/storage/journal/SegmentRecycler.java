@@ -25,13 +25,19 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Gives the oldest segment free: strictly in order, so that a record which ends something (a
-/// removal, a replaced tail) never goes before what it ends.
+/// Frees segments strictly from the oldest on, so that a record that supersedes others, such as a
+/// removal, is never lost before them.
 ///
-/// A segment passes three moments, each proven durable by a sync before the next: nothing in it is
-/// needed any more (heads of groups that lived there are written again); headers say so; it may be
-/// written over. Without the middle one, a crash in the midst of writing over it would leave a
-/// segment that seems to count and is half destroyed.
+/// A segment can be reused when it contains no group's latest start or state, and no entry that the
+/// store, followers, deduplication or change feeds need. Each step is durable before the next:
+///
+/// 1. Records that are still needed are rewritten at the end of the log.
+/// 2. A header advances `oldest` past the segment. Without this step, a crash during reuse would
+///    leave a valid segment partly overwritten.
+/// 3. The file becomes free.
+///
+/// On opening, the valid batches determine the oldest segment. A higher `oldest` that appears only
+/// in the truncated tail is correct, but is written again before the files are reused.
 final class SegmentRecycler {
   private static final Limit VACATED_A_STEP_MAX = new Limit("journal.recycled-per-step", 4, 1, 2);
 

@@ -25,6 +25,15 @@ import org.jspecify.annotations.Nullable;
 ///
 /// If the key would be too long, the other fields are truncated and the encoded key is replaced by
 /// its hash. That is safe because a query checks every row against its document.
+///
+/// The bookkeeping rows have partition keys that start with a zero byte:
+///
+///     00                IndexState
+///     00, sort key 01   1 u8 · count varint · (partition varint · log index varint)…
+///                       · build varint, if known: bounds the changes whose rows were deleted
+///     00, sort key F0…  the markers of incompletely indexed documents
+///     00 01             BuildProgress, valid only if its build number matches
+///     00 02 · n varint  an empty seal: the first such key in each partition
 public final class IndexRows {
   /// The key of the row that records which changes the index includes; see [IndexState]. No encoded
   /// field value starts with a zero byte, so it cannot collide with an index entry.

@@ -39,6 +39,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Each step compares the target membership with the log from scratch, so leader changes and
 /// canceled moves need no special handling.
+///
+/// If the remaining members would have no responsive majority, the change waits and the node logs
+/// `member-change-waits`. A node stops when it learns that it has left the cluster, so the catalog
+/// leader demotes it before accepting its removal. It stays in the group for another 500 ms to
+/// learn of that.
 final class GroupMembers {
   private static final Limit CHECK_INTERVAL_NANOS =
       new Limit("consensus.membership-interval", ofMillis(50), ofMillis(10), ofMillis(300));

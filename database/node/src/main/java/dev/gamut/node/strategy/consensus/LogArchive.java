@@ -16,6 +16,12 @@ import java.util.function.Consumer;
 /// journal, so retaining the entries there would eventually block all writes.
 ///
 /// The archive is not durable state: its bounds exist only in memory, and a restart discards it.
+///
+/// The archive is abandoned (`log-archive-failed`), and the follower needs another snapshot, if the
+/// disk is full, if the store is stalled while the journal is full, or if the archive exceeds both
+/// 1 GiB and four times the partition's size. A follower that is persistently slower than the
+/// writes does not catch up until they slow down. If it is the destination of a move, automatic
+/// moves of other Raft replicas to its node also wait.
 final class LogArchive {
   /// The size that an archive may reach however small its partition is.
   private static final Limit BYTES_ALLOWED = new Limit("consensus.archive-bytes", 1L << 30, 0, 500);

@@ -18,6 +18,16 @@ import dev.gamut.replication.raft.message.Role;
 /// Maintains a group's state record in the journal, and decides how far its log may be truncated.
 /// Entries are retained until the store has flushed them and slow followers have received them. If
 /// the journal needs the space, slow followers get a snapshot instead.
+///
+/// The state record is:
+///
+///     format u8 · term varint · vote varint, or 0 · commit varint
+///     · index varint · term varint · time i64       the entry after which the log starts
+///     · recovered varint                            from format 2
+///     · MemberLists                                 in format 3, once the membership has changed
+///
+/// `recovered` counts how often the replica has recovered lost data. All 64 bits are set if it has
+/// left its group.
 final class LogCompaction {
   private static final RarePath FOLLOWERS_IGNORED = new RarePath("consensus.early-compaction");
 

@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 /// A crash at any step leaves the old state, the new state, or a state that is marked as
 /// incomplete. A newer snapshot cancels an installation that is in progress.
 ///
-/// See `docs/internals/formats/snapshot.md`.
+/// `SnapshotChunk` describes the format, and `SnapshotInstaller` the installation.
 final class Snapshots {
   private static final RarePath READ_FAILURE = new RarePath("consensus.snapshot-failed");
 

@@ -7,6 +7,9 @@ import dev.gamut.replication.leaderless.antientropy.CatchUp;
 
 /// Reports a replica's catch-up as a bulk transfer, so that operators can follow its progress, when
 /// anti-entropy has many writes to fetch.
+///
+/// That is a full sync or a fetch of more than 10,000 writes. Its kind is `rebuild` if the replica
+/// is new, and otherwise `catch-up`.
 final class CatchUpMonitor {
   /// Fetching fewer writes than this is routine and is not reported.
   private static final Limit MISSING_WRITES_MIN =

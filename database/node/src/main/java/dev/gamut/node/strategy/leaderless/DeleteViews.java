@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 /// read. If that lookup may need an unreachable node, and the view need not be complete, the delete
 /// leaves the value in place instead.
 ///
+/// If the read needs more than W replicas and they are unreachable, the delete proceeds, and its
+/// receipt reports `eventual` instead of `regular`.
+///
 /// @param proceed receives the delete as a [ViewedDelete]
 record DeleteViews(
     ReplicaHost host,

@@ -24,6 +24,9 @@ import java.util.List;
 /// still be decided. The partition's first replica therefore collects the frontiers of all
 /// participants in this epoch, scans the undecided proposals of all acceptors, and marks the dots
 /// that appear nowhere as seen, without a value. The other replicas fetch these marks from it.
+///
+/// This runs only while no move or rebuild is in progress. Contexts may still contain such dots, so
+/// the stored bytes can differ between replicas. Readers and the consistency check ignore that.
 final class DotGapRepair {
   private final ReplicaHost host;
   private final Leaderless core;

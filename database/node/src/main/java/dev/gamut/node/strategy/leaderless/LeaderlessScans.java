@@ -27,6 +27,9 @@ import java.util.function.Supplier;
 
 /// Serves the scans and queries of a leaderless replica, and redirects the requests that a handoff
 /// node cannot serve.
+///
+/// A request skips at most 2,000 tombstones or expired items, and then returns an empty page with
+/// the key at which the client continues.
 final class LeaderlessScans {
   /// The retry delay that a redirect suggests.
   private static final long RETRY_MILLIS = 20;

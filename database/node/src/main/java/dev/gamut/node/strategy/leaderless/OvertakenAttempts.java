@@ -26,6 +26,9 @@ import java.util.function.Consumer;
 /// another node has looked up the same write, that node may have executed a later attempt. It may
 /// also merely have rejected an earlier one. The write therefore proceeds if all such nodes confirm
 /// that they have not applied it.
+///
+/// A first attempt also needs an unused number. For a last-writer-wins delete, a majority must rule
+/// it out if write quorums overlap. The numbers of retries are sent ahead of other messages.
 record OvertakenAttempts(
     ReplicaHost host, ReplicaMoveTask.Shared replica, RemoteLookups lookups, PartitionPolls polls) {
   /// Before the first attempt of a delete runs, its replica asks other nodes whether they have

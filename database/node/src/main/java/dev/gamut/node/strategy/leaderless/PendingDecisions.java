@@ -14,6 +14,10 @@ import org.jspecify.annotations.Nullable;
 /// Completes the undecided proposals of this replica's acceptor before a backup reads its items. A
 /// conditional write can be acknowledged once a majority has accepted it, and is in none of their
 /// items if the proposer fails before its commit messages arrive.
+///
+/// Concurrent reads share one operation per key, which ends without a proposal of its own as soon
+/// as the commit is applied. Otherwise each proposal would leave other acceptors undecided, and
+/// reads of those replicas would start further rounds indefinitely.
 final class PendingDecisions {
   private static final Limit PAGE_BYTES =
       new Limit("paxos.pending-page-bytes", 256 << 10, 100, 600);

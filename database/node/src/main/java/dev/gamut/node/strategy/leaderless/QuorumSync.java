@@ -34,6 +34,10 @@ import org.jspecify.annotations.Nullable;
 /// therefore ignored, and writes keep the former W until such nodes cannot form a read quorum.
 ///
 /// A report is `since varint · wants a report u8 · has frontier u8 · frontier`.
+///
+/// Drops, renames and restores assume the smallest former quorum, so raising that through R also
+/// starts a synchronization. After a forced decrease, causal sessions use the former W until the
+/// partition is synchronized.
 final class QuorumSync {
   private static final long INTERVAL_NANOS_MIN = 50_000_000;
   private static final long INTERVAL_NANOS_MAX = 1_000_000_000;

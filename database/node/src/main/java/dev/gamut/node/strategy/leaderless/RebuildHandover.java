@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The catalog can apply the proposed rebuild at any later time. A released replica that is
 /// isolated or restarted therefore resumes only those writes that also reach another node.
+///
+/// The catalog leader's request is the single byte 4.
 final class RebuildHandover {
   private static final long PAUSE_NANOS = 2_000_000_000L;
   private static final RarePath WRITE_AHEAD = new RarePath("leaderless.conflict-write-ahead");

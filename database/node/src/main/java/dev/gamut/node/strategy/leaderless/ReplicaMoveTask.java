@@ -34,6 +34,21 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Items are transferred by anti-entropy; this class copies the acceptor states. [DotGapRepair]
 /// closes the gaps that former replicas leave.
+///
+/// A joining replica queries replicas first, and runs a full sync from a handoff node only for
+/// writes that no replica has. In a multi-leader table, it copies from other sites only if no local
+/// replica remains. Until it is a replica, its promises report no earlier ballots, because its
+/// items may lack those decisions. On a last-writer-wins table, it also copies the latest accepted
+/// timestamp, because its frontier covers collected tombstones but not their timestamps.
+///
+/// A leaving replica completes its writes in flight and accepts no new ones. It leaves when the
+/// others have seen all its writes, its proposals are decided, its clients have their responses,
+/// and its successor has its conflict log.
+///
+/// A handoff node that becomes a replica first hands off its writes (*retiring*), and starts empty.
+/// One that leaves the cluster does so too (*withdrawing*); only `--lost` discards those writes. A
+/// damaged replica that is leaving has nothing to hand off, a damaged joining replica starts again,
+/// and a damaged handoff node restarts empty with a new origin.
 final class ReplicaMoveTask {
   private static final long POLL_NANOS = 100_000_000;
 

@@ -45,6 +45,9 @@ import org.jspecify.annotations.Nullable;
 /// Giving the write an even later timestamp instead would spread the wrong time to every key that
 /// the session writes.
 ///
+/// If the other nodes are unreachable, counter resets and reads fail, whereas increments and
+/// conditional writes proceed.
+///
 /// @param resume receives a call once the item is stored
 record SessionPastReads(
     ReplicaHost host,

@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 /// A sweep reads the whole partition, so it starts only once an untracked dot is collectable. It
 /// reads one page at a time, and the next one when the tombstones have been removed. On a busy loop
 /// it slows down to one page per maintenance interval wherever tombstones are sparse.
+///
+/// A page has 256 items, and tombstones are sparse below one in eight. A loop is busy in each
+/// second in which it has received more than 32 requests.
 final class TombstoneCleanup {
   private static final int COUNT_MAX = 256;
   private static final Limit BYTES_MAX =

@@ -8,6 +8,11 @@ import dev.gamut.replication.leaderless.antientropy.CatchUp;
 
 /// Flow control for the pages that a replica requests in order to catch up. The next page is
 /// requested only after the previous one is applied, so delaying a page slows the transfer down.
+///
+/// A page has at most 256 KiB. The replicas of an event loop share a fixed budget, so pages shrink,
+/// down to 4 KiB, on a node with many partitions. If responses take 10 ms or more, a replica
+/// requests up to 1 MiB of that budget at a time. While the journal is full or the disk is
+/// saturated, a page waits up to a second for capacity, and is then dropped and requested again.
 final class TransferPages {
   private static final long RETRY_NANOS = 10_000_000;
 

@@ -29,6 +29,10 @@ import java.util.function.Consumer;
 /// writes. Otherwise a majority suffices if write quorums overlap. If they do not, markers in the
 /// item remove a duplicate.
 ///
+/// A write is a retry if any reachable node knows its ID, or may have forgotten its number. If the
+/// unreachable nodes form a write quorum, an undated delete proceeds only if it replaces nothing
+/// but converged values. No attempt is executed if its number is used and its ID is forgotten.
+///
 /// @param migration has the outcomes from before a migration, which handoff nodes and new replicas
 ///   do not inherit
 record UndatedWrites(

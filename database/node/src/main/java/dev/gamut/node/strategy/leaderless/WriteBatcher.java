@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 ///   commit under PostgreSQL's `commit_delay` and `commit_siblings`.
 ///
 /// Both are released as soon as the event loop syncs for another reason.
+///
+/// A client's write waits for up to 1 ms, while at least two earlier ones wait and until 64 KiB
+/// have accumulated. A write from another site waits for up to 5 ms.
 final class WriteBatcher {
   static final long REMOTE_DELAY_NANOS = 5_000_000;
   static final long CLIENT_DELAY_NANOS = 1_000_000;

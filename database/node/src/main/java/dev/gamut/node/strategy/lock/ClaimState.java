@@ -7,9 +7,12 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.model.lock.Claim;
 import dev.gamut.model.lock.LockAnswer;
 
-/// The replicated state of a claim, which holds or waits for a lock. Its record in the store is:
+/// The replicated state of a claim, which holds or waits for a lock. The lock table has no items.
+/// Each claim is a state record named `claim/` and the index of the log entry that created it:
 ///
-/// `format u8 = 1 · claim · createdIndex varint · token varint · since varint · left varint`
+///     1 u8 · ID u64 × 2 · lock text · owner text · permits varint · lease ms varint
+///     · index varint · fencing token varint, 0 while waiting · since ms varint
+///     · remaining lease ms varint
 final class ClaimState {
   private static final int FORMAT = 1;
 

@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 /// count. Only the clocks of the holder and the leader matter, and only their rates. A deposed
 /// leader cannot confirm its leadership, and so renews no lease.
 ///
-/// See `docs/internals/formats/store.md`.
+/// [ClaimState] describes the stored records.
 public final class LockReplica extends WrappedReplica {
   /// The minimum interval between lease checks, regardless of the number of leases.
   private static final Limit TICK_NANOS_MIN =

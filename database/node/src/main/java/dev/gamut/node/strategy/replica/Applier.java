@@ -31,8 +31,6 @@ import org.jspecify.annotations.Nullable;
 /// stalled. While it waits for a read, it prefetches for the queued entries ([ApplyQueue]), so
 /// their reads overlap. Index builds run between two entries ([#exclusively]), so they cannot miss
 /// a write.
-///
-/// See `docs/internals/formats/store.md`.
 public final class Applier {
   /// The size of the changes beyond which a batch is written to the store.
   private static final Limit BATCH_SIZE_MAX =

@@ -37,6 +37,11 @@ import org.jspecify.annotations.Nullable;
 /// A network partition can isolate a site for hours. Writes are not sent there during that time,
 /// but the frontier is sent every second, so both sides start to catch up when the link returns.
 ///
+/// A handoff node never reports a write as superseded merely because it has seen and discarded it,
+/// since a replica that joins later lacks that write. Its response to a fetch lists only the dots
+/// that it rejected, or that its items contain or supersede. A replica obtains any other dot by a
+/// full sync.
+///
 /// See `docs/internals/protocols/leaderless.md`.
 public final class AntiEntropy {
   /// The number of exchange periods between frontier updates to a silent replica in another site.

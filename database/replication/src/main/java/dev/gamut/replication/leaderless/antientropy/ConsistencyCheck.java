@@ -37,6 +37,16 @@ import org.jspecify.annotations.Nullable;
 /// Writes in flight make buckets differ, and the cost of listing a bucket grows with the partition.
 /// While a large partition is being written, the check therefore compares hashes more often before
 /// it lists keys, and then lists them slowly.
+///
+/// By default, buckets are compared up to three times, one second apart. While writes arrive and
+/// the remaining buckets have more than about 1,000 keys, they are compared up to 30 times, and
+/// keys are then listed at one page per second. Buckets are compared again every 16 pages. A check
+/// ends if either replica has been missing a write for more than two seconds.
+///
+/// Each page of keys includes the sender's frontier from *before* and *after* reading it. A local
+/// value that the peer lacks is explained by lag unless the former includes it. It counts as a
+/// difference if it is still present once this replica has seen the latter. So do two different
+/// values with the same dot.
 public final class ConsistencyCheck {
   private static final Limit LOOKS = new Limit("leaderless.check-looks", 3, 1, 2);
   private static final Limit THROTTLED_LOOKS =

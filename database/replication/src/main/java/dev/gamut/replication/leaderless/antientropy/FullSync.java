@@ -14,6 +14,11 @@ import org.jspecify.annotations.Nullable;
 /// Any replica can continue a sync that another began. The target then shrinks to the dots that
 /// both had seen. A handoff node or a leaving replica may have discarded writes that it has seen,
 /// so it neither continues another's sync nor has its own continued.
+///
+/// The position and the target are stored with each page, so a sync resumes after a restart or a
+/// change of epoch. If the source stops responding, a replica that has at least half of the missing
+/// writes continues. After 30 request timeouts without progress, the sync yields to transfers from
+/// other peers, and retains its position.
 final class FullSync {
   private final boolean fromReplica;
   private SyncPosition position;

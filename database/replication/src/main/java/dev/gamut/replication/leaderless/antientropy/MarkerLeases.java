@@ -11,6 +11,8 @@ import java.util.function.LongSupplier;
 /// Each frontier update grants a lease, unless it declines to. A retry bypasses an unreachable node
 /// only under that node's lease. A node declines while markers accumulate, so that busy keys need
 /// not grow. Handoff nodes exchange no frontiers, so a replica's lease includes theirs.
+///
+/// A lease lasts one minute.
 public final class MarkerLeases {
   private static final long SECOND = 1_000_000_000L;
   private static final long HELD_NANOS = 60 * SECOND;

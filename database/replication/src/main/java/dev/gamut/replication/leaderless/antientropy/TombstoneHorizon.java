@@ -16,6 +16,10 @@ import java.util.TreeMap;
 /// Replicas give later writes later timestamps, so those dots are collectable once every replica
 /// has reached the barrier. A handoff node never sees the replicas' deletes. It instead reports a
 /// *floor* under its future timestamps, and the writes that it had then are added to the barrier.
+///
+/// On a last-writer-wins table, a handoff node that is assigned to an existing partition joins the
+/// quorums only once it has logged such a floor. Otherwise a write older than a delete would win on
+/// the replicas that had collected the tombstone, and lose on the others.
 final class TombstoneHorizon {
   /// The dots that every replica had when the barrier was set, which become collectable next.
   private Frontier passing = Frontier.EMPTY;

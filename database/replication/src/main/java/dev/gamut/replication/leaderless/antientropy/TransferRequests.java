@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 /// A request times out only while its response is outstanding. A slow local store therefore delays
 /// the next request instead of causing repeated ones. Late responses raise the timeout, so that a
 /// slow peer can still be used.
+///
+/// The timeout starts at 2 seconds. Each late response doubles it, up to 64 seconds, and prompt
+/// responses lower it again.
 final class TransferRequests {
   private static final int TIMEOUT_FACTOR_MAX = 32;
 

@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// Anti-entropy normally lists them. It cannot if every replica that had seen them is lost. This
 /// replica may then have the only copy of a write, which the others fetch only once it is listed.
 /// No dot is left unlisted while the scan runs.
+///
+/// It starts when no peer has reported any of the missing dots for 5 seconds.
 public final class UnlistedDotScan {
   /// The ID of this scan's reads, which no request has.
   static final long READ_ID = 0;

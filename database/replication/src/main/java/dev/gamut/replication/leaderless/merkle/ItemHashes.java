@@ -7,8 +7,9 @@ import dev.gamut.model.Token;
 import dev.gamut.model.WriteName;
 import java.util.List;
 
-/// Computes the item hashes by which replicas are compared. They cover only values, because each
-/// replica removes tombstones and contexts at a different time.
+/// Computes the item hashes by which replicas are compared. They cover each value with its key, dot
+/// and timestamp. Tombstones, contexts and values with a TTL are excluded, because replicas remove
+/// them at different times.
 public final class ItemHashes {
   private static final long P1 = 0x9E3779B185EBCA87L;
   private static final long P2 = 0xC2B2AE3D27D4EB4FL;

@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 /// continue. A write before the build's position is counted at once, and a later key is counted
 /// with its page. A page may or may not reflect a write made during its read, so that write's hash
 /// overrides the page.
+///
+/// There are 1,024 buckets (8 KiB) in 32 groups. By default, a build reads 256 KiB every 20 ms, and
+/// is repeated every six hours. A replica is not compared until its tree is complete.
 public final class MerkleTree {
   private final MerkleBuckets buckets;
   private Hashes built = new Hashes();

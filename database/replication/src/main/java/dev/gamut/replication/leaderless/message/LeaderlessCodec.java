@@ -19,6 +19,31 @@ import java.util.TreeMap;
 
 /// Encodes and decodes the messages of leaderless replicas: `kind u8 · fields`, with numbers as
 /// varints. Golden files in the tests fix the layout, so a changed layout needs a new kind.
+///
+/// Except for 9 and 30, each kind starts with a request ID. Kinds from 22 on require cluster
+/// version 1.
+///
+///     1   write                 Write; 22 if it has markers
+///     2   write response
+///     3   clock skew rejected   ms ahead
+///     4   digest request        key bytes
+///     5   digest response       count · (origin · sequence)…
+///     6   item request          key bytes
+///     7   item response         Item
+///     8   repair                TransferredItem
+///     9   frontier update       clock floor i64 · frontier; 30 adds lease u8 · converged frontier
+///     10  fetch                 wanted frontier · maximum size i32
+///     11  fetch response        count · TransferredItem…
+///     12  full sync request     first key bytes · maximum size i32; 23 adds a SyncFilter
+///     13  full sync response    count · TransferredItem… · optional next key bytes
+///     14  Merkle tree request   group hash i64…
+///     15  Merkle tree response  built u8 · count · (group u8 · bucket hash i64…)…
+///     16  key hashes request    KeyQuery
+///     17  key hashes response   KeyPage
+///     20  retry lookup          key bytes · WriteName · age in nanoseconds
+///     21  lookup response       result u8 · Version; 24 adds the value hash i32
+///
+/// Session marks of add-wins tables omit only what all replicas have logged as converged.
 public final class LeaderlessCodec {
   private LeaderlessCodec() {}
 

@@ -20,7 +20,28 @@ import org.jspecify.annotations.Nullable;
 /// record, and is durable before it is applied. Its result depends only on the record and the
 /// preceding state.
 ///
-/// Format 1: `format u8 = 1 · kind u8 · fields`.
+/// Format 1 is `1 u8 · kind u8 · fields`. A field without a type is a varint, `x?` is u8 0 or u8 1
+/// followed by `x`, and `x*` is a count followed by that many `x`.
+///
+///     1   coordinated write  key bytes · Version · WriteName · Value · context frontier?
+///     2   replicated write   Write
+///     3   merge              TransferredItem*
+///     4   collect            key bytes* · frontier
+///     5   clock floor        time i64
+///     6   caught up          frontier
+///     7   conflicts          LostValue*
+///     8   expire             time ms · key bytes* · frontier
+///     9   keep changes       retention ms
+///     10  partial merge      TransferredItem* · listed frontier · SyncPosition?
+///     11  all listed
+///     12  keep changed keys  retention ms
+///     13  coordinated write  the fields of 1 · flags u8 (1 retry, 2 lease) · session past frontier
+///                            · common frontier · Marker*
+///     14  replicated write   Write, with markers
+///     15  removals           until ms · (key bytes · Version)* · fencing tokens bytes
+///
+/// The same log contains formats 3 (`MigrationRecords`), 4 (`ClientSequences`) and 5
+/// (`EntryFragments`).
 public sealed interface LogRecord {
   int FORMAT = 1;
 

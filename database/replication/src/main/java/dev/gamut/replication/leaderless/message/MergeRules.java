@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
 /// functions, and the same on every replica. Items must be in their *filled* form, whose context
 /// includes all dots that were seen for the key.
 ///
+/// An add-wins put does not supersede an identical value that another put wrote moments earlier. If
+/// the later put was executed twice, a delete could otherwise remove both of its dots, and with
+/// them an add that the delete had not observed. Up to eight identical siblings are retained.
+///
 /// @param replica false on a handoff node. That node discards writes that every replica has, so its
 ///   frontier cannot imply an item's context, and its items store their contexts in full
 /// @param siblingsMax the number of values per key above which a write that supersedes none is

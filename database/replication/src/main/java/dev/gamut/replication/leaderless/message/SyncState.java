@@ -17,6 +17,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// `format u8 = 1 · unlisted frontier · has position u8 · (target frontier · next key bytes)`
 ///
+/// Applying an unlisted write again has no effect, because merging is idempotent. Sessions and
+/// change feeds treat the highest unlisted dot as the last of its origin. Tombstone collection
+/// waits until all replicas have every dot up to it, and the consistency check includes those dots
+/// in its *after* frontier. Moves, rebuilds, gap repair and cutovers wait until all dots are
+/// listed.
+///
 /// @param unlisted for each origin that may have unlisted dots, the highest of them
 /// @param position of the latest unfinished full sync, or null
 public record SyncState(Frontier unlisted, @Nullable SyncPosition position) {

@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// The clock follows every timestamp within the permitted skew. A later one comes from a wrong
 /// clock: it is stored, but orders only the writes of its own key. Until the upgrade from release
 /// 0.5.0 has finished, it is rejected instead.
+///
+/// A coordinator whose timestamps no majority accepts then rejects writes for one second.
 public final class HybridClock {
   /// How long a coordinator does not trust its clock after too many others refused it.
   private static final long DISTRUST_NANOS = 1_000_000_000L;

@@ -3,6 +3,9 @@ package dev.gamut.replication.raft.log;
 import java.util.ArrayDeque;
 
 /// Tracks the highest commit index that is durable in the journal.
+///
+/// Unless the group persists every commit, the index is written when it has advanced by 64, with
+/// each term or vote, and within ten seconds.
 public final class DurableCommit {
   private record Write(long sequence, long commit) {}
 

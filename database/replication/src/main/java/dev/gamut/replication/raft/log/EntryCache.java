@@ -7,6 +7,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Caches the newest entries of a log in a ring buffer. Older ones must be read from the journal.
+///
+/// An entry is evicted once it is durable, delivered to the state machine and, on a leader,
+/// received by all followers. By default, 256 KiB are retained for lagging followers.
 public final class EntryCache {
   private static final RarePath SHORT_SLICE = new RarePath("raft.short-slice");
 

@@ -42,6 +42,20 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A [Heartbeat] and an [InstallSnapshot] end with an optional field, which is omitted if it is 0.
 /// Releases before 0.5.0 ignore it.
+///
+/// The kinds that extend Raft have these fields:
+///
+///     16  lost tail          count · entry…
+///     17  lost tail taken    index · its term
+///     18  prefix of 1 or 3   all voters must agree u8; no term
+///     19  prefix of 10, 14   index · term · Membership, the last committed one; no term
+///     20  snapshot deferred  snapshot number · nanoseconds, or 0 to request it now
+///     21  commit request     commit index · needs a snapshot u8; from cluster version 1
+///     22  commit response    count · entry…
+///     23  relayed snapshot   a message of kind 10; no term
+///
+/// The optional field of a heartbeat is the first log index to retain. That of the first of several
+/// snapshot chunks is the snapshot's estimated size; only such a chunk can be deferred.
 public final class RaftCodec {
   private static final int PRE_VOTE = 1;
   private static final int PRE_VOTE_RESPONSE = 2;

@@ -11,6 +11,21 @@ import org.jspecify.annotations.Nullable;
 
 /// An action that a Raft replica asks its node to perform. The node must process effects in the
 /// order in which they are emitted. Lists in effects are immutable.
+///
+/// The node must also ensure the following:
+///
+/// - The hard state and the entries of one [Persist] become durable together. If a crash can
+///   separate them, a state with a pending configuration is written before the entries, and any
+///   other state after them.
+/// - The journal can return all unapplied entries. The node should retain those from
+///   `Raft.firstRetainedIndex()` on.
+/// - For entries that were delivered before an [InstallChunk], [RaftEvent.Applied] arrives before
+///   the response to the last chunk, or not at all.
+/// - A replica that has been removed is stopped. It usually receives the configuration that removes
+///   it, but not always; until then, pre-vote prevents disruption.
+///
+/// At most `applyBytesMax`, and one more [Apply], await confirmation. A timer that fires early is
+/// set again.
 public sealed interface RaftEffect {
   /// Writes entries, and the hard state if present, to the journal. Writes are numbered
   /// consecutively by `sequence`, and must occur in that order. An entry at an index that the

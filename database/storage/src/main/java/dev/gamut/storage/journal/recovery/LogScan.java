@@ -9,12 +9,20 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the log from its oldest segment on and finds its end.
+/// Reads the log from its oldest segment, and finds its end.
 ///
-/// Where a batch should be and is not whole, the marks decide. Every batch header says up to where
-/// everything was durable when it was written: below the highest such mark in the log, what is bad
-/// was good once, so it is corruption, and the log goes on behind it. At or above it, nothing was
-/// ever acknowledged: it is the torn end of the log.
+/// Every batch header records the position up to which the log was durable when it was written. A
+/// missing or incomplete batch is compared with the highest such position in any later header:
+///
+/// - At or above it, the batch is a torn tail that was never acknowledged. Recovery overwrites
+///   everything after it with zeros.
+/// - Below it, the batch was once durable, so it is corrupt. Nothing is truncated, and `Replay`
+///   identifies the affected groups. The missing end of a truncated file is corruption too.
+///
+/// After corruption, all other groups are *suspect*: a disk that lost acknowledged data may also
+/// have lost the last batch through a misdirected write, which leaves no trace. If the other
+/// replicas can elect a leader, a suspect replica does not vote until it has everything that the
+/// leader has committed.
 final class LogScan {
   private final List<Segment> segments;
   private final int[] previousEnds;

@@ -14,13 +14,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Rebuilds the index from the records of the log, in their order, and finds out which groups have
-/// lost some.
+/// Rebuilds the index from the records of the log, and determines which groups have lost records.
+/// Those neither vote nor serve requests until they are rebuilt.
 ///
-/// The records of a group are counted, so one that is missing shows in the next; and every segment
-/// begins with a call of all groups and their counts, so a bad place shows, group by group, what
-/// was in it, at the latest where the next segment begins. A group about which nothing is said
-/// behind a bad place may have lost its last records there, and counts as damaged.
+/// A group's records are numbered, so the next record reveals a missing one. Every segment also
+/// starts with a roll call of all groups and their latest numbers. A group that appears neither in
+/// a record nor in a roll call after a corrupt region may have lost its last records there, and
+/// counts as damaged.
 public final class Replay {
   private final JournalIndex index;
   private final EntryEpoch epochs;
@@ -46,7 +46,7 @@ public final class Replay {
     return records;
   }
 
-  /// Whether a bad place may have held groups that nothing tells of.
+  /// Whether a corrupt region may have contained groups that appear nowhere else.
   boolean isUnexplained() {
     return badPlacesExplained < badPlaces;
   }
@@ -60,13 +60,13 @@ public final class Replay {
     return rollIsWhole;
   }
 
-  /// Something between the records before and those that follow is lost.
+  /// Notes that data is lost between the preceding records and the following ones.
   void badPlace(String what) {
     badPlaces++;
     damage.add(what);
   }
 
-  /// A roll call is lost: nothing else.
+  /// Notes that only a roll call is lost.
   void badRollCall(String what) {
     damage.add(what);
   }
@@ -88,7 +88,7 @@ public final class Replay {
     }
   }
 
-  /// Once everything is read: the verdict on every group. Returns those whose damage is news.
+  /// Classifies every group after the whole log has been read. Returns the newly damaged ones.
   List<GroupLog> judge() {
     List<GroupLog> news = new ArrayList<>();
     index.groups().forEach(log -> judge(log, news));

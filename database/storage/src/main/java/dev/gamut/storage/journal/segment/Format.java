@@ -6,38 +6,51 @@ import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// The journal's layout, format 1. Integers little-endian. See docs/internals/formats/journal.md.
+/// The journal's layout, format 1. Integers are little-endian. The test resource
+/// `journal-format-1.golden` has a record of every kind.
 ///
-///     segment  offset 0   crc32c       u32   of bytes 4..64
+///     journal  = segment*                    files journal-000001, …; any order, any gaps
+///     segment  = header batch* rest          the rest is zeros, or data from an earlier use
+///
+///     header   offset 0   crc32c       u32   of bytes 4..64
 ///                     4   magic        u32   "GJS1"
-///                     8   journal      u64   drawn when the journal was created
-///                    16   slot         u32   the number in the file's name
-///                    20   segment      u32   its place in the log; 0: free
-///                    24   size         u32   of the file
-///                    28   oldest       u32   the oldest segment that still counts
-///                    32   previousEnd  u32   where the log left the segment before
-///                    36   zero         u8[28]
-///                    64   batches
+///                     8   journal      u64   random ID, the same in all files, even free ones
+///                    16   slot         u32   the number in the file name
+///                    20   segment      u32   position in the log, from 1; 0 for a free file
+///                    24   size         u32   of the file, a multiple of the block size
+///                    28   oldest       u32   the oldest valid segment at the time of writing
+///                    32   previousEnd  u32   where the log ends in the previous segment, or 0
+///                    36   turn         u32   see SegmentHeader
+///                    40   zero         u8[24]
 ///
-///     batch    offset 0   crc32c       u32   of bytes 4..40, masked by the journal
+///     batch    offset 0   crc32c       u32   of bytes 4..40, XOR the low half of the journal ID
 ///                     4   magic        u32   "GJB1"
-///                     8   segment      u32
-///                    12   offset       u32   its own, in the segment
-///                    16   length       u32   of the records, together
-///                    20   count        u32   of the records
-///                    24   oldest       u32   as above, as of this batch
-///                    28   zero         u32
-///                    32   durable      u64   segment · offset known durable when this was written
+///                     8   segment      u32   where it was written; a batch found elsewhere
+///                    12   offset       u32   is left over from an earlier use
+///                    16   length       u32   of the records, or of a mark's zero padding
+///                    20   count        u32   of the records; 0 in a mark
+///                    24   oldest       u32   as above
+///                    28   nextTurn     u32   in a farewell, the next segment's turn; otherwise 0
+///                    32   durable      u64   segment << 32 | offset: everything before it was
+///                                            known to be durable at the time of writing
 ///                    40   records
 ///
-///     record   offset 0   crc32c       u32   of bytes 8..end, masked by place and sequence
-///                     4   sequence     u31   counts the group's records, from anywhere, around
-///                                      u1    the first of the group
+///     record   offset 0   crc32c       u32   of bytes 8..end, XOR the mask of its position
+///                     4   sequence     u31   counts the group's records, and wraps
+///                                      u1    set in the group's first record
 ///                     8   length       u24   of the payload
-///                    11   kind         u8
-///                    12   group        u64
+///                    11   kind         u8    see RecordKind
+///                    12   group        u64   the partition number; 0 for the catalog
 ///                    20   index        u64
 ///                    28   payload      u8[length], then zeros up to a multiple of 8
+///
+/// A file name identifies only a slot. Segments are read in order of segment number, from the
+/// oldest valid one, each up to the `previousEnd` of its successor. A batch contains what one event
+/// loop appended in one iteration. `LogTail` explains marks and farewells.
+///
+/// In every format, a segment starts with the checksum of bytes 4 to 64, and its magic ends with
+/// the format number. A journal with a valid checksum and another format is rejected without being
+/// modified. An unknown magic with an invalid checksum is corruption.
 public final class Format {
   public static final int SEGMENT_HEADER_SIZE = 64;
   public static final int BATCH_HEADER_SIZE = 40;
@@ -46,7 +59,7 @@ public final class Format {
   static final int PAYLOAD_SIZE_MAX = (1 << 24) - 1;
   public static final int ALIGNMENT = 8;
 
-  /// The format's number is the last letter of both magics.
+  /// The format number, which is the last character of both magics.
   public static final int VERSION = '1';
 
   static final int SEGMENT_MAGIC = 0x31534a47;
@@ -60,9 +73,11 @@ public final class Format {
 
   private Format() {}
 
-  /// @param segment 0 for a free one
-  /// @param turn how often a segment had to be begun in another file, when this was written; of two
-  ///   files that claim the same segment the one of the later turn is it
+  /// The header of a segment file.
+  ///
+  /// @param segment 0 for a free file
+  /// @param turn how many times a segment had been restarted in another file. Of two files with the
+  ///   same segment number, the one with the higher turn is valid, and the other is free
   public record SegmentHeader(
       long journal, int slot, int segment, int size, int oldest, int previousEnd, int turn) {}
 
@@ -90,8 +105,8 @@ public final class Format {
     return (RECORD_HEADER_SIZE + payloadLength + ALIGNMENT - 1) & -ALIGNMENT;
   }
 
-  /// What a checksum is combined with so that the same bytes count only in the journal, segment,
-  /// offset and turn for which they were written.
+  /// Returns the mask that makes a record's checksum valid only in the journal, at the position and
+  /// with the sequence for which it was written.
   static int mask(long journal, int segment, int offset, int stamp) {
     long mixed = journal ^ position(segment, offset);
     mixed = (mixed ^ (mixed >>> 32)) * 0x9e3779b97f4a7c15L;
@@ -128,9 +143,8 @@ public final class Format {
         (int) INT.get(source, 36));
   }
 
-  /// The format of a segment that is whole, but of another format than this: a digit, most likely;
-  /// 0 otherwise. That the first 64 bytes are covered by the checksum before them, and that the
-  /// magic ends in the number, holds for every format.
+  /// Returns the format number, as a character, of an intact segment header in another format, and
+  /// otherwise 0.
   public static char otherVersion(byte[] source) {
     int magic = (int) INT.get(source, 4);
     boolean isOther =
@@ -154,7 +168,7 @@ public final class Format {
     INT.set(target, at, crc ^ (int) journal);
   }
 
-  /// The header at `at`, which must be that offset's of its segment; null when there is none.
+  /// Returns the batch header at offset `at` of a segment, or null if there is no valid one.
   public static @Nullable BatchHeader batchHeader(
       byte[] source, int at, long journal, CRC32C checksum) {
     if (!looksLikeBatch(source, at)) {
@@ -192,7 +206,7 @@ public final class Format {
     return source[at + 11];
   }
 
-  /// The sequence and its flag together.
+  /// Returns the sequence together with its first-record flag.
   static int stamp(byte[] source, int at) {
     return (int) INT.get(source, at + 4);
   }
@@ -209,8 +223,8 @@ public final class Format {
     return (sequence + 1) & SEQUENCE_MASK;
   }
 
-  /// The stamp of a group's first record: a number that no group of that name before it had, as far
-  /// as chance allows, so that records of the two are never taken for one row.
+  /// Returns the stamp of a group's first record. It is derived from the position, so that the
+  /// records of a removed group and of its successor are unlikely to form one sequence.
   static int firstStamp(int segment, int offset) {
     return mask(0x5eedL, segment, offset, 0) | ~SEQUENCE_MASK;
   }
@@ -223,7 +237,8 @@ public final class Format {
     return (long) LONG.get(source, at + 20);
   }
 
-  /// Whether a whole record that was written for this place begins at `at` and ends by `limit`.
+  /// Returns whether an intact record that was written for this position starts at `at` and ends by
+  /// `limit`.
   public static boolean isRecord(
       byte[] source, int at, int limit, long journal, long place, CRC32C checksum) {
     if (limit - at < RECORD_HEADER_SIZE || RecordKind.of(kindCode(source, at)) == null) {

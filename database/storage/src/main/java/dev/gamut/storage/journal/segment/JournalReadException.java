@@ -4,6 +4,9 @@ import java.io.IOException;
 
 /// The disk failed to read a segment. That says nothing about the segment's content, so it never
 /// counts as corruption or as the end of the log.
+///
+/// Recovery fails, and overwrites nothing that it could not read. A running node retries the read
+/// every 0.5 seconds while appends continue, and stops after 20 retries.
 public final class JournalReadException extends IOException {
   private static final long serialVersionUID = 1;
 

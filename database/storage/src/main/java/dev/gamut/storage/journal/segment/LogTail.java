@@ -9,11 +9,21 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// The end of the log: where the next batch goes.
+/// The end of the log, where the next batch is written.
 ///
-/// Every write covers whole blocks. The part of a block that earlier batches fill is kept in memory
-/// and written again with the next one; it relies on a sector being replaced as a whole or not at
-/// all, and saves the kernel from reading what it is about to change.
+/// Every write covers whole blocks, and bypasses the page cache where the file system supports
+/// `O_DIRECT`. The filled part of the last block is kept in memory and rewritten unchanged. This
+/// relies on atomic sector writes, and saves the kernel from reading the block.
+///
+/// A failed batch is retried at the same position, and then in a new segment. It can leave a
+/// complete but unacknowledged batch, which `previousEnd` and the farewell exclude from the log.
+///
+/// Two kinds of empty batches make a loss at the end of the log detectable:
+///
+/// - An idle journal writes a *mark* after its last batch and another in the next sector, so that
+///   the batch is covered by a header that would not be lost with it.
+/// - Once a new segment is durable, a *farewell* is appended to the previous one. It contains the
+///   new segment's turn, which distinguishes that segment from failed attempts to start it.
 public final class LogTail {
   private static final int SECTOR = 512;
 
@@ -25,24 +35,24 @@ public final class LogTail {
   private final ArrayDeque<Farewell> farewells = new ArrayDeque<>();
   private int previousEnd;
 
-  /// How often a segment had to be begun in another file.
+  /// How many times a segment has been restarted in another file.
   private int turn;
 
   private final List<Segment> dirty = new ArrayList<>();
 
-  /// The oldest segment that still counts, as every header states it.
+  /// The oldest valid segment, which every header records.
   private int oldest;
 
-  /// The oldest that the headers written so far have stated.
+  /// The oldest valid segment according to the headers written so far.
   private int statedOldest;
 
-  /// Up to here everything is durable.
+  /// The position up to which the log is durable.
   private long durable;
 
-  /// What of [#durable] a header has stated that lies in a later sector than what it tells of.
+  /// The part of [#durable] that a header in a later sector has recorded.
   private long statedDurable;
 
-  /// Behind the last batch that holds records.
+  /// The position after the last batch that contains records.
   private long contentEnd;
 
   public LogTail(SegmentSet segments, JournalIndex index, long journal, int blockBytes) {
@@ -53,7 +63,7 @@ public final class LogTail {
     this.carry = new byte[blockBytes];
   }
 
-  /// Goes on where an opened log ends; `image` is the content of the active segment.
+  /// Resumes at the end of a recovered log. `image` is the content of the active segment.
   public void resume(byte[] image) {
     int end = segments.active().end;
     System.arraycopy(image, end - carryLength(end), carry, 0, carryLength(end));
@@ -80,8 +90,7 @@ public final class LogTail {
     return durable;
   }
 
-  /// Everything written has been synced. Of a segment that is unwritten nothing is said to be
-  /// durable, not even that there is one.
+  /// Records that all writes are synced. An unwritten segment is not reported as durable.
   public void synced() {
     Segment active = segments.active();
     durable = isUnwritten() ? Format.position(active.number - 1, previousEnd) : end();
@@ -103,19 +112,19 @@ public final class LogTail {
     return statedOldest < oldest;
   }
 
-  /// Whether batches are durable that no header elsewhere says so of: damage to the last of them
-  /// would look like a torn tail.
+  /// Returns whether a durable batch is not yet covered by a header in another sector, so that its
+  /// corruption would look like a torn tail.
   public boolean needsMark() {
     return statedDurable < contentEnd && contentEnd <= durable;
   }
 
-  /// How much an empty batch must be filled so that the next one begins in another sector.
+  /// Returns the padding of a mark after which the next batch starts in another sector.
   public int bytesToNextSector() {
     int end = segments.active().end + BATCH_HEADER_SIZE;
     return -end & (SECTOR - 1);
   }
 
-  /// Whether the batch fits, and a farewell behind it.
+  /// Returns whether the batch and a farewell fit into the segment.
   boolean fits(BatchBuffer batch) {
     Segment active = segments.active();
     return batch.length() <= active.size - active.end - 2 * BATCH_HEADER_SIZE;
@@ -131,7 +140,7 @@ public final class LogTail {
     return segments.bytes();
   }
 
-  /// Begins a new segment. Its header goes to the disk along with its first batch.
+  /// Starts a new segment. Its header is written together with its first batch.
   void begin(Segment segment) {
     boolean first = segments.count() == 0;
     previousEnd = first ? 0 : segments.active().end;
@@ -146,15 +155,14 @@ public final class LogTail {
     putSegmentHeader(segment);
   }
 
-  /// Whether the newest segment was begun and nothing could be written to it.
+  /// Returns whether every write to the newest segment has failed.
   boolean isUnwritten() {
     return segments.count() > 0 && segments.active().end == SEGMENT_HEADER_SIZE;
   }
 
-  /// Begins the newest segment, which is unwritten, in another file. The number is the same: one
-  /// that nothing was written under could not be told from a lost one later. Whatever failed writes
-  /// have left in the other file, its header states an earlier turn. Returns the segment that is
-  /// free again.
+  /// Restarts the unwritten newest segment in another file, with a higher turn. It keeps its
+  /// number, because a skipped number would look like a lost segment. Returns the segment that
+  /// becomes free.
   Segment beginElsewhere(Segment segment) {
     Segment unwritten = segments.removeActive();
     segment.number = unwritten.number;
@@ -176,8 +184,8 @@ public final class LogTail {
             journal, segment.slot, segment.number, segment.size, oldest, previousEnd, turn));
   }
 
-  /// Writes a batch, which must fit, and lets it take effect. When this fails, nothing has changed,
-  /// and the same batch may be tried again, here or elsewhere.
+  /// Writes a batch, which must fit, and applies it. A failure changes nothing, so the batch can be
+  /// retried here or in another segment.
   void write(BatchBuffer batch) throws IOException {
     sayFarewells();
     Segment active = segments.active();
@@ -199,10 +207,9 @@ public final class LogTail {
     }
   }
 
-  /// Once something in a later segment is durable, the one before says so: or else the loss of the
-  /// later one's file would look like a log that was never longer. A farewell also stands where
-  /// failed writes may have left a batch, which may be whole and would be taken for the next one if
-  /// the later header, which says where the log left, were lost.
+  /// Appends a farewell to each segment whose successor has durable data. Without it, the loss of
+  /// the newest file would look like a shorter log. It also overwrites any batch that a failed
+  /// write has left there, which would be read if the successor's header were lost.
   private void sayFarewells() throws IOException {
     for (var due = farewells.peek(); due != null; due = farewells.peek()) {
       if (Format.segmentOf(durable) <= due.segment.number) {
@@ -249,7 +256,7 @@ public final class LogTail {
     return end & (blockBytes - 1);
   }
 
-  /// The last batch of a segment, empty, behind where the log left it.
+  /// The empty batch that follows the end of the log in a segment.
   private final class Farewell {
     private final Segment segment = segments.active();
     private final byte[] block = carry.clone();

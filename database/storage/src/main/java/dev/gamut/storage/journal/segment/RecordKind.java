@@ -2,22 +2,32 @@ package dev.gamut.storage.journal.segment;
 
 import org.jspecify.annotations.Nullable;
 
-/// The kind of a record, which says what it means for its group. The codes are the format's and
-/// never change.
+/// The type of a journal record. The codes are part of the format. A group's entries have
+/// consecutive indexes, starting at 1 unless a [#START] record specifies otherwise.
+///
+///     kind    index         payload
+///     entry   entry index   the entry, encoded by its replication strategy
+///     state   0             the group's state
+///     start   first index
+///     remove  0
+///     head    first index   damaged u8 · the group's state
+///     copy    entry index   the entry
+///     roll    chunk number  last u8 · count varint · (group varint · latest sequence varint)…
 public enum RecordKind {
-  /// An entry of the group's log; replaces what was there from its index on.
+  /// A log entry, which replaces the group's log from its index on.
   ENTRY(1),
-  /// The group's state, which replaces the one before.
+  /// The group's state, which replaces the previous one.
   STATE(2),
-  /// The first index of the group's log from now on.
+  /// Permanently removes the entries below its index.
   START(3),
-  /// The group is gone.
+  /// Removes the group, and any record of its corruption.
   REMOVE(4),
-  /// First index, state and damage, written again because the older records are recycled.
+  /// Rewrites the start and the state before their segment is recycled, or records that the group
+  /// is damaged.
   HEAD(5),
-  /// A live entry, written again because its older place is recycled; replaces nothing.
+  /// Rewrites a live entry before its segment is recycled. It replaces nothing.
   COPY(6),
-  /// Every group with the sequence of its latest record; the first batch of each segment.
+  /// The *roll call*, which lists all groups in the first batches of each segment.
   ROLL(7);
 
   private static final RecordKind[] BY_CODE = new RecordKind[8];

@@ -5,15 +5,15 @@ import java.util.ArrayDeque;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The free segments, and whether there will be one when the next is needed.
+/// Manages the free segments, so that one is available when the log needs it.
 ///
-/// The last free one is never given to appends: moving what must live on out of the oldest segment
-/// may need it, and is what frees others. The reserve lies above it.
+/// Appends never get the last free segment, because recycling may need it to rewrite the live
+/// records of the oldest one. The reserve is in addition to it.
 ///
-/// Segments become free by the dozen, when the store has written what it gathered, and are needed
-/// again within seconds or minutes: they are kept, until all together take as much as the journal
-/// may use before it asks others to let go, or until the disk is full. To make a segment is dear,
-/// because it is written with zeros in full, and its sync delays those of the journal.
+/// Many segments become free when the store flushes, and are needed again within minutes. Creating
+/// one is expensive: the whole file is written, and its sync delays those of the journal. Free
+/// files are therefore retained until used and free files together reach half of
+/// `retainedBytesMax`, or the disk is full.
 public final class SegmentPool {
   /// A task for a job beside the writer.
   public sealed interface Task {

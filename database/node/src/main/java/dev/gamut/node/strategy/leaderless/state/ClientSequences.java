@@ -41,6 +41,16 @@ import org.jspecify.annotations.Nullable;
 ///
 /// As in ordered tables, a client is retained until its ID has expired. Only coordinators see the
 /// expiry, so each node stores the lowest upper bound that it has learned.
+///
+/// The part is an origin of the window's frontier, or −1 for its floor and ranges. Some client IDs
+/// are reserved:
+///
+///     2^55 − 1                            the expiry times of evicted IDs
+///     2^55 − 2                            a handoff node has received all numbers of a replica
+///     2^62 + ID                           the numbers that other sites have looked up
+///     2^62 + (1 + n mod 127) × 2^55 + ID  the numbers that node n has looked up
+///
+/// The last two are sent only within a site.
 public final class ClientSequences implements WriteNumbers {
   private static final String PREFIX = "client/";
   private static final int RECORD_FORMAT = 4;

@@ -9,6 +9,10 @@ package dev.gamut.node.strategy.leaderless.state;
 /// current replicas. It locks durably before it responds, and from then on needs a quorum of both
 /// the old and the new set of replicas.
 ///
+/// If the joining node is unreachable and blocks a quorum for three seconds, the move is canceled.
+/// Reads in flight restart at an epoch change, because that node may have responded before it
+/// caught up.
+///
 /// See `docs/internals/protocols/leaderless-moves.md`.
 public final class CutoverLock {
   private static final long NONE = -1;

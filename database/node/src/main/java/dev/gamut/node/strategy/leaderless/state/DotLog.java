@@ -19,6 +19,9 @@ import java.util.function.Consumer;
 ///
 /// While a replica is unreachable, every write has an entry, so entries are stored compactly in
 /// [DotChunk]s.
+///
+/// The dot logs of a node share 32 MiB (about 700,000 writes with short keys), or one eighth of a
+/// heap above 256 MiB. Each replica is guaranteed an equal share.
 public final class DotLog {
   /// The maximum number of dots in one result of [#find], for keys that were written many times.
   private static final Limit FOUND_DOTS_MAX = new Limit("leaderless.fetched-dots", 4_096, 4, 16);

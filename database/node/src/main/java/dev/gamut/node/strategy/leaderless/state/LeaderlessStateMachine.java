@@ -42,6 +42,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Applies the log of a leaderless replica or handoff node. Reads the items that a record affects,
 /// and writes those that [ApplyResult] computes. The frontier is updated in the same batch.
+///
+/// The state record `sync` is a `SyncState`. The record `seen` is the frontier, which can be
+/// followed by two timestamps (i64): the latest to which values can lose, and the latest that was
+/// raised.
 public final class LeaderlessStateMachine implements StateMachine {
   private static final String SEEN = "seen";
   private static final String SYNC = "sync";

@@ -19,6 +19,14 @@ import dev.gamut.storage.Store;
 /// replicas rely on that.
 ///
 /// The journal has a [ReplicaMarker], and the store has the state record `origin`: `origin varint`.
+///
+/// The marker is the state of the partition's journal group. Older markers end after two or three
+/// fields.
+///
+///     origin varint · epoch varint · handoff node u8 · dot origin varint · shut down u8
+///     · unlocked for a move u8 · handed over u8 · converged frontier, if any
+///
+/// The dot origin is the origin or, from cluster version 1, 2^41 + origin × 2^16 + a random u16.
 public final class ReplicaIdentity {
   private static final String ORIGIN = "origin";
 
