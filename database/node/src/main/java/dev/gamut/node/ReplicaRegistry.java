@@ -96,7 +96,8 @@ final class ReplicaRegistry {
   private final Runnable whenServing;
   private Loop.@Nullable Timer retryTimer;
 
-  /// The latest catalog version that was confirmed to be the newest.
+  /// The highest catalog version that the catalog leader has confirmed as current when this node
+  /// asked; -1 for none.
   private long newestVersion = -1;
 
   private boolean isAsking;

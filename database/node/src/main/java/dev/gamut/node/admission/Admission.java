@@ -79,7 +79,8 @@ public final class Admission {
   private final RefusalCounters refused = new RefusalCounters();
   private long adjustedNanos;
 
-  /// The requests admitted and served since the last load sample, and the cap on those admitted.
+  /// The number of requests that were admitted, and that were served, since the last load sample,
+  /// and the cap on those admitted in that time.
   private long passed;
 
   private long served;
@@ -167,8 +168,8 @@ public final class Admission {
     return request.remainingNanos() >= Math.max(QUEUE_REMAINING_NANOS, waitNanos * WAIT_FACTOR);
   }
 
-  /// Returns the number of queued requests. While there are any, [#release] must be called every
-  /// few milliseconds.
+  /// Returns the number of requests that are queued because the loop is overloaded. While there are
+  /// any, [#release] must be called every few milliseconds.
   public int held() {
     return held;
   }
@@ -204,7 +205,8 @@ public final class Admission {
     served++;
   }
 
-  /// Returns whether no request is queued, and no table has had requests recently.
+  /// Returns whether admission control has nothing to do: no request is queued, and no table has
+  /// had requests recently.
   boolean isQuiet() {
     return held == 0 && interactive.isQuiet() && batch.isQuiet() && background.isQuiet();
   }
@@ -305,8 +307,8 @@ public final class Admission {
 
   /// Measures the throughput of a loop, and the working time that one request costs.
   private static final class Throughput {
-    /// The period over which the throughput is averaged. Loop iterations vary in length, and a long
-    /// one completes no request until it ends.
+    /// The period over which the throughput is averaged. Averaging is needed because loop
+    /// iterations vary in length, and a long one completes no request until it ends.
     private static final double SMOOTHING_SECONDS = 0.1;
 
     /// The decay period of the peak rate. A recent peak estimates the capacity better than the

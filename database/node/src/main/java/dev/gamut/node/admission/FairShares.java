@@ -19,13 +19,14 @@ final class FairShares {
   private final List<TableRequests> active = new ArrayList<>();
   private boolean limited;
 
-  /// Whether some table requests less than its share.
+  /// Whether some table sends fewer requests than its fair share allows, and so is not throttled.
   private boolean hasTableBelowShare;
 
   private double arrivalRate;
   private double admittedRate;
 
-  /// The maximum number of requests of one table that are admitted until the next sample.
+  /// The maximum number of requests of one table that are admitted until the next load sample, in
+  /// case its rate rises suddenly.
   private double sampleCap = RateLimit.NONE;
 
   boolean tryAdmit(TableRequests table) {

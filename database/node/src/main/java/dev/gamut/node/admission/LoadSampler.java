@@ -232,7 +232,7 @@ public final class LoadSampler {
     private long lastNanos;
     private boolean isOn;
 
-    /// How an update has changed the episode.
+    /// Whether an update has started or ended a period in which the loop rejects requests.
     enum Change {
       NONE,
       BEGINS,
@@ -266,7 +266,8 @@ public final class LoadSampler {
       return isOn;
     }
 
-    /// Returns the number of rejections in the current or last episode.
+    /// Returns the number of requests that were rejected in the current, or else the last, period
+    /// of rejections.
     long refused() {
       return refused - refusedBefore;
     }

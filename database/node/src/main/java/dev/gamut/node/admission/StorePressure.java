@@ -26,7 +26,7 @@ public final class StorePressure {
   /// The flag in a pressure report that marks a node's disk as full or unwritable.
   public static final int READ_ONLY = 2;
 
-  /// The pressure at which a store accepts no writes.
+  /// The store pressure at which a store has stalled, and accepts no writes.
   static final double STALLED = 1;
 
   /// The store pressure from which a store counts as lagging, because delaying writes has failed to
@@ -34,8 +34,8 @@ public final class StorePressure {
   /// down for it.
   static final double LAGGING = 0.75;
 
-  /// Below this pressure, a node may be given leadership. The gap to [#LAGGING] keeps leadership
-  /// from moving back and forth.
+  /// The store pressure below which a node may be given leadership. It is lower than [#LAGGING], at
+  /// which a node gives leadership away, so that leadership does not move back and forth.
   private static final double KEEPING_UP = 0.65;
 
   private static final long REPORT_LIFETIME_NANOS = 2_000_000_000L;
@@ -55,7 +55,8 @@ public final class StorePressure {
     this.clock = clock;
   }
 
-  /// Sets the highest pressure among this node's stores, and discards expired reports.
+  /// Sets the highest write pressure among this node's stores, and discards the peers' pressure
+  /// reports that have expired.
   void update(double pressure) {
     local = pressure;
     reports.values().removeIf(this::isExpired);
@@ -114,7 +115,8 @@ public final class StorePressure {
     return reported != null && clock.monotonicNanos() - reported <= REPORT_LIFETIME_NANOS;
   }
 
-  /// Whether no node is known to have pressure.
+  /// Returns whether the stores of this node and its peers are all keeping up with their writes, as
+  /// far as this node knows.
   boolean isAbsent() {
     return local == 0 && reports.isEmpty();
   }

@@ -10,7 +10,8 @@ final class TableRequests {
   private static final double RETRY_MILLIS = 25;
   private static final long RETRY_MILLIS_MAX = 1_000;
 
-  /// The requests that have arrived and were admitted since the last sample.
+  /// The number of the table's requests that have arrived, and that were admitted, since the last
+  /// load sample.
   int arrived;
 
   int admitted;

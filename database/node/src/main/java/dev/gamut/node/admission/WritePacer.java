@@ -84,7 +84,7 @@ final class WritePacer {
     return queues.isEmpty();
   }
 
-  /// Returns how long the next write to a queue would wait.
+  /// Returns how long the next write of a partition in the given class would be delayed.
   long delayNanos(PartitionId partition, Traffic traffic) {
     Queue queue = queues.get(new QueueId(partition, traffic));
     return queue == null ? 0 : Math.max(0, queue.nextNanos - clock.monotonicNanos());

@@ -145,9 +145,9 @@ public final class CatalogStateMachine implements StateMachine {
     return resultOf(change, outcome);
   }
 
-  /// Returns the table that a change drops if it must be retained for now, or else null. It may
-  /// store the decisions of transactions that other tables have yet to finish. For log entries of
-  /// earlier releases, such a table is removed immediately.
+  /// Returns the table that a change drops, if its replicas must keep running for now, or else
+  /// null. They must if the table may store the commit decisions of transactions that other tables
+  /// have yet to finish. A log entry of an earlier release removes even such a table immediately.
   private @Nullable Table dropped(CatalogChange change, Command command) {
     Table table = change instanceof CatalogChange.DropTable(var name) ? catalog.table(name) : null;
     return table != null

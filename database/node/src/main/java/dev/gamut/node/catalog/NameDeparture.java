@@ -58,8 +58,9 @@ public record NameDeparture(
         window(clients, InheritedWrites.ATTEMPTED + client).highest());
   }
 
-  /// Returns whether the reported numbers show that the table applied a write. A summarized range
-  /// of numbers counts only if the write is among the client's most recent ones.
+  /// Returns whether the write numbers that the nodes have reported show that the former table
+  /// applied a write. A summarized range can include unused numbers, so it counts only if the write
+  /// is among the client's most recent ones.
   boolean hasApplied(OperationId id) {
     SequenceWindow applied = window(clients, id.client());
     return applied.containsExactly(id.sequence())
@@ -142,9 +143,10 @@ public record NameDeparture(
         number, version, millis, name, table, isLost, copies, pending, retained);
   }
 
-  /// Returns a copy that saves space by retaining only the highest applied write number of each
-  /// client ID that the catalog granted before the table lost its name. Later IDs retain all their
-  /// numbers, as do the random IDs that single nodes issue, which sort after them.
+  /// Returns a smaller copy of this record. For each client ID that the catalog granted before the
+  /// table lost its name, it retains only the highest applied write number. Later IDs retain all
+  /// their numbers. So do the random IDs that nodes issue without the catalog, because they sort
+  /// after those.
   NameDeparture lost(long instance) {
     long firstClient = ClientGrants.clientId(instance, 0, millis);
     SortedMap<Long, SequenceWindow> retained = new TreeMap<>(clients);

@@ -72,7 +72,7 @@ public final class Rebalancing {
   /// @param pinned the partitions that an operator is moving, which the plan does not move to even
   ///   out the sites
   public record Silence(Set<NodeId> silent, Set<NodeId> away, Set<PartitionId> pinned) {
-    /// All nodes are running.
+    /// The liveness information for a cluster in which all nodes are running.
     public static final Silence NONE = new Silence(Set.of(), Set.of());
 
     public Silence(Set<NodeId> silent, Set<NodeId> away) {

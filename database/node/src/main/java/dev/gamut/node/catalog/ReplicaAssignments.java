@@ -59,9 +59,9 @@ final class ReplicaAssignments {
     return with(next, fromOrigins);
   }
 
-  /// Returns the catalog after a node has accepted its pending replicas. Those assigned after it
-  /// proposed the change remain pending, because it may have lost its disk in between. The catalog
-  /// version does not change, since clients see no difference.
+  /// Returns the catalog after a node has accepted the new replicas that were assigned to it.
+  /// Replicas assigned after the node proposed this change remain pending, because it may have lost
+  /// its disk in between. The catalog version does not change, because clients see no difference.
   static Catalog accept(Catalog catalog, CatalogChange.AcceptReplicas change) {
     if (change.belowOrigin() < catalog.pending().fromOrigin(change.node())) {
       return catalog;

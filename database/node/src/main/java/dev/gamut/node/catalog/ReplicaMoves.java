@@ -125,8 +125,8 @@ final class ReplicaMoves {
         && partition.replicas().contains(change.to());
   }
 
-  /// Returns the catalog after a validated move has started. If the move is already in progress and
-  /// its source is reported lost, it continues without the source.
+  /// Returns the catalog after a validated replica move has started. If the same move is already in
+  /// progress, and the change reports its source as lost, the move continues without the source.
   static Catalog start(Catalog catalog, long version, CatalogChange.MoveReplica change) {
     ReplicaMoves moving = of(catalog, version, change.partition());
     if (change.lost()) {
@@ -449,8 +449,9 @@ final class ReplicaMoves {
     return with(null);
   }
 
-  /// Returns the catalog with the modified partition. With sloppy quorums, missing handoff nodes
-  /// are assigned once no move is in progress.
+  /// Returns the catalog in which the partition has the replicas that were computed here, and
+  /// `move` as its replica move in progress, or none if that is null. If the table has sloppy
+  /// quorums, missing handoff nodes are assigned once no move is in progress.
   private Catalog with(@Nullable Move move) {
     if (move == null && table.spec().quorums().sloppy()) {
       for (NodeId node : new Placement(catalog, table.spec()).fallbacks(partition.id(), replicas)) {

@@ -74,7 +74,7 @@ final class CatalogIndex {
     return requireNonNull(tables.get(partition.table())).spec();
   }
 
-  /// Returns whether a request is for the table of a global index.
+  /// Returns whether a request is for the table that stores a global index.
   boolean isForIndex(Request request) {
     Table table = tables.get(tableIds.get(request.envelope().partition()));
     return table != null && TableState.of(table).isGlobalIndex();

@@ -49,8 +49,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// See `docs/internals/protocols/causality.md`. Except for [#route], it runs on the first loop.
 public final class CausalRequests {
-  /// How long a write waits for the writes that it depends on to reach a write quorum. This
-  /// suffices within a site; recording a dependency is faster than waiting for a distant replica.
+  /// How long a write waits for the writes that it depends on to reach a write quorum. If they have
+  /// not by then, they are recorded as its dependencies. The time suffices within a site, and
+  /// recording is faster than waiting for a distant replica.
   private static final Limit WAIT_NANOS_MAX =
       new Limit(
           "causal.confirmation-wait", Duration.ofMillis(20), Duration.ZERO, Duration.ofMillis(5));

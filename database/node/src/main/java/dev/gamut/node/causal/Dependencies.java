@@ -61,7 +61,8 @@ final class Dependencies {
   private Changes changes = new Changes();
   private long end;
 
-  /// The net difference between two states of the set.
+  /// The causal dependencies that were added and removed between two points in time, without those
+  /// that were both.
   record Changes(Set<Dependency> added, Set<Dependency> removed) {
     Changes() {
       this(new LinkedHashSet<>(), new LinkedHashSet<>());
@@ -90,14 +91,15 @@ final class Dependencies {
     return Collections.unmodifiableNavigableMap(byPosition);
   }
 
-  /// Returns the changes since the previous call.
+  /// Returns the dependencies that were added and removed since the previous call.
   Changes takeChanges() {
     Changes taken = changes;
     changes = new Changes();
     return taken;
   }
 
-  /// Adds a dependency unless another implies it, and removes those of its scope that it implies.
+  /// Adds a causal dependency, unless an existing one already implies it. Removes the dependencies
+  /// of the same keys that the new one implies.
   void add(Dependency next) {
     Dot dot = next.dot();
     if (has(next)
@@ -284,7 +286,8 @@ final class Dependencies {
     return found != null && found.dot().equals(dot);
   }
 
-  /// Returns the first and last dot of each origin, and a bounded number of dots between them.
+  /// Returns a sample of the dots that the dependencies refer to, for checking whether they have
+  /// reached a write quorum: the first and last of each origin, and a bounded number between them.
   List<Dot> sampleDots() {
     List<Dot> dots = new ArrayList<>();
     for (Dependency each : lastOfEachOrigin(byDot)) {

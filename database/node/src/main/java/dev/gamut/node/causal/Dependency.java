@@ -26,11 +26,12 @@ import java.util.List;
 ///   is active
 record Dependency(Scope scope, Dot dot, State state, long attempt, WriteName write) {
   enum State {
-    /// Some replica has applied the dependent write.
+    /// Some replica has applied the write that has this dependency, so its readers inherit the
+    /// dependency.
     ACTIVE,
     PENDING,
-    /// The attempt of the dependent write was rejected. The dependency remains only to cancel its
-    /// pending copies on other nodes.
+    /// The write that has this dependency was rejected. The record remains only to cancel the
+    /// copies of the dependency on other nodes.
     WITHDRAWN
   }
 

@@ -29,8 +29,9 @@ final class DependencyJournal {
   private static final long LOOPS = 1 << 16;
   private static final long PAGES = 1 << 30;
 
-  /// A page that makes every key depend on all earlier writes. It is written instead of further
-  /// changes once too many have piled up for a stalled or full disk.
+  /// An encoded page of dependencies which states that every key depends on all earlier writes. It
+  /// is a safe substitute for the exact dependencies, and is written instead once too many changes
+  /// have accumulated on a stalled or full disk.
   private static final Bytes UNKNOWN =
       DependencyPages.encode(
           List.of(new Dependency(Scope.EVERYTHING, CausalPast.UNKNOWN.dots().getFirst())));
@@ -39,10 +40,12 @@ final class DependencyJournal {
   private final int unknownPage;
   private final Map<Integer, Bytes> unwritten = new TreeMap<>();
 
-  /// Counts each write's dependencies that are pending, or that a crash could recover as pending.
+  /// For each write, the number of its causal dependencies that are not yet active for readers, or
+  /// whose activation a crash could still lose.
   private final Map<WriteName, Integer> pending = new HashMap<>();
 
-  /// The size of the pages that were saved since the disk stalled or became full.
+  /// The size of the pages of dependencies that were submitted to the journal since the disk
+  /// stalled or became full. They remain in memory until it recovers.
   private long excessBytes;
 
   private boolean isUnknown;
@@ -79,7 +82,7 @@ final class DependencyJournal {
     }
   }
 
-  /// Writes pages that have gained dependencies.
+  /// Writes to the journal the pages to which causal dependencies were added.
   void save(Map<Integer, Bytes> pages) {
     saveWhenPossible(pages);
     if (pages.isEmpty() || unwritten.isEmpty() || isUnknown) {

@@ -59,7 +59,8 @@ final class DependencyPages {
     return contentsOf(changed);
   }
 
-  /// Drops the removed dependencies, and returns the changed pages.
+  /// Drops the removed dependencies from their pages, and returns the encoded pages that changed.
+  /// Call it only once the dependencies that replace them have been written.
   Map<Integer, Bytes> prune() {
     Set<Integer> changed = new TreeSet<>();
     for (Dependency each : obsolete) {

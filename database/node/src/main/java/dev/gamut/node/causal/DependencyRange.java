@@ -19,7 +19,8 @@ record DependencyRange(long process, long from, long to, long end, List<Dependen
   private static final int COUNT_MAX = 8_192;
   private static final RarePath SHORT_RANGE = new RarePath("causal.short-range");
 
-  /// Returns the latest dependencies, which precede every peer frame.
+  /// Returns the node's latest causal dependencies, which are sent at the start of every frame to a
+  /// peer.
   static DependencyRange tail(long process, Dependencies all) {
     List<Dependency> entries = new ArrayList<>();
     long from = 0;

@@ -79,7 +79,8 @@ final class DependencyRegistry {
     publish(current.takeChanges(), (journal, all) -> journal.recover(groups, journals.size(), all));
   }
 
-  /// Returns whether the node has no dependencies. Thread-safe.
+  /// Returns whether the node has no causal dependencies to track, which is the usual case.
+  /// Thread-safe.
   boolean isEmpty() {
     return isEmpty;
   }

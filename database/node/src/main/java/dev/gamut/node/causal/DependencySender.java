@@ -18,7 +18,8 @@ final class DependencySender {
   private final Map<NodeId, Long> acknowledged = new HashMap<>();
   private long process;
 
-  /// The position up to which all dependencies have been sent to all peers.
+  /// The position in this node's list of causal dependencies up to which all have been sent to all
+  /// peers.
   private long sent;
 
   DependencySender(NodeContext node, DependencyNetwork network, Dependencies all) {

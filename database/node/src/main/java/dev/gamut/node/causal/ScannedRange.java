@@ -25,7 +25,8 @@ record ScannedRange(int table, PartitionBy order, Bytes from, @Nullable Bytes to
     return bytes.slice(0, Math.min(length, bytes.length()));
   }
 
-  /// Returns a lower bound of the range's scopes.
+  /// Returns the first [Scope] at which to search for the causal dependencies of the keys in this
+  /// range.
   Scope first() {
     return new Scope(
         table, order == PartitionBy.HASH ? from : new ByteWriter().i64(0).raw(from).take());

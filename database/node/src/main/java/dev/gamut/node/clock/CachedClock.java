@@ -33,7 +33,8 @@ public final class CachedClock {
     return now().wallMillis();
   }
 
-  /// Converts an upper bound from [#wallMillis] to the midpoint of the clock's error interval.
+  /// Converts a timestamp from [#wallMillis], which is the upper end of the clock's error interval,
+  /// to the middle of that interval: the best estimate of the actual time.
   public long timeOfDay(long latestMillis) {
     WallTime wall = clock.wall();
     return latestMillis - (wall.latestMillis() - ClockReading.midpointMillis(wall));
@@ -86,7 +87,7 @@ public final class CachedClock {
     private static final long MILLI = 1_000_000;
 
     /// The wall clock is assumed to drift from the monotonic clock by at most 1/n of the elapsed
-    /// time. A larger difference means that it was set.
+    /// time, where n is this value. A larger difference means that the wall clock was set.
     private static final int DRIFT = 8;
 
     private long correctionMillis;

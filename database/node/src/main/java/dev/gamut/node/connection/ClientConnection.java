@@ -147,7 +147,8 @@ public final class ClientConnection {
     write(request.envelope().requestId(), refused, null);
   }
 
-  /// Queues a rejected request until the node is less busy, if possible. Returns whether it did.
+  /// Queues a request that admission control has rejected, so that it runs when the node is less
+  /// busy. Returns false if it cannot be queued, and must be rejected.
   private boolean hold(
       Request request, Result.Refused refused, long arrivedNanos, long transitNanos) {
     if (refused.reason() != Result.Reason.OVERLOADED || !host.chain().canHoldRequest()) {

@@ -21,8 +21,8 @@ import java.util.function.ObjLongConsumer;
 final class DeferredReads {
   private static final long REQUEST_BYTES_MAX = 4 << 20;
 
-  /// The most deferred reads that execute at once. This limits the work that is wasted if the
-  /// connection fills up again.
+  /// The maximum number of deferred reads that are executed concurrently. It limits the work that
+  /// is wasted if the connection fills up again, and their results must be discarded.
   private static final int RESUMED_MAX = 16;
 
   private static final Limit POLL_NANOS =
@@ -44,7 +44,7 @@ final class DeferredReads {
   private final Consumer<Request> expire;
   private final ArrayDeque<Read> waiting = new ArrayDeque<>(0);
 
-  /// The ids of resumed requests that are in flight.
+  /// The IDs of the reads that have left the queue and are being executed.
   private final Set<Long> resumed = new HashSet<>();
 
   private long requestBytes;

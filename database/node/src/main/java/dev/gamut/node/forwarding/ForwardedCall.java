@@ -130,8 +130,8 @@ public final class ForwardedCall implements NodeCall {
     return held;
   }
 
-  /// Marks the call as counting against the memory budget for forwarded requests until it
-  /// completes.
+  /// Records that the call counts against the memory budget for forwarded requests, so that its
+  /// share is freed when it completes.
   void hold() {
     held = true;
   }
@@ -150,7 +150,7 @@ public final class ForwardedCall implements NodeCall {
     return Objects.requireNonNull(hop);
   }
 
-  /// One request to another node on behalf of this call.
+  /// One request that this node sends to another on behalf of a forwarded call.
   final class Hop extends ChannelRequest {
     final NodeId to;
     private final TableId table;

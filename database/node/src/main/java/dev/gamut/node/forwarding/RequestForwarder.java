@@ -378,7 +378,8 @@ public final class RequestForwarder {
     }
   }
 
-  /// Handles a call that was certainly not delivered: tries another replica, or rejects it.
+  /// Handles a forwarded call that certainly did not reach its destination: sends it to another
+  /// replica, or rejects it if there is none.
   void unsent(ForwardedCall call) {
     preferNextReplica(partition(call), call.hop().to);
     if (call.isForLeader()) {

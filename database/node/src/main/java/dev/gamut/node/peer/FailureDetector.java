@@ -43,7 +43,8 @@ public final class FailureDetector {
   private long checkedAtNanos;
   private long checks;
 
-  /// How long this node has been running, without its own pauses.
+  /// How long this node has been running, not counting the time in which it was paused. The silence
+  /// of peers is measured in this time.
   private long ranNanos;
 
   private Loop.@Nullable Timer next;

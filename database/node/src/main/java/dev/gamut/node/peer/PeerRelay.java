@@ -44,7 +44,8 @@ public final class PeerRelay implements Network {
   private static final int FORWARD = 1;
   private static final int FORWARDED = 2;
 
-  /// Time is counted in ticks, so that a pause of this node does not look like a failed link.
+  /// The duration of a tick. The silence of a link is counted in ticks instead of elapsed time, so
+  /// that a pause of this node does not look like a failed link.
   private static final long TICK_NANOS = 250_000_000L;
 
   private static final int SILENT_TICKS = 8;
@@ -68,9 +69,9 @@ public final class PeerRelay implements Network {
     long silentTicks;
     int detourTicksLeft;
 
-    /// The wait before a reconnected peer takes part in relaying. When a network partition ends,
-    /// the other links return within that time, and a detour would double the traffic of catching
-    /// up.
+    /// The number of ticks until a peer that has reconnected takes part in relaying. When a network
+    /// partition ends, the other links return within that time. Relaying until then would
+    /// needlessly double the traffic of catching up.
     int settlingTicksLeft;
   }
 

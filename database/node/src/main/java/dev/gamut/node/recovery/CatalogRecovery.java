@@ -61,8 +61,9 @@ public final class CatalogRecovery {
   /// catalog's voters, so the catalog would be lost in any case. See [Bootstrap].
   private static final int FEW_FOUNDERS = 2;
 
-  /// How long a node on a new host waits to be contacted by an existing cluster. Peers dial an
-  /// unreachable member about every four seconds, alternating with its previous address.
+  /// How long a node that starts without a data directory waits to be contacted by an existing
+  /// cluster, before it assumes that the cluster is new. Peers try to reach an unreachable member
+  /// about every four seconds, alternating between its current and its previous address.
   private static final long LISTEN_NANOS = 8_000_000_000L;
 
   /// How long a restarted node withholds its catalog from clients, because a leader may still send
@@ -82,7 +83,7 @@ public final class CatalogRecovery {
   /// lost entries; -1 while it recovers.
   private long knownIndex = -1;
 
-  /// The commit index with which the catalog's replica started; -1 before that.
+  /// The commit index that the catalog's replica had when it started; -1 until it has started.
   private long startCommit = -1;
 
   private long startedNanos;

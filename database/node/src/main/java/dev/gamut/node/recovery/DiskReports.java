@@ -30,7 +30,8 @@ final class DiskReports {
   private final Shard first;
   private final Map<NodeId, JournalPosition> reports = new TreeMap<>();
 
-  /// The nodes whose report was received by this process, rather than read from the journal.
+  /// The nodes whose journal position this process has received from them directly, rather than
+  /// read from its own journal.
   private final Set<NodeId> live = new TreeSet<>();
 
   /// The nodes that have reported a new disk, which this node has not durably recorded yet.
@@ -79,7 +80,8 @@ final class DiskReports {
     return generation;
   }
 
-  /// Returns the number of journal records that this object has appended.
+  /// Returns the number of journal records that this class has written to store its peers'
+  /// positions. They do not count as progress of this node's journal.
   long records() {
     return records;
   }

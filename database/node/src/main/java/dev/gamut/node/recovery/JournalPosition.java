@@ -27,7 +27,8 @@ record JournalPosition(long journal, long generation, long durable) {
     return journal == other.journal && generation == other.generation;
   }
 
-  /// Returns whether the other state may contain writes that this one lacks.
+  /// Returns whether the disk in the state `other` may contain writes that it lacks in this state,
+  /// so that this one is outdated.
   boolean isBefore(JournalPosition other) {
     return isOfSameDisk(other) ? durable < other.durable : generation <= other.generation;
   }

@@ -85,7 +85,8 @@ public final class OlderCopyMonitor {
   /// The peers that have confirmed that they know of no later state of this node's disk.
   private final Set<NodeId> confirmed = new TreeSet<>();
 
-  /// The peers that were queried in response to a message since the last [#queryPeers].
+  /// The peers that were asked to confirm this node's disk because they sent a message. Each is
+  /// asked only once between two calls of [#queryPeers].
   private final Set<NodeId> prompted = new TreeSet<>();
 
   /// Where the journal ended when this node started.
@@ -97,7 +98,8 @@ public final class OlderCopyMonitor {
 
   private @Nullable RollbackSurvey survey;
 
-  /// The highest generation of this node's disk that a peer has reported.
+  /// The highest generation of this node's disk that a peer has reported. The generation rises
+  /// whenever the node continues from an empty or outdated disk.
   private long reportedGeneration;
 
   /// Whether this node's disk was outdated, and its replicas have not all recovered.
@@ -131,8 +133,9 @@ public final class OlderCopyMonitor {
         new JournalPosition(world.recovered().journalId(), 0, world.recovered().durable());
   }
 
-  /// Sets the listener that learns whether the node must reject requests, because a reachable peer
-  /// may know that its data, users and settings are outdated.
+  /// Sets the listener that learns whether the node must reject requests, because the data, users
+  /// and settings on its disk may be outdated. That is so while it waits for the first peer to
+  /// confirm its disk, and once a peer has reported a later state of it.
   public void reportDoubtTo(Consumer<Boolean> listener) {
     doubtListener = listener;
   }
@@ -229,8 +232,9 @@ public final class OlderCopyMonitor {
     first.send(peer, CHANNEL, 0, out -> startPosition.at(0).write(out.u8(QUERY).i64(nonce)));
   }
 
-  /// Reports the journal's position to the peers that have confirmed this node's disk. Any other
-  /// peer could return the new position in its response, and make the disk appear outdated.
+  /// Reports how far this node's journal has reached to the peers that have confirmed its disk as
+  /// current. Other peers get no report, because they could return the new position in their
+  /// confirmation, which would make the disk appear outdated.
   ///
   /// @param isCaughtUp whether all replicas have started and recovered
   public void runMaintenance(boolean isCaughtUp) {
@@ -346,8 +350,8 @@ public final class OlderCopyMonitor {
     }
   }
 
-  /// Handles the report that a copy of this disk has replaced the node while this process was
-  /// running.
+  /// Handles a peer's report that another copy of this node's disk has taken over as this node
+  /// while this process was running.
   private void superseded(NodeId from, JournalPosition later) {
     reportedGeneration = Math.max(reportedGeneration, later.generation());
     recoverFromOlderCopy(new Rollback(List.of(), List.of(from)));
@@ -374,8 +378,9 @@ public final class OlderCopyMonitor {
     reports.saveGeneration(startPosition.generation(), this::identified);
   }
 
-  /// Starts a new generation of this node's disk, which every peer must confirm again. Its number
-  /// is at least the time of day, so that it exceeds generations that only unreachable peers know.
+  /// Starts a new generation of this node's disk, to distinguish it from the states that it had
+  /// before. Every peer must then confirm the disk again. The generation number is at least the
+  /// current time, so that it also exceeds generations that only unreachable peers know.
   private void startGeneration() {
     long next = Math.max(startPosition.generation(), reportedGeneration) + 1;
     startPosition =
@@ -461,8 +466,8 @@ public final class OlderCopyMonitor {
   /// varint · rollback`. Release 0.5.0 omits and ignores the last field.
   ///
   /// @param generation see [JournalPosition#generation]
-  /// @param olderBelow replicas of leaderless tables with an origin below this are of an older copy
-  ///   until they are rebuilt; 0 while it is not known which replicas the node had
+  /// @param olderBelow leaderless replicas with an origin below this come from the older copy,
+  ///     until they are rebuilt; 0 while it is not known which replicas the node had
   private record OlderCopyRecord(long generation, long olderBelow, Rollback rollback) {
     static final long RECOVERING = 0;
     private static final OlderCopyRecord NONE = new OlderCopyRecord(0, 1, Rollback.NONE);

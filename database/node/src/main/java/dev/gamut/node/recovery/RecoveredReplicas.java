@@ -28,7 +28,8 @@ public final class RecoveredReplicas {
 
   private final Set<PartitionId> ended = new HashSet<>();
 
-  /// Replicas with an origin below this were here before the disk was replaced by an empty one.
+  /// This node's replicas with an origin (replica ID) below this existed before its disk was
+  /// replaced by an empty one, and so have lost their data.
   private long lostBelow;
 
   /// Replicas with an origin below this may be damaged, because the journal has lost records that
@@ -39,7 +40,8 @@ public final class RecoveredReplicas {
   /// started.
   private boolean older;
 
-  /// Leaderless replicas with an origin below this come from an older copy of the disk.
+  /// This node's leaderless replicas with an origin (replica ID) below this come from an older copy
+  /// of the disk, and may lack writes.
   private long olderBelow;
 
   private Rollback rollback = Rollback.NONE;

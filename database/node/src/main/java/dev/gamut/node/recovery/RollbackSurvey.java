@@ -9,10 +9,12 @@ import java.util.TreeSet;
 /// after a whole cluster is reverted to snapshots. Concurrent surveys end in the order of their
 /// node IDs, so that each sees the earlier results.
 final class RollbackSurvey {
-  /// The minimum duration of a survey, so that two nodes that start one together notice each other.
+  /// The minimum time for which a node asks its peers whether their disks are outdated too, so that
+  /// two nodes that start asking together notice each other.
   private static final long DURATION_NANOS = 3_000_000_000L;
 
-  /// How long to wait for an unresponsive member, which may be restarting in order to recover.
+  /// How long a node that has found its disk outdated waits for an unresponsive member to report
+  /// the state of its own. That member may be restarting in order to recover too.
   private static final long SILENCE_NANOS = 15_000_000_000L;
 
   private final NodeId self;

@@ -174,7 +174,8 @@ public final class Shard implements ConnectionHost {
     }
   }
 
-  /// Returns the number of bytes that the journal had written at the last [#flushStore].
+  /// Returns how many bytes the journal had written when the store was last flushed
+  /// ([#flushStore]). The growth since then determines when the next flush is due.
   long flushedAtBytes() {
     return flushedAtBytes;
   }
@@ -462,7 +463,7 @@ public final class Shard implements ConnectionHost {
       notifyNode();
     }
 
-    /// Reports the current state to the node.
+    /// Reports to the node whether the journal or the store is currently out of disk space.
     void notifyNode() {
       DiskSpace space = appender.room();
       String why = space == DiskSpace.OPEN ? storeFull : "journal: " + space;

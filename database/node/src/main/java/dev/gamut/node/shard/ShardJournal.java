@@ -82,7 +82,8 @@ public final class ShardJournal {
     return entry.size();
   }
 
-  /// Signals that a record was appended, which is submitted at the end of the loop iteration.
+  /// Signals that a record was appended to the journal's current batch, so that the batch is
+  /// submitted at the end of the loop iteration.
   public void appended() {
     appended = true;
     scheduleTurnEnd.run();

@@ -40,7 +40,8 @@ final class SnapshotSlots {
     }
   }
 
-  /// Takes a slot even if none is free, for a transfer that resumes after releasing its slot.
+  /// Takes one of the slots for incoming snapshots even if none is free, for a transfer that
+  /// resumes after its slot was released as idle.
   void occupy(PartitionId partition, boolean isLarge) {
     (isLarge ? large : small).holders.add(partition);
   }

@@ -69,7 +69,8 @@ public final class ChangeFeed {
   private final long bytesMax;
   private final ArrayDeque<Stretch> stretches = new ArrayDeque<>();
 
-  /// The changes of the entry that is being applied.
+  /// The item changes that the log entry being applied has made so far. They are written to the
+  /// feed when the entry is complete.
   private final List<ItemChange> pending = new ArrayList<>();
 
   /// Supplies the log index after which the changes come from clients. If a migration or restore
@@ -97,7 +98,8 @@ public final class ChangeFeed {
   /// backups of a table that has no change feed; otherwise 0.
   private long trackedMillis;
 
-  /// The records up to this log index may contain only the changed keys, without their values.
+  /// The log index up to which the feed's records may contain only the changed keys, without their
+  /// values, because they were recorded only for backups.
   private long valuesFrom;
 
   private long from;
@@ -200,7 +202,8 @@ public final class ChangeFeed {
     return begin.getAsLong();
   }
 
-  /// Returns the index after which a consumer starts if it requests all changes.
+  /// Returns the log index after which a consumer starts if it requests all changes. It skips the
+  /// changes that have expired, and those with which a migration or restore filled the table.
   public long start() {
     return Math.max(from(), begin());
   }
@@ -289,7 +292,7 @@ public final class ChangeFeed {
     return valuesFrom <= from && !stretches.isEmpty() && stretches.getFirst().last() <= from;
   }
 
-  /// Returns the index of the last retained change, or 0 if there is none.
+  /// Returns the log index of the last change that the feed retains, or 0 if there is none.
   public long last() {
     return stretches.isEmpty() ? 0 : stretches.getLast().last();
   }
@@ -523,7 +526,7 @@ public final class ChangeFeed {
     return new Store.Range(all, StoreKeys.behind(all), Integer.MAX_VALUE, Integer.MAX_VALUE);
   }
 
-  /// Returns the key ranges that a snapshot must contain.
+  /// Returns the store key ranges of the change feed, which a Raft snapshot must contain.
   List<Store.Range> ranges() {
     Bytes state = StoreKeys.state(descriptor, STATE);
     Store.Range stateRange =

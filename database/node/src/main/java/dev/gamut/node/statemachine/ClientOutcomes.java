@@ -51,12 +51,13 @@ final class ClientOutcomes {
   private long[] numbers = new long[4];
   private @Nullable Outcome[] outcomes = new @Nullable Outcome[4];
 
-  /// The used part of the arrays, from `from` up to but excluding `to`.
+  /// The range of array elements that hold outcomes, from `from` up to but excluding `to`.
   private int from;
 
   private int to;
 
-  /// Identifies a record of outcomes in the store.
+  /// Identifies one store record of a client's outcomes. Each chunk covers a fixed range of write
+  /// numbers.
   record Chunk(long client, long number) implements Comparable<Chunk> {
     @Override
     public int compareTo(Chunk other) {
@@ -254,7 +255,7 @@ final class ClientOutcomes {
     }
   }
 
-  /// Returns whether [#forgetBelow] would drop an outcome.
+  /// Returns whether the client has a stored outcome with a sequence number below `lowest`.
   boolean isAnyBelow(long lowest) {
     return from < to && numbers[from] < lowest;
   }

@@ -196,7 +196,8 @@ public final class ConflictLedger {
     watches.dropBelow(isEmpty() ? next : stretches.getFirst().first(), batch);
   }
 
-  /// Returns the number that the next value added to the ledger will have.
+  /// Returns the number that the next value added to the ledger will have. Values are numbered
+  /// consecutively, in the order of their loss.
   public long nextNumber() {
     return next;
   }
@@ -245,8 +246,9 @@ public final class ConflictLedger {
     return !isReplicated() && heldMillis(stretch) <= bounds.windowMillis();
   }
 
-  /// Returns the number of the first value that is too recent by monotonic time to have expired.
-  /// Values from there on are listed whatever the wall clock shows.
+  /// Returns the number of the first lost value that this process has held for less than the
+  /// retention period, by the monotonic clock. The values from there on are listed even if the wall
+  /// clock, which may be wrong, shows them as expired.
   private long firstRecent() {
     return stretches.stream().filter(this::isRecent).mapToLong(Stretch::first).min().orElse(next);
   }
@@ -364,7 +366,7 @@ public final class ConflictLedger {
     }
   }
 
-  /// Returns the store key of the state record.
+  /// Returns the store key of the record that holds the ledger's counters and its groups of values.
   private static Bytes stateKey(PartitionDescriptor partition) {
     return StoreKeys.state(partition, STATE);
   }
@@ -375,7 +377,7 @@ public final class ConflictLedger {
     return out.take();
   }
 
-  /// Decodes a stored value.
+  /// Decodes a lost value, with the time of its loss, from its record in the store.
   public static Result.ConflictEntry decode(Store.Entry entry) {
     try {
       ByteReader in = new ByteReader(entry.value());
@@ -394,7 +396,7 @@ public final class ConflictLedger {
     }
   }
 
-  /// Returns the key ranges that a snapshot must contain.
+  /// Returns the store key ranges of the ledger, which a Raft snapshot must contain.
   List<Store.Range> ranges() {
     return ranges(descriptor);
   }

@@ -36,7 +36,8 @@ final class ConflictWatches {
   private final List<Generation> generations;
   private int current;
 
-  /// One bit for each of the two generations of watched keys, set if the generation is not empty.
+  /// A bit for each of the two generations of watched keys (the current and the previous key
+  /// filter), set if that generation is not empty.
   private int used;
 
   /// The number of the first conflict log entry whose key is watched by the current generation, the

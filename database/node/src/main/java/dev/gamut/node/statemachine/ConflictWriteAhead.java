@@ -43,7 +43,8 @@ public final class ConflictWriteAhead {
     return isNeeded.getAsBoolean() ? pending : items;
   }
 
-  /// Writes the ledger changes that must precede the items, and runs `done` once they are durable.
+  /// Writes the ledger changes that have to be durable before the item changes are written, and
+  /// runs `done` once they are.
   public void flush(Runnable done) {
     if (pending.isEmpty()) {
       done.run();

@@ -58,7 +58,8 @@ public final class DeduplicationTable {
 
   static final int FORMAT = 2;
 
-  /// The approximate size of an outcome that is encoded for another partition.
+  /// The approximate size in bytes of one outcome in a page that is sent to a migration's target
+  /// table.
   private static final int WRITTEN_SIZE = 40;
 
   /// The special chunk number in the store key of the record that holds a client's state and newest
@@ -375,7 +376,8 @@ public final class DeduplicationTable {
         : client.find(name.sequence());
   }
 
-  /// Adds an outcome and its fingerprint to those that are being imported.
+  /// Adds the outcome of a write, and its fingerprint, to those that are being imported from a
+  /// table that a migration replaces.
   private void adopt(
       ClientOutcomes adoptedOutcomes,
       ClientOutcomes fingerprints,
@@ -413,7 +415,8 @@ public final class DeduplicationTable {
     }
   }
 
-  /// Restores the time of the last applied entry.
+  /// Sets the log time to that of the last applied entry, after the state has been loaded from the
+  /// store.
   public void restoreTime(HybridTime last) {
     logMillis = last.millis();
   }
@@ -475,7 +478,7 @@ public final class DeduplicationTable {
     }
   }
 
-  /// Returns the key range of all records.
+  /// Returns the store key range that holds the outcomes of all clients.
   public Store.Range range() {
     Bytes clientsEnd = new ByteWriter(24).raw(prefix).u8(0xff).take();
     return new Store.Range(prefix, clientsEnd, Integer.MAX_VALUE, 1 << 20);

@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
 /// Build progress is `1 u8 · complete u8 · items varint · encoded key at which to resume`. A
 /// complete index ends with `01` once it has all overflow markers.
 public final class DerivedEntries {
-  /// The index id under which expiry notes are stored. Real indexes have higher ids.
+  /// The reserved index ID of the expiry index, whose entries (notes) order the items by expiration
+  /// time. The IDs of real indexes are higher.
   static final long EXPIRY = 0;
 
   private static final int NOTES_PER_TTL = 8;
@@ -85,7 +86,8 @@ public final class DerivedEntries {
     return new DerivedEntries(spec, Bytes.EMPTY);
   }
 
-  /// Creates the instance that maintains the notes of when items expire.
+  /// Creates the instance that maintains the expiry index, whose entries (notes) order the items by
+  /// expiration time.
   static DerivedEntries ofExpiry() {
     return new DerivedEntries(null, null);
   }
@@ -105,7 +107,7 @@ public final class DerivedEntries {
     return spec;
   }
 
-  /// Returns whether the entries of all items are in the store.
+  /// Returns whether the index is completely built, so that the store has the entries of all items.
   public boolean isBuilt() {
     return builtTo == null && !hasUnwrittenPage;
   }
@@ -114,7 +116,7 @@ public final class DerivedEntries {
     hasUnwrittenPage = isUnwritten;
   }
 
-  /// Returns the number of items that the build has read.
+  /// Returns the number of items that the index build has processed so far.
   public long itemCount() {
     return itemCount;
   }
@@ -196,7 +198,7 @@ public final class DerivedEntries {
     }
   }
 
-  /// The index entries or expiry notes of one item, in order.
+  /// The index entries, or the expiry notes, that are derived from one item, in key order.
   ///
   /// @param earlier maps each entry to its stored value: the item's preceding entry, or no bytes
   public record Entries(Map<Bytes, Bytes> earlier) {
@@ -243,8 +245,8 @@ public final class DerivedEntries {
     }
   }
 
-  /// Returns whether the index build has passed a key, so that writes must maintain the key's
-  /// entries.
+  /// Returns whether the index build has already processed a key, so that writes to the key must
+  /// update its index entries. The build itself will handle later keys.
   boolean covers(Bytes encodedKey) {
     return builtTo == null || encodedKey.compareTo(builtTo) < 0;
   }

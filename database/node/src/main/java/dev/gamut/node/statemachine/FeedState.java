@@ -33,7 +33,7 @@ record FeedState(
   private static final int FORMAT_KEYS = 3;
   private static final int FORMAT_BACKFILL = 4;
 
-  /// Consecutive change feed records that expire together.
+  /// A group of consecutive change feed records that expire, and are deleted, together.
   record Stretch(long last, long bytes, long firstMillis, long lastMillis) {}
 
   private int format() {

@@ -41,7 +41,8 @@ import org.jspecify.annotations.Nullable;
 /// lowest, which becomes the *floor* for all locks without a record. A partition does the same
 /// until it first receives a token at cluster version 1, see [#retainAll].
 public final class Fences {
-  /// The number of tokens in memory, unless a simulation sets fewer.
+  /// The maximum number of fencing tokens that a partition has in memory, unless a simulation sets
+  /// fewer.
   static final int COUNT_MAX = FencingTokens.COUNT_MAX;
 
   private final Store store;
@@ -54,12 +55,14 @@ public final class Fences {
   private final TreeSet<Seen> lowestFirst =
       new TreeSet<>(Comparator.comparingLong(Seen::token).thenComparing(Seen::lock));
 
-  /// The token records of the pending batch, by store key. An empty value stands for an eviction.
+  /// The fencing token records that have changed but are not in the store yet, by store key. An
+  /// empty value stands for an evicted token.
   private final TreeMap<Bytes, Bytes> unwritten = new TreeMap<>();
 
   private Header header = Header.NONE;
 
-  /// The position of the entry that is being applied.
+  /// The position of the log entry that is being applied. It is recorded with each token that the
+  /// entry raises.
   private Position position = Position.START;
 
   /// A log position such that every token that was raised after it is in the cache; null if no such
@@ -118,7 +121,7 @@ public final class Fences {
         .toList();
   }
 
-  /// Decodes the output of [#toBytes].
+  /// Decodes the fencing tokens that a migration's source table has encoded with [#toBytes].
   public static FencingTokens decode(Bytes tokens) {
     try {
       return tokens.isEmpty() ? FencingTokens.NONE : FencingTokens.read(new ByteReader(tokens));
@@ -239,7 +242,8 @@ public final class Fences {
     return null;
   }
 
-  /// Adds the tokens that another partition has seen.
+  /// Merges in the fencing tokens that a migration or restore has copied from another partition,
+  /// retaining the higher token of each lock.
   public void adopt(FencingTokens other, Store.Batch batch) {
     raiseFloor(other.floor(), batch);
     other.tokens().forEach((lock, token) -> raise(lock, token, batch));

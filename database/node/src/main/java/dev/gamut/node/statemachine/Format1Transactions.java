@@ -78,7 +78,8 @@ final class Format1Transactions {
     return known == null ? List.of() : known.steps();
   }
 
-  /// Removes a prepared transaction, and starts its second evaluation.
+  /// Removes a prepared transaction that has committed, and returns a new evaluation of its steps,
+  /// which computes the values to write.
   TransactionEvaluation finish(TransactionId id, Version version) {
     Unjudged known = prepared.remove(id);
     if (known == null) {

@@ -27,7 +27,8 @@ final class FormerLeaders {
   private static final int LOST_DISKS_MAX = 100;
   static final long LOST_DISK_RETENTION_MILLIS = 30 * 24 * 3_600_000L;
 
-  /// The record number under which the current leader is stored.
+  /// The special record number under which the current leader is stored. The other records are
+  /// numbered by the node IDs of former leaders.
   private static final long LEADER = 0;
 
   private final PartitionDescriptor descriptor;
@@ -35,7 +36,9 @@ final class FormerLeaders {
   /// The period in which each former leader may have acknowledged lost writes, by node id.
   private final LatestRecords open;
 
-  /// The periods of former leaders that have lost their disk, by the index of the reporting entry.
+  /// The periods in which writes may have been lost by former leaders that have lost their disk,
+  /// and so can never report them. Each is stored under the index of the log entry that reported
+  /// the disk loss.
   private final LatestRecords lostDisks;
 
   FormerLeaders(PartitionDescriptor descriptor) {
@@ -117,7 +120,8 @@ final class FormerLeaders {
     return ranges;
   }
 
-  /// Returns whether any former leader has yet to report the writes that this log may lack.
+  /// Returns whether any former leader has yet to report which of its acknowledged writes the
+  /// current log lacks.
   boolean awaitsReport() {
     return open.all().size() > (open.all().containsKey(LEADER) ? 1 : 0);
   }

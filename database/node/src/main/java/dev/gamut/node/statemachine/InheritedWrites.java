@@ -31,8 +31,9 @@ import org.jspecify.annotations.Nullable;
 /// - It increments a leaderless counter whose replaced table was dropped.
 /// - Two merged partitions received different requests with its ID.
 public final class InheritedWrites {
-  /// How long a target table retains the outcomes of a leaderless source. It exceeds the lifetime
-  /// of a client id, because leaderless replicas do not know when one expires.
+  /// How long a migration's target table retains the write outcomes of a leaderless source table.
+  /// Leaderless replicas do not know when a client's ID expires, so this exceeds the lifetime of
+  /// any ID.
   private static final long RETENTION_MILLIS = 2 * 86_400_000L;
 
   /// A reserved client ID that records which expired clients may have lost their outcomes in a
@@ -76,8 +77,8 @@ public final class InheritedWrites {
     /// its keys differently, because its requests then have other fingerprints.
     OVERWRITE_WITHOUT_FINGERPRINTS;
 
-    /// Returns the outcome to store when `sent` arrives for a write, or null to leave `known` as it
-    /// is.
+    /// Returns the outcome to store for a write when a migration transfers the outcome `sent`, and
+    /// the target table already has `known`. Returns null to keep `known`.
     @Nullable InheritedOutcome combine(@Nullable InheritedOutcome known, InheritedOutcome sent) {
       if (this == MERGE) {
         return known == null ? sent : known.merge(sent);
@@ -91,7 +92,8 @@ public final class InheritedWrites {
     }
   }
 
-  /// Returns the encoded fencing tokens of a page.
+  /// Returns the encoded fencing tokens at the start of a page of outcomes that a migration
+  /// transfers.
   static Bytes fencesOf(Bytes page) {
     try {
       return new ByteReader(page).bytes();
@@ -159,7 +161,8 @@ public final class InheritedWrites {
             : RequestFingerprints.NONE);
   }
 
-  /// The size of the pages of outcomes, and the time from which their retention counts.
+  /// The parameters for encoding a leaderless replica's write outcomes for a migration: the page
+  /// size, and the time from which the target table retains them.
   ///
   /// @param sizeMax the approximate maximum size of a page, in bytes
   public record Paging(int sizeMax, long nowMillis) {}

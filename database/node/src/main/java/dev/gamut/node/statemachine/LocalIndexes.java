@@ -60,7 +60,8 @@ public final class LocalIndexes {
     define(specs);
   }
 
-  /// Sets the listener that is called when an index must be built or deleted.
+  /// Sets the listener that is called when an index has to be built, or the entries of a dropped
+  /// index have to be deleted.
   public void onWork(Runnable listener) {
     onWork = listener;
   }
@@ -88,7 +89,8 @@ public final class LocalIndexes {
     return indexes;
   }
 
-  /// Returns whether an index id is known not to belong to a current or future index.
+  /// Returns whether an index ID is known to belong to a dropped index. Returns false for an ID
+  /// that may belong to an index that this replica has not learned of yet.
   public boolean isDropped(long id) {
     return id <= Math.max(knownId, latestId) && find(id) == null;
   }
@@ -287,7 +289,7 @@ public final class LocalIndexes {
     index.putProgress(partition, batch);
   }
 
-  /// Records that the store has accepted the batch of the last [#build].
+  /// Records that the store has accepted the index entries that the last call of [#build] produced.
   public void pageWritten() {
     if (building != null) {
       building.setHasUnwrittenPage(false);

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 public record LogEntry(long index, long term, HybridTime time, Bytes payload) {
   private static final int FORMAT = 1;
 
-  /// The first bytes of the payloads that are not a [Command].
+  /// The first byte of each kind of payload that is not a [Command]: a report of a lost entry, or a
+  /// [Joined] record.
   private static final int LOST = 4;
 
   private static final int JOINED = 5;

@@ -57,13 +57,16 @@ final class LossEvidence {
   private final Store store;
   private final Bytes stateKey;
 
-  /// The number of each leader's term, by the index of the term's first log entry.
+  /// The term of each leader, by the index of its first log entry. It shows whether an entry that
+  /// is reported as lost is in this log after all.
   private final LatestRecords terms;
 
-  /// The ids of applied writes that a former leader may also have received.
+  /// The operation IDs of the applied writes that a former leader may also have received. If that
+  /// leader reports such a write as lost, it is not, because its retry was applied.
   private final LatestRecords retries;
 
-  /// The log index and term of each write that has been reported as lost.
+  /// The log index and term of each write that has already been reported as lost, so that a
+  /// repeated report is not counted again.
   private final LatestRecords reports;
 
   /// The records that the current batch moves from memory to the store, by store key. Lookups check
@@ -154,7 +157,8 @@ final class LossEvidence {
         && OperationId.grantedMillis(id.expires()) < retainUntilMillis;
   }
 
-  /// Determines whether an entry that is reported as lost is in the log or was reported before.
+  /// Determines whether an entry that a replica reports as lost needs no record, because it is in
+  /// this log after all, or was reported before.
   void isSettled(LogEntry reported, Consumer<Boolean> done) {
     Bytes position = encode(reported.index(), reported.term());
     isInLog(
@@ -266,7 +270,8 @@ final class LossEvidence {
     batch.put(stateKey, out.list(awaited, node -> out.varint(node.value())).take());
   }
 
-  /// Called when the current batch is in the store.
+  /// Forgets the changes of the current batch, which lookups had to consult. Called when that batch
+  /// is in the store.
   void written() {
     unwritten.clear();
     isTrimming = false;

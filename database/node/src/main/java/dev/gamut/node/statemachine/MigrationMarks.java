@@ -33,10 +33,12 @@ public final class MigrationMarks {
 
   private final PartitionDescriptor descriptor;
 
-  /// The cutover attempt for which all keys are locked; 0 if they are not.
+  /// The cutover attempt for which all keys of this replica of the source table are locked; 0 if
+  /// they are not locked.
   private long lockedFor;
 
-  /// The last cutover attempt whose lock on all keys was released. It cannot lock them again.
+  /// The last cutover attempt whose lock on all keys was released. A delayed request of that
+  /// attempt cannot lock them again.
   private long unlocked;
 
   /// The last cutover attempt in which this replica of the target table was declared to have all
@@ -78,7 +80,7 @@ public final class MigrationMarks {
     return unlocked;
   }
 
-  /// Returns whether the replica has applied any step as the target of a migration or restore.
+  /// Returns whether a migration or restore has ever started to load data into this replica.
   public boolean hasBeenFilled() {
     return token != 0 || step != 0 || openedFor != 0;
   }
@@ -118,8 +120,9 @@ public final class MigrationMarks {
     isChanged = true;
   }
 
-  /// Returns why a migration step for the target table is rejected, or null if it is admitted. Once
-  /// a step is admitted, delayed earlier steps and those of a former lease holder are rejected.
+  /// Checks a request that fills the migration's target table. Returns why it is rejected, or null
+  /// if it is accepted. Accepting a request causes delayed earlier ones to be rejected, and also
+  /// those of a worker that has since lost its lease.
   public Result.@Nullable Refused admit(MigrationRequest.ForTarget request) {
     MigrationRequest.Copier copier = request.copier();
     boolean isStale = copier.token() < token || (copier.token() == token && copier.step() < step);
@@ -138,8 +141,8 @@ public final class MigrationMarks {
     return null;
   }
 
-  /// Stores the migration progress in a request unless it is empty, and returns the stored
-  /// progress.
+  /// Stores the progress report that a migration's worker has sent, unless it is empty, and returns
+  /// the stored report.
   public Bytes recordProgress(MigrationRequest.NoteProgress request) {
     if (!request.progress().isEmpty()) {
       figures = request.figures();
@@ -155,7 +158,8 @@ public final class MigrationMarks {
     }
   }
 
-  /// Updates the combined hash of all items for an item that was added or removed.
+  /// Updates the combined hash of all items when an item is added or removed. The same operation
+  /// does both, because applying it twice cancels out.
   public void toggle(long itemHash) {
     hash ^= itemHash;
   }

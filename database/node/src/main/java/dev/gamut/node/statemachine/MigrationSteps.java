@@ -76,7 +76,8 @@ public final class MigrationSteps {
     this.marks = new MigrationMarks(descriptor);
   }
 
-  /// Updates the table's specification from the catalog.
+  /// Updates what this class knows of the table's migration from a new specification in the
+  /// catalog.
   public void follow(TableSpec table) {
     completeFromAttempt = TableState.of(table).completeFromAttempt();
     transactions.retries().setTable(table);

@@ -20,7 +20,8 @@ public final class RecentRemovals {
 
   private final long origin;
 
-  /// The last write of each watched key, by the hash of the key, least recently watched first.
+  /// The last write of each key that a Redis client watches for changes, by the hash of the key.
+  /// The least recently watched key is first.
   private final LinkedHashMap<Long, Version> watched = new LinkedHashMap<>();
 
   /// For each hash bucket of keys, the highest log index of a write to any of its keys that is now

@@ -114,8 +114,9 @@ record RemovedWrites(Store store, Bytes prefix) {
         page -> done.accept(max(page.entries().stream().map(RemovedWrites::decode), floor)));
   }
 
-  /// Reads the version of the latest write in a stored item. Call it before [#find], so that a
-  /// concurrent removal is not missed.
+  /// Reads the version of the latest write in a key's stored item. To find a key's latest write,
+  /// call this first and then [#find]. In the other order, a write that is removed between the two
+  /// reads would be missed.
   static void findStored(Store store, TableId table, Bytes encodedKey, Consumer<Version> done) {
     store.get(
         StoreKeys.item(table, encodedKey),

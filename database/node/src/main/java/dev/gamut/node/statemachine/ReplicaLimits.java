@@ -59,7 +59,7 @@ public record ReplicaLimits(
         namesKeptNanos);
   }
 
-  /// Returns a page size, capped at `pageCount`.
+  /// Returns a requested number of items or records per page, capped at `pageCount`.
   public int page(int countMax) {
     return Math.min(countMax, pageCount);
   }

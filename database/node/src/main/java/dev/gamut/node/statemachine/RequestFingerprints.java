@@ -93,8 +93,8 @@ public final class RequestFingerprints {
     return ofOperation(new ByteWriter(8).i32(keyHash).i32(valueHash).take());
   }
 
-  /// Returns an operation without what was added from the table's settings, which may be altered
-  /// before a retry.
+  /// Returns an operation without the parts that were filled in from the table's settings. They are
+  /// excluded from its fingerprint, because the settings may be altered before a retry.
   static Operation withoutTableSettings(Operation operation) {
     return switch (operation) {
       case Operation.Write write -> write.asAsked();

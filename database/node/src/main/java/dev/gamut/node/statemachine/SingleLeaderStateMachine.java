@@ -157,7 +157,7 @@ public final class SingleLeaderStateMachine implements StateMachine {
     return table.outcomes().find(id, time, unapplied);
   }
 
-  /// Returns the time of the last applied entry.
+  /// Returns the timestamp of the last applied log entry.
   public HybridTime logTime() {
     return logTime;
   }

@@ -46,7 +46,8 @@ public interface StateMachine {
   /// call.
   void save(Store.Batch batch);
 
-  /// Called when all changes so far are in the store.
+  /// Called when the changes of all applied entries are in the store, so that the state machine can
+  /// release what it retained about them.
   void written();
 
   /// Loads the in-memory state from the store, at startup and after a snapshot is installed.

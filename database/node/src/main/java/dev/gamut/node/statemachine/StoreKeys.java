@@ -72,7 +72,8 @@ public final class StoreKeys {
     return space(new ByteWriter(8), table.value(), ITEMS + 1).take();
   }
 
-  /// Returns the prefix of a partition's state machine records other than items.
+  /// Returns the key prefix of the state that a partition's state machine stores besides its items,
+  /// such as write outcomes and the change feed.
   public static Bytes protocol(PartitionDescriptor partition) {
     ByteWriter out = new ByteWriter(OUTCOMES_PREFIX_SIZE);
     return u64(space(out, partition.table().value(), PROTOCOL), partition.id().value()).take();
@@ -125,7 +126,8 @@ public final class StoreKeys {
     return out.raw(protocol(partition)).u8(0xff).u8(0).raw(encodedKey).take();
   }
 
-  /// Returns the key of the Paxos acceptor's promise that applies to all items of a partition.
+  /// Returns the store key of the ballot that the partition's Paxos acceptor has promised for all
+  /// items at once.
   public static Bytes floor(PartitionDescriptor partition) {
     return state(partition, "floor");
   }
@@ -169,14 +171,16 @@ public final class StoreKeys {
     return key.length() == at ? 0 : (key.get(at) & 0xff) << 8 | (key.get(at + 1) & 0xff);
   }
 
-  /// Returns the prefix of all data that a replica derives from the items of a partition.
+  /// Returns the key prefix of the data that a replica derives from the items of a partition: its
+  /// local indexes and its expiry index.
   public static Bytes derived(PartitionDescriptor partition) {
     ByteWriter out = new ByteWriter(OUTCOMES_PREFIX_SIZE);
     return u64(space(out, partition.table().value(), DERIVED), partition.id().value()).take();
   }
 
-  /// Returns the exclusive upper bound of the keys with a prefix. It always exists, because every
-  /// key starts with the format number.
+  /// Returns the exclusive upper bound of the keys that start with a prefix. Such a bound always
+  /// exists, because every key starts with the format number, and so no prefix consists only of FF
+  /// bytes.
   public static Bytes behind(Bytes prefix) {
     return requireNonNull(prefix.prefixEnd());
   }
@@ -242,7 +246,8 @@ public final class StoreKeys {
     return meta(partition, 3);
   }
 
-  /// Returns the key of the position of the last installed snapshot, after which the log starts.
+  /// Returns the store key that records the log position of the last installed Raft snapshot. The
+  /// replica's log starts after that position.
   public static Bytes installed(PartitionId partition) {
     return meta(partition, 6);
   }

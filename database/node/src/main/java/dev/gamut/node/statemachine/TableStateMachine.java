@@ -162,8 +162,8 @@ public final class TableStateMachine implements StateMachine {
     }
   }
 
-  /// Returns the result of an entry that is a duplicate or is misrouted, or null if it must be
-  /// executed.
+  /// Returns the result of a log entry that must not be executed, because it is a retry of an
+  /// applied write or was routed to the wrong partition. Returns null if it must be executed.
   private @Nullable Result resultWithoutExecuting(Command command, LogEntry entry) {
     Outcome known = outcomes.find(command, entry.time());
     if (known instanceof Outcome.Unknown) {

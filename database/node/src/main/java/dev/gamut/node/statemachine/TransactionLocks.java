@@ -61,7 +61,8 @@ public final class TransactionLocks {
   /// finish.
   private final Set<TransactionId> replacingMuch = new TreeSet<>();
 
-  /// The holder of the lock on all keys, which is also in `holders`; null if there is none.
+  /// The cutover attempt that has locked all keys of the partition, represented as a transaction;
+  /// null if there is none. It is also in `holders`.
   private @Nullable TransactionId tableLockHolder;
 
   private final List<EvaluatedStep> unlocked = new ArrayList<>();
@@ -220,7 +221,8 @@ public final class TransactionLocks {
     return transactions.stream().anyMatch(holders::contains);
   }
 
-  /// Returns whether a transaction's locks still block later entries.
+  /// Returns whether a transaction still holds locks that block the log entries that are applied
+  /// next.
   public boolean isHolding(TransactionId transaction) {
     return holders.contains(transaction) && !gone.contains(transaction);
   }

@@ -42,7 +42,8 @@ final class TransactionSteps {
             + " bytes in one partition of a table that keeps its changes";
   }
 
-  /// Evaluates steps against their current items.
+  /// Evaluates the steps of a transaction against the current items of their keys: checks their
+  /// conditions, and computes the new values.
   ///
   /// @param version the version of the log entry
   void judge(

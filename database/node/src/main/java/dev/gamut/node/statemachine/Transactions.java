@@ -93,8 +93,9 @@ public final class Transactions {
     return locks;
   }
 
-  /// Returns the outcome of a committed transaction that participants have yet to finish. It must
-  /// not be reported as unknown, even if the client's outcomes have been dropped.
+  /// Returns the outcome of a command's transaction if it has committed, and some participants have
+  /// yet to finish it. Such a transaction must be reported as committed, even if its client's
+  /// stored outcomes have been dropped.
   ///
   /// @param otherwise the result if there is no such transaction
   Outcome committed(Command command, Outcome otherwise) {
@@ -106,8 +107,9 @@ public final class Transactions {
     return retries;
   }
 
-  /// Returns false if no participant can be waiting for a commit of this transaction: it was not
-  /// committed here, or all have finished it.
+  /// Returns whether a participant may still be waiting to learn that this transaction has
+  /// committed. Returns false if it was not committed here, or if all participants have finished
+  /// it.
   public boolean mayAwaitCommit(TransactionId id) {
     return isLoading || decided.containsKey(id) || Defect.COMMIT_BY_INHERITED_OUTCOME.isPlanted();
   }
@@ -151,7 +153,8 @@ public final class Transactions {
     }
   }
 
-  /// Returns whether the partition rejects prepares and decisions, because its table was dropped.
+  /// Returns whether the partition accepts no further prepares or commit decisions, because its
+  /// table was dropped.
   public boolean isClosed() {
     return isClosed;
   }

@@ -32,7 +32,8 @@ final class AppendCoalescer {
   static final Limit DELAY_NANOS =
       new Limit("consensus.coalescing-delay", ofMillis(5), ofMillis(10), ofMillis(50));
 
-  /// For how long a follower stops batching after it detects that the leader is serving a read.
+  /// How long a follower stops delaying appends after it detects that the leader is serving a read,
+  /// which may be waiting for a commit.
   static final Limit SUSPENSION_NANOS =
       new Limit("consensus.coalescing-suspension", ofSeconds(1), ofMillis(1), ofMillis(200));
 

@@ -401,7 +401,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
     reporter.roleChanged(changed, raft.members().latest().members());
   }
 
-  /// Counts elections and leader changes. Only leader changes are logged.
+  /// Counts elections and leader changes in the node's metrics, and logs the leader changes.
   private void reportLeaderChange(RaftEffect.RoleChanged changed) {
     if (changed.role() == Role.CANDIDATE) {
       host.count(ReplicaEvent.CANDIDACY);

@@ -56,7 +56,8 @@ final class GroupMembers {
   /// How long a departing node stays in the catalog's group, so that it learns of its removal.
   private static final long DEPARTURE_GRACE_NANOS = 500_000_000L;
 
-  /// How long a node that is about to leave the cluster is prevented from voting.
+  /// How long a node that is about to leave the cluster is kept from being a voter again after it
+  /// has been demoted. The node stops when it leaves, so no quorum may depend on it.
   private static final long RELEASED_NANOS = 10_000_000_000L;
 
   private static final String UNREPORTED_WRITES =
@@ -84,7 +85,8 @@ final class GroupMembers {
 
   private long releasedUntilNanos;
 
-  /// The last logged reason why a membership change is blocked.
+  /// The reason that was last logged for a blocked membership change, so that it is not logged
+  /// repeatedly.
   private @Nullable String reportedReason;
 
   private boolean closed;
@@ -141,8 +143,8 @@ final class GroupMembers {
         voters, replicas.stream().filter(node -> !voters.contains(node)).toList());
   }
 
-  /// Returns whether a replica move was canceled too late to be undone: its destination has already
-  /// replaced, as a voter, a source that is lost. The source cannot return, so the destination
+  /// Returns whether a replica move was canceled too late to be undone: the source is lost, and the
+  /// destination has already replaced it as a voter. The source cannot return, so the destination
   /// stays.
   private boolean isTooLateToWithdraw(Membership current) {
     Move move = descriptor.peers().move();
@@ -169,7 +171,8 @@ final class GroupMembers {
     return false;
   }
 
-  /// Adopts a new descriptor from the catalog.
+  /// Switches to a new descriptor of the partition from the catalog, whose replicas become the
+  /// target membership of the Raft group.
   void reconfigure(PartitionDescriptor next, Raft raft) {
     descriptor = next;
     if (next.id().equals(PartitionId.CATALOG)) {

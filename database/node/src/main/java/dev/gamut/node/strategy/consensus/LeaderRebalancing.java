@@ -37,7 +37,8 @@ final class LeaderRebalancing {
   /// leadership to that replica, which may have resigned because its node is about to stop.
   private static final long RESIGNING_NANOS = 2_000_000_000L;
 
-  /// The initial backoff before a resigning leader tries another successor.
+  /// The initial delay before a leader that is handing over its leadership tries another follower,
+  /// after the previous one failed to take over.
   private static final long RESIGN_BACKOFF_NANOS_MIN = 250_000_000L;
 
   /// How long an operator's choice of leader remains valid if it does not take effect.

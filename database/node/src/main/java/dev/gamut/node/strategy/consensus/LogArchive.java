@@ -40,7 +40,8 @@ final class LogArchive {
 
   private long end;
 
-  /// The index of the last log entry to copy from the journal into the archive.
+  /// The index of the last log entry that is to be copied from the journal into the archive.
+  /// Copying runs in the background until it reaches this entry.
   private long target;
 
   private long bytes;
@@ -49,7 +50,8 @@ final class LogArchive {
   private boolean isDeleting;
   private boolean isClosed;
 
-  /// Incremented by [#clear], which cancels a copy in progress.
+  /// A counter that [#clear] increments. A copy from the journal that is in progress stops when it
+  /// sees that the counter has changed.
   private long generation;
 
   LogArchive(ReplicaHost host, PartitionDescriptor descriptor, int pageBytes) {
@@ -58,7 +60,8 @@ final class LogArchive {
     this.pageBytes = pageBytes;
   }
 
-  /// Deletes the archive that an earlier process left.
+  /// Deletes the archived log entries that an earlier process left in the store. They are unusable,
+  /// because the archive's bounds exist only in memory.
   void deleteLeftovers() {
     if (host.store().sizeBytes(key(0), key(Long.MAX_VALUE)) > 0) {
       delete();
@@ -94,7 +97,7 @@ final class LogArchive {
     return host.store().sizeBytes(StoreKeys.itemsFrom(descriptor), StoreKeys.itemsTo(descriptor));
   }
 
-  /// Copies entries from the journal in the background.
+  /// Copies the log entries up to `lastIndex` from the journal into the archive, in the background.
   ///
   /// @param from where an empty archive starts
   void extend(long from, long lastIndex) {
@@ -183,7 +186,8 @@ final class LogArchive {
     isStalled = false;
   }
 
-  /// Stops all work. The next replica of the partition, or its removal, deletes the entries.
+  /// Stops copying log entries. The archived ones are deleted later, when the partition's next
+  /// replica starts or its data is removed.
   void close() {
     isClosed = true;
     generation++;

@@ -35,7 +35,8 @@ final class LogCompaction {
   /// starts again, it counts as having lost all its data, whatever the store contains.
   static final long LEFT = -1;
 
-  /// How many applied entries are retained, so that a short outage does not require a snapshot.
+  /// How many applied entries the log retains, so that a follower can catch up after a short outage
+  /// without a snapshot.
   private final long retainedEntries;
 
   private final ReplicaHost host;
@@ -148,7 +149,7 @@ final class LogCompaction {
     persistPoint(SnapshotPoint.ZERO);
   }
 
-  /// Restarts the log after an installed snapshot.
+  /// Starts a new, empty log that continues after the position of an installed snapshot.
   void restart(SnapshotPoint at) {
     host.logStart(at.index() + 1);
     persistPoint(at);

@@ -57,7 +57,8 @@ final class PendingWrites {
   /// The writes that are in the log and wait to be applied, in log order.
   private final ArrayDeque<Appended> appended = new ArrayDeque<>();
 
-  /// Resubmits a write that was blocked by a lock when it was applied.
+  /// Submits a write again if it had no effect when it was applied, because a transaction had
+  /// locked its key.
   private final Consumer<NodeCall> resubmit;
 
   private long lastId;

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// Reports the actions of a Raft replica to the [ReplicaObserver], if there is one, until the
 /// replica is closed.
 final class RaftEventReporter {
-  /// Shared by all replicas that have no observer.
+  /// The reporter that does nothing, shared by all replicas that have no observer.
   private static final RaftEventReporter NONE = new RaftEventReporter(null, PartitionId.CATALOG);
 
   private @Nullable ReplicaObserver probe;

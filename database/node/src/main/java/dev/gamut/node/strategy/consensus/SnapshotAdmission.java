@@ -144,7 +144,8 @@ final class SnapshotAdmission {
     }
   }
 
-  /// Releases the slot, or withdraws the request for one.
+  /// Releases this replica's slot for an incoming snapshot, so that another replica can receive
+  /// one, or withdraws its request for a slot.
   void release() {
     if (state != State.NONE) {
       state = State.NONE;

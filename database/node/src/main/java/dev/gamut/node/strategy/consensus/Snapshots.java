@@ -76,7 +76,8 @@ final class Snapshots {
 
   private record Installing(long snapshotId, SnapshotInstaller installer) {}
 
-  /// The installation steps that the replica performs.
+  /// The steps of a snapshot installation that the Raft replica performs for this class, because
+  /// they affect its log and its applier.
   interface Steps {
     void wipeLog(Runnable done);
 
@@ -214,7 +215,8 @@ final class Snapshots {
     }
   }
 
-  /// Closes the applier of the state that the next snapshot replaces.
+  /// Closes the applier before a snapshot replaces the state that it writes to. The installation
+  /// waits until the applier has finished its current entry.
   void stop(Applier applier) {
     machineUsers++;
     applier.close(this::releaseMachine);
@@ -244,7 +246,8 @@ final class Snapshots {
         });
   }
 
-  /// Installs the next chunk. Several chunks may be in flight.
+  /// Writes the next received chunk of a snapshot to the store. It may be called again before the
+  /// previous chunk is written.
   void install(RaftEffect.InstallChunk chunk, Steps steps) {
     if (chunk.chunk() == 0) {
       cancelInstalling();

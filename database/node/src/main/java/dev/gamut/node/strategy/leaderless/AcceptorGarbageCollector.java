@@ -34,7 +34,7 @@ final class AcceptorGarbageCollector {
   private boolean stepping;
   private boolean closed;
 
-  /// The parts that the collector shares with its replica.
+  /// The components of a leaderless replica that the garbage collector for Paxos state uses.
   record Shared(
       LeaderlessStateMachine machine,
       LeaderlessLog log,

@@ -45,7 +45,7 @@ final class CallPreparation {
   private @Nullable NodeCall prepared;
   private @Nullable NodeCall released;
 
-  /// @param dispatch runs a deferred call again
+  /// @param dispatch runs a deferred call again from the start
   /// @param execute continues a write that `holdsWrite` has held, once its other attempts are
   ///   checked
   CallPreparation(
@@ -315,7 +315,8 @@ final class CallPreparation {
     return true;
   }
 
-  /// Runs the deferred calls again, because the replica has stopped or entered another epoch.
+  /// Dispatches the calls that wait for other nodes again, because the replica has stopped or
+  /// entered another epoch, so that their queries are no longer valid.
   void restart() {
     polls.cancel().forEach(dispatch);
   }

@@ -42,7 +42,8 @@ final class ConflictHandover {
   private long below = 1;
   private long end = 1;
 
-  /// The ID of the unacknowledged page, or 0 if there is none.
+  /// The ID of the page of conflict log entries that was sent and is not acknowledged yet, or 0 if
+  /// there is none.
   private long pageId;
 
   private long pageFirst;

@@ -30,7 +30,8 @@ final class DecisionWriteBack {
     this.replica = replica;
   }
 
-  /// Starts to count the replicas that commit an operation's proposal.
+  /// Starts to count the replicas that store the result of an operation's Paxos proposal, because
+  /// the response must wait for a write quorum of them.
   void proposed(PaxosOperation operation, long round, Write write) {
     forget(operation);
     operation.round = round;
@@ -39,7 +40,8 @@ final class DecisionWriteBack {
     proposals.put(round, operation);
   }
 
-  /// Stops counting for a proposal that is finished or was preempted.
+  /// Stops counting the replicas that store an operation's Paxos proposal, because the operation
+  /// has finished or another proposer has preempted it.
   void forget(PaxosOperation operation) {
     proposals.remove(operation.round, operation);
   }

@@ -57,7 +57,7 @@ record DeleteViews(
     /// attempt was sent.
     LATER_VALUE,
 
-    /// A replica has received another attempt.
+    /// A replica has reported that it received another attempt at this delete.
     RETRIED
   }
 
@@ -176,7 +176,8 @@ record DeleteViews(
     }
   }
 
-  /// Returns the values that may have been written after an attempt was sent.
+  /// Returns the dots of those values in a delete's view that may have been written after this
+  /// attempt at the delete was sent.
   private Frontier laterValues(NodeCall call, Bytes encodedKey, Item view, Frontier local) {
     long ageNanos = call.request().envelope().attempts().ageNanos();
     long sentNanos = call.arrivedNanos() - Math.min(ageNanos, Request.SENT_AGAIN_NANOS);

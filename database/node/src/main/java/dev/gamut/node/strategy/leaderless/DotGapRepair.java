@@ -88,7 +88,8 @@ final class DotGapRepair {
         && peers.rebuilding().isEmpty();
   }
 
-  /// Returns the gaps that a frontier has in the origins of former replicas.
+  /// Returns the dots of former replicas that are missing from a frontier, although it has later
+  /// dots of the same origins.
   private Frontier gaps(Frontier all) {
     Frontier gaps = Frontier.EMPTY;
     for (long origin : Origins.ownedBy(descriptor.peers().former(), all)) {

@@ -30,7 +30,8 @@ record FeedMarkers(
     return host.clusterVersion().isAtLeast(ClusterVersion.V0_6);
   }
 
-  /// Logs a marker. Returns false if the replica cannot write.
+  /// Writes a marker into a key's item through the log, so that every replica's change feed reports
+  /// the key. Returns false if the replica cannot write.
   boolean write(Bytes encodedKey, Marker marker) {
     LogRecord record =
         areSupported() && isRetained.getAsBoolean()

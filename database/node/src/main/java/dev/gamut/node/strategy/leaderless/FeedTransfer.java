@@ -95,7 +95,8 @@ final class FeedTransfer {
     current = oldest = null;
   }
 
-  /// Requests the next page if it is due, and returns whether the transfer has ended.
+  /// Requests the next page of changed keys from another replica's feed, if one is due. Returns
+  /// whether all feeds have been read.
   boolean proceed() {
     if (unappliedPages == 0 && !isDone() && replica.core().antiEntropy().isCaughtUp()) {
       if (omitted == null) {

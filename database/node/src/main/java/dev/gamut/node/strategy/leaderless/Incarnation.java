@@ -140,7 +140,8 @@ final class Incarnation {
     return copied;
   }
 
-  /// Logs that this process assigns no more dots.
+  /// Logs that the replica is shutting down normally and assigns no more dots, so that the next
+  /// process may continue with the same origin.
   void shutDown() {
     if (isComplete && host.hasDiskSpace()) {
       log(true);

@@ -162,7 +162,8 @@ final class LeaderlessCalls {
     return open;
   }
 
-  /// Starts to admit calls, and returns those that arrived during recovery.
+  /// Starts to accept requests once the replica has recovered, and returns those that arrived
+  /// meanwhile.
   List<NodeCall> open() {
     open = true;
     sync.start();

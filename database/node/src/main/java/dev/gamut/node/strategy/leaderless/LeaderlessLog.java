@@ -61,7 +61,8 @@ final class LeaderlessLog {
   private long backlogBytes;
   private boolean closed;
 
-  /// The result of the entry whose callback is running.
+  /// The result of the applied log entry whose callback is currently running, for that callback to
+  /// read.
   private Result lastResult = new Result.Missing();
 
   /// The recovered state of a log.

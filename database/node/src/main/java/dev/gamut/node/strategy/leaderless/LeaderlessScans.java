@@ -31,7 +31,8 @@ import java.util.function.Supplier;
 /// A request skips at most 2,000 tombstones or expired items, and then returns an empty page with
 /// the key at which the client continues.
 final class LeaderlessScans {
-  /// The retry delay that a redirect suggests.
+  /// The delay before a retry that is suggested to a client whose request is redirected to a
+  /// replica.
   private static final long RETRY_MILLIS = 20;
 
   private final ReplicaHost host;
@@ -120,8 +121,8 @@ final class LeaderlessScans {
     call.answer(new Result.Refused(Result.Reason.NOT_LEADER, reason, RETRY_MILLIS, replica), null);
   }
 
-  /// Serves a scan from this replica alone. Admission has rejected levels and quorums that need
-  /// others.
+  /// Serves a scan from this replica's items alone. Requests for a consistency level or quorum that
+  /// needs other replicas have already been rejected.
   void serve(NodeCall call, Operation.Read scan) {
     boolean isBackupRead = scan instanceof Operation.ScanReplica || scan instanceof ReadChangedKeys;
     if (!descriptor.replicas().contains(host.self()) && !isBackupRead) {

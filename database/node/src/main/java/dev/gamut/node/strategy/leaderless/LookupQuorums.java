@@ -18,7 +18,8 @@ import java.util.List;
 /// retried write.
 record LookupQuorums(
     ReplicaHost host, LeaderlessCapabilities terms, MergeRules rules, QuorumRounds rounds) {
-  /// Returns how many replicas must have a conditional write before its retry is acknowledged.
+  /// Returns how many replicas must have a conditional write that an earlier attempt has applied,
+  /// before its retry is acknowledged.
   int decidedCopies(boolean isReplaced) {
     int copies = Math.max(terms.majority(), terms.decisionCopies(true).wanted());
     return isReplaced ? 1 : rounds.reaches(copies) ? copies : terms.majority();

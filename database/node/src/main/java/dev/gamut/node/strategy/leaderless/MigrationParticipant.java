@@ -73,7 +73,7 @@ final class MigrationParticipant {
     this.orphans = new OrphanedProposals(host, descriptor, replica.machine(), replica.paxos());
   }
 
-  /// Enters a new epoch.
+  /// Switches to the partition's descriptor for a new epoch.
   void reconfigure(PartitionDescriptor next) {
     partition = next;
     orphans.reconfigure(next);

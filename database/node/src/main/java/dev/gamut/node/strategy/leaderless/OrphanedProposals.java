@@ -25,7 +25,8 @@ final class OrphanedProposals {
   private final AcceptorStateReader reader;
   private PartitionDescriptor descriptor;
 
-  /// The epochs in which the last pass started and completed.
+  /// The epochs in which the last search for undecided proposals of former replicas started, and in
+  /// which it completed.
   private long startedEpoch;
 
   private long completedEpoch;

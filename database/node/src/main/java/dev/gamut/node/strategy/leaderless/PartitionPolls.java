@@ -59,13 +59,14 @@ final class PartitionPolls {
   /// only briefly.
   private final Set<WriteName> timedOut = new HashSet<>();
 
-  /// One request and the evaluation of its responses.
+  /// A request to the partition's other nodes, and the logic that evaluates their responses.
   interface Poll {
     LeaderlessMessage request(long id);
 
     void accept(LeaderlessMessage response);
 
-    /// Returns whether the responses suffice without those of the given nodes.
+    /// Returns whether the responses received so far suffice, even if the given nodes never
+    /// respond.
     boolean isCompleteWithout(List<NodeId> missing);
 
     void finish(boolean isComplete);

@@ -398,7 +398,8 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
     return known != null && known.dot().equals(assigned.dot()) ? known : assigned;
   }
 
-  /// Proposes that the key remains unchanged.
+  /// Proposes a Paxos value that leaves the key unchanged. Deciding it ensures that no earlier,
+  /// undecided proposal can take effect later.
   private void proposeNoChange(long id, PaxosOperation attempt) {
     TransferredItem unchanged = TransferredItem.of(attempt.encodedKey, attempt.view);
     step(new PaxosEvent.ProposeNothing(id, new LogRecord.Merge(List.of(unchanged)).encode()));

@@ -38,7 +38,8 @@ final class PaxosOperation {
   /// lose under last-writer-wins.
   Item view = Item.NOTHING;
 
-  /// What a quorum read found before the Paxos rounds started.
+  /// The key's item as a quorum read, or a session's read of the local replica, found it before the
+  /// Paxos rounds started.
   Item read = Item.NOTHING;
 
   /// The consistency level that the operation's receipt reports.
@@ -50,10 +51,12 @@ final class PaxosOperation {
   /// The item that results from the operation's latest proposal.
   Item proposed = Item.NOTHING;
 
-  /// The replicas that are known to store `proposed` or, if nothing was proposed, `view`.
+  /// The replicas that are known to store the operation's result: the item that it proposed or, if
+  /// it proposed nothing, the merged item that it read.
   final List<NodeId> holders = new ArrayList<>(3);
 
-  /// The round that waits for enough replicas to store the result; null until the result is known.
+  /// The request that waits until enough replicas have stored the operation's result, before the
+  /// client receives it; null until the result is known.
   QuorumRounds.@Nullable Round writeBack;
 
   /// The action to run once Paxos has decided a round of this operation that leaves the key

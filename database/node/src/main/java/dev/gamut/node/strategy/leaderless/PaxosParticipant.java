@@ -56,7 +56,8 @@ final class PaxosParticipant implements PaxosHost {
   private final PaxosCoordinator coordinator;
   private final AcceptorGarbageCollector collector;
 
-  /// The sequence number of the last logged dot that this process assigned to a proposal.
+  /// The sequence number of the last dot that this process has assigned to a Paxos proposal and
+  /// logged.
   private long loggedSequence;
 
   private boolean isIncomplete;
@@ -241,7 +242,8 @@ final class PaxosParticipant implements PaxosHost {
     };
   }
 
-  /// Logs a request. The acceptor responds once it is durable and applied.
+  /// Logs a Paxos request for this replica's acceptor, which responds once the entry is durable and
+  /// applied.
   private void log(NodeId from, PaxosMessage request) {
     HybridTime timestamp = timestamp(request);
     if (request instanceof PaxosMessage.Commit commit

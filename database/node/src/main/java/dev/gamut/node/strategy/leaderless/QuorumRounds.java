@@ -39,7 +39,8 @@ final class QuorumRounds {
           Duration.ofMillis(10),
           Duration.ofMillis(50));
 
-  /// A round's request is sent again at the first timer tick, and then once per this many ticks.
+  /// The number of timer ticks between retransmissions of a request to the replicas that have not
+  /// responded. The first retransmission is at the first tick.
   private static final int POLLS_PER_RESEND = 4;
 
   /// Limits the wait for a replica that does not respond although its node is reachable.
@@ -184,7 +185,7 @@ final class QuorumRounds {
     List.copyOf(rounds.values()).forEach(round -> round.end(Reached.NONE));
   }
 
-  /// One request and its responses.
+  /// A request to the other replicas of the site, and the responses that have arrived.
   final class Round {
     private final long id;
     private final Goal goal;
@@ -260,7 +261,8 @@ final class QuorumRounds {
       }
     }
 
-    /// Counts nodes as having responded, and ends the round if they are enough.
+    /// Counts the given nodes as having responded to the request, and completes it if that makes
+    /// enough responses.
     void count(Collection<NodeId> nodes) {
       responded.addAll(nodes);
       if (awaitsLocalItem) {

@@ -95,7 +95,8 @@ final class QuorumSync {
     update(state, descriptor);
   }
 
-  /// Follows a change of the catalog, and returns the quorums that result.
+  /// Updates the state of the synchronization after a change of the catalog, and returns the
+  /// quorums that the replica must now use.
   LeaderlessCapabilities follow(TableSpec table, PartitionDescriptor partition) {
     update(GuaranteedCopies.of(table), partition);
     int guaranteed = GuaranteedCopies.in(table, partition.id());
@@ -150,7 +151,8 @@ final class QuorumSync {
     return isSafe || state.isForced() ? 0 : state.formerWrite();
   }
 
-  /// Returns whether a node may not know yet that W was lowered.
+  /// Returns whether a node may not know yet that the table's write quorum was lowered, and so may
+  /// read too few replicas.
   boolean isOutdated(NodeId node) {
     return timer != null && state.formerWrite() > 0 && !informed.contains(node);
   }

@@ -102,7 +102,8 @@ final class RebuildHandover {
         && others.stream().allMatch(node -> replica.core().antiEntropy().hasSeen(node, writes));
   }
 
-  /// Returns whether the store has been flushed, and starts that if not.
+  /// Returns whether the store has been flushed since the writes were handed over, and starts the
+  /// flush if not. The rebuilt replica keeps the conflict log in the store, but not the journal.
   private boolean flush(PartitionDescriptor partition) {
     if (!isFlushRequested
         && host.store()

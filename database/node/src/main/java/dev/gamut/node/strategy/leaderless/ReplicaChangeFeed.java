@@ -54,7 +54,8 @@ final class ReplicaChangeFeed implements FeedProgress, ChangeRetention.Log {
     }
   }
 
-  /// Starts to manage retention. Called after the log is replayed, and before the first new write.
+  /// Starts to keep the change feed's retention period in line with the catalog. Called after the
+  /// log is replayed, and before the first new write.
   void start() {
     isOpen = true;
     retention.check();

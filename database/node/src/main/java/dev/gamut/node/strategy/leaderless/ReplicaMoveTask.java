@@ -137,7 +137,8 @@ final class ReplicaMoveTask {
             descriptor.replicas().stream().filter(node -> !descriptor.isRebuilding(node)).toList());
   }
 
-  /// Restarts all transfers. Called after recovery and in each new epoch.
+  /// Restarts from the beginning the transfers with which a replica joins, is rebuilt or leaves.
+  /// Called after recovery and in each new epoch.
   void reconfigure(PartitionDescriptor next) {
     descriptor = next;
     replica.machine().identity().cutover().enter(next.epoch());
@@ -172,7 +173,8 @@ final class ReplicaMoveTask {
     }
   }
 
-  /// Repairs gaps, exchanges write numbers, and cancels a move that blocks a quorum.
+  /// Performs periodic work: closes the gaps that former replicas have left in the frontier, sends
+  /// the clients' write numbers to peers, and cancels a replica move that blocks a quorum.
   void runMaintenance() {
     if (host.hasDiskSpace()) {
       gapRepair.runMaintenance();

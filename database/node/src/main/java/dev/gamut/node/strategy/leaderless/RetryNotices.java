@@ -129,7 +129,8 @@ public final class RetryNotices {
         node, out -> LeaderlessCodec.write(peer.header(out, MESSAGE).varint(required), message));
   }
 
-  /// Sends a node the next notices, and returns how many clients they list.
+  /// Sends a node the next notices of retried writes that it has not acknowledged, and returns how
+  /// many clients they list.
   private int sendNotices(NodeId node, Outgoing peer, long acknowledged) {
     int clients = sendNotice(node, peer, acknowledged);
     for (int i = 1; i < NOTICES_PER_MESSAGE_MAX && peer.hasMore; i++) {

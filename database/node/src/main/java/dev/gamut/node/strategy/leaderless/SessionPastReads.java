@@ -309,7 +309,8 @@ record SessionPastReads(
           && Math.max(machine.applied().last(origin), proof.seen().last(origin)) < last.sequence();
     }
 
-    /// Returns whether the responses include every write to the key that the session has seen.
+    /// Returns whether the items that other nodes have returned include every write to the key that
+    /// the session has seen.
     private boolean hasPast(boolean isComplete) {
       if (mark != null) {
         return isComplete && mark.dots().stream().noneMatch(this::isLost);

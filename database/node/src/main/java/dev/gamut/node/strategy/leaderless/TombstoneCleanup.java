@@ -33,7 +33,7 @@ final class TombstoneCleanup {
   private static final Limit BYTES_MAX =
       new Limit("leaderless.sweep-page-bytes", 256 << 10, 100, 1_000);
 
-  /// About how much the removal of a tombstone writes.
+  /// The estimated number of bytes that removing a tombstone writes, for pacing.
   private static final int DELETE_BYTES = 64;
 
   /// The number of requests in a maintenance interval above which the event loop counts as busy, so

@@ -45,7 +45,8 @@ final class TombstoneCollector {
   private boolean isExpiring;
   private long nextTrimMillis;
 
-  /// The number of [LogRecord.Collect] records that are not applied yet.
+  /// The number of log records that remove tombstones ([LogRecord.Collect]), and are not applied
+  /// yet.
   private int pendingRecords;
 
   /// @param recordBytesMax the approximate size limit of a record, which is that of a transfer page
@@ -200,7 +201,8 @@ final class TombstoneCollector {
     cleanup.runMaintenance();
   }
 
-  /// Advances the log's time, so that the change feed of an idle replica drops expired changes.
+  /// Appends a log entry that only advances the log's time, if the change feed has expired changes.
+  /// They are deleted when an entry is applied, which would never happen on an idle replica.
   private void trimChanges() {
     long now = host.wallMillis();
     if (now >= nextTrimMillis && machine.changes().needsTrimming(now)) {

@@ -41,7 +41,8 @@ final class TransferPages {
     catchUp.limitPages(host.backpressure().pageBytesMax());
   }
 
-  /// Runs `deliver` when the node can take a page, or has had no capacity for about a second.
+  /// Passes a page of items from a peer to the replica by running `deliver`. That is delayed while
+  /// the node has no capacity to log the page, for at most about a second.
   void receive(int bytes, Runnable deliver) {
     host.backpressure()
         .paceTransfer(partition, bytes, () -> awaitCapacity(deliver, RETRIES_MAX.getInt()));

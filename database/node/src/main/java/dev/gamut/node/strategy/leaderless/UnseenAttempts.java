@@ -53,7 +53,7 @@ record UnseenAttempts(
     return true;
   }
 
-  /// Returns the other nodes that may have coordinated an attempt.
+  /// Returns the other nodes that may have coordinated an earlier attempt at a write.
   private List<NodeId> coordinators(NodeCall call) {
     LeaderlessCapabilities terms = shared.paxos().terms();
     List<NodeId> nodes = new ArrayList<>(terms.descriptor().participants());

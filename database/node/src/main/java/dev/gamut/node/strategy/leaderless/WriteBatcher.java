@@ -28,10 +28,12 @@ final class WriteBatcher {
   static final long REMOTE_DELAY_NANOS = 5_000_000;
   static final long CLIENT_DELAY_NANOS = 1_000_000;
 
-  /// A client's write is delayed while at least this many wait for a quorum.
+  /// The number of writes waiting for their quorum from which a further client write is delayed, so
+  /// that it can share a journal sync. With fewer, there is little to batch.
   static final Limit PENDING_WRITES_MIN = new Limit("leaderless.batch-pending-writes", 2, 0, 1);
 
-  /// A batch of this size is released immediately. A larger one would save little.
+  /// The size at which a batch of delayed writes is passed on immediately, because a larger batch
+  /// would save little.
   static final Limit BATCH_BYTES_MAX = new Limit("leaderless.batch-bytes", 64 << 10, 1, 200);
 
   private final ReplicaHost host;
@@ -86,7 +88,7 @@ final class WriteBatcher {
     return PENDING_WRITES_MIN.isReachedBy(core.pendingWrites());
   }
 
-  /// Delivers all held writes.
+  /// Passes all delayed writes to the replica immediately.
   void flush() {
     remoteWrites.flush();
     clientWrites.flush();

@@ -93,7 +93,8 @@ final class LeaseCountdown {
     return Math.clamp((lease.expiresNanos - nowNanos) / MILLI, 0, lease.loggedMillis);
   }
 
-  /// Returns the remaining time that the log records, including entries in flight.
+  /// Returns the remaining time of a claim's lease as the log records it, including entries that
+  /// are not yet applied.
   long loggedMillis(ClaimState claim, long nowNanos) {
     return leaseOf(claim, nowNanos).loggedMillis;
   }

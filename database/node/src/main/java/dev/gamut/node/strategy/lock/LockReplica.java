@@ -70,7 +70,7 @@ public final class LockReplica extends WrappedReplica {
   /// The current term if this replica is the leader, and otherwise 0.
   private long term;
 
-  /// Whether all entries of earlier leaders are applied.
+  /// Whether this leader has applied all entries of earlier leaders, and so knows every lock.
   private boolean isReady;
 
   private Loop.@Nullable Timer timer;
@@ -144,7 +144,8 @@ public final class LockReplica extends WrappedReplica {
     return host.monotonicNanos();
   }
 
-  /// Runs `next` once leadership is confirmed and all earlier entries are applied.
+  /// Runs `next` once a majority has confirmed that this replica leads, and it has applied all
+  /// earlier entries. A lease must not be renewed before then.
   private void afterConfirmation(NodeCall call, Runnable next) {
     long requestTerm = term;
     Operation read = new Operation.Get(Bytes.EMPTY);
@@ -181,8 +182,10 @@ public final class LockReplica extends WrappedReplica {
     schedule();
   }
 
-  /// Logs the full lease time, and then renews the claim. Before that entry is applied, the claim
-  /// may end, its expiration or a shorter time may be proposed, or the leader may change.
+  /// Renews a claim whose logged lease has been shortened: logs the full lease time first, so that
+  /// a new leader would honor the renewal. The renewal can still fail, because the claim may end,
+  /// its expiration or a shorter time may be proposed, or the leader may change before that entry
+  /// is applied.
   private void logFullLease(NodeCall call, LockRequest.Renew renew, ClaimState claim) {
     long requestTerm = term;
     long loggedMillis = leases.loggedMillis(claim, now());
@@ -383,7 +386,7 @@ public final class LockReplica extends WrappedReplica {
       }
     }
 
-    /// Responds to the requests that have timed out.
+    /// Responds to the waiting acquire requests whose timeout has passed.
     void tick(long nowNanos) {
       List<NodeCall> late = new ArrayList<>();
       calls.values().removeIf(parked -> parked.untilNanos <= nowNanos && late.add(parked.call));

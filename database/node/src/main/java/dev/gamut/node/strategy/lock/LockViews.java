@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Builds the descriptions of lock holders and waiters that responses contain.
 final class LockViews {
-  /// The response for a claim whose expiration has been proposed. A retry gets a definite result.
+  /// The response for a lock claim whose expiration has been proposed but not yet applied. The
+  /// client retries, and then gets a definite result.
   static final Result ENDING =
       Result.Refused.forNow(Result.Reason.RECOVERING, "the lease is about to expire");
 

@@ -108,7 +108,7 @@ public final class AppliedStateReader {
     return views;
   }
 
-  /// Adopts a new descriptor, so that receipts list the current replicas.
+  /// Switches to a new descriptor of the partition, so that receipts list its current replicas.
   public void reconfigure(PartitionDescriptor next) {
     descriptor = next;
   }
@@ -234,7 +234,8 @@ public final class AppliedStateReader {
     return readChanges != null && readChanges.isAwaited();
   }
 
-  /// Notifies this reader that more entries have been applied.
+  /// Wakes the change feed consumers that wait for new changes. Called after more log entries have
+  /// been applied.
   void applied() {
     if (removals != null && !applied.present().get().getAsBoolean()) {
       removals.reached(applied.position().getAsLong());
@@ -439,8 +440,9 @@ public final class AppliedStateReader {
     return readsMore ? new Store.Range(range.from(), range.to(), count, bytes) : null;
   }
 
-  /// Returns the item with empty values, for a keys-only scan. It retains the TTLs, and the
-  /// versions and causal context, by which clients compare replicas.
+  /// Returns the item with empty values, for a scan that returns only keys. It retains the TTLs. It
+  /// also retains the versions and the causal context, because clients compare them between
+  /// replicas.
   private static Item withoutValues(Item item) {
     List<Item.Sibling> siblings = new ArrayList<>(item.siblings().size());
     for (Item.Sibling each : item.siblings()) {

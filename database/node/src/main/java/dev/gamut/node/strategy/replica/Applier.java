@@ -48,9 +48,9 @@ public final class Applier {
   private Store.Batch batch = new Store.Batch();
   private AppliedPosition position;
 
-  /// The maximum number of log entries in the current store batch: those that were queued when it
-  /// began. Later ones do not join it, so that a steady stream of entries with slow reads cannot
-  /// delay its results indefinitely.
+  /// The maximum number of log entries in the current store batch: the number that were queued when
+  /// the batch began. Later entries wait for the next batch. Otherwise a steady stream of entries
+  /// with slow reads could delay the batch, and its responses, indefinitely.
   private int batchEntriesMax;
 
   /// The number of log entries to apply before the next task that needs exclusive access to the
@@ -114,12 +114,13 @@ public final class Applier {
     this.checkpoints = new Checkpoints(start);
   }
 
-  /// The last entry whose changes are in the store.
+  /// Returns the position of the last log entry whose changes are in the store.
   public AppliedPosition position() {
     return position;
   }
 
-  /// The last entry that is known to survive a crash in the store.
+  /// Returns the position of the last log entry whose changes the store has flushed, so that they
+  /// survive a crash.
   public AppliedPosition flushed() {
     return checkpoints.flushed(store.flushedSequence());
   }
@@ -281,7 +282,7 @@ public final class Applier {
   /// with the sequence number of its store batch. They show up to which position the store has
   /// flushed, and the log is truncated only at one of them.
   private static final class Checkpoints {
-    /// The minimum number of entries between two checkpoints.
+    /// The minimum number of log entries between two sampled positions.
     private static final Limit STEP = new Limit("replica.checkpoint-distance", 64, 1, 8);
 
     private static final Limit COUNT_MAX = new Limit("replica.checkpoints", 1_024, 1, 4);
@@ -302,7 +303,8 @@ public final class Applier {
       flushed = start;
     }
 
-    /// Records that the store accepted a batch that ends at a position.
+    /// Records that the store has accepted the batch with the given sequence number, whose last log
+    /// entry is at `position`.
     void wrote(long sequence, AppliedPosition position) {
       newestSequence = sequence;
       newest = position;
@@ -315,7 +317,7 @@ public final class Applier {
       }
     }
 
-    /// Drops every second checkpoint, but not the first, to bound the number of checkpoints.
+    /// Drops every second sampled position, except the first, to bound their number.
     private void thin() {
       List<Checkpoint> all = new ArrayList<>(points);
       points.clear();
@@ -338,8 +340,8 @@ public final class Applier {
       return flushed;
     }
 
-    /// Returns the position up to which the log can be truncated: the last recorded one at or below
-    /// `index`, or null if there is none. Drops the checkpoints up to that index.
+    /// Returns the position up to which the log can be truncated: the last sampled position at or
+    /// below `index`, or null if there is none. Drops the samples up to that index.
     @org.jspecify.annotations.Nullable
     AppliedPosition truncate(long index) {
       AppliedPosition best = flushed.index() <= index ? flushed : null;

@@ -20,8 +20,8 @@ final class ApplyQueue {
   private final Store store;
   private final StateMachine machine;
 
-  /// The entries at the head of the queue, whose store reads have been started. `rest` follows
-  /// them.
+  /// The queued log entries whose store reads have been started. They are the head of the queue,
+  /// and `rest` holds the later entries.
   private final ArrayDeque<Prefetched> prefetched = new ArrayDeque<>();
 
   private final ArrayDeque<LogEntry> rest = new ArrayDeque<>();
@@ -45,7 +45,7 @@ final class ApplyQueue {
     rest.addAll(entries);
   }
 
-  /// Removes the first entry. Call [#applied] before removing another.
+  /// Removes the next log entry to apply from the queue. Call [#applied] before removing another.
   LogEntry remove() {
     Prefetched first = prefetched.poll();
     if (first == null) {

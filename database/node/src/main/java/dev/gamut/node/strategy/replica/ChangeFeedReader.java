@@ -80,7 +80,8 @@ public final class ChangeFeedReader {
       return index::getAsLong;
     }
 
-    /// Returns the position after all applied entries.
+    /// Returns the feed position at which a consumer has read the changes of all applied log
+    /// entries.
     default PartitionPosition position() {
       return new PartitionPosition(index(), 0, origin(), seen());
     }

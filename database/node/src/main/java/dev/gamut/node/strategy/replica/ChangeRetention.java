@@ -19,7 +19,8 @@ public final class ChangeRetention {
 
   private long notBeforeNanos = Long.MIN_VALUE;
 
-  /// The replica's log, in which the retention period is recorded.
+  /// The operations on the replica's log that are needed to record the change feed's retention
+  /// period in it.
   public interface Log {
     /// Returns whether the change feed's retention period has to be recorded in the log, and this
     /// replica can append that entry.

@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
 ///     reclaim   a background scan finds expired items and frees their space ([ItemMaintenance])
 ///
 /// Node clocks differ slightly. If a log orders the writes ([#byLog]), an item that a linearizable
-/// read found expired must not reappear under a new leader whose clock is behind. Every later
-/// leader has reached the log's time, so that time must pass the deadline before the read returns.
+/// read found expired must not reappear under a new leader whose clock is behind. No later leader
+/// evaluates deadlines at a time before that of the last applied entry (the log's time). The read
+/// therefore returns only once the log's time has passed the item's deadline.
 ///
 /// Leaderless and multi-leader replicas have no common log, and use only their own clock
 /// ([#byClock]).
@@ -60,7 +61,8 @@ public final class Expiry {
     return new Expiry(host, partition, logTime, writes);
   }
 
-  /// Returns the time at which reads evaluate deadlines.
+  /// Returns the current time for deciding whether an item has expired: this node's wall-clock time
+  /// or, if it is later, the timestamp of the last applied log entry.
   public long now() {
     HybridTime applied = logTime.get();
     if (Defect.EXPIRE_BY_LOG_ALONE.isPlanted()) {

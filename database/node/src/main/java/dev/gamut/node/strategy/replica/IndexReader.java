@@ -93,7 +93,7 @@ final class IndexReader {
     new PageRead(query, index, caller, complete).run();
   }
 
-  /// A page of matches.
+  /// A page of the results of an index query.
   ///
   /// @param expired the omitted item that expired last; null if no expired item was omitted
   record Found(Result.Matches matches, Result.@Nullable EncodedItem expired) {}
@@ -109,8 +109,8 @@ final class IndexReader {
     private int entriesRead;
     private ReadAhead readAhead = new ReadAhead(store, 0, this::itemKey);
 
-    /// The index position at which the next scan of entries starts; null at the end of the queried
-    /// range.
+    /// The position in the index at which the query reads its next entries; null once it has
+    /// reached the end of the queried range.
     private @Nullable Bytes next;
 
     private Result.@Nullable EncodedItem expired;
@@ -241,7 +241,7 @@ final class IndexReader {
     }
   }
 
-  /// Returns the item that expires later.
+  /// Returns whichever of two items expires later, ignoring a null one.
   static Result.@Nullable EncodedItem later(
       Result.@Nullable EncodedItem one, Result.EncodedItem other) {
     long deadline = other.item().deadlineMillis();

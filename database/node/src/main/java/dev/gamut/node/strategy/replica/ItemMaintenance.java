@@ -43,7 +43,7 @@ public final class ItemMaintenance {
   /// old one never finishes its page.
   private @Nullable Applier busyApplier;
 
-  /// Deletes expired items.
+  /// The way in which a replica deletes the expired items that the background scan has found.
   public interface Expired {
     /// Deletes the given expired items.
     ///

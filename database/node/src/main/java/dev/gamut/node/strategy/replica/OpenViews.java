@@ -94,7 +94,7 @@ public final class OpenViews {
 
     @Nullable ChangedKeys changes;
 
-    /// The reads in flight, which fail if the view is closed.
+    /// The reads of this view that are in flight. They fail if the view is closed.
     final Set<NodeCall> reading = new LinkedHashSet<>();
 
     OpenView(PartitionDescriptor partition, Store.View items, long millis) {
@@ -168,7 +168,8 @@ public final class OpenViews {
     return view;
   }
 
-  /// Returns the number of views that are in use.
+  /// Returns the number of open views that clients have used, as opposed to those that only a log
+  /// entry has opened.
   public long count() {
     return open.values().stream()
         .flatMap(views -> views.values().stream())
@@ -299,7 +300,7 @@ public final class OpenViews {
     return new Result.Page(items, next == null ? null : StoreKeys.encodedKeyOf(next));
   }
 
-  /// Closes all views, and prevents the log from opening more.
+  /// Closes all views of this event loop, and prevents log entries from opening more.
   public void close() {
     isClosed = true;
     closeIf(_ -> true);

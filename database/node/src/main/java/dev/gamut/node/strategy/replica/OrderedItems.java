@@ -155,7 +155,8 @@ public final class OrderedItems {
     return reader.isAwaited();
   }
 
-  /// Called after more entries have been applied.
+  /// Wakes the change feed consumers and other work that waits for new entries. Called after more
+  /// log entries have been applied.
   public void applied() {
     reportState.run();
     reader.applied();

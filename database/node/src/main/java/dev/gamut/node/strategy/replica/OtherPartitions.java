@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// Sends a replica's requests to the leaders of other partitions, on any node. Callbacks run on the
 /// replica's event loop.
 public interface OtherPartitions {
-  /// The result of [#send] if the partition's table was dropped.
+  /// The error that [#send] reports if the partition's table was dropped.
   Result.Refused DROPPED =
       Result.Refused.of(Result.Reason.NOT_FOUND, "the table of the partition was dropped");
 
@@ -27,7 +27,8 @@ public interface OtherPartitions {
       long timeoutNanos,
       Consumer<Result> done);
 
-  /// Finds the partitions of a transaction.
+  /// Looks up the partition of each key of a transaction, and passes the steps, grouped by
+  /// partition, to `done`.
   void locate(TransactionRequest.Submitted transaction, Consumer<Located> done);
 
   /// The partitions of a transaction.

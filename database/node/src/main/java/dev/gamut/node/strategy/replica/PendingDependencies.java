@@ -21,7 +21,8 @@ public interface PendingDependencies {
         }
       };
 
-  /// Returns whether any write has pending causal dependencies, which is rare.
+  /// Returns whether any write has causal dependencies that are not yet active for its readers.
+  /// That is rare, so callers can usually skip `activate`.
   boolean exist();
 
   /// Makes readers inherit the causal dependencies of the `applied` writes. Returns false, without

@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Determines the version that a receipt reports.
+/// Determines the version that the receipt of a read reports to the client. A session uses it to
+/// order its later writes after what it has read.
 final class ReceiptVersions {
   private ReceiptVersions() {}
 

@@ -23,7 +23,7 @@ public final class Refusals {
       Result.Refused.forNow(
           Result.Reason.OVERLOADED, "the partition is still applying earlier writes: retry later");
 
-  /// The request was not executed, because its deadline had passed.
+  /// The error for a request that was not executed, because its deadline had passed.
   public static final Result.Refused TOO_LATE =
       Result.Refused.of(
           Result.Reason.TOO_LATE, "the request timed out before it could be executed");

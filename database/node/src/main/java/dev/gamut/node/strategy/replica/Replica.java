@@ -64,7 +64,7 @@ public interface Replica {
   /// Submits the work of this event loop turn as one batch. Requested by [ReplicaHost#touch].
   void endTurn();
 
-  /// Performs periodic work, such as truncating the log and rebalancing leadership.
+  /// Performs the replica's periodic work, such as truncating its log and rebalancing leadership.
   void runMaintenance();
 
   /// Returns the size of a leaderless replica's [DotLog], its list of the writes that some peer may
@@ -88,8 +88,8 @@ public interface Replica {
   /// stale its data can be.
   default void confirmed(long position, long requestedNanos) {}
 
-  /// Returns what the partition provides to reads at a consistency level, or why it cannot serve
-  /// them.
+  /// Returns which guarantees the partition gives to reads at a consistency level, or why it cannot
+  /// serve that level.
   LevelOffer offer(Level.Kind level);
 
   /// Transfers leadership because this node is about to stop. Called repeatedly while it returns
@@ -132,7 +132,8 @@ public interface Replica {
     return true;
   }
 
-  /// Returns whether the replica has a ledger of acknowledged writes that were lost.
+  /// Returns whether the replica records the acknowledged writes that were lost, as single-leader
+  /// replicas do after a failover.
   default boolean keepsLostWrites() {
     return descriptor().isLeaderless();
   }

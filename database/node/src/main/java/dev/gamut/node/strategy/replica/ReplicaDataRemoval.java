@@ -10,7 +10,7 @@ import dev.gamut.storage.Store;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-/// Deletes what a dropped replica left in the store.
+/// Deletes the data that a removed replica has left in the store.
 public final class ReplicaDataRemoval {
   private ReplicaDataRemoval() {}
 

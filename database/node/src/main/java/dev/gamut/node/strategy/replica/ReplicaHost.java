@@ -54,10 +54,12 @@ public interface ReplicaHost {
 
   OpenViews views();
 
-  /// Returns a number that differs between nodes, partitions and restarts.
+  /// Returns a pseudorandom number that differs between nodes, partitions and restarts, for use as
+  /// a seed or an ID.
   long seed();
 
-  /// Requests a call to [Replica#endTurn] at the end of this event loop turn.
+  /// Requests a call to [Replica#endTurn] at the end of this event loop iteration, so that the
+  /// replica can submit its accumulated work as one batch.
   void touch();
 
   /// Appends an entry to the partition's log in the journal. An index that already exists
@@ -71,10 +73,11 @@ public interface ReplicaHost {
   /// Returns the size of the largest entry that [#logEntry] accepts.
   int entryBytesMax();
 
-  /// Stores a small state record with the log, replacing the previous one.
+  /// Stores a small record with the partition's log, such as Raft's term and vote, replacing the
+  /// previous one.
   void logState(Bytes state);
 
-  /// Drops the log below an index.
+  /// Discards the entries of the partition's log before an index.
   void logStart(long firstIndex);
 
   /// Drops the entire log and its state record.
@@ -153,7 +156,8 @@ public interface ReplicaHost {
     return true;
   }
 
-  /// Returns the write pacing of the replica's event loop.
+  /// Returns the component that delays the writes of the replica's event loop while a store cannot
+  /// keep up.
   Backpressure backpressure();
 
   /// Sends a message to the partition's replica on another node. Delivery is not guaranteed.
@@ -162,7 +166,8 @@ public interface ReplicaHost {
   /// Proposes a catalog change. The proposal may be lost.
   void suggest(CatalogChange.ReplicaChange change);
 
-  /// Runs a task soon if this node's catalog is the latest, and otherwise drops it.
+  /// Runs a task soon if the catalog leader confirms that this node's catalog is current. Otherwise
+  /// the task never runs.
   default void ifCatalogIsNewest(Runnable task) {
     task.run();
   }

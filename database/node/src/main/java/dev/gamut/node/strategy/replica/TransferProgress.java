@@ -18,7 +18,8 @@ public final class TransferProgress {
   private static final long MILLI = 1_000_000;
   private static final long REPORT_NANOS = 5_000 * MILLI;
 
-  /// Data that arrives after a gap of this length is reported as a resumption.
+  /// If a transfer receives no data for this long, the next data that arrives is logged as a
+  /// resumption.
   private static final long GAP_NANOS = 3_000 * MILLI;
 
   private final PartitionId partition;
@@ -43,7 +44,8 @@ public final class TransferProgress {
     this.byteCounter = byteCounter;
   }
 
-  /// Records whether a transfer is queued behind others.
+  /// Records whether a transfer to this replica is waiting for other transfers to the node to
+  /// finish.
   public void setWaiting(boolean isWaiting) {
     if (isWaiting && !waiting) {
       log.accept(LogLine.of("transfer-wait", "partition", partition));
@@ -51,7 +53,7 @@ public final class TransferProgress {
     waiting = isWaiting;
   }
 
-  /// Starts a transfer, and reports a running one as superseded.
+  /// Records the start of a transfer. If another is running, it is logged as superseded.
   ///
   /// @param kind one word, such as `snapshot` or `rebuild`
   /// @param sizeBytes an estimate of the total; 0 if unknown

@@ -62,7 +62,8 @@ public final class ViewOpener {
         }
       };
 
-  /// Pauses transactions while views of several partitions are opened.
+  /// Delays the commit decisions of transactions while a snapshot opens the views of several
+  /// partitions, so that all views contain the same transactions.
   public interface SnapshotBarrier {
     /// Executes one request of a snapshot: to delay commit decisions, open a view, or resume
     /// decisions. Called after the replica has applied all acknowledged writes.

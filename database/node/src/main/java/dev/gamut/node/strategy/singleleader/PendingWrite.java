@@ -31,7 +31,7 @@ final class PendingWrite implements LoggedCall, DelegatingCall {
   interface Listener {
     void appended(PendingWrite write);
 
-    /// Called when the write is committed and applied.
+    /// Called when a write is committed and applied, to decide whether it can be acknowledged.
     ///
     /// @return whether the response must wait for more replicas
     boolean holdsBack(PendingWrite write);

@@ -355,7 +355,8 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
         || (acknowledgement.goesOn() && replicaCount >= Math.min(copies, reached.count()));
   }
 
-  /// Returns the replicas that have a write durably. Learners do not count, because they may leave.
+  /// Returns the voters that have stored a write durably, and so count toward its acknowledgment.
+  /// Learners do not count, because they may leave the group.
   private List<NodeId> holding(PendingWrite write) {
     List<NodeId> nodes = new ArrayList<>(List.of(host.self()));
     for (FollowerStatus follower : view.followers()) {

@@ -30,7 +30,8 @@ final class UnappliedWrites {
   private record Unapplied(long index, OperationId id) {}
 
   private static final class ClientWrites {
-    /// The number of unapplied writes for each sequence number.
+    /// For each of the client's write numbers, how many entries with that number are in the log but
+    /// not yet applied. More than one means that the write was retried.
     final Map<Long, Integer> sequences = new HashMap<>();
 
     long lowestUnfinished;

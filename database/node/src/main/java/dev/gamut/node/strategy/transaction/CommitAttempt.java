@@ -42,7 +42,8 @@ final class CommitAttempt {
 
   private final Set<PartitionId> participants = new TreeSet<>();
 
-  /// The participants that may have reserved or locked keys for this attempt.
+  /// The participants that may have reserved or locked keys for this commit attempt, and must be
+  /// asked to release them if it is abandoned.
   private final Set<PartitionId> holders = new TreeSet<>();
 
   private Runnable onReleased = () -> {};

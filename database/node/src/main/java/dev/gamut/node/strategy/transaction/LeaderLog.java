@@ -31,7 +31,8 @@ final class LeaderLog {
   private final LongSupplier leadingTerm;
   private final Consumer<NodeCall> log;
 
-  /// The entries that were submitted but are not yet applied.
+  /// The log entries that end a transaction, and were submitted but are not yet applied. Duplicates
+  /// of them are rejected.
   private final Set<Entry> inFlight = new HashSet<>();
 
   private record Entry(OperationId operation, Operation request) {}
@@ -62,7 +63,8 @@ final class LeaderLog {
     return leadingTerm.getAsLong();
   }
 
-  /// Submits an entry that starts or decides a transaction, or a plain write.
+  /// Submits a log entry that prepares or decides a transaction, or an ordinary write. Unlike an
+  /// entry that ends a transaction, it is not checked for duplicates.
   void submit(NodeCall call) {
     log.accept(call);
   }

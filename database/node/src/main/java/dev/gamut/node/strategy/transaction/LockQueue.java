@@ -122,7 +122,7 @@ public final class LockQueue {
     proceed();
   }
 
-  /// Returns the reads that wait for locks.
+  /// Returns the separate queue of the reads that wait for transaction locks.
   public LockWaits reads() {
     return reads;
   }
@@ -295,7 +295,8 @@ public final class LockQueue {
     ending.remove(id);
   }
 
-  /// Removes a transaction's reservation or queue entry, and resumes the waiters.
+  /// Removes a transaction from the queue, frees the keys that were reserved for it, and resumes
+  /// the requests that were waiting for them.
   void leave(TransactionId id) {
     Turn left = turns.remove(id);
     if (left != null && !left.isHeld) {
@@ -314,7 +315,8 @@ public final class LockQueue {
     }
   }
 
-  /// Resumes the waiters that are no longer blocked.
+  /// Resumes the queued writes and transactions whose keys are no longer locked or reserved by
+  /// others.
   private void proceed() {
     if (isEmpty()) {
       return;

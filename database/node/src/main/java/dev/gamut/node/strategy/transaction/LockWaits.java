@@ -49,7 +49,8 @@ public final class LockWaits {
     return waiting.isEmpty();
   }
 
-  /// Returns whether a read could return a value that a transaction may have replaced.
+  /// Returns whether a read accesses a key that a prepared transaction has locked. The stored value
+  /// may then be outdated, because the transaction may already have committed.
   public boolean isLocked(Operation.Read read) {
     return locks != null && !locks.blockersOf(read).isEmpty();
   }

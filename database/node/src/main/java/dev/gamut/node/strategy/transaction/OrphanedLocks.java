@@ -39,7 +39,8 @@ final class OrphanedLocks {
     this.log = log;
   }
 
-  /// Forgets how long each transaction has been prepared, because the leader's term has changed.
+  /// Forgets how long each transaction has been prepared. Called when the term changes, because a
+  /// new leader starts its own timeouts.
   void clear() {
     seenNanos.clear();
   }

@@ -82,7 +82,8 @@ final class PendingTransaction {
   /// The participants that have not responded to the prepare request.
   private final Set<PartitionId> awaited = new TreeSet<>();
 
-  /// The latest error from each partition.
+  /// The latest error that each participant has returned for this transaction. It explains the
+  /// abort if the participant does not prepare in time.
   private final Map<PartitionId, Result.Refused> lastErrors = new HashMap<>();
 
   /// The log position at which each participant locked its keys. These are added to the client's

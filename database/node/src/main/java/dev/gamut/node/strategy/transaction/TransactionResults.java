@@ -77,7 +77,8 @@ final class TransactionResults {
     return !refused.reason().isRetryable() && refused.reason() != Result.Reason.TOO_LATE;
   }
 
-  /// Returns whether the coordinator has executed another transaction with the same operation ID.
+  /// Returns whether a result shows that the coordinator has already executed a different
+  /// transaction with the same operation ID.
   static boolean isReused(Result result) {
     return result instanceof Result.Refused(var reason, _, _, _)
         && reason == Result.Reason.OPERATION_ID_REUSED;

@@ -28,7 +28,8 @@ final class WritePause {
     return arrived;
   }
 
-  /// Runs a write now, or when the current pauses have ended.
+  /// Runs a write now or, if snapshots are delaying writes, once those that are delaying them at
+  /// this moment have opened their views.
   void admit(Runnable write) {
     arrived++;
     if (pauses.isEmpty() && waiting.isEmpty()) {

@@ -58,7 +58,7 @@ public final class Acceptor {
     return writtenFloor;
   }
 
-  /// Returns the number of keys that have a state.
+  /// Returns the number of keys for which the acceptor stores a promised or accepted ballot.
   public long count() {
     return count;
   }

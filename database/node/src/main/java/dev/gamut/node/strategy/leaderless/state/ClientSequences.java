@@ -63,16 +63,18 @@ public final class ClientSequences implements WriteNumbers {
 
   private static final long EXPIRED = InheritedWrites.EVICTED_IDS;
 
-  /// A reserved client ID whose entry tells the receiver that it has all write numbers of a
-  /// replica. The receiver stores the entry, but never sends it on.
+  /// A reserved client ID. An entry for it in a page of write numbers tells the receiver that it
+  /// now has all write numbers that the sending replica knows. The receiver stores the entry, but
+  /// never forwards it.
   private static final long COMPLETE = EXPIRED - 1;
 
-  /// Added to a client ID to form the entry that lists the client's writes for which another site
-  /// has sent a lookup to this site.
+  /// An offset that turns a client ID into the ID of a separate entry. That entry lists the
+  /// client's writes for which another site has sent a lookup to this site, and which that site may
+  /// therefore have executed.
   private static final long LOOKED_UP = 1L << 62;
 
-  /// The number of ranges of entry IDs above `LOOKED_UP`. Each lists the lookups of the nodes whose
-  /// IDs map to it.
+  /// The number of ID ranges above `LOOKED_UP` for recording which node has looked up a write. Each
+  /// node's ID maps to one range, so nodes can share a range.
   private static final int NODE_RANGES = 127;
 
   private static final Limit PAGE_COUNT = new Limit("leaderless.client-page-count", 1_024, 1, 3);
@@ -96,7 +98,9 @@ public final class ClientSequences implements WriteNumbers {
   /// The operation ID of the latest request, by client.
   private final Map<Long, OperationId> requests = new HashMap<>();
 
-  /// For each client, a write number that no other node knew when it was checked.
+  /// For each client, the number of a write that the other nodes were asked about and did not know.
+  /// The client's later puts need not be checked with all nodes until this replica copies items
+  /// from a peer.
   private final Map<Long, Long> checked = new TreeMap<>();
 
   /// The write that another node last reported as a possible retry.
@@ -105,15 +109,17 @@ public final class ClientSequences implements WriteNumbers {
   private static final class Numbers {
     SequenceWindow all = SequenceWindow.EMPTY;
 
-    /// The numbers of the writes whose operation IDs may not be in the memory of any node.
+    /// The numbers of the client's writes whose outcomes no node may remember any longer.
     SequenceWindow forgotten = SequenceWindow.EMPTY;
 
-    /// The numbers of the writes whose operation IDs only other nodes may have.
+    /// The numbers of the client's writes that other nodes have reported, and whose outcomes only
+    /// those nodes may remember.
     SequenceWindow remote = SequenceWindow.EMPTY;
 
     long change;
 
-    /// See [UsedNumbers#millis].
+    /// The time until which the client's write numbers must be retained: the expiration of its ID,
+    /// or a later time if that is unknown. See [UsedNumbers#millis].
     long millis = Long.MAX_VALUE;
   }
 
@@ -203,8 +209,8 @@ public final class ClientSequences implements WriteNumbers {
     return requests.getOrDefault(client, OperationId.NONE).lowestUnfinished();
   }
 
-  /// Returns a client's used write numbers, with those of its finished writes summarized into
-  /// ranges that may include unused numbers.
+  /// Returns the write numbers that a client has used. Those of the writes that it has reported as
+  /// finished are summarized into ranges, which may include unused numbers.
   SequenceWindow unfinished(long client) {
     Numbers numbers = clients.get(client);
     return numbers == null
@@ -241,7 +247,8 @@ public final class ClientSequences implements WriteNumbers {
     clients.values().forEach(each -> each.forgotten = each.forgotten.union(each.remote));
   }
 
-  /// Returns the forgotten writes, for the table that replaces this one in a migration.
+  /// Returns the numbers of the writes whose outcomes are forgotten, so that the table that
+  /// replaces this one in a migration does not apply their retries again.
   public List<CallerWrites> forgotten() {
     return clients.entrySet().stream()
         .filter(each -> isShared(each.getKey()) && each.getValue().forgotten.highest() > 0)
@@ -264,15 +271,16 @@ public final class ClientSequences implements WriteNumbers {
     checked.putIfAbsent(name.client(), name.sequence());
   }
 
-  /// Returns whether a write has a higher number than one of its client that no other node knew
-  /// when asked. It then cannot be among the writes that this replica has copied without their
-  /// operation IDs.
+  /// Returns whether a write has a higher number than an earlier write of its client that the other
+  /// nodes were asked about and did not know. Copied items omit the IDs of replaced writes, but
+  /// such a write cannot be among those that this replica has copied.
   public boolean followsCheckedWrite(WriteName name) {
     return name.sequence() > checked.getOrDefault(name.client(), Long.MAX_VALUE);
   }
 
-  /// Invalidates the earlier checks of writes, because this replica has copied items from a peer,
-  /// and items omit the operation IDs of replaced writes.
+  /// Records that this replica has copied items from a peer, so that each client's next write is
+  /// checked with the other nodes again. The copied items omit the operation IDs of replaced
+  /// writes, so this replica would not recognize their retries.
   void copiedItems() {
     checked.clear();
   }
@@ -397,8 +405,9 @@ public final class ClientSequences implements WriteNumbers {
     }
   }
 
-  /// Returns the number of the last change that may have recorded a retried write, or
-  /// [Long#MIN_VALUE] if there is none.
+  /// Returns the sequence number of the last change to the write numbers that may have recorded a
+  /// retried write, or [Long#MIN_VALUE] if there is none. Peers must receive that change before
+  /// this replica's later messages.
   public long lastRetry() {
     return retried.lastChange();
   }

@@ -33,7 +33,8 @@ final class DotChunk {
   private int unsettledCount;
   private int collectingCount;
 
-  /// Covers the dots of all entries; computed when a full chunk is first searched.
+  /// A set of dots that includes those of all entries in the chunk, by which a search can skip the
+  /// chunk. It is computed when a full chunk is first searched.
   private @Nullable Frontier span;
 
   /// Returns the memory size of an entry.
@@ -164,7 +165,8 @@ final class DotChunk {
     return span.intersects(dots);
   }
 
-  /// Returns one range per origin, from its lowest to its highest entry.
+  /// Returns a set that includes the dots of all entries: for each origin, the range from its
+  /// lowest to its highest dot in the chunk.
   private Frontier span() {
     Frontier all = Frontier.EMPTY;
     for (int i = from; i < to; i++) {
@@ -182,7 +184,7 @@ final class DotChunk {
     return all;
   }
 
-  /// Returns the index of the log entry that applied the dot.
+  /// Returns the index of the log entry that applied the dot at a position of this chunk.
   long index(int at) {
     return indexes[at];
   }
@@ -218,7 +220,8 @@ final class DotChunk {
     setFlags(at, flags[at] & ~UNSETTLED);
   }
 
-  /// Returns whether an entry can be removed, given the dots that every replica has seen.
+  /// Returns whether an entry is no longer needed, because every replica has seen its dot
+  /// (`common`) and its item needs no garbage collection.
   boolean isRemovable(int at, Frontier common) {
     return !isUnsettled(at) && isIn(common, at);
   }

@@ -123,8 +123,8 @@ public final class DotLog {
     }
   }
 
-  /// Returns the keys whose items may have a tombstone or context to remove for a dot in
-  /// `collectable`. Each entry is returned only once.
+  /// Returns the keys to garbage-collect: those whose items may have a tombstone or causal context
+  /// for a dot in `collectable`. Each dot log entry is returned only once.
   ///
   /// @param countMax the maximum number of keys; the next call returns further ones
   public List<Bytes> collect(Frontier collectable, int countMax) {

@@ -40,7 +40,8 @@ public final class FutureTimestamps {
     return latest;
   }
 
-  /// Records the time of a log entry. It decreases when the clock is reset.
+  /// Records the timestamp of the log entry that is about to be applied. It can be lower than the
+  /// previous one, if a wrong clock has been corrected.
   public void applying(HybridTime time) {
     logTime = time;
     latest = isLastWriterWins ? later(latest, time) : latest;

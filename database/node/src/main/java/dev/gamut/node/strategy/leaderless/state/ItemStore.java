@@ -95,7 +95,8 @@ final class ItemStore {
     items.store(encodedKey, before, item.isNothing() ? null : item, batch);
   }
 
-  /// Called when the batch is in the store. Returns the keys that it changed.
+  /// Forgets the changed items that were held in memory until their batch reached the store. Called
+  /// when it has. Returns their keys.
   Set<Bytes> written() {
     Set<Bytes> changed = unwritten.keySet();
     // A cleared map would keep the capacity of its largest batch, which slows down iteration.

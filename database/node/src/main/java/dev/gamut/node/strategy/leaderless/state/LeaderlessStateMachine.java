@@ -196,8 +196,8 @@ public final class LeaderlessStateMachine implements StateMachine {
     return writtenSync;
   }
 
-  /// Returns [#seen] plus, for each origin, the highest dot that a catch-up has stored without
-  /// listing it there. No stored write is later than the last dot of its origin in the result.
+  /// Returns an upper bound on the writes in the store. It is [#seen] plus, for each origin, the
+  /// highest dot that was copied from a peer and that `seen` does not list yet.
   public Frontier applied() {
     return written.join(writtenSync.unlisted());
   }
@@ -262,8 +262,9 @@ public final class LeaderlessStateMachine implements StateMachine {
     apply(entry, records.record(entry), batch, done);
   }
 
-  /// Applies the effect of a Paxos request outside the acceptor. A commit is applied like any
-  /// record, a promise receives the current item, and the dot of an own proposal is recorded.
+  /// Applies the effects that a Paxos request has beyond the acceptor's state. A commit writes its
+  /// value to the item. A prepare request has the current item attached to its promise. A proposal
+  /// of this replica has its dot recorded.
   private void applyPaxosEffect(
       LogEntry entry, PaxosMessage request, Store.Batch batch, Done done) {
     switch (request) {

@@ -10,7 +10,8 @@ import java.util.Set;
 /// Tracks item reads in flight, to detect those whose item changes concurrently. Such a read may
 /// return either the old or the new item.
 public final class PendingItemReads {
-  /// The maximum number of changed keys per scan. Above it, every key counts as changed.
+  /// The maximum number of keys that are recorded as having changed during one scan. Above it,
+  /// every key counts as changed.
   private static final int SCAN_CHANGES_MAX = 4_096;
 
   private static final RarePath OVERFLOW = new RarePath("leaderless.scan-changes");
@@ -41,14 +42,14 @@ public final class PendingItemReads {
     }
   }
 
-  /// Starts to track changes for a scan that is about to be requested.
+  /// Starts to record which items change, for a scan that is about to be sent to the store.
   public Scan startScan() {
     Scan scan = new Scan();
     scans.add(scan);
     return scan;
   }
 
-  /// Stops tracking changes for a scan.
+  /// Stops recording which items change during a scan, once its result has been checked.
   public void end(Scan scan) {
     scans.remove(scan);
   }
@@ -66,7 +67,8 @@ public final class PendingItemReads {
     return read.changed;
   }
 
-  /// Records that the items with these keys are being written to the store.
+  /// Records that the items with these keys are being written to the store, so that the reads in
+  /// flight for them count as concurrent with a change.
   void changing(Set<Bytes> encodedKeys) {
     for (Read read : all) {
       read.changed |= encodedKeys.contains(read.encodedKey);

@@ -41,11 +41,12 @@ public final class ReplicaIdentity {
 
   /// How recovered state relates to the catalog's descriptor of the partition.
   public enum Standing {
-    /// The state belongs to this replica.
+    /// The recovered state belongs to the replica that the catalog assigns to this node.
     OWN,
-    /// The state belongs to an earlier replica, and must be discarded.
+    /// The recovered state belongs to an earlier replica of the partition on this node, and must be
+    /// discarded.
     OLDER,
-    /// The state is newer than the catalog.
+    /// The recovered state is from a later catalog than the one that this node has now.
     NEWER
   }
 
@@ -79,7 +80,8 @@ public final class ReplicaIdentity {
     return stored;
   }
 
-  /// Returns the initial marker of this replica for an epoch.
+  /// Returns the [ReplicaMarker] that this replica stores with its log when it enters the epoch of
+  /// the given descriptor.
   public ReplicaMarker mark(PartitionDescriptor in) {
     return new ReplicaMarker(
         origin, in.epoch(), isHandoffNode, origin, false, false, false, Frontier.EMPTY);
@@ -93,9 +95,9 @@ public final class ReplicaIdentity {
     return isHandoffNode;
   }
 
-  /// Restores from the log's marker whether this node was a handoff node in the previous process.
-  /// The catalog does not distinguish a withdrawing handoff node from a replica whose move was
-  /// canceled.
+  /// Restores from the log's `ReplicaMarker` whether this node was a handoff node in the previous
+  /// process. The catalog cannot tell for a node that is withdrawing from the partition: it may be
+  /// a handoff node, or a replica whose move was canceled.
   void resumeRole(Bytes mark) {
     if (!mark.isEmpty()) {
       ReplicaMarker marker = ReplicaMarker.decode(mark);

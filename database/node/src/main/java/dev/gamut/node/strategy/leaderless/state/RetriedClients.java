@@ -16,7 +16,7 @@ final class RetriedClients {
 
   private long lastChange = Long.MIN_VALUE;
 
-  /// Records a retry that may be applied later.
+  /// Records that a client has retried a write, which this replica may apply later.
   void expect(WriteName name, long nowMillis) {
     long highest = Math.max(name.sequence(), highestOf(name.client()));
     clients.putLast(name.client(), new Retries(highest, nowMillis));
