@@ -30,7 +30,8 @@ import java.util.TreeMap;
 /// @param version the catalog version in which the table lost the name
 /// @param isLost whether the write numbers of client IDs granted before `millis` will never be
 ///   complete
-/// @param copies how many nodes have the number of each applied write, less the lost reports
+/// @param copies the number of nodes that know each applied write's number, minus the nodes that
+///     can no longer report
 /// @param pending the nodes that have yet to report their numbers
 public record NameDeparture(
     long number,

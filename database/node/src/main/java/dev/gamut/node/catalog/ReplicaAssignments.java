@@ -14,9 +14,10 @@ import java.util.TreeMap;
 /// ([PendingReplicas]). The result depends only on the catalog and the log entry, so all nodes
 /// compute the same.
 ///
-/// Accepting replicas costs a node one more catalog change before it can start them. It is
-/// therefore required only of a node that joins, and for partitions that could not recover if a
-/// node with an empty disk mistook its new replica for a lost one.
+/// Acceptance lets a node with an empty disk tell a new replica from one that it has lost, but
+/// costs one more catalog change before the replica can start. It is therefore required only of a
+/// joining node, and for partitions that could not recover if a new replica were mistaken for a
+/// lost one.
 ///
 /// These replicas are pending:
 ///

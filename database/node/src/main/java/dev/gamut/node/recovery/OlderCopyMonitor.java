@@ -39,11 +39,11 @@ import org.jspecify.annotations.Nullable;
 /// An empty replica recovers from enough peers to intersect every quorum. Each of them has recorded
 /// the new disk, so the superseded one cannot complete a quorum of that partition.
 ///
-/// The snapshots of a cluster are not simultaneous, so after a rollback of all nodes most appear
-/// outdated. That cannot be distinguished from reverted disks next to a restarted node. If only
-/// reports read from journals contradict it, a node therefore runs a [RollbackSurvey] first, and
-/// [RecoveredReplicas] lets just enough outdated replicas vote for a majority that includes all
-/// intact ones.
+/// File system snapshots of a cluster are not simultaneous, so after a rollback of all nodes most
+/// appear outdated. That looks the same as if only some disks were reverted and the other nodes
+/// restarted. A node therefore first runs a [RollbackSurvey] if it appears outdated only by reports
+/// that its peers have read from their journals. [RecoveredReplicas] then lets just enough outdated
+/// replicas vote to form a majority that includes all intact ones.
 ///
 /// Messages, and the store's record of a rollback, are:
 ///

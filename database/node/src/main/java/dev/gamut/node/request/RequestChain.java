@@ -35,8 +35,8 @@ public final class RequestChain {
   /// The memory that a request in flight uses in addition to its key and value, in bytes.
   private static final long REQUEST_OVERHEAD = 512;
 
-  /// The minimum bytes charged for a request that waits until the node is less busy, which limits
-  /// the number of such requests.
+  /// The minimum number of bytes that a request counts against the memory budget while it is queued
+  /// because the node is busy. This limits the number of queued requests.
   private static final long HELD_SIZE_MIN = 2 << 10;
 
   private static final long RETRY_AFTER_MILLIS = 50;
@@ -63,11 +63,12 @@ public final class RequestChain {
   private long heldBytes;
   private int briefCount;
 
-  /// The bytes in flight per table. It counts only the requests that were admitted while at least
-  /// an eighth of the budget was in use.
+  /// The bytes of requests in flight, by table. To avoid the cost of accounting, it omits the
+  /// requests that were admitted while less than an eighth of the memory budget was in use.
   private final SharedCapacity<TableId> tables;
 
-  /// The table whose share of the budget the last admitted request counts against; null if none.
+  /// The table whose share of the memory budget the last admitted request counts against; null if
+  /// the request was not counted for a table.
   private @Nullable TableId charged;
 
   private long refusedCount;
@@ -133,7 +134,8 @@ public final class RequestChain {
     return refusedCount;
   }
 
-  /// Returns the number of bytes that a request is charged against the budget.
+  /// Returns the number of bytes that a request counts against the memory budget for requests in
+  /// flight.
   public static long weigh(Request request) {
     Operation operation = request.operation();
     // A query requests a full page from every partition, but most of them return little.
@@ -148,8 +150,8 @@ public final class RequestChain {
         : 0;
   }
 
-  /// Returns the memory that a request occupies while it waits. Unlike [#weigh], this excludes the
-  /// response.
+  /// Returns the memory that a request occupies while it is queued. Unlike [#weigh], this excludes
+  /// the memory for its response.
   public static long queuedBytes(Request request) {
     Operation operation = request.operation();
     if (operation instanceof Operation.Write
@@ -183,8 +185,9 @@ public final class RequestChain {
     return null;
   }
 
-  /// Returns whether requests are in flight, other than those that may wait indefinitely for a
-  /// change, a lock or a new catalog.
+  /// Returns whether any requests are in flight that will complete soon, and that a shutdown should
+  /// therefore wait for. It ignores those that may wait indefinitely for a change, a lock or a new
+  /// catalog.
   public boolean hasBriefRequests() {
     return briefCount > 0;
   }
@@ -196,8 +199,8 @@ public final class RequestChain {
         || operation instanceof Operation.NewestCatalog);
   }
 
-  /// Records that a request which was not admitted waits for another attempt instead of being
-  /// rejected. Its memory is counted until [#resumed].
+  /// Records that a request which was not admitted has been queued until the node is less busy,
+  /// instead of being rejected. Its memory is counted until [#resumed] is called.
   ///
   /// @param bytes the request's [#queuedBytes]
   public void held(long bytes) {
@@ -219,7 +222,9 @@ public final class RequestChain {
     return admission.tableOf(request.envelope().partition());
   }
 
-  /// Returns the table whose share of the budget the last admitted request counts against, or null.
+  /// Returns the table whose share of the memory budget the last admitted request counts against,
+  /// or null if it was not counted for a table. Pass the result to [#release] when that request
+  /// completes.
   public @Nullable TableId charged() {
     return charged;
   }
@@ -332,8 +337,9 @@ public final class RequestChain {
         : checkKey(write.encodedKey().length());
   }
 
-  /// Rejects an encoded key that is too long for any valid key. Encoding lengthens a key, so the
-  /// exact size is checked where the key is decoded.
+  /// Rejects an encoded key that is longer than the encoding of any valid key. This is only a
+  /// coarse check, because encoding lengthens a key by a varying amount. The exact limit is checked
+  /// where the key is decoded.
   private static Result.@Nullable Refused checkKey(int length) {
     return length <= 2 * Limits.KEY_SIZE_MAX + Key.PLACE_OVERHEAD
         ? null
@@ -373,8 +379,8 @@ public final class RequestChain {
   }
 
   /// Returns whether a request asks for the node's status with all privileges, rather than as a
-  /// user. A lost node serves only those, because a status contains keys and the node's list of
-  /// users is outdated.
+  /// particular user. A node that was declared lost serves only such status requests: a status
+  /// contains item keys, and the node's list of users is too outdated to decide who may see them.
   private static boolean isStatusForOperator(Request request, Caller caller) {
     return request.operation() instanceof Operation.GetStatus
         && !(caller instanceof Caller.User)
@@ -402,9 +408,10 @@ public final class RequestChain {
     return chargeTable(request, arrival.sizeBytes());
   }
 
-  /// Counts a request against its table's share of the budget, or returns a rejection if that share
-  /// is full, so that a table whose requests hang cannot use the whole budget. While most of the
-  /// budget is free, no table is charged, which avoids the cost of accounting.
+  /// Counts a request against its table's share of the memory budget, or returns a rejection if
+  /// that share is used up. A table whose requests hang thus cannot use the whole budget. While
+  /// most of the budget is free, requests are not counted by table, which avoids the cost of
+  /// accounting.
   private Result.@Nullable Refused chargeTable(Request request, long sizeBytes) {
     charged = null;
     Priority priority = request.envelope().priority();

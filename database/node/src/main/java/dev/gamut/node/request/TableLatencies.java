@@ -49,9 +49,9 @@ public final class TableLatencies {
 
   private final List<Slow> slowest = new ArrayList<>(SLOW_MAX);
 
-  /// For each table, the latency of the request that was last evicted from the slowest requests. A
-  /// faster one would be evicted too and is skipped, which saves work under overload, when every
-  /// request is slow.
+  /// For each table, the latency of the request that was last evicted from the list of its slowest
+  /// requests. A faster request is not added, because it would be evicted too. This saves work
+  /// under overload, when every request is slow.
   private final Map<TableId, Long> evictedNanos = new TreeMap<>();
 
   private Map<TableId, TableSpec> specs = Map.of();
@@ -123,16 +123,17 @@ public final class TableLatencies {
     }
   }
 
-  /// Returns the name by which users know a table, which is its successor's after a migration. A
-  /// request that waited for a cutover completes when its own table already has an internal name.
+  /// Returns the name by which users know a table. For a table that a migration has replaced, this
+  /// is the name of its successor. That matters for a request that waited for the cutover, because
+  /// its own table has an internal name by the time it completes.
   private String visibleName(TableSpec table) {
     TableId successor = TableState.of(table).successor();
     TableSpec current = successor == null ? null : specs.get(successor);
     return current == null ? table.name() : visibleName(current);
   }
 
-  /// Drops the fastest slow request of the table that has the most, if there are too many for that
-  /// table or in total.
+  /// Limits the recorded slow requests. If one table, or all tables together, have too many, drops
+  /// the fastest one of the table that has the most.
   private void evict() {
     Map<TableId, Integer> counts = new TreeMap<>();
     Slow surplus = slowest.getFirst();

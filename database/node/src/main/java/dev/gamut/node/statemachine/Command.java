@@ -53,8 +53,9 @@ public record Command(
   /// [dev.gamut.model.TableIdentity], and the source table records the cutover state.
   public static final int FORMAT_IDENTITY = 7;
 
-  /// Like format 6, but the stored outcome of a prepare has timestamp 0. It therefore never
-  /// replaces the coordinator's outcome when a migration merges partitions, see [InheritedOutcome].
+  /// Like format 6, but the stored outcome of a transaction's prepare step has timestamp 0. When a
+  /// migration merges partitions, the coordinator's outcome for the same operation ID therefore
+  /// takes precedence over it, see [InheritedOutcome].
   public static final int FORMAT_UNTIMED_PREPARE = 8;
 
   /// Like formats 6 and 7, for any catalog change. From the first such command on, the catalog
@@ -119,24 +120,27 @@ public record Command(
         : this;
   }
 
-  /// Returns this command, flagged if it carries fencing tokens so that applying it permanently
-  /// stops the partition from evicting tokens. Requires cluster version 1.
+  /// Returns a copy of this command that makes the partition permanently retain every lock's
+  /// fencing token, instead of evicting the lowest ones. A command without fencing tokens is
+  /// returned unchanged. Requires cluster version 1.
   public Command retainingFences() {
     return Fences.locksOf(operation).isEmpty()
         ? this
         : new Command(epoch, id, operation, format, true);
   }
 
-  /// Returns whether this is a transaction step that a cutover or a dropped table rejects without
-  /// storing an abort, so that the transaction can start again.
+  /// Returns whether this is a transaction step that stores no abort when it is rejected because
+  /// its table is dropped or locked for a cutover. The transaction can then start again with the
+  /// same operation ID.
   boolean isRestartable() {
     return operation instanceof Operation.OfTransaction(var step)
         && ((step instanceof TransactionRequest.Prepare prepare && prepare.attempt() != 0)
             || (step instanceof TransactionRequest.Decide && format == FORMAT_REVISED_STEP));
   }
 
-  /// Returns whether the values that an entry writes count their TTL from the transaction's prepare
-  /// rather than from its finish, which a fault can delay until long after the acknowledgment.
+  /// Returns whether the TTL of the values that an entry writes counts from the transaction's
+  /// prepare step, rather than from its finish step. A fault can delay the finish until long after
+  /// the client's acknowledgment, which would extend the TTL.
   static boolean countsTtlFromPrepare(LogEntry entry) {
     return entry.payload().get(0) == FORMAT_REVISED_STEP;
   }
@@ -146,7 +150,8 @@ public record Command(
     return !entry.payload().isEmpty() && entry.payload().get(0) == FORMAT_VIEW;
   }
 
-  /// Returns this catalog change in format 9, which makes the catalog track `PendingReplicas`.
+  /// Returns this catalog change in format 9. From the first such command on, the catalog tracks
+  /// which new replicas their nodes have yet to accept (`PendingReplicas`).
   public Command trackingPending() {
     return new Command(epoch, id, operation, FORMAT_PENDING_REPLICAS);
   }

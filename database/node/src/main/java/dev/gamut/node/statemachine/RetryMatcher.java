@@ -64,9 +64,10 @@ public final class RetryMatcher {
   }
 
   /// Returns the fingerprints that a participant sends when it asks the coordinator to abort a
-  /// transaction that it has prepared: the one that it stored, unless that is just the request's
-  /// checksum. The coordinator must store the same one, because the checksum does not identify a
-  /// retry after the next migration.
+  /// prepared transaction. The coordinator stores them with the abort, so that it recognizes
+  /// retries. The result is the fingerprint that the participant has stored, or empty if that is
+  /// only the request's checksum. The checksum alone would not identify a retry after the next
+  /// migration.
   public List<Integer> fingerprintsOf(Prepared prepared) {
     int stored = outcomes.fingerprint(prepared.operation());
     return stored == RequestFingerprints.NONE || stored == prepared.request()
@@ -95,9 +96,9 @@ public final class RetryMatcher {
         : InheritedTtls.forms(operation, descriptor.table(), identity.ttls());
   }
 
-  /// Returns whether a transaction was committed before a migration by release 0.4.0. Its
-  /// fingerprint covers a table id that is no longer known, so only the operation id identifies a
-  /// retry.
+  /// Returns whether an outcome belongs to a transaction that committed before a migration which
+  /// release 0.4.0 started. Its fingerprint cannot be compared, because it covers a table ID that
+  /// is no longer known. Only the operation ID then identifies a retry.
   private boolean isIncomparable(@Nullable Outcome outcome) {
     Version written = outcome == null ? null : outcome.written();
     if (written == null || written.dot().origin() == descriptor.origin()) {
@@ -108,9 +109,9 @@ public final class RetryMatcher {
         || Defect.COMMIT_BY_INHERITED_OUTCOME.isPlanted();
   }
 
-  /// Returns the fingerprints that an earlier attempt at an operation may have stored. They cover
-  /// command formats 1 and 6, because each leader chooses the format by what it knows of the other
-  /// nodes.
+  /// Returns every fingerprint that an earlier attempt at an operation may have stored. There are
+  /// several because command formats 1 and 6 compute it differently, and each leader chooses the
+  /// format by what it knows of the other nodes.
   private List<Integer> candidates(Operation operation) {
     List<Integer> candidates = new ArrayList<>();
     if (operation instanceof Operation.OfTransaction(var request) && request.request() != 0) {
@@ -128,8 +129,9 @@ public final class RetryMatcher {
     return candidates;
   }
 
-  /// Returns the fingerprints that an attempt before a migration would have stored if the table was
-  /// leaderless then, or the transaction spanned several partitions.
+  /// Returns the fingerprints that an attempt at an operation would have stored before a migration,
+  /// if the table had another layout then: it was leaderless, or the transaction spanned several
+  /// partitions.
   private List<Integer> earlierLayoutFingerprints(Operation operation, Operation translated) {
     if (translated instanceof Operation.OfTransaction(TransactionRequest.Decide alone)) {
       return RequestFingerprints.ofTransaction(alone.steps());

@@ -62,7 +62,7 @@ public final class Expiry {
   }
 
   /// Returns the current time for deciding whether an item has expired: this node's wall-clock time
-  /// or, if it is later, the timestamp of the last applied log entry.
+  /// or, if it is later, an estimate of the log's current time.
   public long now() {
     HybridTime applied = logTime.get();
     if (Defect.EXPIRE_BY_LOG_ALONE.isPlanted()) {

@@ -241,7 +241,8 @@ final class IndexReader {
     }
   }
 
-  /// Returns whichever of two items expires later, ignoring a null one.
+  /// Returns whichever of two omitted items expired later. `other` is ignored if it was deleted
+  /// rather than expired.
   static Result.@Nullable EncodedItem later(
       Result.@Nullable EncodedItem one, Result.EncodedItem other) {
     long deadline = other.item().deadlineMillis();

@@ -155,8 +155,8 @@ public final class OrderedItems {
     return reader.isAwaited();
   }
 
-  /// Wakes the change feed consumers and other work that waits for new entries. Called after more
-  /// log entries have been applied.
+  /// Wakes the change feed consumers that wait for new changes, and reports the new state to the
+  /// simulator, if any. Called after more log entries have been applied.
   public void applied() {
     reportState.run();
     reader.applied();
