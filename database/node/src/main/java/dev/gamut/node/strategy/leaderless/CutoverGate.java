@@ -56,9 +56,6 @@ final class CutoverGate {
   /// A call that waits until a cutover no longer blocks this replica.
   ///
   /// @param untilNanos when the call is rejected, early enough for its client to learn that it was
-  ///     not executed
-  ///
-  /// @param untilNanos when the call is rejected, early enough for its client to learn that it was
   ///   not executed
   private record Held(NodeCall call, long untilNanos) {}
 

@@ -39,8 +39,6 @@ public final class ChangedKeys {
   /// Creates a reader of the keys that have changed so far.
   ///
   /// @param reached the position up to which the feed is in the store
-  ///
-  /// @param reached the position up to which the feed is in the store
   /// @param records scans the feed
   public ChangedKeys(
       ChangeFeed feed,
