@@ -94,7 +94,8 @@ public final class Admission {
 
   private boolean isReleasing;
 
-  /// The time until bursts of interactive requests are queued again after an overflow, or 0.
+  /// The remaining time, in seconds, for which bursts of interactive requests are rejected instead
+  /// of queued, because an earlier burst has overflowed the queue; 0 if they are queued.
   private double recoverySeconds;
 
   public Admission(AdmissionConfig config) {

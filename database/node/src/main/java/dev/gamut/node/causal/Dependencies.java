@@ -217,8 +217,9 @@ final class Dependencies {
     }
   }
 
-  /// Returns the unconfirmed writes that a reader of a key or table comes to depend on: the last
-  /// dot of each origin among the active dependencies there.
+  /// Returns the writes that a session comes to depend on by reading a key or a table, and that may
+  /// not have reached a write quorum. For each origin, this is the last dot among the active
+  /// dependencies of those keys.
   SessionMark of(Scope read) {
     List<Dependency> inherited = activeAround(read);
     if (read.key().isEmpty()) {
@@ -232,8 +233,9 @@ final class Dependencies {
     return markOf(inherited);
   }
 
-  /// Returns the unconfirmed writes that the reader of a scanned range comes to depend on: the last
-  /// dot of each origin among the active dependencies there.
+  /// Returns the writes that a session comes to depend on by scanning a range of keys, and that may
+  /// not have reached a write quorum. For each origin, this is the last dot among the active
+  /// dependencies of those keys.
   SessionMark of(ScannedRange read) {
     List<Dependency> inherited = activeAround(read.first().wholeTable());
     NavigableSet<Dependency> sorted =

@@ -435,7 +435,8 @@ public final class OlderCopyMonitor {
         });
   }
 
-  /// Records that all replicas have started, so that each tracks its own recovery from here on.
+  /// Records that all replicas have started after the disk was found to be an older copy. From here
+  /// on, each replica stores on its own that it has yet to recover.
   public void replicasStarted() {
     reportDoubt();
     if (replicas.isOlder() && !isRestarting) {

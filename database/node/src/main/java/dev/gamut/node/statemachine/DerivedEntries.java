@@ -153,8 +153,9 @@ public final class DerivedEntries {
     return unmarkedFrom;
   }
 
-  /// Adds the missing `IndexOverflow` markers for a page of items from [#unmarkedFrom] on, in an
-  /// index that release 0.5.0 built. The index remains available meanwhile.
+  /// Checks a page of items, from [#unmarkedFrom] on, for documents that have too many index
+  /// entries, and marks them (`IndexOverflow`). Release 0.5.0 built indexes without these markers.
+  /// The index remains available meanwhile.
   ///
   /// @param next the store key of the next item; null at the end
   void addMarkers(

@@ -88,8 +88,8 @@ final class QuorumSync {
     this.state = GuaranteedCopies.of(machine.table());
   }
 
-  /// Starts to send reports to the other nodes if the partition is unsynchronized. Called once the
-  /// replica has recovered.
+  /// Starts to report this replica's progress to the other nodes, if the table's quorums have
+  /// changed and some writes may still have too few copies. Called once the replica has recovered.
   void start() {
     isRunning = true;
     update(state, descriptor);

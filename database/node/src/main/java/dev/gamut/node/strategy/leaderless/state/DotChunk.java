@@ -149,7 +149,8 @@ final class DotChunk {
     return unsettledCount > 0;
   }
 
-  /// Returns whether any entry waits for a logged garbage collection of its key to be applied.
+  /// Returns whether any entry's key has a pending garbage collection: one that is logged but not
+  /// yet applied.
   boolean isCollecting() {
     return collectingCount > 0;
   }

@@ -70,7 +70,8 @@ public final class LeaderlessStateMachine implements StateMachine {
   private final MigrationRecords migrationRecords;
   private final MigrationWatch migration;
 
-  /// The results of coordinated writes by log index, until the replica takes them.
+  /// The results of the applied writes that this replica coordinates, by log index. Each remains
+  /// until the replica takes it to respond to the client.
   private final Map<Long, Coordinated> coordinated = new HashMap<>();
 
   private final PendingItemReads pendingReads = new PendingItemReads();
