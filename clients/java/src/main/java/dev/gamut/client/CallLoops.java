@@ -23,7 +23,7 @@ final class CallLoops {
   static final int CALL_SITES_MAX = 100;
   private static final int SLOTS = 256;
 
-  /// A longer gap between two calls means that the thread is not in such a loop.
+  /// The longest gap between two calls of one thread that still counts as a loop of calls.
   static final long PAUSE_NANOS = 5_000_000;
 
   /// Limits the rate of stack walks, each of which takes several microseconds.

@@ -59,7 +59,8 @@ final class ObservedCalls {
     }
   }
 
-  /// A listener that fails does so for every call, so it is logged once.
+  /// Logs an exception from the listener. Only the first is logged, because a faulty listener
+  /// usually fails for every call.
   private void failed(Throwable thrown) {
     if (!hasFailed.getAndSet(true)) {
       LOG.log(

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 abstract class Submission implements Consumer<Reply> {
   final Call call;
 
-  /// Null if the call has no observer.
+  /// The observer that is notified of this call's progress; null if there is none.
   final ObservedCalls.@Nullable Observed observed;
 
   /// Stops the writes of the call. Set before it is submitted.

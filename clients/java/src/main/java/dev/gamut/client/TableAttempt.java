@@ -21,8 +21,9 @@ import java.util.function.Function;
 /// @param table sends the requests of this attempt
 @CheckReturnValue
 record TableAttempt(Table table, TableSpec spec) {
-  /// Runs the steps until they end on one table. They must not throw after the write that completes
-  /// the call, because they could then run again.
+  /// Runs the steps of a call, and runs them again if another table takes the name before they
+  /// finish. The steps must not throw after the write that completes the call, because that write
+  /// could then be repeated.
   static <T> T run(Table table, Intent intent, Function<TableAttempt, T> steps) {
     long endNanos = table.scheduler().nanoTime() + table.deadline().toNanos();
     Table timed = table;
@@ -56,7 +57,8 @@ record TableAttempt(Table table, TableSpec spec) {
             });
   }
 
-  /// Returns the table that has the name now, or throws the failure if it is still the same one.
+  /// Returns the table that has replaced `chosen` under its name. Rethrows `failure` if the table
+  /// has not been replaced, or if the catalog cannot be read.
   private static dev.gamut.model.Table successor(
       Table table, dev.gamut.model.Table chosen, GamutException failure) {
     dev.gamut.model.Table current;
@@ -75,7 +77,8 @@ record TableAttempt(Table table, TableSpec spec) {
     return current;
   }
 
-  /// Returns whether a write must name the values that it replaces.
+  /// Returns whether the table retains concurrent values as siblings, so that a write must specify
+  /// the values that it replaces.
   boolean keepsSiblings() {
     return ItemConversion.keepsSiblings(spec);
   }
@@ -84,7 +87,9 @@ record TableAttempt(Table table, TableSpec spec) {
     return spec.quorums().conditionalOnly();
   }
 
-  /// Returns whether plain writes need fewer replicas than the majority that decides conditions.
+  /// Returns whether the table retains siblings and can acknowledge an unconditional write without
+  /// a majority of its replicas. Conditions are evaluated by a majority, which can miss such a
+  /// write.
   boolean writesWithoutMajority() {
     return keepsSiblings() && (spec.quorums().write() < majority() || spec.quorums().sloppy());
   }
@@ -107,7 +112,8 @@ record TableAttempt(Table table, TableSpec spec) {
     return ReadOptions.DEFAULT.quorum(hasQuorum ? spec.quorums().read() : 0);
   }
 
-  /// Returns options for a write that replaces what was read, and nothing else.
+  /// Returns options for a write that replaces the values that `read` returned, and preserves any
+  /// that were written concurrently.
   WriteOptions superseding(ReadResult read) {
     if (!takesOnlyConditions()) {
       return WriteOptions.seen(read.context());

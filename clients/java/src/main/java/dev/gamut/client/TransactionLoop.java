@@ -8,8 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs a transaction, and retries it after conflicts until it commits or its deadline passes.
 final class TransactionLoop {
-  /// The most time that is reserved for a retry. An attempt that a failing node has delayed does
-  /// not predict the duration of the next.
+  /// The upper limit on the time that a retry is assumed to need before the deadline. The estimate
+  /// is the previous attempt's duration, which is misleading if a failing node delayed that
+  /// attempt.
   private static final long TRY_NANOS_MAX = 500_000_000;
 
   private static final RarePath RERUN = new RarePath("client.transaction-rerun");
@@ -97,8 +98,8 @@ final class TransactionLoop {
                 + " more keys");
   }
 
-  /// Returns whether an exception reports the outcome of a call. Any other exception may result
-  /// from inconsistent reads, and is then discarded.
+  /// Returns whether an exception from the transaction's body is the failure of a database call.
+  /// Other exceptions may result from values that the body read in an inconsistent state.
   private static boolean isCallOutcome(Throwable thrown) {
     return thrown instanceof GamutException
         && !(thrown instanceof GamutException.TransactionRefusedException);

@@ -25,7 +25,8 @@ public record ChannelConfig(
     Invariant.require(silentNanos >= QUIET_PARTS, "silent after %d ns", silentNanos);
   }
 
-  /// Returns the silence after which requests that other nodes can serve avoid a node.
+  /// Returns how long a node may be unresponsive before requests that other nodes can serve avoid
+  /// it.
   public long quietNanos() {
     return silentNanos / QUIET_PARTS;
   }

@@ -47,9 +47,9 @@ public abstract class ChannelRequest {
   /// Called when the node becomes unresponsive. A response is still possible, but not likely soon.
   protected void unresponsive() {}
 
-  /// Returns whether the sender probes the node if it becomes unresponsive, so that the connection
-  /// should stay open for the probe. Senders do so if a retry may be unable to determine the
-  /// outcome.
+  /// Returns whether the sender will probe the node if it becomes unresponsive, in which case the
+  /// connection stays open for the probe. A sender does so if only the response to this request may
+  /// be able to reveal whether a write was applied.
   protected boolean needsProbe() {
     return false;
   }

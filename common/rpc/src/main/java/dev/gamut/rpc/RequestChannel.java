@@ -446,8 +446,9 @@ public final class RequestChannel {
   /// timeout from that time. It can thus reject a request that was delayed in a buffer for too
   /// long, even the first on a connection.
   private static final class NodeClock {
-    /// The estimate assumes that the clocks drift apart by at most the elapsed time divided by
-    /// this. A sample within that bound replaces the current one. Real clock drift is far smaller.
+    /// The assumed bound on the drift between the node's clock and the client's, as a divisor of
+    /// the elapsed time. A sample that lowers the estimated offset by no more than that is
+    /// attributed to drift, and replaces the estimate. Real clock drift is far smaller.
     private static final int DRIFT_PARTS = 4;
 
     /// The offset of the node's clock from the client's.

@@ -76,7 +76,8 @@ public final class RequestChannels {
     roundTripNanosMin = nanos;
   }
 
-  /// Extends a timeout by a number of the longest round trips to or between the nodes.
+  /// Returns a timeout extended by `count` times the longest network round trip to or between the
+  /// nodes.
   public long withRoundTrips(long nanos, int count) {
     long longest = Math.max(roundTripNanosMin.getAsLong(), dialer().clusterRoundTripNanos());
     for (RequestChannel channel : byAddress.values()) {

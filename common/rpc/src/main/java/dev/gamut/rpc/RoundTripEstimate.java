@@ -3,7 +3,7 @@ package dev.gamut.rpc;
 /// Estimates the network distance to one node as its shortest recent response time, so that load
 /// does not count as distance. Timeouts grow by multiples of it. Not thread-safe.
 public final class RoundTripEstimate {
-  /// The round trips that are added to the timeout of a call that specifies none.
+  /// The number of network round trips by which the default timeout of a call is extended.
   public static final int PER_DEFAULT_TIMEOUT = 20;
 
   /// Round trips shorter than this count as 0, because the fixed part of every timeout covers them.

@@ -12,8 +12,9 @@ import dev.gamut.model.SessionMark;
 record ApproximateOriginSet(SessionMark words) {
   static final ApproximateOriginSet EMPTY = new ApproximateOriginSet(SessionMark.NONE);
 
-  /// The reserved origin of the dot that stores the first 63 bits. It follows the origins that
-  /// [SessionTables] reserves in the same mark, so that the two do not collide.
+  /// The first of the reserved origins under which a session token stores this set as dots. The dot
+  /// with this origin has the first 63 bits. The value is above the origins that [SessionTables]
+  /// reserves, so that the two do not collide.
   static final long FIRST_WORD = 2_097_147;
 
   private static final int WORDS = 4;

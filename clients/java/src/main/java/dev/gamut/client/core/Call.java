@@ -272,8 +272,9 @@ public sealed interface Call
       Invariant.require(!parts.isEmpty(), "a transaction must have at least one item%s", "");
     }
 
-    /// Returns the part whose partition coordinates the transaction by default: the first write,
-    /// which minimizes the cost of a contended key.
+    /// Returns the part whose partition coordinates the transaction by default: the first part that
+    /// writes, or the first part if none does. Coordinating at a written key minimizes the cost of
+    /// contention for that key.
     public Part home() {
       for (Part part : parts) {
         if (part.write() != null) {

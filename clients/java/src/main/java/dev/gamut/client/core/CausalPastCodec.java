@@ -12,8 +12,9 @@ import java.util.function.Predicate;
 /// its session token. The result is stored as extra dots in the token's mark for the catalog
 /// partition. A past that does not fit is replaced by a shorter encoding that covers more writes.
 final class CausalPastCodec {
-  /// The reserved origin of a flag dot, after the origins that [SessionGaps] uses. The flag means
-  /// that the writes in all marks of the token also belong to the session's own causal past.
+  /// The reserved origin of a dot that serves as a flag in a session token. If it is present, all
+  /// writes that the token's marks cover also belong to the session's own causal past. The value
+  /// follows the origins that [SessionGaps] uses.
   private static final long ALL_MARKS = SessionMarks.FIRST_GAPS_ORIGIN + SessionGaps.WORDS;
 
   private static final Limit OWN_DOTS_MAX = new Limit("client.causal-own-dots", 8, 0, 2);

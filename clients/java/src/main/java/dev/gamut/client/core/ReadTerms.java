@@ -22,7 +22,7 @@ public record ReadTerms(
     int quorum,
     long timeoutNanos,
     @Nullable SessionView session) {
-  /// The terms of operations that read no items.
+  /// The placeholder settings for operations that read no items.
   public static final ReadTerms NONE = within(Long.MAX_VALUE);
 
   public ReadTerms {
@@ -53,8 +53,8 @@ public record ReadTerms(
     return with(ofSession, timeoutNanos).with(CallAttributes.of(session).in(one));
   }
 
-  /// Returns why the read has its level and quorum: the application chose them, or the client
-  /// derives them from the table for a given purpose.
+  /// Returns whether the application chose this read's consistency level and quorum, or the client
+  /// derives them from the table's settings, and for which purpose.
   public Intent intent() {
     return CallAttributes.of(session).intent();
   }
@@ -68,9 +68,9 @@ public record ReadTerms(
     return new ReadTerms(level, receiptWanted, quorum, timeoutNanos, attributes.component());
   }
 
-  /// Returns a copy with the level and quorum that observe all acknowledged writes of a table, if
-  /// the read has that intent; otherwise returns these terms. Clients call this for each attempt,
-  /// because a migration may have changed the table's strategy since the last one.
+  /// Returns a copy with the consistency level and quorum that a table requires to see all
+  /// acknowledged writes, if [#intent] requests that; otherwise returns these terms. It is called
+  /// for each attempt, because a migration can change the table's strategy between attempts.
   ///
   /// @param isSingleKey false for a scan or query, which Paxos does not serve
   public ReadTerms resolvedFor(TableSpec table, boolean isSingleKey) {

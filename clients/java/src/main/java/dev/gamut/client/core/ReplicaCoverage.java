@@ -23,9 +23,10 @@ public record ReplicaCoverage(TableSpec spec, PartitionDescriptor partition) {
     return hasQuorums(unread, settled) || (needsRebuiltReplica() && hasAllOthers(unread, settled));
   }
 
-  /// Returns whether the replicas that are not being rebuilt are too few for a read quorum. Reading
-  /// all other nodes then suffices, because a rebuilding replica has no write that they all lack.
-  /// The reader must confirm afterward that the partition's epoch has not changed.
+  /// Returns whether so many replicas are being rebuilt that the others cannot form a read quorum.
+  /// It then suffices to read all the other nodes, because each write of a rebuilding replica is
+  /// also on one of them. The reader must confirm afterward that the partition's epoch has not
+  /// changed.
   public boolean needsRebuiltReplica() {
     return !hasQuorums(partition.peers().rebuilding(), partition.replicas());
   }

@@ -83,8 +83,9 @@ public final class SessionMarks implements SessionView {
     stamp = token.stamp();
   }
 
-  /// Discards the session's state if it is from another cluster, where the same dots identify
-  /// unrelated writes. The session then continues as if its full token had dropped all marks.
+  /// Records the cluster that the session is about to use. State from another cluster is discarded,
+  /// because its dots identify unrelated writes here. The session then continues as if its token
+  /// had dropped all marks for lack of space.
   @Override
   public void enter(long instance) {
     long entered = instance >>> 22;
@@ -104,8 +105,9 @@ public final class SessionMarks implements SessionView {
     cluster = entered;
   }
 
-  /// Records the table only if the cluster's instance ID is known. Otherwise, the recorded table
-  /// IDs could be mistaken for those of another cluster.
+  /// Records that the session has used a table. If the session does not know its cluster, its
+  /// tables are marked as unknown instead, because table IDs from different clusters could be
+  /// confused.
   @Override
   public void sawTable(Table table) {
     tables = cluster == 0 ? SessionTables.UNKNOWN : tables.with(table);
@@ -224,8 +226,9 @@ public final class SessionMarks implements SessionView {
         });
   }
 
-  /// Returns the session's token. [#latest] is encoded as the last mark, which is never dropped. If
-  /// necessary, that is a mark of the catalog, which earlier releases preserve like any other.
+  /// Encodes the session as a token. The token preserves [#latest], the highest partition ID seen,
+  /// in its last mark, which is not dropped even if the token is full. Extra state goes into a mark
+  /// for the catalog partition, which clients of earlier releases preserve like any other.
   public SessionToken token() {
     LinkedHashMap<PartitionId, SessionMark> all = new LinkedHashMap<>(marks);
     PartitionId last = all.isEmpty() ? PartitionId.CATALOG : all.lastEntry().getKey();

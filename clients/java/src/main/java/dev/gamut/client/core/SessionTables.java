@@ -50,7 +50,8 @@ public record SessionTables(SessionMark generations, long unlisted, boolean isCo
     return FIRST_NAME_ORIGIN + Math.floorMod(name.hashCode(), HASH_COUNT);
   }
 
-  /// Adds a table. A full list drops the oldest generation, which most catalogs already contain.
+  /// Returns a copy that includes a table. If the list is full, the table with the oldest
+  /// generation is dropped, because it is the least likely to be missing from a client's catalog.
   SessionTables with(Table table) {
     SessionMark all = generations.and(new Dot(origin(table.name()), generation(table)));
     if (!COUNT_MAX.isExceededBy(all.dots().size())) {

@@ -41,8 +41,8 @@ public interface SessionView {
     return SessionTables.UNKNOWN;
   }
 
-  /// Declares that the recorded receipts cover everything that the session has seen of a partition,
-  /// so that its mark is valid again after a full token had dropped it.
+  /// Resumes tracking a partition whose mark the session token had dropped for lack of space. The
+  /// caller guarantees that the recorded receipts cover everything that the session has seen there.
   default void track(PartitionId partition) {}
 
   /// Records that the replica with this origin may have the only copy of a write that the session
@@ -72,8 +72,8 @@ public interface SessionView {
   /// this before [#saw], even if `unseen` is empty.
   default void sawGaps(Receipt receipt, Frontier unseen) {}
 
-  /// Returns the operation IDs of a key's puts in [RecentPuts], as
-  /// [dev.gamut.model.internal.NameDots].
+  /// Returns the operation IDs of the puts of a key that the session has recently made or read (see
+  /// [RecentPuts]), encoded as [dev.gamut.model.internal.NameDots].
   default Frontier putsOf(TableId table, Bytes encodedKey) {
     return Frontier.EMPTY;
   }

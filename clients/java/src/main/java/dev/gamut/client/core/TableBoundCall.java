@@ -25,8 +25,9 @@ public record TableBoundCall(TableId id, Call.OfTable call) implements Call {
     return call.timeoutNanos();
   }
 
-  /// Returns a call that fetches the catalog from its leader. It then fails with
-  /// [Failure.Reason#NO_SUCH_TABLE], because no table has the ID that it specifies.
+  /// Returns a call whose only purpose is to make the client fetch the catalog from its leader. The
+  /// call is bound to an ID that no table has, so it then fails with
+  /// [Failure.Reason#NO_SUCH_TABLE].
   public static Call confirmingCatalog(String table, long timeoutNanos) {
     return new TableBoundCall(TableId.CATALOG, new Call.GetTable(table, timeoutNanos));
   }

@@ -41,8 +41,8 @@ public record WriteTerms(
     return with(CallAttributes.of(session).expiringAt(millis));
   }
 
-  /// Returns why the write has its quorum and condition: the application chose them, or the client
-  /// derives them from the table for a given purpose.
+  /// Returns whether the application chose this write's quorum and condition, or the client derives
+  /// them from the table's settings, and for which purpose.
   public Intent intent() {
     return CallAttributes.of(session).intent();
   }

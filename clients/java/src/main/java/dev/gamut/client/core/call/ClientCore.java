@@ -258,7 +258,7 @@ public final class ClientCore {
     return dispatcher.pendingSize();
   }
 
-  /// The interfaces that a client needs.
+  /// The services that the client's environment supplies, so that a simulation can replace them.
   ///
   /// @param changes receives the state changes of the nodes' circuit breakers
   public record Dependencies(
@@ -405,9 +405,9 @@ public final class ClientCore {
         : ErrorMessages.unconfirmedTable(name);
   }
 
-  /// Delivers the reply to a call that used the cached catalog. A rejection may be due to a table
-  /// that has changed since that catalog was fetched, so the call restarts instead if the latest
-  /// catalog defines the table differently.
+  /// Delivers the reply to a call that was planned with the cached catalog. If the reply is a
+  /// rejection, the table may have changed since that catalog was fetched. The latest catalog is
+  /// then checked, and the call restarts if it defines the table differently.
   private void confirm(CallContext context, CatalogView used, Reply reply) {
     if (isClosed || !isRejectedByTable(reply)) {
       context.reply(reply);
@@ -549,7 +549,8 @@ public final class ClientCore {
   private static final class HiddenTables {
     private HiddenTables() {}
 
-    /// Returns whether a call needs split points that are hidden.
+    /// Returns whether a call cannot be planned, because it needs the table's partition boundaries
+    /// and the cached catalog hides them from this user.
     static boolean blocks(Call call, TableView table) {
       return table.table().hidesKeys()
           && (call instanceof Call.Scan
@@ -560,8 +561,9 @@ public final class ClientCore {
               || call instanceof Call.GetConflicts);
     }
 
-    /// Sends a minimal read, which a node either forbids, or serves only after the client has
-    /// fetched the real split points. The call then fails or restarts.
+    /// Tests with a minimal read whether the user has gained access to a table. If the read fails,
+    /// as when access is denied, so does the call. Otherwise the client has fetched the table's
+    /// real partition boundaries, and the call restarts.
     static void probe(
         OperationDispatcher dispatcher,
         ClientCore.CallContext context,

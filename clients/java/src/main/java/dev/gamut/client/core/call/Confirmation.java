@@ -1,16 +1,17 @@
 package dev.gamut.client.core.call;
 
-/// When a [ChangeReader] confirms that the replicas from which it reads are current.
+/// Specifies when a [ChangeReader] checks that the replicas from which it reads a change feed are
+/// up to date.
 public enum Confirmation {
-  /// Confirms before each empty page, and periodically. Only with this mode does an empty page
-  /// prove that the reader has caught up.
+  /// Checks that the replicas are up to date before returning an empty page, and also periodically.
+  /// Only in this mode does an empty page prove that the reader has caught up.
   EVERY_POLL,
 
-  /// Confirms every few seconds, so that a replica that is cut off from the others does not stall
-  /// the reader.
+  /// Checks every few seconds that the replicas are up to date, so that a replica that is
+  /// partitioned from the others does not stall the reader.
   PERIODIC,
 
-  /// Confirms only at the end of a table that a migration has replaced. For jobs that compare
-  /// positions themselves.
+  /// Checks that the replicas are up to date only at the end of the feed of a table that a
+  /// migration has replaced. Intended for jobs that compare feed positions themselves.
   NEVER
 }

@@ -235,7 +235,8 @@ final class ConfirmedRead {
   }
 
   /// Returns the number of replicas that must respond: a read quorum, or all usable replicas of the
-  /// site if rebuilds leave fewer. A rebuilding replica has no write that all others lack.
+  /// site if fewer remain because others are being rebuilt. That suffices, because each write of a
+  /// rebuilding replica is also on another one.
   private int needed() {
     return Math.min(quorum(table.table().spec(), partition), site.size());
   }

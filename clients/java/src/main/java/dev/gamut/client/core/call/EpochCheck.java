@@ -48,9 +48,9 @@ record EpochCheck(OperationDispatcher dispatcher, PartitionDescriptor partition)
     return !isAt(partition.epoch());
   }
 
-  /// Returns whether the partition is still in the given epoch, as far as the client knows. Ignores
-  /// the part of an epoch that is the name generation, because altering or renaming another table
-  /// also changes it.
+  /// Returns whether the partition's replica set is still that of the given epoch, as far as the
+  /// client knows. The upper bits of an epoch contain the name generation. They are ignored,
+  /// because they also change when another table is altered or renamed.
   boolean isAt(long epoch) {
     return NameGeneration.partitionEpoch(latest().epoch()) == NameGeneration.partitionEpoch(epoch);
   }
@@ -110,8 +110,10 @@ record EpochCheck(OperationDispatcher dispatcher, PartitionDescriptor partition)
     }
   }
 
-  /// Returns groups of nodes. One node of each must confirm the epoch, because a rebuild and a move
-  /// end independently. A rebuilding replica can confirm only that its own rebuild is incomplete.
+  /// Returns the nodes that can confirm that the partition's epoch is still current: one list for a
+  /// rebuild and one for a replica move, where each applies. One node of each list must confirm,
+  /// because the two end independently. A rebuilding replica can confirm only that its own rebuild
+  /// is incomplete.
   private List<List<NodeId>> witnesses(boolean needsRebuilt) {
     List<NodeId> rebuilding = partition.peers().rebuilding();
     List<List<NodeId>> groups = new ArrayList<>();

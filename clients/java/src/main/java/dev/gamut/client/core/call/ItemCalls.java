@@ -112,7 +112,8 @@ final class ItemCalls {
     return terms.with(level, terms.timeoutNanos()).withIntent(intent);
   }
 
-  /// Reads once, or once for each fallback that the requested level needs.
+  /// Executes a read at the requested consistency level. If the level has fallbacks, they are tried
+  /// in order until one succeeds.
   private void read(CallContext context, TableView table, ReadTerms terms, LevelChain.Rung read) {
     Reply.Failed outdated = outdated(context);
     LevelChain.Rung rung =
@@ -321,11 +322,12 @@ final class ItemCalls {
     dispatcher.submit(pending);
   }
 
-  /// Returns the age of the write to send to the replicas, or null if they do not need it.
+  /// Returns the time since a write's first attempt, which replicas use to detect a retry, or null
+  /// if they do not need it.
   ///
-  /// Counter replicas always need it; no other client retries a write whose ID this client has
-  /// assigned. Other tables without totally ordered writes search further for an unknown write if
-  /// its caller states that it is a retry.
+  /// Counter tables always need it. If this client assigns the operation ID, the write is a first
+  /// attempt, because no other client can have sent it. Other leaderless and multi-leader tables
+  /// need it only for a retry by the caller, for which they search further for an earlier attempt.
   private @Nullable AttemptAge age(
       CallContext context, TableView table, Call.@Nullable Named name) {
     TableSpec spec = table.table().spec();
@@ -400,8 +402,9 @@ final class ItemCalls {
     }
   }
 
-  /// Returns the error with which the table would reject the reads that fetch a global query's
-  /// documents, or null. It is checked in advance, because a query without matches fetches none.
+  /// Returns the error if the table would reject a `get` with these terms, or else null. A query of
+  /// a global index fetches its documents with such gets. Checking in advance makes an invalid
+  /// query fail even if it has no matches.
   private static Reply.@Nullable Failed rejectionOfGets(ReadTerms terms, TableView table) {
     RequestShape get =
         RequestShape.of(

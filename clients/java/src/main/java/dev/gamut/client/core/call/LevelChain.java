@@ -25,7 +25,9 @@ final class LevelChain {
 
   /// Performs the read at one of the alternative consistency levels.
   interface Rung {
-    /// @param once the call with this rung's deadline and reply callback
+    /// Performs the read at the consistency level in `terms`.
+    ///
+    /// @param once the call, with the deadline and reply callback for this level alone
     void read(ReadTerms terms, CallContext once);
   }
 

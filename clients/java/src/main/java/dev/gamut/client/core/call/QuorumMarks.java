@@ -55,8 +55,8 @@ final class QuorumMarks implements DelegatingSessionView {
     dependencies.add(() -> session.updateCausalPast(removed, added));
   }
 
-  /// Records in the session the writes that any `readers` of the collected responses include
-  /// between them.
+  /// Records in the session only the writes that any `readers` of the responding replicas are
+  /// certain to have between them, so that a later quorum read can satisfy the session.
   void record(int readers) {
     int copies = receipts.size() - readers + 1;
     dependencies.forEach(Runnable::run);

@@ -66,8 +66,9 @@ final class QuorumPage {
   private EpochCheck epoch;
   private int waiting;
 
-  /// The number of responses from replicas other than one that a joining node is replacing. If
-  /// these form a quorum, the partition's epoch need not be confirmed.
+  /// The number of replicas that have responded, not counting one that a replica move is replacing.
+  /// If these alone form a quorum, the page is valid even if the move has completed, so the
+  /// partition's epoch need not be confirmed.
   private int lasting;
 
   /// The replicas that were responsive when the page was requested, and have not responded yet. The
@@ -85,8 +86,9 @@ final class QuorumPage {
         }
       };
 
-  /// The number of replicas that must respond: the read quorum, or all usable replicas if rebuilds
-  /// leave fewer. A rebuilding replica has no write that all others lack.
+  /// The number of replicas that must respond: the read quorum, or all usable replicas if fewer
+  /// remain because others are being rebuilt. That suffices, because each write of a rebuilding
+  /// replica is also on another one.
   private int needed;
 
   private @Nullable QuorumMarks marks;
@@ -316,9 +318,9 @@ final class QuorumPage {
     return ScanPlan.earlier(pageRead.scan().to(), partition == null ? null : partition.to());
   }
 
-  /// Returns an action that records the responses in the session, and retains no items. Run it only
-  /// when the scan returns a page: it can make later reads, including those of a fallback level,
-  /// depend on an isolated replica.
+  /// Returns an action that records the replicas' responses in the session. The action does not
+  /// keep the page's items in memory. Run it only if the scan returns the page, because it can make
+  /// the session's later reads, even at a fallback level, depend on an unreachable replica.
   Runnable sessionUpdate() {
     QuorumMarks collected = marks;
     int quorum = needed;

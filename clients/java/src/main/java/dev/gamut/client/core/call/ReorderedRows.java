@@ -65,7 +65,8 @@ final class ReorderedRows {
     return start.next().equals(plan.from());
   }
 
-  /// Returns whether so much was read that a timeout may be due to the size of the range.
+  /// Returns whether at least a maximum-size page of rows has been examined, so that a timeout may
+  /// be due to the size of the range.
   boolean isSlow() {
     return examined >= Limits.PAGE_COUNT_MAX || examinedBytes >= Limits.PAGE_SIZE_MAX;
   }

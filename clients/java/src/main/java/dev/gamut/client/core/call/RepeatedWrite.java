@@ -100,9 +100,9 @@ final class RepeatedWrite {
                 : reply);
   }
 
-  /// Returns whether a transaction's "operation ID reused" error may be due to the replacement of
-  /// one of its tables. Only the coordinator knows the ID, and it mistakes a retry for a different
-  /// request if another of the tables has been replaced.
+  /// Returns whether a transaction's "operation ID reused" error may be false, because one of its
+  /// tables has been replaced since the ID was granted. The coordinator then mistakes a retry for a
+  /// different request with the same ID.
   private boolean isOfFormerTable(Call.Named named, Reply reply) {
     long grantedMillis = OperationId.grantedMillis(named.operation().expires());
     return reply instanceof Reply.Failed
@@ -162,8 +162,8 @@ final class RepeatedWrite {
     return knownNanos - MARGIN_MILLIS * 1_000_000 > age.nanos();
   }
 
-  /// Looks up a retry in the replaced table, if that may have applied it. Runs `otherwise` if the
-  /// write is known to be new.
+  /// Checks whether the table that a migration replaced has applied an earlier attempt of a write,
+  /// if that is possible. Runs `otherwise` if the write is known to be new.
   void lookUp(
       ClientCore.CallContext context, Call.Named named, TableView table, Runnable otherwise) {
     AttemptAge age = age(context, named);

@@ -31,8 +31,10 @@ final class ReplicaRound extends TimedTask {
   private final Consumer<List<NodeId>> done;
   private final Map<NodeId, PendingOperation> awaited = new TreeMap<>();
 
-  /// @param hasEnough whether the nodes that have not replied can be omitted
-  /// @param done receives the nodes that were omitted
+  /// Creates a read of several nodes.
+  ///
+  /// @param hasEnough whether the responses so far suffice
+  /// @param done receives the nodes whose responses were not awaited
   ReplicaRound(
       OperationDispatcher dispatcher, BooleanSupplier hasEnough, Consumer<List<NodeId>> done) {
     this.dispatcher = dispatcher;

@@ -163,8 +163,9 @@ final class ScanRun {
     }
   }
 
-  /// Returns how many partitions to read concurrently. Once the page has taken long, that grows to
-  /// the number of partitions already finished, or a sparse table would cost a round trip for each.
+  /// Returns how many partitions to read concurrently. If the page is slow to fill, the number
+  /// grows with the partitions already read, up to a limit. Otherwise a scan with few matches would
+  /// take one sequential round trip for each partition.
   private int width() {
     boolean isSlow = SLOW_PAGE_NANOS.isExceededBy(dispatcher.now() - startNanos);
     return Math.max(plan.width(), isSlow ? Math.min(completedSteps, WIDTH_MAX) : 1);
@@ -227,9 +228,10 @@ final class ScanRun {
     dispatcher.submit(pending);
   }
 
-  /// Processes one replica's response. If the scan must see every acknowledged write while a node
-  /// is joining the partition, the epoch is confirmed first: with a write quorum of all replicas,
-  /// one replica has every such write only as long as the replica set is unchanged.
+  /// Processes one replica's response to a scan. If the scan must see every acknowledged write and
+  /// a replica is being moved, it first confirms that the partition's epoch is still current. A
+  /// single replica has all writes of a table that writes to all replicas, but only while it
+  /// belongs to the replica set.
   private void checkEpoch(Step step, Reply reply) {
     Route by = step.inFlight == null ? null : step.inFlight.answeredBy;
     PartitionDescriptor partition = by == null ? null : by.descriptor();

@@ -8,8 +8,8 @@ import dev.gamut.client.core.operation.CatalogView;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Prevents a session from using a table whose successor it has already used through a client with
-/// a later catalog.
+/// Prevents a session from going back to a table that has been replaced. That could happen if the
+/// session has used the new table through another client, and this client's catalog is outdated.
 final class SessionCheck {
   private SessionCheck() {}
 

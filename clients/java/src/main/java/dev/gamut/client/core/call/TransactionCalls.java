@@ -169,10 +169,11 @@ final class TransactionCalls {
   }
 
   /// Returns the index of the part whose partition coordinates the transaction. By default that is
-  /// the first write, which minimizes the cost of a contended key. If the tables differ in their
-  /// replica counts, a write to the one with the most replicas is selected, so that a node failure
-  /// does not block the participants. For the same reason, a batch of writes to a `local` table is
-  /// coordinated by a replicated table whose keys it watches.
+  /// the first write, which minimizes the cost of a contended key.
+  ///
+  /// A write to a table with more replicas is preferred, so that the failure of one node does not
+  /// block the other partitions. A batch keeps the default, unless that is in a `local` table: it
+  /// is then coordinated by a replicated table whose keys it watches.
   private static int selectCoordinator(Call.Transact transact, CatalogView view) {
     int home = transact.parts().indexOf(transact.home());
     boolean isLocal = spec(transact, view, home).strategy() == StrategyKind.LOCAL;
@@ -234,8 +235,9 @@ final class TransactionCalls {
     private static final long SHORT_NANOS = 20_000_000;
     private static final long NANOS_MAX = 250_000_000;
 
-    /// The remaining time that suffices for another attempt, before round trips are added. No more
-    /// is needed, because the coordinator shortens its waits to fit the deadline.
+    /// The time that must remain before the deadline for a transaction to be retried, excluding
+    /// network round trips. It can be short, because the coordinator shortens its waits to fit the
+    /// deadline.
     private static final long ATTEMPT_NANOS = 1_000_000_000;
 
     private final CallContext context;

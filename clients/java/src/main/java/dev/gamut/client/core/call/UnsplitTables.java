@@ -102,6 +102,9 @@ final class UnsplitTables {
         });
   }
 
+  /// Asks the catalog to create the partitions of a range table that has none, and then completes
+  /// or restarts the call.
+  ///
   /// @param splitAt the split points; null only to check that the table still has no partitions
   /// @param unchanged the reply if that check succeeds; null to restart the call in any case
   private void preSplit(

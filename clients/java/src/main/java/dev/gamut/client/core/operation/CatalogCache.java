@@ -28,8 +28,8 @@ public final class CatalogCache extends TimedTask {
   private @Nullable CatalogView view;
   private Consumer<Catalog> catalogListener = unused -> {};
 
-  /// The waiters that arrived before the current request was sent. `nextWaiters` has the later
-  /// ones, for which the response to that request may be too old.
+  /// The tasks that started waiting before the catalog request in flight was sent. Later tasks are
+  /// in `nextWaiters`, because the response to that request may be too old for them.
   private List<CatalogWaiter> currentWaiters = new ArrayList<>();
 
   private List<CatalogWaiter> nextWaiters = new ArrayList<>();
@@ -96,7 +96,8 @@ public final class CatalogCache extends TimedTask {
         : null;
   }
 
-  /// Records the version of a known change. An older catalog no longer satisfies a refresh.
+  /// Records a catalog version that is known to exist. Refreshes then continue until they obtain at
+  /// least that version.
   public void wantVersion(long version) {
     versionWanted = Math.max(versionWanted, version);
   }
@@ -123,7 +124,7 @@ public final class CatalogCache extends TimedTask {
     return attempt != null && attempt.isWaiting();
   }
 
-  /// Retries after all nodes have failed.
+  /// Fetches the catalog again when the backoff ends that follows a failure on every node.
   @Override
   public void fire(long nowNanos) {
     isFetching = false;
@@ -247,7 +248,8 @@ public final class CatalogCache extends TimedTask {
     }
   }
 
-  /// Resumes the waiters after a response, or tries another node if the catalog is too old.
+  /// Resumes the tasks that wait for the catalog, after a node has responded. If the catalog is
+  /// still older than a version that is known to exist, queries another node instead.
   private void settle(long now) {
     if (!isAsNewAsWanted()) {
       lastError = view == null ? lastError : "the nodes that responded have an older catalog";
@@ -303,7 +305,8 @@ public final class CatalogCache extends TimedTask {
     }
   }
 
-  /// Tries the next node immediately, and backs off after each full round.
+  /// Handles a failed catalog request by querying the next node. Backs off each time that all nodes
+  /// have been tried.
   private void failed(long nowNanos) {
     failures++;
     if (failures % sources(nowNanos).size() == 0) {

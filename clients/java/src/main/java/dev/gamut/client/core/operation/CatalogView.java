@@ -190,9 +190,11 @@ public final class CatalogView {
     return requireNonNull(byId.get(id));
   }
 
-  /// Returns whether the session may have used a table that replaces `table` in a later catalog.
-  /// This covers the tables that the session's token does not list by name, for lack of space or
-  /// because a client of an earlier release used them.
+  /// Returns whether this catalog may be too old for a session, which may already have used a later
+  /// table with the same name as `table`.
+  ///
+  /// The check is conservative, and covers the tables that the session token does not list by name.
+  /// A token omits tables if it is full, or if a client of an earlier release used them.
   public boolean mayBeOutdatedFor(SessionView session, @Nullable TableView table) {
     Table copy = table == null ? null : successors.get(table.table().name());
     SessionTables used = session.tables();
@@ -205,8 +207,9 @@ public final class CatalogView {
             && copy.partitions().stream().anyMatch(each -> each.id().compareTo(latest) <= 0));
   }
 
-  /// Returns whether a read of the session must fetch the catalog first. A migration does not
-  /// require that, because its cutover locks every replica that would serve the read.
+  /// Returns whether a session's read must fetch the catalog first, because the session may have
+  /// used a later table with the same name. The target of a running migration does not count: the
+  /// cutover locks the old table's replicas, so they cannot serve an outdated read.
   public boolean needsRefreshFor(SessionView session, @Nullable TableView table) {
     boolean isMigrating = table != null && TableState.of(table.table()).isMigrating();
     return mayBeOutdatedFor(session, isMigrating ? null : table);
@@ -242,9 +245,9 @@ public final class CatalogView {
     return isIndexGone ? null : table.locate(where.encodedKey());
   }
 
-  /// Returns the route on which to retry a write at a leaderless table that a migration has
-  /// replaced, or null if that is not needed. An earlier attempt may have been applied there, and
-  /// only that table's replicas can tell, unless the attempts in flight are all rejected.
+  /// Returns the route to the old table for the retry of a write whose leaderless table a migration
+  /// has replaced. An earlier attempt may have been applied there, and only the old replicas know.
+  /// Returns null if no such lookup is needed, as when all attempts were rejected.
   private @Nullable Route locateLookup(PendingOperation pending, PendingOperation.Where where) {
     Table former = catalog.table(where.id());
     if (former == null
@@ -289,8 +292,9 @@ public final class CatalogView {
             step -> generations.getOrDefault(step.table(), Long.MAX_VALUE) <= pending.generation);
   }
 
-  /// Returns the retry of a write in the successor of a migrated ordered table, which has inherited
-  /// the outcomes of earlier attempts; null for any other operation.
+  /// Redirects a write to the table that replaced its ordered table in a migration. A retry is safe
+  /// there, because the new table has inherited the outcomes of earlier attempts. Returns null for
+  /// any other operation.
   PendingOperation.@Nullable Spec afterReplacement(PendingOperation pending) {
     PendingOperation.Where where = pending.where;
     TableView table = where == null ? null : tables.get(where.table());

@@ -5,7 +5,7 @@ import dev.gamut.rpc.TimedTask;
 
 /// A task that waits for a catalog that is fetched after it started waiting.
 public abstract class CatalogWaiter extends TimedTask {
-  /// Called when a node has returned such a catalog.
+  /// Called when a node has returned a catalog that was requested after this task started waiting.
   public abstract void catalogRefreshed(long nowNanos);
 
   /// Called with the error if the catalog cannot be fetched.

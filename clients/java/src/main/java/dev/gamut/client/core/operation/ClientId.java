@@ -39,7 +39,8 @@ final class ClientId {
     return expiresAtNanos;
   }
 
-  /// Returns the distance from the lowest unfinished sequence number to the next one.
+  /// Returns the difference between the next sequence number to assign and the lowest one whose
+  /// write is unfinished.
   long spread() {
     return next - lowest;
   }

@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 /// A client ID is also replaced if its unfinished sequence numbers spread too far. Partitions
 /// retain every outcome above the lowest unfinished number, so one stuck write would pin them all.
 public final class ClientIds extends TimedTask {
-  /// The maximum distance between a client ID's lowest unfinished and next sequence numbers, at
-  /// which writes wait for a new ID. It is half of the outcomes that a partition retains per
-  /// client.
+  /// The limit on how far a client ID's next sequence number may run ahead of its oldest unfinished
+  /// write. At the limit, writes wait for a new ID. It is half the number of write outcomes that a
+  /// partition retains for each client, so that no outcome is discarded while it is needed.
   private static final long SPREAD_MAX = 32_768;
 
   private static final Limit SPREAD_RENEWED =
@@ -37,7 +37,7 @@ public final class ClientIds extends TimedTask {
   private boolean isRequesting;
   private long requestedAtNanos;
 
-  /// When the current ID was requested.
+  /// When the current client ID was requested from the catalog.
   private long grantRequestedAtNanos;
 
   private int failures;

@@ -12,12 +12,14 @@ import dev.gamut.rpc.RequestChannel;
 import java.util.List;
 import java.util.Objects;
 
-/// Rejects a batch as a whole if one of its items would leave the scope of its [ConfinedCall].
-/// Safety does not depend on this prediction, because [SiteConfinement] checks every attempt.
+/// Rejects a whole batch in advance if one of its items would need a replica outside the site to
+/// which the batch is restricted; see [ConfinedCall]. This is only a prediction. Safety does not
+/// depend on it, because [SiteConfinement] checks every attempt.
 public final class ConfinedBatches {
   private ConfinedBatches() {}
 
-  /// Returns whether all items are expected to stay within the scope.
+  /// Returns whether every item of a batch is expected to go to a replica that the batch's
+  /// [SiteScope] permits.
   public static boolean admits(
       OperationDispatcher dispatcher,
       SiteScope scope,
@@ -31,9 +33,10 @@ public final class ConfinedBatches {
             .allMatch(route -> stays(dispatcher, scope, route, age));
   }
 
-  /// Returns whether a write to one partition is expected to go to a replica within the scope. In
-  /// doubt, a first attempt is rejected, but a retry is admitted, because a retry without its scope
-  /// needs every site to respond.
+  /// Returns whether a write to one partition is expected to go to a replica that `scope` permits.
+  ///
+  /// If that is uncertain, returns false for a first attempt and true for a retry. A rejected write
+  /// is resent without a scope, and a retry then needs a response from every site.
   private static boolean stays(
       OperationDispatcher dispatcher, SiteScope scope, Route route, AttemptAge age) {
     SiteScope.Replicas site = scope.replicasOf(requireNonNull(route.descriptor()));
@@ -60,7 +63,9 @@ public final class ConfinedBatches {
     return peer.isOpen() && peer.isReachable(now);
   }
 
-  /// Turns the rejection of an item into that of its batch, if no item was applied.
+  /// Returns [ConfinedCall#REJECTED] for a whole batch if all its items failed, and at least one of
+  /// them because it needed a replica outside the permitted site. Returns any other reply
+  /// unchanged.
   public static Reply summarize(Reply reply) {
     return reply instanceof Reply.Many(List<Reply> items)
             && items.stream().allMatch(Reply.Failed.class::isInstance)

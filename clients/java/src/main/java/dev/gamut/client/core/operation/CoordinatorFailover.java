@@ -14,8 +14,9 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Redirects an operation that any replica can serve if its coordinator is reachable by the client,
-/// but partitioned from its quorum or leader.
+/// Moves an operation to another replica if its coordinator, the node that received it, responds to
+/// the client but cannot reach a quorum or the leader. This applies only to operations that any
+/// replica can serve.
 final class CoordinatorFailover {
   private static final Result NOT_FOUND_YET =
       new Result.Written(new Outcome.Unknown(Outcome.Cause.QUORUM_NOT_REACHED));
@@ -25,8 +26,9 @@ final class CoordinatorFailover {
 
   private CoordinatorFailover() {}
 
-  /// Returns the node for the next attempt. A route prefers the client's site as long as its nodes
-  /// respond, so the replicas take turns once the chosen node has failed to serve the operation.
+  /// Returns the node for an operation's next attempt. This is normally the route's choice, which
+  /// does not change as long as that node responds. If that node has already failed to serve the
+  /// operation, the replicas are tried in turn instead.
   static @Nullable RequestChannel choose(
       CatalogView view, Route route, PendingOperation pending, long nowNanos) {
     RequestChannel chosen = route.choose(pending, nowNanos);
@@ -77,8 +79,9 @@ final class CoordinatorFailover {
     return false;
   }
 
-  /// Returns whether no other attempt could execute the write if this one were lost. A transaction
-  /// is not resent after a cutover, and a confined write may have no other replica in its scope.
+  /// Returns whether a retry could not take the place of this attempt if its connection were
+  /// closed. For example, a transaction is not resent after a migration's cutover, and a write that
+  /// is restricted to one site may have no other replica there.
   static boolean isIrreplaceable(OperationAttempt attempt) {
     return attempt.pending.hasSoleAttempt
         || SiteConfinement.isConfined(attempt)
@@ -86,10 +89,12 @@ final class CoordinatorFailover {
         || (isConditional(attempt) && !attempt.followsOwnAttempt);
   }
 
-  /// Returns whether a second attempt should be postponed because it could leave the outcome
-  /// unknown. That applies to the first attempt of a counter write that has the caller's operation
-  /// ID, or that may read other replicas first. The lookup for a second attempt makes the replicas
-  /// promise not to execute the first, and may be inconclusive, as during a move or an outage.
+  /// Returns whether a retry should be postponed, because it could leave the write's outcome
+  /// unknown. This applies to the first attempt of a counter write that has a caller-supplied
+  /// operation ID, or that may read other replicas first.
+  ///
+  /// On a retry, the replicas search for the first attempt and promise not to execute it afterward.
+  /// That search can be inconclusive, as during a replica move or an outage.
   static boolean isHarmedByRetry(OperationAttempt attempt) {
     PendingOperation pending = attempt.pending;
     return pending.operation instanceof Operation.Write
@@ -118,8 +123,9 @@ final class CoordinatorFailover {
         && !RequestShape.of(write, Level.OF_TABLE, 0).guard().isPlain();
   }
 
-  /// Returns whether an unknown outcome concerns only this client's other attempts, because the
-  /// node looked them up and executed nothing. If they are all rejected, the write can start again.
+  /// Returns whether an "unknown" result only means that the node searched in vain for this
+  /// client's other attempts of the write, and executed nothing itself. If those attempts are all
+  /// rejected, the write was certainly not applied and can start again.
   private static boolean isFailedLookup(OperationAttempt attempt, Result result) {
     if (attempt.route == null || !attempt.route.isLeaderless()) {
       return false;
@@ -132,9 +138,10 @@ final class CoordinatorFailover {
     return attempt.followsOwnAttempt && NOT_FOUND_YET.equals(result) && isConditional(attempt);
   }
 
-  /// Probes the silent nodes that received earlier attempts of a write, after a later attempt has
-  /// failed to look those up. Only their responses can determine the outcome. The nodes may merely
-  /// be waiting, as during a cutover, and a response to the probe keeps their connections open.
+  /// Probes the unresponsive nodes that received earlier attempts of a write. Called when a retry
+  /// could not find out whether those attempts were applied, so that only these nodes can report
+  /// the outcome. They may merely be waiting, as during a cutover, and a response to the probe
+  /// keeps their connections open.
   private static void probeEarlierCoordinators(OperationAttempt lookup) {
     if (!lookup.followsOwnAttempt || !lookup.pending.isOfLeaderless() || isConditional(lookup)) {
       return;
@@ -147,7 +154,9 @@ final class CoordinatorFailover {
     }
   }
 
-  /// Records the result of an attempt, and returns what it means for the operation.
+  /// Updates an operation's retry state from the result of an attempt, and returns the result to
+  /// act on. An inconclusive search for this client's earlier attempts becomes a temporary
+  /// rejection.
   static Result record(OperationAttempt attempt, Result result) {
     Result meant =
         isFailedLookup(attempt, result)

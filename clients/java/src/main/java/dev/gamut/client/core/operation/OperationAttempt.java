@@ -54,14 +54,14 @@ final class OperationAttempt extends ChannelRequest {
   /// Whether the node is asked to forward the request to a node that can execute it.
   final boolean isForwarded;
 
-  /// Whether the caller submitted the write as a first attempt, but an earlier attempt by this
-  /// client may have been applied when this one was sent.
+  /// Whether this attempt is a retry that the client made on its own: the caller submitted the
+  /// write for the first time, but an earlier attempt may have been applied when this one was sent.
   boolean followsOwnAttempt;
 
-  /// Whether the node rejected it for a reason that may not apply to another replica.
+  /// Whether the node rejected this attempt for a reason that may not apply to another replica.
   boolean wasUnableToServe;
 
-  /// The operation ID with which it was sent.
+  /// The operation ID with which this attempt was sent.
   WriteName name = WriteName.NONE;
 
   /// Whether the request was sent without the session's mark of the partition, although the session
@@ -122,9 +122,10 @@ final class OperationAttempt extends ChannelRequest {
     }
   }
 
-  /// Returns the code that describes the call for the node's table usage statistics. For reads, it
-  /// includes the flag [LongTtls#READABLE]. That flag is not sent alone while nodes of release
-  /// 0.5.0 may exist, because they would record it as a use of the table.
+  /// Returns the encoded description of the call that nodes record in their table usage statistics.
+  /// A read adds the flag [LongTtls#READABLE]. If the description is otherwise empty and nodes of
+  /// release 0.5.0 may exist, the flag is omitted, because they would count it as a use of the
+  /// table.
   private long use() {
     long code = pending.use().code();
     if (!(pending.operation instanceof Operation.Read
@@ -168,9 +169,12 @@ final class OperationAttempt extends ChannelRequest {
         isForwarded);
   }
 
-  /// Returns the session state to send. If the table may have been replaced, a follower that has
-  /// missed the cutover satisfies the session's mark but lacks the session's later writes. The mark
-  /// is then omitted, so that only the leader serves a `session` read.
+  /// Returns the encoded session state that a replica must have caught up with to serve the
+  /// request.
+  ///
+  /// The session's mark is omitted if a follower could satisfy it and still lack writes that the
+  /// session has seen, as after missing a migration's cutover. Without a mark, only the leader
+  /// serves a `session` read.
   private Bytes need(SessionView session, PartitionId partition) {
     Bytes need = session.needOf(partition);
     List<NodeId> holders = holders(session);
@@ -264,9 +268,10 @@ final class OperationAttempt extends ChannelRequest {
     }
   }
 
-  /// Returns whether a read that a follower could serve must go to the leader, because the session
-  /// may have seen writes that its mark does not cover: through a global index, or in a table that
-  /// has replaced this one. No leaderless replica misses a cutover, which locks all of them.
+  /// Returns whether a `session` read must go to the leader instead of a follower. That is so if
+  /// the session may have seen writes that its mark does not record: through a global index, or in
+  /// a table that has replaced this one. Always false for a leaderless table, whose replicas are
+  /// all locked by a cutover and so cannot serve outdated items.
   private boolean needsLeader(SessionView session) {
     PendingOperation.Where where = pending.where;
     CatalogView view = pending.dispatcher.catalog().view();
@@ -299,9 +304,9 @@ final class OperationAttempt extends ChannelRequest {
     return false;
   }
 
-  /// Returns the receipt with the mark that the session must record. If the request omitted the
-  /// session's mark and fell back to a weaker level, the node returns no mark, so one is derived
-  /// from the receipt's log position.
+  /// Returns the receipt for the session to record, with the right mark of what the session has
+  /// seen. A node returns no mark if the request had none and fell back to a weaker consistency
+  /// level. The mark is then derived from the receipt's log position.
   private Receipt forSession(Receipt receipt) {
     if (staysUntracked()) {
       return receipt.seeing(SessionMark.NONE);
@@ -317,9 +322,10 @@ final class OperationAttempt extends ChannelRequest {
         SessionMark.of(partition.origin(), Math.max(receipt.position(), written)));
   }
 
-  /// Returns whether the session's full token has dropped the mark of this leaderless partition.
-  /// Reads then query enough nodes to do without it. The mark in a response must not be recorded,
-  /// because it covers one key and not everything that the session has seen.
+  /// Returns whether the session has no mark for this leaderless partition, because its token
+  /// reached the size limit and dropped it. Reads compensate by querying more nodes. The session
+  /// must not adopt the mark in a response, which covers one key and not everything that it has
+  /// seen.
   private boolean staysUntracked() {
     SessionView session = pending.terms.session();
     PartitionDescriptor partition = route == null ? null : route.descriptor();

@@ -26,8 +26,8 @@ public final class OperationDispatcher {
   public static final Reply TABLE_DROPPED =
       new Reply.Part(Result.Refused.of(Result.Reason.NOT_FOUND, "the table was dropped"));
 
-  /// An operation that has run for this long since its last check pauses before its next attempt,
-  /// in case its caller has disconnected and the cancellation has not been processed yet.
+  /// How long an operation may run before it pauses ahead of its next attempt. The pause lets the
+  /// event loop process a cancellation, in case the caller has disconnected.
   private static final long CANCELLATION_CHECK_NANOS = 300_000_000;
 
   /// How long an operation pauses before an attempt, so that a pending cancellation can arrive.
@@ -307,9 +307,9 @@ public final class OperationDispatcher {
 
   // Backoff and completion.
 
-  /// Schedules the next attempt after `atLeastNanos` plus a random backoff. The delay is limited to
-  /// half of the remaining time, unless a node requested more. No attempt is sent just before the
-  /// deadline, because its response would be late and leave the outcome unknown.
+  /// Schedules an operation's next attempt after `atLeastNanos` plus a random backoff. The delay is
+  /// at most half of the time until the deadline, unless a node requested more. No attempt is sent
+  /// just before the deadline, because its response would be late and leave the outcome unknown.
   void scheduleRetry(PendingOperation pending, long atLeastNanos, long nowNanos) {
     long left = pending.deadlineNanos - nowNanos;
     long delay = atLeastNanos + channels.backoff().delayNanos(pending.backoffs++);

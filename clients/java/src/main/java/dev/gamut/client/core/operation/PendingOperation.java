@@ -57,8 +57,8 @@ public final class PendingOperation extends CatalogWaiter {
   /// The only replica that may receive the operation; null for any.
   final @Nullable NodeId replica;
 
-  /// The kind, condition, level and quorum of the call as its caller stated them, which can differ
-  /// from this operation's. They are reported to the node that serves it.
+  /// The kind, condition, consistency level and quorum of the application's original call, which
+  /// are reported to the node. They can differ from those of this operation.
   private final RequestShape shape;
 
   State state = State.CATALOG;
@@ -71,8 +71,9 @@ public final class PendingOperation extends CatalogWaiter {
   /// The replicas to which the caller has confined all attempts; null for any.
   public @Nullable SiteScope scope;
 
-  /// For a transaction, the catalog's highest name generation when it was first routed; -1 before
-  /// that. A table with a higher generation has received its name by a rename or restore since.
+  /// Lets a transaction detect that one of its tables has been renamed or restored since it was
+  /// first routed: such a table has a generation above this value. It is the catalog's highest
+  /// generation at that time, or -1 before the first routing.
   long generation = -1;
 
   /// The tables' default TTLs to apply in the next attempt; null unless this is a write that has
@@ -91,8 +92,8 @@ public final class PendingOperation extends CatalogWaiter {
 
   long sequence;
 
-  /// The age of the write as of `begunNanos`, as its caller stated it; null if the replicas do not
-  /// need it.
+  /// How long before `begunNanos` the write was first sent, according to its caller. Replicas use
+  /// it to detect retries. Null if they do not need it.
   private final @Nullable AttemptAge age;
 
   long submittedNanos;
@@ -120,30 +121,34 @@ public final class PendingOperation extends CatalogWaiter {
   /// Whether a node has rejected an attempt for lack of a quorum.
   boolean hasLackedQuorum;
 
-  /// Whether the last rejection was ignored because a later attempt was in flight. No further
-  /// attempt is then sent in parallel, or a distant client would ignore every rejection.
+  /// Whether the latest rejection was ignored because a newer attempt was already in flight. While
+  /// this is set, no parallel attempt is sent. Otherwise a distant client would always have a newer
+  /// attempt in flight, and would never act on a rejection.
   boolean hasIgnoredRejection;
 
   /// Whether the catalog was refreshed after a node denied access, to check whether the table's
   /// name now belongs to another table that the user may access.
   boolean hasVerifiedName;
 
-  /// The longest time that a node took to report that it cannot look up this write's other
-  /// attempts, so that a retry would fail; 0 if none has.
+  /// The longest time that a node took to report that it cannot check whether another attempt of
+  /// this write was applied; 0 if no node has reported that. While nodes cannot check, retries
+  /// fail.
   long blockedLookupNanos;
 
-  /// Whether an unanswered attempt was sent that a node may execute without checking for
-  /// duplicates, so that no other attempt may be sent; see [#transitNanos].
+  /// Whether an attempt is in flight that a node may execute without checking for duplicates. No
+  /// other attempt may be sent until it has ended, or the write could be applied twice; see
+  /// [#transitNanos].
   boolean hasSoleAttempt;
 
-  /// Whether a lookup of this write's earlier attempts was inconclusive. Replicas of a counter
-  /// table have then promised not to execute its operation ID, so the write takes a new ID if none
-  /// of its attempts was applied.
+  /// Whether this write needs a new operation ID. When the replicas of a counter table search
+  /// inconclusively for earlier attempts, they promise never to execute that ID. The ID is replaced
+  /// only once it is certain that no attempt was applied.
   boolean needsNewId;
 
   boolean retryCharged;
 
-  /// Whether the retry budget paid for a retry while this write's outcome was uncertain.
+  /// Whether a retry was charged to the client's retry budget while this write's outcome was
+  /// uncertain. The charge is refunded if an attempt determines the result.
   boolean isRefundable;
 
   /// The most recent error, for the message after a timeout.
@@ -229,8 +234,9 @@ public final class PendingOperation extends CatalogWaiter {
     return new Spec(other, terms, deadlineNanos, location, name, age, null, cancellation, shape);
   }
 
-  /// Takes the tables' default TTLs from the catalog that routes the next attempt. A write that may
-  /// have been applied does so only if the catalog's history has changed, because [#revertTtls] can
+  /// Selects the catalog whose default TTLs apply to the next attempt of a write. If an earlier
+  /// attempt may have been applied, the write switches to `view` only if the catalog's history of
+  /// table changes differs. A retry may have to return to the earlier TTLs, and [#revertTtls] can
   /// undo only the changes that the history records.
   void adoptTtls(CatalogView view) {
     TableTtls known = ttls;
@@ -244,15 +250,16 @@ public final class PendingOperation extends CatalogWaiter {
     }
   }
 
-  /// Switches to the default TTLs from before a recent alteration, which an earlier attempt may
-  /// have used. Returns false if there are no more to try.
+  /// Switches to the default TTLs from before a recent alteration of the table. Nodes recognize a
+  /// retry only if it has the same TTLs as the earlier attempt. Returns false if there are no
+  /// earlier TTLs to try.
   boolean revertTtls() {
     TableTtls earlier = ttls == null ? null : ttls.earlier(operation, table());
     ttls = earlier == null ? ttls : earlier;
     return earlier != null;
   }
 
-  /// Returns the operation as the next attempt sends it.
+  /// Returns the operation for the next attempt, with the tables' default TTLs filled in.
   Operation resolved() {
     return ttls == null ? operation : ttls.resolve(operation, table());
   }
@@ -319,12 +326,12 @@ public final class PendingOperation extends CatalogWaiter {
         : Math.max(1, age.nanos() + nowNanos - submittedNanos);
   }
 
-  /// Returns how long a first attempt has been in transit, during which another caller may have
-  /// retried the write; 0 if that is irrelevant.
+  /// Returns how long the first attempt of a write has been in transit, or 0 if nodes do not need
+  /// to know. Another caller may have retried the write during that time.
   ///
-  /// A node executes an attempt that states a transit time without a lookup of other attempts,
-  /// however late it arrives. If nodes have reported that lookups cannot complete, the client
-  /// states one for that reason, and in return sends no other attempt while this one is unanswered.
+  /// A node that receives a transit time executes the attempt without searching for other attempts,
+  /// however late it arrives. The client also uses this if nodes have reported that they cannot
+  /// search. To prevent a duplicate, it then sends no other attempt until this one is answered.
   long transitNanos(long nowNanos) {
     if (ageNanos(nowNanos) != 0) {
       return 0;

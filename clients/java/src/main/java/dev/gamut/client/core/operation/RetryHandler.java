@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// Decides what follows the end of an attempt: a reply, a retry on the same or another node, a
 /// catalog refresh, or nothing if a later attempt has superseded it.
 final class RetryHandler {
-  /// The number of consecutive leader hints that an operation follows before it backs off.
+  /// The number of consecutive redirects to another leader that an operation follows before it
+  /// backs off.
   private static final Limit HINTS_MAX = new Limit("client.leader-hints", 3, 1, 2);
 
   /// The maximum number of times that the backoff doubles for the few operations that search for a
@@ -112,9 +113,9 @@ final class RetryHandler {
         && pending.unknownUserRetries < FORBIDDEN_COUNT_MAX;
   }
 
-  /// Returns whether a denial of access may be due to an outdated catalog. If a table's split
-  /// points are hidden from the user, requests carry no epoch. The node then cannot tell the client
-  /// that the name now belongs to another table, which the user may be allowed to access.
+  /// Returns whether a denial of access may be due to an outdated catalog, in which the table's
+  /// name still refers to an earlier table. Nodes normally detect that from the request's epoch,
+  /// but requests carry no epoch if the table's split points are hidden from the user.
   private static boolean mayUsePreviousName(OperationAttempt attempt, Result result) {
     return result instanceof Result.Refused refused
         && refused.reason() == Result.Reason.FORBIDDEN
@@ -282,9 +283,11 @@ final class RetryHandler {
     }
   }
 
-  /// Handles the rejection of a request that only one node can serve. The request fails, unless it
-  /// belongs to a conflict listing and the node is overloaded. A listing needs every node, and its
-  /// own concurrent pages can overload an idle one, so it retries without the retry budget.
+  /// Handles the rejection of a request that only one node can serve. The request normally fails.
+  ///
+  /// A request that lists write conflicts is retried if the node is overloaded, without charge to
+  /// the retry budget. Such a listing needs every node, and its own concurrent requests can
+  /// overload an idle one.
   private void rejectedByOnlyNode(PendingOperation pending, Result result) {
     boolean isListing =
         pending.operation instanceof Operation.GetConflicts
@@ -353,9 +356,9 @@ final class RetryHandler {
     awaitLeader(pending, nanos(refused.retryAfterMillis()), nowNanos);
   }
 
-  /// Backs off until the delay ends or another operation finds the leader, since a node requests
-  /// this delay only for lack of a leader. A few operations retry frequently, so that the end of an
-  /// election is noticed soon. If all did, they would overload the nodes that hold the election.
+  /// Delays an operation whose partition has no known leader, until the delay that a node requested
+  /// ends or another operation finds the leader. Only a few operations retry frequently. They
+  /// notice the end of an election soon, without overloading the nodes that hold it.
   private void awaitLeader(PendingOperation pending, long atLeastNanos, long nowNanos) {
     CatalogView view = catalog.view();
     Route route = view == null ? null : view.locate(pending);
@@ -374,7 +377,8 @@ final class RetryHandler {
     return Math.clamp(millis, 0L, 3_600_000L) * 1_000_000L;
   }
 
-  /// Adds to a receipt the reason why a node used a fallback level, which the node does not send.
+  /// Adds to a receipt the reason why the read was served at a fallback consistency level. Nodes do
+  /// not send that reason.
   private static @Nullable Receipt explained(@Nullable Receipt receipt) {
     return receipt == null || receipt.rung() == 0
         ? receipt
@@ -432,8 +436,9 @@ final class RetryHandler {
           each -> session.sawPut(pending.table(), each.encodedKey(), each.value().name()));
     }
 
-    /// Adds to `found` the values of an item whose puts a retry could execute again. The item's
-    /// causal context lists the operation ID of a value unless every node has that value.
+    /// Adds to `found` those values of an item that a delayed retry of their put could write again.
+    /// These are the values whose operation IDs the item's causal context lists; it omits an ID
+    /// once every node has the value.
     private static void collect(Bytes encodedKey, Item item, List<Found> found) {
       for (Item.Sibling value : item.siblings()) {
         if (NameDots.covers(item.context(), value.name())) {

@@ -19,8 +19,8 @@ public final class Route {
   private static final Limit SEARCHING_MAX = new Limit("client.searching-operations", 1_024, 1, 4);
   private static final Limit SCOUTS = new Limit("client.scouts", 4, 1, 2);
 
-  /// The time after a failure at which the first replica of a leaderless partition is preferred
-  /// again. Otherwise a node that was unreachable once would remain idle.
+  /// How long after a failure the client returns to the first replica of a leaderless partition.
+  /// Without this, a node that was unreachable once would receive no more requests.
   private static final Limit RETURN_NANOS =
       new Limit("client.route-return-nanos", 10_000_000_000L, 2_000_000_000, 5_000_000_000L);
 
@@ -43,7 +43,8 @@ public final class Route {
 
   private final List<RequestChannel> far;
 
-  /// The replicas among which `preferred` rotates.
+  /// The candidates for the preferred replica, which are tried in turn after failures: the nearby
+  /// replicas of a leaderless partition, or all replicas of any other.
   private final List<RequestChannel> rotation;
 
   private final boolean isOfSites;
@@ -56,7 +57,7 @@ public final class Route {
 
   private RequestChannel preferred;
 
-  /// The leader from the latest hint; null if there has been none.
+  /// The node that a response most recently reported as the leader; null if none has.
   private @Nullable RequestChannel leader;
 
   /// When a replica last failed an operation.
@@ -67,7 +68,8 @@ public final class Route {
   /// The index of the member that forwards requests while no replica is reachable.
   private int relay;
 
-  /// Counts the reads that any replica can answer. It overflows in a long-lived client.
+  /// Counts the reads that any replica can serve, to distribute them round-robin. It can overflow
+  /// to a negative value in a long-lived client.
   private int turn = FIRST_TURN.getInt();
 
   private List<PendingOperation> searching = new ArrayList<>();
@@ -116,7 +118,8 @@ public final class Route {
     return complete;
   }
 
-  /// Returns the participants that accept requests.
+  /// Returns the nodes of a partition to which requests can be sent. For a leaderless partition,
+  /// this excludes nodes that are joining or being rebuilt.
   private static List<RequestChannel> coordinators(
       @Nullable PartitionDescriptor descriptor, List<RequestChannel> participants) {
     if (descriptor == null || !descriptor.isLeaderless()) {

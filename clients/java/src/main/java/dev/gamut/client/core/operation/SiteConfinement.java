@@ -14,11 +14,12 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the attempts of a [ConfinedCall] within its scope, and determines whether the attempts of
-/// any write have stayed in one site.
+/// Sends the attempts of a [ConfinedCall], a write that is restricted to one site, only to the
+/// replicas that it permits. For any write, it also determines whether all attempts have stayed in
+/// one site.
 final class SiteConfinement {
-  /// The upper limit on the timeout from which `stays` derives how long a retry remains in its
-  /// site, so that a call with a long timeout still fails over soon.
+  /// Caps the timeout from which [#stays] computes how long a retry remains in its own site, so
+  /// that a call with a long timeout still fails over to another site soon.
   private static final long BUDGET_NANOS_MAX = 2_000_000_000L;
 
   private SiteConfinement() {}
@@ -78,9 +79,12 @@ final class SiteConfinement {
     }
   }
 
-  /// Returns whether a retry should remain in its site instead of going to the node `chosen`. A
-  /// retry that leaves needs all sites from then on. It therefore leaves only for a connected node,
-  /// and only after half of its timeout, or a quarter if no replica of its site is reachable.
+  /// Returns whether a retry should remain in its site instead of going to `chosen`, a node outside
+  /// it. Leaving is costly: from then on, checking for duplicates needs a response from every site.
+  ///
+  /// A retry therefore leaves only if `chosen` is connected. Unless a response has redirected it,
+  /// it also waits for half of its timeout, or for a quarter if no replica of its site is
+  /// reachable.
   private static boolean stays(
       PendingOperation pending, List<RequestChannel> site, RequestChannel chosen, long now) {
     if (site.isEmpty() || pending.ageNanos(now) == 0) {
@@ -92,8 +96,9 @@ final class SiteConfinement {
     return !(chosen.isOpen() && chosen.isReachable(now)) || (pending.leader == null && isEarly);
   }
 
-  /// Returns whether all attempts of a write, including the one being sent, have stayed in one
-  /// site, so that a lookup needs no other site; see [dev.gamut.wire.Attempts#isOfSite].
+  /// Returns whether all attempts of a write, including the one being sent, went to one site. A
+  /// node then need not query other sites to detect a duplicate; see
+  /// [dev.gamut.wire.Attempts#isOfSite].
   static boolean isOfSite(OperationAttempt attempt, long now) {
     PendingOperation pending = attempt.pending;
     Route route = attempt.route;

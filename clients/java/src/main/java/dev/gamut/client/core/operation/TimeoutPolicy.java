@@ -23,7 +23,8 @@ final class TimeoutPolicy {
   /// The maximum number of concurrent attempts of one operation.
   private static final int OUTSTANDING_MAX = 3;
 
-  /// The number of attempt timeouts for which a retry that could do harm is postponed.
+  /// How long a retry is postponed if it could leave a write's outcome unknown, as a multiple of
+  /// the attempt timeout.
   private static final int PATIENT_TIMEOUTS = 2;
 
   private static final RarePath EARLY_HEDGE = new RarePath("client.early-hedge");
@@ -192,10 +193,11 @@ final class TimeoutPolicy {
     dispatcher.send(pending, another, route, nowNanos);
   }
 
-  /// Returns whether to keep waiting for an attempt's response instead of sending another attempt.
-  /// If nodes cannot complete the lookup of a write's other attempts, the write can start afresh
-  /// only while none is in flight, and a node can take longer than the attempt timeout to reject
-  /// one.
+  /// Returns whether to wait longer for an attempt's response instead of sending another attempt.
+  ///
+  /// This applies after a node has reported that it cannot check the write for duplicates. The
+  /// write can then start again only once all its attempts have been rejected, and a rejection can
+  /// take longer than the attempt timeout.
   boolean awaitsRejection(OperationAttempt attempt, long nowNanos) {
     long lookupNanos = attempt.pending.blockedLookupNanos;
     return lookupNanos > 0
@@ -205,9 +207,10 @@ final class TimeoutPolicy {
             < PATIENT_TIMEOUTS * Math.max(lookupNanos, attemptNanos());
   }
 
-  /// Returns whether a write keeps waiting for its attempts at a table that a migration has
-  /// replaced, instead of being retried in the new table. If they are rejected, it can start
-  /// afresh, whereas a leaderless or multi-leader table executes no retry of a conditional write.
+  /// Returns whether a write should keep waiting for responses from a table that a migration has
+  /// replaced, instead of being retried in the new table. If the old table rejects all attempts,
+  /// the write can be sent as a new one. That is preferable, because a leaderless or multi-leader
+  /// table does not execute the retry of a conditional write.
   boolean awaitsReplacedTable(PendingOperation pending, long nowNanos) {
     long waited = pending.latest == null ? 0 : nowNanos - pending.latest.sentAtNanos();
     return !pending.outcome.hasLostAttempt()
