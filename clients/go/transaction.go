@@ -44,6 +44,15 @@ type slot struct {
 
 // Transact runs body in a serializable transaction. If body returns an error, nothing is written.
 // After a conflict, body runs again, so it should have no other side effects.
+//
+// Reads are validated at the end, so a run that is about to be repeated can see items from
+// different times. If body fails after reading several items and one of them has changed, it runs
+// again; otherwise, the caller receives its error. A condition that is not satisfied fails the
+// transaction once the reads are known to be unchanged. A commit that an unavailable partition
+// aborts is retried.
+//
+// Scans and queries are not part of the transaction, and neither are calls on a table. A panic in
+// body is never intercepted.
 func (c *Client) Transact(ctx context.Context, body func(*Tx) error) error {
 	deadline, hasDeadline := ctx.Deadline()
 	if !hasDeadline {

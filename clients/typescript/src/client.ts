@@ -100,6 +100,14 @@ export class Client {
   /**
    * Runs `body` in a serializable transaction, and returns its result. After a conflict, `body`
    * runs again, so it should have no other side effects.
+   *
+   * Reads are validated at the end, so a run that is about to be repeated can see items from
+   * different times. If `body` fails after reading several items and one of them has changed, it
+   * runs again; otherwise, the caller receives its error. A condition that is not satisfied fails
+   * the transaction once the reads are known to be unchanged. A commit that an unavailable
+   * partition aborts is retried.
+   *
+   * Scans and queries are not part of the transaction, and neither are calls on a table.
    */
   async transaction<R>(body: (tx: Transaction) => R | Promise<R>): Promise<R> {
     const deadline = performance.now() + this.cluster.timeoutMs;
@@ -129,7 +137,10 @@ export class Client {
     return await new Lock(name, this.cluster, options).acquire();
   }
 
-  /** Runs `body` under a lock. Rejects with a LockLostError if the lock was lost meanwhile. */
+  /**
+   * Runs `body` under a lock. Rejects with a LockHeldError if the wait times out, and with a
+   * LockLostError if the lock was lost. Blocking the event loop delays renewals.
+   */
   async withLock<R>(
     name: string,
     body: (lock: Lock) => R | Promise<R>,

@@ -20,7 +20,10 @@ function isOpaque(value: unknown): boolean {
   return !isBoxedPrimitive(value) && Object.keys(value).length === 0;
 }
 
-/** A decimal number that is stored with exactly these digits. */
+/**
+ * A decimal number that is stored with exactly these digits. Arithmetic, `<` and `>` throw a
+ * TypeError; use `text` instead. `structuredClone` and `JSON.stringify` make it a plain object.
+ */
 export class ExactNumber {
   constructor(readonly text: string) {
     if (!NUMBER.test(text)) throw new RangeError(`not a JSON number: ${text}`);

@@ -42,6 +42,10 @@ def connect_async(*addresses: str, **options: Unpack[ConnectOptions]) -> "AsyncC
     """Returns a client that fails over between nodes, given as `HOST:PORT` of their HTTP ports.
 
     Connections are opened on demand, so the first call reports an unreachable cluster.
+
+    The attempt timeout grows by five round trips between distant nodes, and doubles after each
+    attempt that times out. With several addresses, a write first requests `/livez` unless the node
+    has responded within five seconds.
     """
     config = Config(addresses, options)
     return AsyncClient(Cluster(config), AsyncPool(config), None)
@@ -103,6 +107,14 @@ class AsyncClient(BaseClient):
         """Runs `body` in a serializable transaction, and returns its result.
 
         After a conflict, `body` runs again, so it should have no other side effects.
+
+        Reads are validated at the end, so a run that is about to be repeated can see items from
+        different times. If `body` fails after reading several items and one of them has changed, it
+        runs again; otherwise, the caller receives its error. A condition that is not satisfied
+        fails the transaction once the reads are known to be unchanged. A commit that an unavailable
+        partition aborts is retried.
+
+        Scans and queries are not part of the transaction, and neither are calls on a table.
         """
         retries = Retries(self._cluster)
         while True:
@@ -120,7 +132,12 @@ class AsyncClient(BaseClient):
     def lock(
         self, name: str, *, lease: float = 10, wait: float = 60, owner: str | None = None
     ) -> "AsyncLock":
-        """Returns a lock for an `async with` statement, which waits up to `wait` seconds for it."""
+        """Returns a lock for an `async with` statement, which waits up to `wait` seconds for it.
+
+        Entering raises `LockHeldError` if the wait times out. A frozen node delays the wait by less
+        than ten seconds. Leaving blocks for at most the client's timeout; a failed release is then
+        retried in the background for five minutes.
+        """
         return AsyncLock(self, name, lease, wait, owner)
 
     async def close(self) -> None:
@@ -247,6 +264,9 @@ class AsyncTable:
         """Follows the change feed indefinitely. Once it has a position, it waits through outages.
 
         `"now"` is the time at which the iteration begins.
+
+        After a cancellation, iterating again resumes the feed. It raises `ChangesGoneError` if the
+        changes are no longer retained.
         """
         cursor = self._operations.changes(start, partition)
         return AsyncioIterator(cursor, self._client._run_concurrently)

@@ -20,7 +20,8 @@ class ConnectOptions(TypedDict, total=False):
     attempt_timeout: float
     """Seconds after which the client first tries another node. The default is 2."""
     decimals: bool
-    """Whether all fractions in documents are decoded as `Decimal`."""
+    """Whether all fractions in documents are decoded as `Decimal`. A number whose exponent is
+    beyond the range of `Decimal` always becomes `Decimal("NaN")`, which cannot be written."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -99,6 +99,14 @@ public final class ChangeConsumer {
   /// stops, handlers get five seconds to finish, the positions are saved and the locks are
   /// released.
   ///
+  /// After an interrupt or a JVM shutdown, this method returns with the interrupt status set.
+  /// Changes whose handlers had to be interrupted are delivered again. If the cluster is
+  /// unreachable, closing the client or exiting waits at most 15 seconds, and the next run starts
+  /// at the last saved position.
+  ///
+  /// During an online migration, the consumers finish the old partitions before any of them starts
+  /// on the new ones, which preserves the order of each key.
+  ///
   /// @throws GamutException.ClosedException if the client is closed
   /// @throws GamutException.ChangesGoneException if unprocessed changes are no longer retained
   /// @throws GamutException if the consumer cannot continue, for example because the table does not

@@ -55,6 +55,10 @@ public final class ClientOptions {
 
   /// Returns the default options for the given nodes. The default deadline is five seconds.
   ///
+  /// The default deadline grows by 20 round trips between distant nodes. A call's deadline
+  /// overrides that of its table handle, which overrides the client's. An unknown host fails
+  /// immediately if there is no other address.
+  ///
   /// @param addresses node addresses in the form `host:port`; one reachable node is sufficient
   public static ClientOptions of(String... addresses) {
     List<String> given =
@@ -118,6 +122,8 @@ public final class ClientOptions {
 
   /// Returns a copy of these options with the given memory limits.
   ///
+  /// One table can use 80% of either limit.
+  ///
   /// @param inFlight the maximum bytes of outstanding requests per node; further requests wait in
   ///   the client. The default is 8 MiB
   /// @param pending the maximum bytes of all unfinished calls; further calls fail with a
@@ -171,6 +177,10 @@ public final class ClientOptions {
   /// Returns a copy of these options with loop notices enabled (the default) or disabled. A loop
   /// notice is logged once for each code location that makes many sequential gets or puts that a
   /// batch could replace. See [Gamut#callLoops].
+  ///
+  /// A notice follows 30 such calls by one thread on one table, and has the measured time and an
+  /// estimate for a batch. It goes to the `System.Logger` named `dev.gamut.client`, at level INFO.
+  /// Ignore it if the calls depend on each other.
   public ClientOptions withLoopNotices(boolean wanted) {
     Watchers changed = new Watchers(wanted, watchers.listener);
     return new ClientOptions(config, api, deadline, changed, credentials);

@@ -9,6 +9,11 @@ import org.jspecify.annotations.Nullable;
 
 /// The configuration of an [EmbeddedCluster]. Immutable and thread-safe.
 ///
+/// An in-memory node uses up to 192 MiB of heap for its journal (write-ahead log), in addition to
+/// its data. A node on disk reuses its ports after a restart. A directory that contains other
+/// files, or a cluster of another size, causes a [java.io.UncheckedIOException]. A node that
+/// detects an internal error logs it and stops, without terminating the JVM.
+///
 /// @param nodeCount the number of nodes, 1 to 7; three nodes tolerate the failure of one
 /// @param directory the data directory, with one subdirectory per node; null to store data in
 ///   memory until the cluster is closed

@@ -54,6 +54,17 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Blocking methods throw an [IllegalStateException] when called on the client's own thread, for
 /// example from a listener or from a callback of an [AsyncTable] future.
+///
+/// Each request goes directly to the partition's leader or another replica. If the client cannot
+/// reach them, another node forwards the request until a direct connection works again. Forwarding
+/// adds one hop, appears as `via` in the receipt, and changes no guarantee.
+///
+/// The client validates requests before it sends them. A null argument causes a
+/// [NullPointerException] in the calling thread, and a string with an unpaired surrogate an
+/// [IllegalArgumentException].
+///
+/// Opening, creating and dropping a table can take 15 seconds, or the client's deadline if that is
+/// longer. While the catalog has no leader, a call to an unknown table fails as unavailable.
 public final class Gamut implements AutoCloseable, Locks {
   static final Duration CHANGE_DEADLINE = Duration.ofSeconds(15);
 
@@ -304,6 +315,11 @@ public final class Gamut implements AutoCloseable, Locks {
   /// An existing table is never modified. If it differs from `spec` only in options that `gamut
   /// table alter` can change, the client logs a warning with the command to run. Options that
   /// `spec` leaves unspecified are not compared.
+  ///
+  /// Options that require an online migration must match: the strategy, the partitioning, the
+  /// conflict policy, asynchronous acknowledgement, and the replica count of a table that is
+  /// neither consensus nor single-leader. A table that has been migrated is opened in its current
+  /// form instead.
   ///
   /// @throws GamutException.TableExistsException if the table exists with a different strategy,
   ///   partitioning or conflict policy; the message describes the difference

@@ -58,6 +58,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /// Nodes retain overwritten data while a snapshot is open. The client renews the snapshot's lease
 /// until [#close] is called. If the client fails, nodes release each partition five minutes after
 /// it was last read.
+///
+/// A partition allows 100 open snapshots. Beyond that, each user can still run 10 backups, so
+/// snapshots never block a backup. Taking a snapshot delays the writes to its consensus and
+/// single-leader tables for about three round trips, or for up to 3.5 seconds plus 12 round trips
+/// if the client fails at that moment.
+///
+/// The nodes that had a partition's replicas retain its snapshot, even after a replica move or a
+/// migration. Reading a table that has been renamed requires the privilege on its new name.
 public final class Snapshot implements AutoCloseable {
   private final Gamut gamut;
   private final ClusterSnapshot reader;

@@ -39,6 +39,22 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Not thread-safe. Use it only on the thread that runs the transaction, and only until the
 /// transaction function returns.
+///
+/// Reads see the transaction's own writes. Read several keys with [TransactionTable#getAll] to
+/// shorten the window for conflicts. The transaction belongs to the sessions of its table handles.
+/// Within one client, retries that need the same keys run one at a time.
+///
+/// **Commit.** A transaction within one partition takes one round trip between nodes, one disk sync
+/// and one log entry. Across n partitions, two-phase commit takes three round trips, two sequential
+/// syncs and 2n - 1 log entries. The partition of the first written key coordinates the commit; if
+/// the tables differ in replica count, it is chosen from those with the most replicas. The other
+/// partitions lock their keys for about two round trips. Reads of those keys wait, except at level
+/// `eventual`, which like a change feed can see the writes up to 5 ms late.
+///
+/// **Failures.** An application that exits before the commit has written nothing, and one that
+/// exits during the commit does not prevent the decision. If a partition fails before it has
+/// prepared, the coordinator waits about three seconds for a new leader and then aborts. A
+/// committed transaction completes in the remaining tables even if one of its tables is dropped.
 public final class Transaction {
   private static final Condition ALWAYS = new Condition.Always();
   private static final Codec<Value> VALUES = Codec.of(value -> value, value -> value);

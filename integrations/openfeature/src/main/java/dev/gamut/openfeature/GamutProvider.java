@@ -37,6 +37,11 @@ import org.jspecify.annotations.Nullable;
 /// If no node responds during initialization, the provider enters the `ERROR` state, and it becomes
 /// ready automatically when a node responds. If the cluster becomes unreachable later, the provider
 /// is `STALE` and uses the last known flags.
+///
+/// The provider is `STALE` after three seconds without a response. Before the flags have loaded,
+/// evaluations return their defaults with `PROVIDER_NOT_READY`. The provider emits an event for
+/// each state change and flag change. A number can be read as any of `int`, `long` and `double`
+/// that it fits.
 public final class GamutProvider extends EventProvider {
   private static final Duration READY_MAX = Duration.ofSeconds(10);
 

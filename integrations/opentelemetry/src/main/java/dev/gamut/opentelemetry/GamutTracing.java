@@ -18,6 +18,26 @@ import org.jspecify.annotations.Nullable;
 /// Span names and attributes follow OpenTelemetry's semantic conventions for database clients.
 /// Additional attributes start with `gamut.` and show what the call waited for.
 ///
+/// Each read, write, lock acquisition and lock release is a span, such as `get carts`, `BATCH put
+/// carts`, or `scan carts` for each page. A `transaction` span contains its reads and each `commit`
+/// attempt. Nodes record no spans and ignore `traceparent`. A span has these attributes, among
+/// others:
+///
+/// - `error.type`: the error code or exception class; for a batch, that of the first failed item
+/// - `db.response.status_code`: reports an unsatisfied condition, which is not an error
+/// - `gamut.attempts`: the requests sent; without retries, one for each call, batch item or scanned
+///   partition. Absent for locks and global index queries
+/// - `gamut.level.asked`, `gamut.level.given`: the requested consistency level (`table` for the
+///   default) and the delivered one
+/// - `gamut.node`, `gamut.partition`: the node and partition that served a single-item call
+///
+/// Each failed attempt adds a `gamut.retry` event when the client learns of the failure:
+///
+/// - `gamut.retry.reason`: for example `not_leader`, `stale_epoch`, `overloaded`, `timed_out`,
+///   `disconnected` or `not_reached`; for a transaction, `transaction_conflict` or `unavailable`
+/// - `gamut.retry.address`: the node's address
+/// - `gamut.retry.pause_millis`: the retry delay that the node requested
+///
 /// ```java
 /// ClientOptions options =
 ///     ClientOptions.of("db1:7400").withCallListener(GamutTracing.of(openTelemetry));
