@@ -27,6 +27,8 @@ final class ExamplesInPagesTest {
     for (String page :
         List.of(
             "how-to/develop/java-client.md",
+            "how-to/develop/read-write.md",
+            "how-to/develop/scan.md",
             "how-to/develop/transactions.md",
             "how-to/develop/embedded.md",
             "how-to/develop/secondary-indexes.md",

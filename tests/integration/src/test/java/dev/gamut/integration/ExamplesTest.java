@@ -83,21 +83,40 @@ final class ExamplesTest {
 
   /// Only compiled: nobody listens there.
   static void theFirstProgram() {
-    record Cart(List<String> things) {
-      Cart with(String thing) {
-        return new Cart(Stream.concat(things.stream(), Stream.of(thing)).toList());
-      }
+    try (Gamut gamut = Gamut.connect("localhost:7400")) {
+      Table stock = gamut.openTable(TableSpec.consensus("stock"));
+      stock.put("apples", "3 boxes");
+    }
+  }
+
+  @Test
+  void singleItemsAreReadAndWritten(Table stock) {
+    stock.putJson("tv", "{\"count\": 3}");
+    ReadResult item = stock.get("tv");
+    item.text().ifPresent(System.out::println);
+    stock.putJson("tv", "{\"count\": 5}", WriteOptions.ifVersion(item.version()));
+    stock.change("tv", Change.add("count", -1).atLeast(0));
+    stock.delete("radio");
+
+    assertEquals(Optional.of(Map.of("count", 4)), stock.as(Codec.jsonMap(Integer.class)).get("tv"));
+  }
+
+  @Test
+  void aBatchIsScannedAndPaged(Table orders) {
+    Key key = Key.of("ann", "2026-12-20");
+    orders.putAll(Map.of(key, Value.text("tv")), WriteOptions.DEFAULT).forEach(PerItem::get);
+    List<PerItem<ReadResult>> found = orders.getAll(List.of(key), ReadOptions.DEFAULT);
+
+    for (Row row : orders.scan(KeyRange.within("ann", "2026-12"))) {
+      System.out.println(row.text());
+    }
+    Scan.Page<Row> page = orders.scan().page(20);
+    if (page.next().isPresent()) {
+      page = orders.scan().page(20, page.next().get());
     }
 
-    try (Gamut gamut = Gamut.connect("localhost:7400")) {
-      Documents<Cart> carts = gamut.openTable(TableSpec.consensus("carts")).as(Cart.class);
-      carts.put("alice", new Cart(List.of("apple")));
-      carts.update("alice", cart -> cart.with("pear"));
-      carts.get("alice").ifPresent(System.out::println);
-      for (var cart : carts.scanPrefix("a")) {
-        System.out.println(cart.keyText() + " has " + cart.value().things());
-      }
-    }
+    assertEquals(Optional.of("tv"), found.getFirst().get().text());
+    assertTrue(page.next().isEmpty());
   }
 
   /// Only compiled: [CartsTest] does the same.
