@@ -94,8 +94,9 @@ public final class TransactionCoordinator {
   final DecisionHold hold;
   final ContendedKeys contended = new ContendedKeys();
 
-  /// The participants that were not prepared in time for their latest transaction. Transactions
-  /// that involve them get a shorter prepare timeout.
+  /// The participants that did not prepare in time in their latest transaction. Later transactions
+  /// that involve them get a shorter prepare timeout, so that they hold their other locks only
+  /// briefly.
   final Set<PartitionId> unavailable = new TreeSet<>();
 
   /// The undecided transactions that this leader coordinates.
@@ -104,7 +105,8 @@ public final class TransactionCoordinator {
   /// The committed transactions that some participants have yet to finish.
   private final Map<TransactionId, Finishing> finishing = new HashMap<>();
 
-  /// The transactions that all participants have finished, but whose commit record still exists.
+  /// The committed transactions that all participants have finished. Their commit records are no
+  /// longer needed, and are waiting to be deleted.
   private final TreeSet<TransactionId> finished = new TreeSet<>();
 
   /// The most recent transactions that were rejected because a migration has replaced one of their
@@ -142,7 +144,8 @@ public final class TransactionCoordinator {
     this.hold = new DecisionHold(host, state, this::unfinished);
   }
 
-  /// Sets how a replicated partition runs a task once a majority has confirmed its leader.
+  /// Sets the function that runs a task once a majority has confirmed that this replica still
+  /// leads. A replicated partition needs that before it proposes a commit.
   public void confirmLeadershipWith(Consumer<Runnable> confirm) {
     confirmLeadership = confirm;
   }
@@ -189,15 +192,16 @@ public final class TransactionCoordinator {
     }
   }
 
-  /// Notes a snapshot's request on arrival, so that commit decisions are delayed from this moment
-  /// if it asks for that. [#serve] executes the request once all acknowledged writes are applied.
+  /// Handles the arrival of a snapshot's request. If the snapshot asks to delay commit decisions,
+  /// they are delayed from this moment. [#serve] executes the request later, once all acknowledged
+  /// writes are applied.
   public void arrived(NodeCall call, Operation.SnapshotOperation snapshot) {
     followLeadership();
     hold.arrived(call, snapshot);
   }
 
-  /// Passes a write to the log, once no snapshot that is opening its views delays it
-  /// ([WritePause]).
+  /// Submits a write to the log. If a snapshot of several partitions is opening its views, the
+  /// write waits until this partition's view is open ([WritePause]).
   public void write(NodeCall call) {
     hold.writes.admit(() -> log.submit(call));
   }
@@ -404,7 +408,8 @@ public final class TransactionCoordinator {
     hold.answerSettledHolds();
   }
 
-  /// Schedules a check of waiting requests and unfinished transactions.
+  /// Schedules the next periodic check, which times out waiting requests and retries the steps of
+  /// unfinished transactions.
   void schedule() {
     if (timer == null && !isClosed && log.leadingTerm() != 0) {
       timer =
@@ -445,14 +450,16 @@ public final class TransactionCoordinator {
     applied();
   }
 
-  /// Returns whether this leader is so new that clients may still resend commits that the former
-  /// leader received. Until then, it does not abort a transaction that a participant asks about.
+  /// Returns whether this leader is so new that clients may still resend it the commit requests
+  /// that the former leader was handling. Until then, it does not abort an unknown transaction that
+  /// a participant asks about, because the resent request could still commit it.
   private boolean awaitsRetries() {
     return term != 0
         && host.monotonicNanos() < host.withRoundTrips(termStartNanos + RESEND_NANOS, 4);
   }
 
-  /// Discards the in-memory state of the previous term if the term has changed.
+  /// Discards what this coordinator knows in memory about transactions if the term has changed,
+  /// because another leader may have acted on them meanwhile.
   private void followLeadership() {
     long currentTerm = log.leadingTerm();
     if (currentTerm != term) {
