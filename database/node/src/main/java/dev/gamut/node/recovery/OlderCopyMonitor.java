@@ -435,8 +435,8 @@ public final class OlderCopyMonitor {
         });
   }
 
-  /// Records that all replicas have started after the disk was found to be an older copy. From here
-  /// on, each replica stores on its own that it has yet to recover.
+  /// Called once all replicas have started. If the disk is an older copy, records in the store
+  /// which replicas come from it, so that each tracks its own recovery from here on.
   public void replicasStarted() {
     reportDoubt();
     if (replicas.isOlder() && !isRestarting) {
