@@ -2,7 +2,7 @@
 /// [dev.gamut.client.Documents] stores objects in a table, and [dev.gamut.client.Table] stores
 /// strings and bytes.
 ///
-/// This package is a thread-safe layer over the single-threaded [dev.gamut.client.core], which
+/// This package is a thread-safe layer over the single-threaded `dev.gamut.client.core`, which
 /// applications do not need to use. The core runs on one event loop, called *the client's own
 /// thread*. Code that runs on that thread, such as a listener, must not block.
 ///
