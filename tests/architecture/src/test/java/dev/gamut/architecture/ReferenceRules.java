@@ -25,7 +25,8 @@ import org.junit.jupiter.api.Test;
 /// Checks that the lists in the reference pages match the code.
 final class ReferenceRules {
   private static final String MAIN = "/src/main/java/";
-  private static final Pattern FIRST_CELL = Pattern.compile("(?m)^\\| `([\\w-]+)`");
+  private static final Pattern FIRST_CELL = Pattern.compile("(?m)^\\| (`[^|]+)\\|");
+  private static final Pattern NAME = Pattern.compile("`([\\w-]+)`");
   private static final Pattern CODE = Pattern.compile("`([a-z_]+)`");
 
   /// The first argument of `LogLine.of`: a literal, or a conditional expression with two literals.
@@ -43,14 +44,14 @@ final class ReferenceRules {
         mainSources().stream()
             .flatMap(source -> find(EVENT_ARGUMENT, String.join("\n", source.lines())))
             .flatMap(argument -> find(LITERAL, argument));
-    assertSameNames(events, find(FIRST_CELL, page("log-events.md")));
+    assertSameNames(events, rowNames(page("log-events.md")));
   }
 
   @Test
   void everyNodeStateHasARow() throws IOException {
     assertSameNames(
         Arrays.stream(Mode.values()).map(ReferenceRules::label),
-        find(FIRST_CELL, section("metrics.md", "### Node states").replace("| `state`", "")));
+        rowNames(section("metrics.md", "### Node states").replace("| `state`", "")));
   }
 
   @Test
@@ -66,7 +67,7 @@ final class ReferenceRules {
         Arrays.stream(GamutException.class.getClasses())
             .filter(GamutException.class::isAssignableFrom)
             .map(Class::getSimpleName),
-        find(FIRST_CELL, section("errors.md", "## Java exceptions")));
+        rowNames(section("errors.md", "## Java exceptions")));
   }
 
   @Test
@@ -112,6 +113,11 @@ final class ReferenceRules {
 
   private static List<String> difference(Set<String> names, Set<String> excluded) {
     return names.stream().filter(name -> !excluded.contains(name)).toList();
+  }
+
+  /// Returns the names in the first column of every table.
+  private static Stream<String> rowNames(String text) {
+    return find(FIRST_CELL, text).flatMap(cell -> find(NAME, cell));
   }
 
   private static Stream<String> find(Pattern pattern, String text) {

@@ -39,7 +39,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class MetricsTest {
   private static final Path PAGE = Path.of("../../docs/reference/metrics.md");
   private static final Pattern ROW =
-      Pattern.compile("\\| `([a-z0-9_]+)[`{].*?\\| (counter|gauge|histogram|summary) \\|.*");
+      Pattern.compile("\\| (`[^|]+)\\| (counter|gauge|histogram|summary) \\|.*");
+  private static final Pattern NAME = Pattern.compile("`([a-z0-9_]+)[`{]");
 
   @TempDir private Path folder = Path.of("replaced");
 
@@ -162,9 +163,11 @@ final class MetricsTest {
       for (String line : Files.readAllLines(PAGE)) {
         Matcher row = ROW.matcher(line);
         if (row.matches()) {
-          boolean known = missing.remove(row.group(1) + " " + row.group(2));
-          if (!known && row.group(1).startsWith("gamut_")) {
-            superfluous.add(row.group(1) + " " + row.group(2));
+          for (Matcher name = NAME.matcher(row.group(1)); name.find(); ) {
+            String metric = name.group(1) + " " + row.group(2);
+            if (!missing.remove(metric) && metric.startsWith("gamut_")) {
+              superfluous.add(metric);
+            }
           }
         }
       }

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,7 +16,11 @@ import org.junit.jupiter.api.io.TempDir;
 /// Checks that the configuration reference lists exactly the keys that [NodeConfigFile] accepts.
 final class ConfigurationPageTest {
   private static final Path PAGE = Path.of("../../docs/reference/configuration.md");
-  private static final Pattern ROW = Pattern.compile("(?m)^\\| `([\\w.]+)` \\|");
+
+  /// A key in the first column, or after an option and its variable.
+  private static final Pattern ROW =
+      Pattern.compile("(?m)^\\| (?:`--[\\w-]+` \\| `\\w+` \\| )?`([\\w.]+)` \\|");
+
   private static final Pattern WORD = Pattern.compile("\\w+");
 
   @TempDir private Path directory = Path.of("replaced");
@@ -35,9 +40,13 @@ final class ConfigurationPageTest {
     }
 
     String page = Files.readString(PAGE);
-    String table = page.substring(page.indexOf("## Keys"), page.indexOf("## Ports"));
+    String table = page.substring(page.indexOf("## Options"), page.indexOf("## Ports"));
     Set<String> listed = new TreeSet<>();
-    ROW.matcher(table).results().forEach(row -> listed.add(row.group(1)));
+    for (Matcher row = ROW.matcher(table); row.find(); ) {
+      String key = row.group(1);
+      listed.add(key);
+      listed.add(key.replaceFirst("\\..*", "")); // The object that contains it.
+    }
     assertEquals(accepted, listed);
   }
 
