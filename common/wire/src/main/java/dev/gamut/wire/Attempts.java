@@ -33,12 +33,13 @@ public record Attempts(long ageNanos, long transitNanos, boolean isOfSite, boole
     return new Attempts(ageNanos, transitNanos, isOfSite);
   }
 
-  /// Returns these attempts with a transit time, so that later delays are added to it.
+  /// Returns a copy with a transit time of at least 1 ns. Delays are added only to a nonzero
+  /// transit time, so this starts their measurement.
   Attempts timed() {
     return new Attempts(ageNanos, Math.max(1, transitNanos), isOfSite, isDelayed);
   }
 
-  /// Returns these attempts after a delay.
+  /// Returns a copy whose age and transit time, where nonzero, are increased by a delay.
   Attempts after(long nanos) {
     return new Attempts(
         ageNanos == 0 ? 0 : ageNanos + nanos,
@@ -47,8 +48,8 @@ public record Attempts(long ageNanos, long transitNanos, boolean isOfSite, boole
         isDelayed);
   }
 
-  /// Returns these attempts after a delay during which another attempt may have been executed,
-  /// possibly in another site.
+  /// Returns a copy for an attempt that was delayed for so long that another attempt of the same
+  /// write may have been executed first, possibly in another site.
   Attempts overtaken(long nanos) {
     boolean isRepeated = ageNanos != 0 || transitNanos == 0;
     return new Attempts(

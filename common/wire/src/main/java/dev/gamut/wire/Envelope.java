@@ -214,7 +214,7 @@ public record Envelope(
         passOn);
   }
 
-  /// Returns this envelope with [Attempts#timed] attempts.
+  /// Returns a copy that accumulates the request's delays in transit; see [Attempts#timed].
   Envelope timed() {
     return with(requestId, remainingNanos, attempts.timed(), passOn);
   }
@@ -238,8 +238,9 @@ public record Envelope(
         passOn);
   }
 
-  /// Returns whether a node may forward the request to a table's replica: because the client has
-  /// asked for that, or because a follower is too stale for the level.
+  /// Returns whether a node may forward this request to another replica. It may if the client has
+  /// requested forwarding, or for a `session` or `bounded` read, for which a follower can be too
+  /// stale. Always false for a request to the catalog.
   public boolean mayBeForwardedToReplica() {
     Level.Kind kind = level.rungs().getFirst().kind();
     return (passOn || kind == Level.Kind.SESSION || kind == Level.Kind.BOUNDED)

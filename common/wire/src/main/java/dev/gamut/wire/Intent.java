@@ -1,18 +1,21 @@
 package dev.gamut.wire;
 
-/// Why a request has its level, quorum and condition. Unless the application chose them, the client
-/// derives them from the table on each attempt, so they change when the table is converted.
+/// The purpose behind a request's consistency level, quorum and condition. Unless the application
+/// chose these, the client derives them from the table's settings on each attempt, so they adapt
+/// when a migration changes the table.
 ///
 /// The ordinals are part of the wire format, see [TableUse].
 public enum Intent {
-  /// The application chose them, and sends the same request whatever the table becomes.
+  /// The application chose the consistency level, quorum and condition. They remain the same if the
+  /// table's settings change.
   EXPLICIT,
 
   /// A read that must observe every write acknowledged before it. On a multi-leader table this
   /// covers the writes of one site.
   ALL_ACKNOWLEDGED,
 
-  /// A step that the client or one of Gamut's tools adapts to any table.
+  /// A request that the client or one of Gamut's tools makes for its own purposes, and adapts to
+  /// the settings of any table.
   INTERNAL,
 
   /// A step of a put or delete that replaces the current value under every conflict policy.
@@ -38,7 +41,8 @@ public enum Intent {
   /// last write, or an upper bound without a timestamp.
   REVALIDATE,
 
-  /// As [#REVALIDATE], and the replica starts to track the key exactly.
+  /// A get as for [#REVALIDATE], which also makes the replica track the key's writes individually,
+  /// so that later reads report an exact version instead of an upper bound.
   WATCH,
 
   /// A transaction of a Redis command that can also write one key at a time. From cluster version

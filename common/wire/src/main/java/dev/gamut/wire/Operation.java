@@ -32,10 +32,11 @@ public sealed interface Operation
         Operation.OfTransaction,
         Operation.MigrationOperation,
         Operation.KeepChanges {
-  /// The number of the last operation that this release knows.
+  /// The highest operation number in the wire format of this release.
   int LAST_NUMBER = 71;
 
-  /// The number of the last operation of release 0.5.0. Later ones need a higher cluster version.
+  /// The highest operation number in the wire format of release 0.5.0. Operations with higher
+  /// numbers require a higher cluster version.
   int LAST_NUMBER_OF_0_5 = 64;
 
   default OperationKind kind() {
@@ -128,12 +129,14 @@ public sealed interface Operation
     return 0;
   }
 
-  /// Returns whether this operation is slow only on an unhealthy node.
+  /// Returns whether this operation normally completes quickly, so that a slow response indicates
+  /// an unhealthy node.
   default boolean isQuick() {
     return this instanceof Get || this instanceof Write;
   }
 
-  /// Returns whether this is a put or delete that a leaderless table applies whatever it stores.
+  /// Returns whether this is a put or delete that a leaderless table applies regardless of the
+  /// item's current state.
   default boolean isUnconditionalWrite() {
     if (!(this instanceof Write write)) {
       return false;
@@ -189,8 +192,8 @@ public sealed interface Operation
     /// Returns this write with the given size limit for the value that it derives, if any.
     Write within(int bytes);
 
-    /// Returns this write without the table settings that it carries in fields of their own. The
-    /// TTL of a [#carriedValue] is retained.
+    /// Returns this write as its caller submitted it, without the fields that were filled in from
+    /// the table's settings. The TTL of a [#carriedValue] is retained.
     Write asAsked();
 
     /// Returns whether the outcome depends on the item's current state.
@@ -561,7 +564,7 @@ public sealed interface Operation
   ///   and the caller needs the privilege to read only them. Empty in the form that release 0.4.0
   ///   knows, which holds back all transactions
   record SnapshotOperation(long cut, SnapshotStep step, List<PartitionId> scope) implements Read {
-    /// The number of the form with a scope.
+    /// The wire format's operation number for a snapshot step that lists its partitions in `scope`.
     public static final int SCOPED_NUMBER = 54;
 
     public SnapshotOperation {
@@ -607,8 +610,8 @@ public sealed interface Operation
   /// A request to the lock service, which uses the single partition of
   /// [dev.gamut.model.lock.LocksTable].
   record OfLocks(LockRequest request) implements Operation {
-    /// Renewing a lock is cheap, and an overloaded node that rejected renewals would make all locks
-    /// expire.
+    /// Returns true for all lock requests except an acquisition. They are cheap, and an overloaded
+    /// node that rejected renewals would make all locks expire.
     @Override
     public boolean isUrgent() {
       return !(request instanceof LockRequest.Acquire);
@@ -662,7 +665,8 @@ public sealed interface Operation
     /// A value for `knownVersion` that also requests the digests of the users' tokens.
     public static final long WITH_TOKENS = -1;
 
-    /// Asks for the [dev.gamut.model.BackupState] instead of the users.
+    /// A value for `knownVersion` that requests the [dev.gamut.model.BackupState] instead of the
+    /// users.
     public static final long WITH_BACKUPS = -2;
 
     public NewestCatalog(long knownVersion) {

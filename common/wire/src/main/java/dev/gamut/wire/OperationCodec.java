@@ -128,7 +128,8 @@ final class OperationCodec {
   private static final String WHEN_OVERLOADED = "whenOverloaded";
   private static final String DEFAULT_LEVEL = "defaultLevel";
 
-  /// A flag in the size limit of a scan. Earlier releases cap that limit, and so ignore the flag.
+  /// The bit in a scan's encoded size limit that marks a keys-only scan. Nodes of earlier releases
+  /// see only a very large limit, which they cap, and so ignore the flag.
   private static final int KEYS_ONLY = 1 << 30;
 
   // The flags of a replica scan.
@@ -296,7 +297,8 @@ final class OperationCodec {
     }
   }
 
-  /// A change of only one of these options has its own number, which earlier releases know.
+  /// Encodes a table alteration. A change of only the overload behavior, or only the default
+  /// consistency level, uses a separate operation number that earlier releases also understand.
   private static void writeAlteration(CatalogChange.AlterTable alter, ByteWriter out) {
     SortedMap<String, String> options = alter.change().options();
     String only = options.size() == 1 ? options.firstKey() : "";
@@ -317,7 +319,8 @@ final class OperationCodec {
     }
   }
 
-  /// A change of only the token has its own number, which some releases with users do not know.
+  /// Encodes the creation or change of a user. A change of only the user's token uses a separate
+  /// operation number, which some earlier releases do not understand.
   private static void writeUser(SetUser set, ByteWriter out) {
     if (set.part() == SetUser.Part.TOKEN) {
       set.user().write(out.u8(39));

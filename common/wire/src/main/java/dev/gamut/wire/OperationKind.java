@@ -66,20 +66,21 @@ public enum OperationKind {
   SCHEDULE_BACKUPS(IDEMPOTENT, ANY_DISK);
 
   enum Repetition {
-    /// Executing it twice has the same effect as executing it once.
+    /// Executing the operation twice has the same effect as executing it once.
     IDEMPOTENT,
-    /// It has an operation id, by which a node recognizes a retry.
+    /// The operation has an operation ID, by which a node recognizes a retry and applies it only
+    /// once.
     ONCE
   }
 
   enum Disk {
     ANY_DISK,
-    /// A node whose disk is full rejects it; see [OperationKind#needsDiskSpace].
+    /// A node whose disk is full rejects the operation; see [OperationKind#needsDiskSpace].
     NEEDS_SPACE
   }
 
   enum Subject {
-    /// It reads or writes items for an application, and does not wait for an event.
+    /// The operation reads or writes items for an application, and does not wait for an event.
     ITEMS,
     OTHER
   }
@@ -103,7 +104,8 @@ public enum OperationKind {
     return subject == ITEMS;
   }
 
-  /// Returns whether it requires an operation id, by which a node recognizes a retry.
+  /// Returns whether operations of this kind require an operation ID, by which a node recognizes a
+  /// retry.
   public boolean isNamed() {
     return repetition == ONCE;
   }

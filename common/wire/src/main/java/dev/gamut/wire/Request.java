@@ -8,12 +8,14 @@ import dev.gamut.model.lock.LockRequest;
 /// An operation with its envelope, as sent to a node.
 public record Request(Envelope envelope, Operation operation) {
   /// How long a client waits for a response before it may send an unconditional write to a second
-  /// replica of a leaderless table. Nodes look up writes that were delayed for as long.
+  /// replica of a leaderless table. If a write was delayed in transit for this long, the receiving
+  /// node therefore checks whether another attempt has already been applied.
   public static final long SENT_AGAIN_NANOS = 150_000_000;
 
-  /// Returns this request after a delay in transit. During a long delay, an unconditional write may
-  /// have been applied elsewhere and then overwritten. A conditional write is evaluated again
-  /// anyway.
+  /// Returns a copy that accounts for a delay in transit. After a long delay, an unconditional
+  /// write is marked for a duplicate check, because a retry may have been applied elsewhere and
+  /// then overwritten. A conditional write needs no such check, because its condition is evaluated
+  /// again.
   public Request late(long nanos) {
     return late(nanos, 0);
   }
@@ -29,7 +31,7 @@ public record Request(Envelope envelope, Operation operation) {
     return new Request(sent.late(nanos, isOvertaken), operation);
   }
 
-  /// Returns another operation in the same envelope.
+  /// Returns a request with the same envelope and another operation.
   public Request with(Operation other) {
     return new Request(envelope, other);
   }

@@ -47,7 +47,8 @@ public final class RequestRules {
     }
   }
 
-  /// Tests a whole call, as its caller would experience it on this table.
+  /// Returns why a table would reject an application's call, or null if it would accept it. This
+  /// covers the rules of clients and gateways as well as those of nodes.
   public static @Nullable Rejection check(TableUse use, TableSpec table) {
     Rejection byInterface = use.api() == ClientApi.REDIS ? redis(table) : null;
     if (byInterface != null || use.api() == ClientApi.NODE) {
@@ -69,7 +70,8 @@ public final class RequestRules {
     };
   }
 
-  /// Tests a single request, as a node does before it passes it to a replica.
+  /// Returns why a table rejects a single request, or null if it accepts it. A node checks this
+  /// before it passes the request to a replica.
   public static @Nullable Rejection admit(RequestShape shape, TableSpec table) {
     Rejection rejection = levels(shape, table);
     if (rejection == null) {
@@ -107,8 +109,9 @@ public final class RequestRules {
     };
   }
 
-  /// Returns how many replicas a client compares to serve a scan; 0 where one replica serves or
-  /// rejects it. If one replica is enough for a strong level, only the client knows that.
+  /// Returns how many replicas the client must query and compare to serve a scan at a consistency
+  /// level, or 0 if one replica serves or rejects the scan on its own. The result can be 1, because
+  /// only the client knows when one replica suffices for a strong level.
   public static int scanReaders(TableSpec table, Level.Kind level, int quorum) {
     Quorums quorums = table.quorums();
     int count = table.replicaCount();
@@ -125,7 +128,7 @@ public final class RequestRules {
     };
   }
 
-  /// Tests a scan between two partition keys.
+  /// Returns why a table rejects a scan between two partition keys, or null if it accepts it.
   public static @Nullable Rejection rangeScan(TableSpec table) {
     return table.partitionBy() == PartitionBy.RANGE
         ? null
@@ -137,7 +140,8 @@ public final class RequestRules {
                 + " the whole table, or use a table partitioned by range");
   }
 
-  /// Tests a read-modify-write, which is rejected where it could lose a concurrent update.
+  /// Returns the rejection of a read-modify-write on a table where it could lose a concurrent
+  /// update, or else null.
   ///
   /// @param isMerging whether the caller supplies a function that merges concurrent values
   public static @Nullable Rejection readModifyWrite(TableSpec table, boolean isMerging) {
@@ -163,7 +167,7 @@ public final class RequestRules {
             "table '%s' does not support read-modify-write updates: %s", table.name(), instead));
   }
 
-  /// Tests whether a table can serve as a Redis database.
+  /// Returns why a table cannot serve as a Redis database, or null if it can.
   public static @Nullable Rejection redis(TableSpec table) {
     return table.strategy().ordersWrites()
         ? null
@@ -175,7 +179,8 @@ public final class RequestRules {
                 table.name(), table.strategy().label()));
   }
 
-  /// Tests the Redis commands that need one ordered executor for their database.
+  /// Returns the rejection of Redis commands that require a `consensus` or `single-leader` table
+  /// with one partition, such as list and stream commands, or null if the table qualifies.
   public static @Nullable Rejection onePartition(TableSpec table) {
     boolean hasLog =
         table.strategy() == StrategyKind.CONSENSUS
@@ -190,7 +195,8 @@ public final class RequestRules {
                 table.name(), hasLog ? "" : " --strategy consensus"));
   }
 
-  /// Tests the Redis command `SCAN`, whose cursor is a hash.
+  /// Returns why a table rejects the Redis command `SCAN`, whose cursor is a key hash, or null if
+  /// it accepts it.
   public static @Nullable Rejection hashCursor(TableSpec table) {
     return table.partitionBy() == PartitionBy.HASH
         ? null
@@ -201,8 +207,9 @@ public final class RequestRules {
                 + " --partition-by hash");
   }
 
-  /// Tests a write with an `Idempotency-Key` that does not state its age. Replicas without a shared
-  /// log remember recent writes in memory only, so they could apply its retry again.
+  /// Returns why a table rejects a write that has an `Idempotency-Key` but no time of its first
+  /// attempt, or null if it accepts it. Replicas without a shared log remember recent writes only
+  /// in memory, so they could apply such a write twice.
   public static @Nullable Rejection idempotencyKey(TableSpec table) {
     return table.strategy().ordersWrites()
         ? null
@@ -215,7 +222,8 @@ public final class RequestRules {
                 table.name()));
   }
 
-  /// A client runs each level of a chain as a scan of its own.
+  /// Returns why a table rejects a scan, or null. The consistency level and each of its fallbacks
+  /// are checked separately, because the client runs a separate scan for each.
   private static @Nullable Rejection scan(RequestShape shape, TableSpec table) {
     Rejection rejection = shape.kind() == Kind.RANGE_SCAN ? rangeScan(table) : null;
     for (Level.Kind level : shape.levels()) {
@@ -278,7 +286,8 @@ public final class RequestRules {
         : null;
   }
 
-  /// A replica of a leaderless table answers a scan or query from its own data alone.
+  /// Returns why one replica of a leaderless table cannot serve a scan or query, or null. The
+  /// replica reads only its own data, so it cannot provide a quorum or a strong consistency level.
   private static @Nullable Rejection oneReplicaRead(RequestShape shape) {
     String reads = shape.kind() == Kind.QUERY ? "index queries" : "scans";
     if (shape.quorum() > 1) {
@@ -307,7 +316,7 @@ public final class RequestRules {
     };
   }
 
-  /// A write to a leaderless or multi-leader table.
+  /// Returns why a leaderless or multi-leader table rejects a write, or null if it accepts it.
   private static @Nullable Rejection unorderedWrite(RequestShape shape, TableSpec table) {
     if (hasCounters(table)) {
       return counter(shape);
@@ -352,8 +361,9 @@ public final class RequestRules {
     };
   }
 
-  /// A table of counters accepts one amount at a time, and deletes. Each replica adds
-  /// independently, so none can evaluate anything that depends on the sum.
+  /// Returns why a counter table rejects a write, or null. It accepts only single increments and
+  /// deletes. Each replica adds independently, so none can evaluate anything that depends on the
+  /// total.
   private static @Nullable Rejection counter(RequestShape shape) {
     if (shape.kind() == Kind.PUT) {
       return Rejection.of(

@@ -33,7 +33,7 @@ public record RequestShape(
     DELETE,
     /// Adds one unbounded amount to an item that is a number.
     ADD,
-    /// Changes an item that is a number, and sets its time to live.
+    /// An update of an item whose value is a number, which also sets its time to live.
     EXPIRING_NUMBER_UPDATE,
     /// Any other change of an item that is a number.
     NUMBER_UPDATE,
@@ -49,7 +49,7 @@ public record RequestShape(
           || this == FIELD_UPDATE;
     }
 
-    /// Returns whether it writes a single item.
+    /// Returns whether requests of this kind write a single item.
     public boolean isWrite() {
       return this == PUT || this == DELETE || isUpdate();
     }
@@ -62,7 +62,8 @@ public record RequestShape(
   /// The class of a write's condition. The ordinals are part of the wire format.
   public enum Guard {
     NONE,
-    /// The context of a read.
+    /// The write carries the causal context of an earlier read, and replaces the values that the
+    /// read saw.
     CONTEXT,
     /// A condition on the item's presence, version or value.
     CONDITION,
@@ -133,7 +134,8 @@ public record RequestShape(
     return change.isOneAmount() ? Kind.ADD : Kind.NUMBER_UPDATE;
   }
 
-  /// Returns a copy with [#isUndated] set.
+  /// Returns a copy for a write whose caller supplied the operation ID, but not the time since its
+  /// first attempt; see [#isUndated].
   public RequestShape undated() {
     return new RequestShape(kind, guard, level, fallbacks, quorum, true);
   }

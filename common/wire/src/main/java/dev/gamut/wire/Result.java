@@ -238,7 +238,8 @@ public sealed interface Result {
   /// @param leader the node that can execute the operation, if known
   record Refused(Reason reason, String message, long retryAfterMillis, @Nullable NodeId leader)
       implements Result {
-    /// A retry delay that exceeds the timeout of any call.
+    /// The retry delay of a rejection that persists until an operator intervenes. It exceeds the
+    /// timeout of any call.
     private static final long LASTING_MILLIS = 3_600_000;
 
     /// Rejects a write to a leaderless table that a migration has replaced. No attempt of this
@@ -248,13 +249,14 @@ public sealed interface Result {
             Reason.STALE_EPOCH,
             "the table was replaced by an online migration, and this write was not applied to it");
 
-    /// Rejects an attempt of a leaderless write whose other attempts cannot be looked up.
+    /// Rejects an attempt of a leaderless write because the node cannot check whether another
+    /// attempt of it was already applied.
     public static final Refused LOOKUP_BLOCKED =
         forNow(
             Reason.QUORUM_NOT_REACHED,
             "an unreachable replica may have applied another attempt of this write: retry later");
 
-    /// Rejects a request whose view would omit its session's past.
+    /// Rejects a request because writes that its session has already seen are unavailable.
     public static final Refused BEHIND_SESSION =
         forNow(
             Reason.QUORUM_NOT_REACHED,

@@ -58,8 +58,9 @@ public sealed interface TransactionRequest {
   /// The maximum number of keys in a [Batch].
   int BATCH_STEP_COUNT_MAX = 32_768;
 
-  /// A node with a full disk accepts a [Batch] of deletes whose other writes are stored replies
-  /// ([RedisItems#holdsReplies]) of at most this many bytes. They make the deletes exactly-once.
+  /// The limit in bytes on the Redis replies that a [Batch] of deletes may store on a node whose
+  /// disk is full; see [RedisItems#holdsReplies]. Storing the replies ensures that a retry does not
+  /// apply the deletes twice.
   int FULL_DISK_BATCH_BYTES_MAX = 32 << 10;
 
   /// One key of a transaction: what the transaction read, and what it writes.
@@ -81,7 +82,8 @@ public sealed interface TransactionRequest {
           : this;
     }
 
-    /// Returns this step as addressed to the first table of a chain of conversions.
+    /// Returns this step with the table ID and encoded key that it would have had before any
+    /// migration of its table. A retry thus has the same fingerprint before and after a migration.
     ///
     /// @param order key order of the table that the step is addressed to
     public Step translate(PartitionBy order, TableIdentity identity) {
@@ -172,7 +174,7 @@ public sealed interface TransactionRequest {
 
   /// Applies all steps atomically, or none of them.
   record Commit(List<Step> steps) implements Submitted {
-    /// Enough for the encoding of a typical step, without its key and value.
+    /// The bytes to reserve for encoding a typical step, in addition to its key and value.
     private static final int STEP_OVERHEAD = 48;
 
     public Commit {

@@ -32,7 +32,7 @@ public record AllowedOrigins(List<String> origins) {
     return origins.contains(origin);
   }
 
-  /// Whether one of them has this host.
+  /// Returns whether any of the allowed origins has this host.
   public boolean hasHost(String host) {
     return origins.stream()
         .map(ORIGIN::matcher)

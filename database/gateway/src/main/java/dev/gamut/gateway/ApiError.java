@@ -12,13 +12,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Why a call was not done.
+/// The error that an HTTP or gRPC request returns.
 ///
-/// @param reason what happened, in words
-/// @param current when a condition did not hold: the version that was found, [Version#NONE] for no
-///   item; otherwise null
-/// @param item of a transaction that could not be done, from 0; -1 for none
-/// @param position where changes begin that are still kept, when others are asked for; else null
+/// @param reason the error message
+/// @param current if a condition was not met, the item's version, or [Version#NONE] if the item
+/// does not exist; otherwise null
+///
+/// @param item the index, from 0, of the item that caused a transaction to fail; -1 for none
+/// @param position the oldest retained position of a change feed, if the requested changes have
+/// expired; otherwise null
 public record ApiError(
     Refusal code,
     String reason,
@@ -39,9 +41,10 @@ public record ApiError(
     return of(Refusal.INVALID_REQUEST, reason);
   }
 
-  /// Why a request failed.
+  /// Converts the exception that ended a request to an error. An unexpected exception is logged,
+  /// and reported as an internal error.
   ///
-  /// @param what failed, for the log, where it is a fault of this node
+  /// @param what describes the request in that log message
   public static ApiError of(String what, @Nullable Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     return switch (cause) {
@@ -55,7 +58,7 @@ public record ApiError(
     };
   }
 
-  /// The error in a reply; null when it says that the call was done.
+  /// Returns the error that a reply represents, or null if the call succeeded.
   public static @Nullable ApiError of(Reply reply) {
     return switch (reply) {
       case Reply.Failed(Failure failure) -> of(failure.reason().refusal(), failure.message());
@@ -71,7 +74,9 @@ public record ApiError(
     };
   }
 
-  /// @param current the version that was found, [Version#NONE] for no item
+  /// Returns the error for a write whose condition was not met.
+  ///
+  /// @param current the item's version, or [Version#NONE] if the item does not exist
   public static ApiError rejected(Version current) {
     String found =
         current.equals(Version.NONE)
@@ -80,8 +85,10 @@ public record ApiError(
     return new ApiError(Refusal.CONDITION_NOT_MET, "the condition is not met: " + found, current);
   }
 
-  /// @param aborted with a reason that names the item, see
-  ///   [dev.gamut.client.core.Call.Transact#why]
+  /// Returns the error for an aborted transaction.
+  ///
+  /// @param aborted the outcome, whose reason identifies the item; see
+  /// [dev.gamut.client.core.Call.Transact#why]
   private static ApiError aborted(Outcome.Aborted aborted) {
     if (aborted.equals(Outcome.Aborted.REUSED)) {
       return of(Refusal.OPERATION_ID_REUSED, "this attempt was not applied: " + aborted.why());

@@ -6,7 +6,7 @@ import dev.gamut.base.Text;
 import dev.gamut.model.Limit;
 import dev.gamut.model.Refusal;
 
-/// A call that cannot be done, found out while it was read.
+/// Ends an HTTP or gRPC request with an [ApiError], for example because the request is invalid.
 public final class ApiException extends RuntimeException {
   private static final long serialVersionUID = 1;
   private final transient ApiError error;
@@ -25,13 +25,13 @@ public final class ApiException extends RuntimeException {
     return new ApiException(ApiError.of(code, Text.format(format, arguments)));
   }
 
-  /// More than the limit that the text names.
+  /// Returns a "limit exceeded" exception with a formatted message.
   @FormatMethod
   public static ApiException tooMuch(String format, Object... arguments) {
     return of(Refusal.LIMIT_EXCEEDED, format, arguments);
   }
 
-  /// Refuses what has more than the limit.
+  /// Throws a "limit exceeded" exception if `found` violates the limit.
   public static void require(Limit limit, long found) {
     String fault = limit.fault(found);
     if (fault != null) {
@@ -39,20 +39,23 @@ public final class ApiException extends RuntimeException {
     }
   }
 
-  /// Makes something of what a caller says.
+  /// Parses a value from a part of a request.
   ///
-  /// @param <T> what is made
+  /// @param <T> the type of the value
   public interface Reader<T> {
-    /// Throws an [IllegalArgumentException] or [MalformedException] when that cannot be.
+    /// Returns the parsed value. Throws an [IllegalArgumentException] or [MalformedException] if
+    /// the input is invalid.
     T read() throws MalformedException;
   }
 
-  /// What is read of a call; what it cannot be is said to the caller.
+  /// Runs a parser and returns its value. Invalid input is reported as an "invalid request" error.
   public static <T> T reading(Reader<T> value) {
     return reading("", value);
   }
 
-  /// @param about what stands before the reason
+  /// Runs a parser and returns its value. Invalid input is reported as an "invalid request" error.
+  ///
+  /// @param about the prefix of the error message, such as the name of the field
   public static <T> T reading(String about, Reader<T> value) {
     try {
       return value.read();

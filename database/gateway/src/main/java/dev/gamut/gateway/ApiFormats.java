@@ -15,12 +15,14 @@ public final class ApiFormats {
 
   private ApiFormats() {}
 
-  /// The condition of a write that replaces what a read gave with this token.
+  /// Parses the context token that a read returned, and returns the condition under which a write
+  /// replaces exactly the values of that read.
   public static Condition seen(String token) {
     return ApiException.reading(() -> new Condition.Seen(Context.parse(token)));
   }
 
-  /// The same condition for the holder of a lock, who is named with his token: `backup:17`.
+  /// Adds a lock's fencing token to a condition. `holder` is the lock's name and the token, as in
+  /// `backup:17`.
   public static Condition fenced(String holder, Condition condition) {
     return ApiException.reading("fenced-by: ", () -> Condition.Fenced.parse(holder, condition));
   }
@@ -29,15 +31,17 @@ public final class ApiFormats {
     return ApiException.reading(() -> Version.parse(token));
   }
 
-  /// A client id as callers write it: `id-expires`, both in hexadecimal, so that every node can use
-  /// it without asking for it.
+  /// Formats a client ID for callers as `id-expires`, both in hexadecimal. It includes the
+  /// expiration time, so that any node can use it without a lookup.
   public static String client(long client, HybridTime expires) {
     return Long.toHexString(client) + "-" + Long.toHexString(expires.value());
   }
 
-  /// How a caller names its write.
+  /// Builds the operation ID of a write from the client ID and sequence number that its caller
+  /// supplied.
   ///
-  /// @param lowestUnfinished 0 when nothing is said
+  /// @param lowestUnfinished the caller's lowest sequence number that still awaits a response; 0 if
+  /// it is not specified
   public static OperationId operationId(String client, long sequence, long lowestUnfinished) {
     Matcher parts = CLIENT.matcher(client);
     if (!parts.matches()) {

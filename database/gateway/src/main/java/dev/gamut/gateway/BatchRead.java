@@ -21,14 +21,14 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the items of a batch a few at a time, so that an answer never grows beyond its bound: an
-/// item that no longer fits is answered with a refusal, in its place, and can be asked for again.
+/// Reads the items of a batch a few at a time, to limit the size of the response. An item that does
+/// not fit gets an error in its position, and can be requested again.
 ///
-/// A partition that does not answer must not use up the time of the others. So these few get a part
-/// of the time at first. What has no answer by then is put off, with all else of its partition,
-/// until the rest is read; then it gets twice as long, and so on until the time is up.
+/// An unresponsive partition must not use up the time for the others, so each group of reads first
+/// gets only a part of the timeout. A key that times out is deferred, with the other keys of its
+/// partition, until the rest are read. Each further round doubles the time, until the deadline.
 final class BatchRead {
-  /// Values of one batch; what comes on top is not read.
+  /// The total size of values in bytes above which the remaining items of a batch are not read.
   static final int SIZE_MAX = 4 << 20;
 
   private static final int AT_ONCE = 16;
@@ -46,25 +46,27 @@ final class BatchRead {
   private final World world;
   private final long deadlineNanos;
 
-  /// In the order of the keys; of one that is put off, why.
+  /// The reply for each key, in request order. A deferred key has the error that caused the
+  /// deferral.
   private final List<Reply> replies;
 
-  /// Indices of keys.
+  /// The indexes of the keys that remain to be read in this round.
   private ArrayDeque<Integer> wanted = new ArrayDeque<>();
 
   private ArrayDeque<Integer> putOff = new ArrayDeque<>();
 
-  /// What came of partitions that did not answer in this round.
+  /// The partitions that did not respond in this round, each with its error.
   private final Map<PartitionId, Reply> silent = new HashMap<>();
 
   private @Nullable Table table;
   private long patienceNanos = PATIENCE_NANOS;
   private long size;
 
-  /// The services that a batch needs.
+  /// The services that a batch read needs.
   ///
-  /// @param ask carries out a call
-  /// @param hold is told the size of values that were read, and throws when there is no room
+  /// @param ask executes a call
+  /// @param hold reserves memory for the bytes of values that were read, and throws if none is
+  /// available
   record World(
       Function<Call, CompletableFuture<Reply>> ask, LongSupplier nanoTime, LongConsumer hold) {}
 
@@ -78,7 +80,7 @@ final class BatchRead {
     }
   }
 
-  /// Allows each read the time that it needs to reach distant nodes.
+  /// Extends the timeout of each group of reads by the network latency to distant nodes.
   BatchRead withLatency(long nanos) {
     patienceNanos += nanos;
     return this;
@@ -118,7 +120,8 @@ final class BatchRead {
         .thenCompose(reply -> take(part, reply, isLast));
   }
 
-  /// The next few whose partitions are not known to be silent.
+  /// Returns the indexes of the next few keys to read. Defers the keys whose partitions have not
+  /// responded in this round.
   private List<Integer> part() {
     List<Integer> part = new ArrayList<>(AT_ONCE);
     while (part.size() < AT_ONCE && !wanted.isEmpty()) {
@@ -142,7 +145,10 @@ final class BatchRead {
         : known.locate(all.keys().get(index).encodedKey(known.spec().partitionBy())).id();
   }
 
-  /// @param isLast whether there is no time to ask again
+  /// Records the replies for a group of keys, defers those that failed temporarily, and continues
+  /// the batch.
+  ///
+  /// @param isLast whether this is the last try, so that no key is deferred
   private CompletableFuture<Reply> take(List<Integer> part, Reply reply, boolean isLast) {
     boolean isPutOff = !isLast && isTransient(reply);
     if (!(reply instanceof Reply.Many) && !isPutOff) {
@@ -170,7 +176,8 @@ final class BatchRead {
             || failure.reason() == Failure.Reason.OVERLOADED);
   }
 
-  /// Learns where the table's partitions lie, to leave those of these keys alone for now.
+  /// Marks the partitions of the given keys as unresponsive, so that their other keys are deferred,
+  /// and continues the batch. Fetches the table's partition boundaries first if necessary.
   private CompletableFuture<Reply> noteSilent(List<Integer> late) {
     if (table != null) {
       late.forEach(this::noteSilent);

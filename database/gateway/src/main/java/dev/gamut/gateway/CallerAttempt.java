@@ -13,28 +13,28 @@ import io.netty.util.AttributeKey;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Which attempt at a write a request over HTTP or gRPC is. Its caller says in the header
-/// `gamut-attempt-age-millis` how long before it the first one was sent, 0 for the first.
+/// Determines whether an HTTP or gRPC write is a retry, and how old it is. The header
+/// `gamut-attempt-age-millis` gives the time since the first attempt was sent, or 0 for the first.
 ///
-/// The request itself may have been on its way for long, while its caller gave it up and went
-/// elsewhere: as long as its connection is open, or over HTTP/1.1 as long as nothing was answered
-/// there, since callers wait for one answer before they ask for the next.
+/// A request can also be delayed in transit while its caller times out and retries on another node.
+/// That delay is at most the age of the connection. On HTTP/1.1, it is at most the time since the
+/// last response, because callers wait for a response before they send the next request.
 public final class CallerAttempt implements DecoratingHttpServiceFunction {
   public static final String HEADER = "gamut-attempt-age-millis";
 
-  /// Nothing waits in a connection for longer.
+  /// The longest time that a request is assumed to spend in transit on a connection.
   private static final long TRANSIT_NANOS_MAX = TimeUnit.MINUTES.toNanos(2);
 
   private static final long AGE_MILLIS_MAX = TimeUnit.DAYS.toMillis(365);
 
-  /// Since when a request that is read may have been on its way.
+  /// The connection attribute with the earliest time at which its next request can have been sent.
   private static final AttributeKey<Long> QUIET_SINCE =
       AttributeKey.valueOf(CallerAttempt.class, "QUIET_SINCE");
 
   private static final AttributeKey<Long> SENT_SINCE =
       AttributeKey.valueOf(CallerAttempt.class, "SENT_SINCE");
 
-  /// A connection was opened.
+  /// Records that a connection has opened, so that none of its requests can be older.
   public static void opened(ChannelPipeline connection) {
     responded(connection.channel());
   }
@@ -64,7 +64,8 @@ public final class CallerAttempt implements DecoratingHttpServiceFunction {
     return service.serve(context, request);
   }
 
-  /// The same call with what its caller says, if it has a name.
+  /// Returns the call with the age of the write from the request's header, or unchanged if there is
+  /// no such header. Rejects the header on a write without an operation ID.
   static Call dated(GatewayRequest request, Call call) {
     String said = request.headers().get(HEADER);
     if (said == null) {

@@ -48,7 +48,8 @@ final class CallerSession {
         : ApiException.reading(HEADER + ": ", () -> SessionToken.parse(token));
   }
 
-  /// A read that names no session keeps the level that it would have without one.
+  /// Adds the session to a read's terms. If the request had no session header, the read keeps its
+  /// consistency level instead of defaulting to `session`.
   private ReadTerms in(ReadTerms terms) {
     ReadTerms inSession = terms.in(session);
     return isNamed ? inSession : inSession.with(terms.level(), terms.timeoutNanos());
@@ -58,7 +59,8 @@ final class CallerSession {
     return new WriteTerms(true, terms.quorum(), terms.timeoutNanos(), terms.session()).in(session);
   }
 
-  /// The same call in the session, if it is about items.
+  /// Returns a copy of the call that runs in this session. A call that neither reads nor writes
+  /// items is returned unchanged.
   Call in(Call call) {
     return switch (call) {
       case Call.ItemRead read -> readInSession(read);
@@ -84,20 +86,22 @@ final class CallerSession {
     return new Call.GetMany(many.table(), many.keys(), in(withReceipt(many.terms())));
   }
 
-  /// The nodes send a receipt for the session anyway, so passing it on costs no message.
+  /// Returns terms that request a receipt. That costs no extra message, because nodes return a
+  /// receipt for the session in any case.
   private static ReadTerms withReceipt(ReadTerms terms) {
     return new ReadTerms(
         terms.level(), true, terms.quorum(), terms.timeoutNanos(), terms.session());
   }
 
-  /// Tells the caller how to go on; on the client's loop, where nothing of the session is under way
-  /// any more.
+  /// Sets the response headers with the updated session token and the receipt, and returns `reply`.
+  /// Call it on the client's event loop, once the session has no operation in flight.
   Reply told(Reply reply) {
     request.setResultHeaders(session.token().text(), ReceiptHeader.of(reply));
     return reply;
   }
 
-  /// The same behind an answer of several parts, whose headers are on their way since the first.
+  /// Sends the session token in the trailers of a streamed response, whose headers were already
+  /// sent with its first part.
   static void tellAtEnd(ServiceRequestContext context) {
     CallerSession begun = GatewayRequest.of(context).session;
     if (begun != null) {

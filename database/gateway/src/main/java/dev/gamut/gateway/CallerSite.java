@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Implements the header with which a caller confines a write to one site. Thread-safe.
 ///
-/// A response has this node's token if the request could have used one but had none, or if the
-/// request was rejected because of its token.
+/// The header contains a *site token*, which identifies the replicas that may execute the write. A
+/// response carries this node's token if the request could have used one but had none, or was
+/// rejected because of its token.
 public final class CallerSite {
   public static final String HEADER = "gamut-site-token";
 
@@ -38,7 +39,9 @@ public final class CallerSite {
     return known.scope();
   }
 
-  /// Returns the call to execute for a request.
+  /// Returns the call restricted to one site, if it is a write with an operation ID, an attempt age
+  /// and a site token. Otherwise returns it unchanged, and offers a token in the response if the
+  /// caller could use one.
   Call confine(GatewayRequest request, Call call) {
     Call.Named dated =
         call instanceof Call.Named named && !named.age().equals(AttemptAge.UNKNOWN) ? named : null;
@@ -56,7 +59,8 @@ public final class CallerSite {
     return call;
   }
 
-  /// Returns whether a reply rejects the request's token, and if so, marks the response.
+  /// Returns whether a write was rejected because of its site token, and if so, reports that in the
+  /// response's headers.
   boolean reportRejection(GatewayRequest request, Reply reply) {
     boolean isRejected = ConfinedCall.REJECTED.equals(reply);
     if (isRejected) {

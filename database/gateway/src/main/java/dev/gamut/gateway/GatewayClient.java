@@ -60,7 +60,8 @@ public final class GatewayClient implements AutoCloseable {
   private final Supplier<Catalog> catalog;
   private final CallerSite site;
 
-  /// The catalog version from which this node's own flags are current.
+  /// The catalog version that this node must have applied before it serves feature flags from its
+  /// own catalog.
   private volatile long firstVersion = Long.MAX_VALUE;
 
   private GatewayClient(PriorityClients clients, GatewayHost node) {
@@ -98,7 +99,7 @@ public final class GatewayClient implements AutoCloseable {
     return connect(node, world, api, config -> config.withPriority(priority));
   }
 
-  /// Connects with all privileges, and to the nodes of all sites alike.
+  /// Connects a client that has all privileges and prefers no site.
   public static Gamut connectAsNode(GatewayHost node, Priority priority) {
     return connect(
         node,
@@ -139,9 +140,9 @@ public final class GatewayClient implements AutoCloseable {
     return peers.withRoundTrips(0, 1);
   }
 
-  /// The terms that a read asks for.
+  /// Parses the consistency level of a read, and returns its terms.
   ///
-  /// @param level as people write it; empty for what the table gives
+  /// @param level the level as text; empty for the table's default
   public static ReadTerms terms(String level, long timeoutNanos) {
     return ApiException.reading(
         () ->
@@ -207,8 +208,9 @@ public final class GatewayClient implements AutoCloseable {
     return confirmed.withoutNodes();
   }
 
-  /// A client on this thread starts a call immediately, which can complete other calls. Their
-  /// callbacks must not see this call's Armeria context, so it starts in a later task.
+  /// Submits a call to a client. If the client runs on this thread, the call is submitted in a
+  /// later task. Starting it immediately could complete other calls, whose callbacks would then see
+  /// this request's Armeria context.
   private static CompletableFuture<Reply> send(
       Gamut gamut, Call call, @Nullable CompletionStage<?> gone, @Nullable String principal) {
     ServiceRequestContext context = ServiceRequestContext.currentOrNull();
@@ -220,8 +222,8 @@ public final class GatewayClient implements AutoCloseable {
             _ -> gamut.send(call, gone, principal), context.eventLoop().withoutContext());
   }
 
-  /// Carries out a call for a user whom the caller has identified, outside of any HTTP request. A
-  /// collision of a transaction stays one, so that it can be tried again.
+  /// Executes a call for an already authenticated user, outside any HTTP request. A transaction
+  /// conflict is returned unchanged, so that the caller can recognize it and retry.
   public CompletableFuture<Reply> askInNameOf(String principal, Call call) {
     return send(clients.of(null, ValueSizes.isLarge(call)), call, null, principal)
         .thenApply(
@@ -231,12 +233,14 @@ public final class GatewayClient implements AutoCloseable {
                     : named(call, reply));
   }
 
-  /// Asks for what this node wants to know itself, whoever gave the occasion.
+  /// Executes a call with the node's own privileges, regardless of the user whose request caused
+  /// it.
   public CompletableFuture<Reply> askForNode(Call call) {
     return send(clients.usual(), call, null, Principal.NODE);
   }
 
-  /// A refusal of a transaction names the item that it is about.
+  /// Adds to the reply of an aborted transaction the key and table that caused the abort. Returns
+  /// any other reply unchanged.
   private static Reply named(Call call, Reply reply) {
     Call.Transact transact = transaction(call);
     return transact != null && reply instanceof Reply.Written(Outcome.Aborted aborted, _)
@@ -244,15 +248,15 @@ public final class GatewayClient implements AutoCloseable {
         : reply;
   }
 
-  /// Null for another call.
+  /// Returns the transaction that a call contains, or null if it is not a transaction.
   static Call.@Nullable Transact transaction(Call call) {
     Call write = call instanceof Call.Named named ? named.write() : call;
     return write instanceof Call.Transact transact ? transact : null;
   }
 
-  /// Creates a table, in which the nodes decide what was left open.
+  /// Creates a table, with defaults for the settings that `wanted` does not specify.
   ///
-  /// @return what it has become; fails with an [ApiException]
+  /// @return the resulting definition; fails with an [ApiException]
   public CompletableFuture<TableSpec> createTable(TableSpec wanted, long timeoutNanos) {
     ServiceRequestContext context = ServiceRequestContext.current();
     return ask(new Call.GetCatalog(timeoutNanos))
@@ -274,23 +278,24 @@ public final class GatewayClient implements AutoCloseable {
     return result;
   }
 
-  /// Carries out a call whether its caller has gone or not.
+  /// Executes a call that is not canceled if the caller disconnects.
   ///
-  /// @param context of the caller
+  /// @param context the request, which identifies the user
   CompletableFuture<Reply> askAnyway(Call call, ServiceRequestContext context) {
     return send(clients.current(), call, null, Principal.of(context));
   }
 
-  /// Puts the token of the caller's session behind an answer that was sent in parts, once nothing
-  /// of it is under way any more.
+  /// Sends the caller's session token in the trailers of a streamed response. Call it once the
+  /// stream has no operation in flight.
   public static void tellSessionAtEnd(ServiceRequestContext context) {
     CallerSession.tellAtEnd(context);
   }
 
-  /// A refusal for want of nodes says how many the call needs. Every node knows the tables, so that
-  /// takes no quorum.
+  /// Adds to an `unavailable` error the number of replicas that the call needs. That comes from the
+  /// catalog, which any node can supply without a quorum.
   ///
-  /// @param principal who asks, and so may know where the table is divided
+  /// @param principal the user for whom the catalog is read, whose privileges determine which
+  /// partition boundaries are visible
   private static CompletableFuture<Reply> explained(
       Gamut gamut, @Nullable String principal, Call call, Reply reply) {
     return QuorumNeed.isUnavailable(reply)
@@ -303,9 +308,9 @@ public final class GatewayClient implements AutoCloseable {
         : CompletableFuture.completedFuture(reply);
   }
 
-  /// Reads the items of a batch, each answered for itself; see [BatchRead].
+  /// Reads the items of a batch, each with its own reply; see [BatchRead].
   ///
-  /// @param place of the request, which holds what was read as well
+  /// @param place the request's memory reservation, to which the values that are read are added
   public CompletableFuture<Reply> readMany(
       Call.GetMany all, RequestMemoryLimiter.Reservation place) {
     Gamut gamut = clients.current();
@@ -351,7 +356,8 @@ public final class GatewayClient implements AutoCloseable {
     throw new IllegalStateException("a reply to something else: " + reply);
   }
 
-  /// See [Gamut#onBreakerChange].
+  /// Registers a listener for state changes of the clients' circuit breakers; see
+  /// [Gamut#onBreakerChange].
   public void onBreakerChange(Consumer<ChannelStatus> listener) {
     clients.onBreakerChange(listener);
   }
@@ -361,10 +367,12 @@ public final class GatewayClient implements AutoCloseable {
     clients.close();
   }
 
-  /// In whose name a request over HTTP or gRPC asks the nodes. Whoever asks them without a word
-  /// about that may do nothing, see [dev.gamut.node.request.Access#UNAUTHENTICATED].
+  /// Tracks the user on whose behalf an HTTP or gRPC request calls the nodes. If authentication is
+  /// required, a call without a user has no privileges; see
+  /// [dev.gamut.node.request.Access#UNAUTHENTICATED].
   public static final class Principal {
-    /// The node itself, which may do everything: for administrators, and where everybody may.
+    /// The principal of the node itself, which has all privileges. It is also used for
+    /// administrators, and on nodes that do not require authentication.
     public static final String NODE = "";
 
     private static final AttributeKey<String> KEY = AttributeKey.valueOf(Principal.class, "NAME");
@@ -375,7 +383,8 @@ public final class GatewayClient implements AutoCloseable {
       context.setAttr(KEY, name);
     }
 
-    /// That of the request which this thread works on; null for none.
+    /// Returns the user of the request that the current thread is processing, or null if there is
+    /// none.
     static @Nullable String current() {
       return of(ServiceRequestContext.currentOrNull());
     }

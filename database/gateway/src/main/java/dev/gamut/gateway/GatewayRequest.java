@@ -17,7 +17,8 @@ public abstract class GatewayRequest {
   private static final AttributeKey<GatewayRequest> KEY =
       AttributeKey.valueOf(GatewayRequest.class, "KEY");
 
-  /// Set by the first call for items. The pages of a stream share it.
+  /// The caller's session; null until the request's first read or write of items. All pages of a
+  /// stream share it.
   volatile @Nullable CallerSession session;
 
   public abstract RequestHeaders headers();
@@ -80,7 +81,8 @@ public abstract class GatewayRequest {
       return GatewayClient.Principal.of(context);
     }
 
-    /// Armeria cancels an HTTP/1.1 request only a second after its connection has closed.
+    /// Also watches the connection itself, because Armeria cancels an HTTP/1.1 request only a
+    /// second after its connection has closed.
     @Override
     protected CompletionStage<?> whenGone() {
       CompletableFuture<Void> gone = new CompletableFuture<>();

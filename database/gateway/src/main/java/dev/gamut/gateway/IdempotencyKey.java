@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 public final class IdempotencyKey {
   public static final String HEADER = "idempotency-key";
 
-  /// The draft specifies a quoted string; most clients send it without quotes.
+  /// Matches an idempotency key with or without quotes. The IETF draft specifies a quoted string,
+  /// but most clients omit the quotes.
   private static final Pattern KEY =
       Pattern.compile("(\"?)([0-9a-f]{1,16}-[0-9a-f]{1,16})\\.([0-9]{1,18})\\1");
 

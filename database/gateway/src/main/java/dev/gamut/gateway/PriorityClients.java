@@ -56,12 +56,14 @@ final class PriorityClients implements AutoCloseable {
     return workers.getFirst().client();
   }
 
-  /// The one for the call that this thread works on.
+  /// Returns the client for the priority of the request that the current thread is processing.
   Gamut current() {
     return current(false);
   }
 
-  /// @param isLarge whether the call writes so much that others should not wait for it
+  /// Returns the client for the request that the current thread is processing.
+  ///
+  /// @param isLarge whether the call writes so much data that it would delay other calls
   Gamut current(boolean isLarge) {
     return of(GatewayRequest.current(), isLarge);
   }

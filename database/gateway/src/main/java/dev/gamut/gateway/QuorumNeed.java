@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class QuorumNeed {
   private QuorumNeed() {}
 
-  /// Whether a reply, or one of a batch, is such a refusal.
+  /// Returns whether a reply, or any reply in a batch, is an `unavailable` error.
   static boolean isUnavailable(Reply reply) {
     return switch (reply) {
       case Reply.Failed(Failure failure) -> failure.reason() == Failure.Reason.UNAVAILABLE;
@@ -30,7 +30,8 @@ final class QuorumNeed {
     };
   }
 
-  /// The same reply, whose refusals say what the call needs, if that is known.
+  /// Returns the reply with the required number of replicas, if known, added to its `unavailable`
+  /// errors.
   static Reply explained(Call call, Reply reply, Catalog catalog) {
     String need = need(call, catalog);
     return need == null ? reply : with(need, reply);
@@ -73,7 +74,8 @@ final class QuorumNeed {
     return needed == 0 ? null : words("read", table.spec(), needed);
   }
 
-  /// How many replicas a read of a level needs; 0 when any one may do.
+  /// Returns how many replicas a read at a consistency level needs, or 0 if any single one may
+  /// suffice.
   private static int readers(TableSpec spec, Level.Kind level) {
     Quorums quorums = spec.quorums();
     boolean isDecided = !spec.strategy().hasQuorums() || quorums.conditionalOnly();
@@ -92,12 +94,14 @@ final class QuorumNeed {
     };
   }
 
-  /// A scan of a leaderless table makes do with fewer replicas than a read.
+  /// Describes the replicas that a scan needs. Returns null for a leaderless or multi-leader table,
+  /// where a scan can need fewer replicas than a get.
   private static @Nullable String scan(@Nullable Table table, ReadTerms terms) {
     return table != null && !table.spec().strategy().hasQuorums() ? read(table, terms) : null;
   }
 
-  /// Conditions are decided by majorities, whatever the table's write quorum.
+  /// Describes the replicas that a write needs, or returns null if the table is unknown. A
+  /// conditional write needs a majority, regardless of the table's write quorum.
   private static @Nullable String write(@Nullable Table table, Condition condition) {
     if (table == null) {
       return null;
@@ -110,7 +114,8 @@ final class QuorumNeed {
         : words("write", spec, copies(spec));
   }
 
-  /// How many replicas have a write of a log before it is acknowledged.
+  /// Returns how many replicas a write that uses Raft or Paxos needs: a majority, or more if a
+  /// `single-leader` table requires more acknowledgments.
   private static int copies(TableSpec spec) {
     boolean wantsMore =
         spec.strategy() == StrategyKind.SINGLE_LEADER && !spec.acknowledgement().goesOn();

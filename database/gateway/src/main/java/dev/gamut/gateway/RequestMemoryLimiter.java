@@ -9,18 +9,19 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// Bounds what all calls at the interfaces hold in memory together: their bodies as far as they
-/// have come, what reading them takes, and the answers that they grow. Who only says that it will
-/// send much holds nothing yet.
+/// Limits the total memory of the requests in all gateways: the body bytes received so far, the
+/// memory for parsing them, and the responses. A request that only announces a large body reserves
+/// nothing for it until the bytes arrive.
 ///
 /// HTTP, gRPC and Redis share the budget. An eighth of it is reserved for the Redis port and an
 /// eighth for the HTTP port, so that the load on one cannot shut down the other.
 public final class RequestMemoryLimiter {
-  /// What every call holds from its first line to the end of its answer.
+  /// The fixed amount of memory that each request reserves, from its arrival until its response is
+  /// sent.
   private static final long CALL_BYTES = 4 << 10;
 
-  /// Bodies up to this size find room as long as there is any; larger ones leave a quarter of it to
-  /// others, however slowly they come.
+  /// Bodies up to this size may use the entire memory limit. Larger ones may use only three
+  /// quarters, so that slow uploads cannot starve other requests.
   private static final long SMALL_BODY_BYTES = 64 << 10;
 
   private static final AttributeKey<Reservation> PLACE =
@@ -37,7 +38,8 @@ public final class RequestMemoryLimiter {
     this.reservedBytes = hasRedis ? bytesMax / 8 : 0;
   }
 
-  /// Takes a call in; null when there is no room. One that is let in must be [Reservation#leave]d.
+  /// Admits a request and returns its memory reservation, or null if the memory limit is reached.
+  /// The caller must release the reservation with [Reservation#leave].
   public @Nullable Reservation enter() {
     return take(CALL_BYTES, bytesMax) ? new Reservation() : null;
   }
@@ -62,7 +64,7 @@ public final class RequestMemoryLimiter {
     return redisBytes.get();
   }
 
-  /// The room that the call of a context holds, if that was given.
+  /// Returns the memory reservation that [Reservation#give] has attached to a request's context.
   public static Reservation placeOf(ServiceRequestContext context) {
     return Objects.requireNonNull(context.attr(PLACE));
   }
@@ -85,7 +87,7 @@ public final class RequestMemoryLimiter {
             bytes.get() + redisBytes.get(), bytesMax));
   }
 
-  /// The room that a call holds.
+  /// The memory that one request has reserved.
   public final class Reservation {
     private long held = CALL_BYTES;
     private long body;
@@ -93,38 +95,44 @@ public final class RequestMemoryLimiter {
 
     private Reservation() {}
 
-    /// A part of the body has come.
+    /// Reserves memory for a part of the request body that has arrived.
     ///
-    /// @param weight bytes of memory that a byte of it takes until it is read
-    /// @throws ApiException when there is no room for it
+    /// @param weight the bytes of memory needed for each byte of the body until it is parsed
+    /// @throws ApiException if the memory limit is reached
     public void received(int size, int weight) {
       body += size;
       hold((long) size * weight, body <= SMALL_BODY_BYTES ? bytesMax : bytesMax / 4 * 3);
     }
 
-    /// What was read is there as it came and as it is sent.
+    /// Reserves twice the size of the values in a reply, because they are in memory both as read
+    /// and as encoded in the response.
     ///
-    /// @throws ApiException when there is no room for the answer
+    /// @throws ApiException if the memory limit is reached
     public void answers(Reply reply) {
       hold(2 * ValueSizes.of(reply));
     }
 
-    /// An answer is sent, and the call goes on.
+    /// Releases the memory that [#answers] reserved for a reply, after it was sent as one part of a
+    /// stream.
     public void hasSent(Reply reply) {
       release(2 * ValueSizes.of(reply));
     }
 
-    /// For calls that know no more than their context.
+    /// Attaches this reservation to a request's context, for code that has only the context.
     public void give(ServiceRequestContext context) {
       context.setAttr(PLACE, this);
     }
 
-    /// @throws ApiException when there is no room for so much more
+    /// Reserves additional bytes.
+    ///
+    /// @throws ApiException if the memory limit is reached
     public void hold(long size) {
       hold(size, bytesMax);
     }
 
-    /// The call may be over already, when its caller went away: then nobody needs what would come.
+    /// Reserves additional bytes, provided that the total of all requests stays within `most`. Also
+    /// throws if the request has already ended, as after a disconnect, because its result is not
+    /// needed.
     private synchronized void hold(long size, long most) {
       if (size == 0) {
         return;
@@ -135,7 +143,7 @@ public final class RequestMemoryLimiter {
       held += size;
     }
 
-    /// So much of it is free again.
+    /// Releases bytes of this reservation.
     public synchronized void release(long size) {
       if (!left) {
         held -= size;

@@ -75,7 +75,8 @@ public final class Revocation {
     }
   }
 
-  /// Stops with the request, because a closed stream may leave its last page pending forever.
+  /// Checks the request's credential periodically, and fails `guarded` if it was revoked. The
+  /// checks also stop when the request ends, because a closed stream may never complete `guarded`.
   private void checkLater(ServiceRequestContext context, CompletableFuture<?> guarded) {
     Runnable check =
         () -> {

@@ -6,10 +6,11 @@ import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.gamut.model.Refusal;
 import java.util.concurrent.TimeUnit;
 
-/// Ends requests whose body does not come: after a pause, or when all of it takes too long. The
-/// time that a call itself has begins when its body is there. Lives on the connection's event loop.
+/// Aborts a request whose body stalls or takes too long to arrive. The call's own timeout starts
+/// only when the body is complete. Confined to the connection's event loop.
 public final class SlowBody {
-  /// Between two looks; a pause is noticed after one to two of them.
+  /// The interval between checks of a body's progress. A stall is detected after one to two
+  /// intervals.
   static final long PAUSE_MILLIS_MAX = 10_000;
 
   static final int PAUSES_MAX = 6;
@@ -25,9 +26,10 @@ public final class SlowBody {
     this.context = context;
   }
 
-  /// The same request, whose body is counted where it arrives.
+  /// Wraps a request so that its body is charged to the memory reservation as it arrives, and is
+  /// aborted if it stalls.
   ///
-  /// @param weight bytes of memory that a byte of the body takes until it is read
+  /// @param weight the bytes of memory needed for each byte of the body until it is parsed
   public static HttpRequest watched(
       ServiceRequestContext context,
       HttpRequest request,

@@ -11,7 +11,7 @@ public final class StreamWait {
 
   private boolean hasCaughtUp;
 
-  /// Returns the wait that follows a page.
+  /// Returns how long to wait for changes in the request that follows the given page.
   public Duration after(Reply.Changes page) {
     hasCaughtUp |= page.isCaughtUp();
     if (hasCaughtUp) {

@@ -9,12 +9,14 @@ import org.jspecify.annotations.Nullable;
 
 /// Measures the values in calls and replies, so that small requests need not wait for large ones.
 public final class ValueSizes {
-  /// About what a core reads and writes in a millisecond.
+  /// The largest body or total of values, in bytes, that counts as small. One core parses and
+  /// encodes about this much in a millisecond.
   private static final long SMALL_MAX = 64 << 10;
 
   private ValueSizes() {}
 
-  /// @param size bytes of a body, or of values
+  /// Returns whether a body or a total of values of this many bytes is large enough to delay other
+  /// requests.
   public static boolean isLarge(long size) {
     return size > SMALL_MAX;
   }
@@ -23,7 +25,7 @@ public final class ValueSizes {
     return isLarge(valuesOf(call));
   }
 
-  /// Bytes of all values that a call writes.
+  /// Returns the total size in bytes of the values that a call writes.
   private static long valuesOf(@Nullable Call call) {
     return switch (call) {
       case Call.Named named -> valuesOf(named.write());
@@ -32,7 +34,8 @@ public final class ValueSizes {
     };
   }
 
-  /// Bytes of all values in a reply; 0 for what is no read.
+  /// Returns the total size in bytes of the values in a reply, or 0 if it is not the reply to a
+  /// read.
   public static long of(Reply reply) {
     return switch (reply) {
       case Reply.Read(Item item, _) -> item == null ? 0 : size(item);
@@ -44,7 +47,8 @@ public final class ValueSizes {
     };
   }
 
-  /// Each change is sent with a position, which is of all partitions.
+  /// Returns the size of a page of changes: their old and new values, and a feed position for each.
+  /// A position covers all partitions, so it can be large.
   private static long size(Reply.Changes changes) {
     long size = (long) changes.changes().size() * changes.position().toString().length();
     for (TableChange change : changes.changes()) {

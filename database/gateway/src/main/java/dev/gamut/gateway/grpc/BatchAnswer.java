@@ -7,14 +7,14 @@ import dev.gamut.gateway.ApiError;
 import dev.gamut.model.Refusal;
 import java.util.List;
 
-/// The answer to a batch of reads, which every client takes: by default they refuse a message of
-/// more than 4 MiB. An item that does not fit is answered with a refusal, and can be asked for
-/// again.
+/// Builds the gRPC response to a batch of reads within 4 MiB, the largest message that gRPC clients
+/// accept by default. An item that does not fit gets an error, and can be requested again.
 final class BatchAnswer {
-  /// Of all items; beside them a thousand refusals have room.
+  /// The limit on the total encoded size of the items in a response. It leaves space for a thousand
+  /// errors within the 4 MiB message limit.
   private static final int ITEMS_SIZE_MAX = (4 << 20) - (512 << 10);
 
-  /// What stands before each result.
+  /// The bytes allowed for the field tag and length that precede each result.
   private static final int OVERHEAD = 8;
 
   private static final ReadResult NOT_SENT =

@@ -97,7 +97,7 @@ final class Conversions {
     };
   }
 
-  /// A value to write, with how long it is kept.
+  /// Converts the value of a gRPC write, and applies its TTL if the request has one.
   static dev.gamut.model.Value kept(Value value, boolean hasTtl, long ttlMillis) {
     return ApiException.reading(
         "ttl_millis: ",
@@ -125,8 +125,9 @@ final class Conversions {
         .build();
   }
 
-  /// What an earlier release stored as a document though it is none is sent as bytes: a message
-  /// with a text that is not UTF-8 cannot be read.
+  /// Converts a stored value for a gRPC response. An invalid document that an earlier release
+  /// stored is sent as bytes, because clients cannot parse a message with a string that is not
+  /// UTF-8.
   private static Value value(dev.gamut.model.Value value) {
     Value.Builder sent = Value.newBuilder();
     if (ItemFormat.API.isDocument(value)) {
@@ -145,7 +146,8 @@ final class Conversions {
     return condition.hasFencedBy() ? fenced(condition.getFencedBy(), ofItem) : ofItem;
   }
 
-  /// Returns the error for a condition of a later release, without which a write must not proceed.
+  /// Returns the error for a condition that this release does not know. Ignoring it would make the
+  /// write unconditional.
   static ApiException unknownCondition() {
     return ApiException.invalid(
         "the condition has a field that this node does not support: upgrade the node");
@@ -182,7 +184,8 @@ final class Conversions {
     };
   }
 
-  /// A condition that is set to false must not become another one, or none.
+  /// Rejects a boolean condition that is explicitly set to false. It must not be mistaken for the
+  /// opposite condition, or for no condition.
   private static void require(boolean isSet, String name) {
     if (!isSet) {
       throw ApiException.invalid(
@@ -303,7 +306,8 @@ final class Conversions {
     return add.hasAtMost() ? added.atMost(ExactNumbers.parse(add.getAtMost())) : added;
   }
 
-  /// @param id not set when the node is to name the write
+  /// Returns a write with the caller's operation ID. If `hasId` is false, returns it unchanged, and
+  /// the gateway's client assigns an ID.
   static Call named(Call write, boolean hasId, OperationId id) {
     return hasId
         ? new Call.Named(

@@ -57,7 +57,10 @@ public final class FastGrpc {
   private final GatewayClient client;
   private final long timeoutNanosMax;
 
-  /// @param timeoutNanosMax calls with a later deadline are left to Armeria
+  /// Creates the gRPC part of the fast path.
+  ///
+  /// @param timeoutNanosMax the longest timeout that it accepts; Armeria serves calls with a longer
+  /// one
   public FastGrpc(GatewayClient client, long timeoutNanosMax) {
     this.client = client;
     this.timeoutNanosMax = timeoutNanosMax;
@@ -175,7 +178,8 @@ public final class FastGrpc {
     }
   }
 
-  /// Armeria cancels a call at its deadline. The caller's library reports that it was exceeded.
+  /// Returns the response to a call whose deadline has passed. It matches that of Armeria, which
+  /// cancels the call; the caller's gRPC library then reports that the deadline was exceeded.
   private static FastResponse deadlineExceeded() {
     return FastResponse.of(
         EMPTY.toBuilder().addInt("grpc-status", Status.Code.CANCELLED.value()).build());

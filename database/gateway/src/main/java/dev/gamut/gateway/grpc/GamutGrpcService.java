@@ -79,13 +79,13 @@ import org.jspecify.annotations.Nullable;
 /// Serves the public gRPC API, whose `.proto` file specifies each method. It runs on the
 /// connections' event loops, and must not block.
 public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
-  /// The largest message that is taken: a batch of eight large values.
+  /// The maximum size of a request message, which fits a batch of eight large values.
   private static final int MESSAGE_MAX = 9 << 20;
 
-  /// The message, and what frames it.
+  /// The maximum size of a request body: the largest message plus its framing.
   public static final long BODY_MAX = 10 << 20;
 
-  /// What failed, in the log.
+  /// Describes the request in the log message for an unexpected exception.
   static final String CALL = "a gRPC call";
 
   private final GatewayClient client;
@@ -108,13 +108,14 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
         .build();
   }
 
-  /// The memory that a request takes, for each byte of its body: the frames, the message, and its
-  /// values; in JSON also the characters of its texts.
+  /// Returns the bytes of memory that a request needs for each byte of its body. The data is held
+  /// as frames, as a message and as values, and for JSON also as characters.
   public static int bodyWeight(@Nullable MediaType type) {
     return RequestMarshaller.isJson(type) ? 5 : 3;
   }
 
-  /// Time left for a call: what its caller gives it.
+  /// Returns the timeout of the current call: its `grpc-timeout` header, up to the gateway's
+  /// maximum, or `defaultNanos` if it has none.
   static long timeoutNanos(long defaultNanos) {
     ServiceRequestContext context = ServiceRequestContext.current();
     if (!context.request().headers().contains("grpc-timeout")) {
@@ -141,8 +142,10 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
     answer(observer, () -> client.ask(call.get()), reply -> done.apply(kind.cast(reply)));
   }
 
-  /// @param ask may throw what is wrong with the request
-  /// @param done makes the response of what was asked for, once that is done
+  /// Executes a unary call, and sends its response or error.
+  ///
+  /// @param ask starts the call, and may throw if the request is invalid
+  /// @param done converts a successful result to the response
   private static <A, T> void answer(
       StreamObserver<T> observer, Supplier<CompletableFuture<A>> ask, Function<A, T> done) {
     ServiceRequestContext context = ServiceRequestContext.current();
@@ -189,7 +192,9 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
     answer(observer, () -> client.ask(method.call().apply(request, timeout())), method.response());
   }
 
-  /// @param hasId whether the caller names the write
+  /// Executes a write and sends its response.
+  ///
+  /// @param hasId whether the caller has supplied the operation ID in `id`
   private void write(
       StreamObserver<WriteResponse> observer, boolean hasId, OperationId id, Supplier<Call> write) {
     unary(

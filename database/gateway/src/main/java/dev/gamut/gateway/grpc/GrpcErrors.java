@@ -17,7 +17,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/// Errors as gRPC tells them: a status, and trailers with the rest.
+/// Converts errors to gRPC's form: a status, and trailers with the details.
 public final class GrpcErrors {
   private static final Metadata.Key<String> OUTCOME = key("gamut-outcome");
   private static final Metadata.Key<String> CODE = key("gamut-code");
@@ -26,8 +26,8 @@ public final class GrpcErrors {
 
   private static final Metadata.Key<String> ITEM = key("gamut-item");
 
-  /// How long a client should wait before it tries again; those that retry by themselves obey it
-  /// (gRFC A6).
+  /// The trailer that specifies how long a client should wait before a retry. Clients with
+  /// automatic retries honor it (gRFC A6).
   private static final Metadata.Key<String> PUSHBACK = key("grpc-retry-pushback-ms");
 
   private static final String PUSHBACK_MILLIS = "1000";
@@ -38,7 +38,7 @@ public final class GrpcErrors {
     return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
   }
 
-  /// @param trailers get what the status does not say
+  /// Returns the gRPC status for an error, and adds the error's details to `trailers`.
   static Status status(ApiError error, Metadata trailers) {
     trailers.put(OUTCOME, error.code().outcome());
     trailers.put(CODE, error.code().label());
@@ -62,7 +62,8 @@ public final class GrpcErrors {
     return status(error, trailers).asRuntimeException(trailers);
   }
 
-  /// What a request comes to that failed before it was whole; null to leave it to the server.
+  /// Returns the status for a request that failed while it was being received or parsed, or null to
+  /// use the server's default.
   static @Nullable Status status(
       RequestContext context, Status status, Throwable cause, Metadata trailers) {
     return switch (cause) {
@@ -75,13 +76,14 @@ public final class GrpcErrors {
     };
   }
 
-  /// A message that cannot be read was not carried out, which INTERNAL would leave open.
+  /// Returns `INVALID_ARGUMENT` for a message that cannot be parsed. The default, `INTERNAL`, would
+  /// not tell the caller that nothing was executed.
   static Status unreadable(InvalidProtocolBufferException wrong) {
     return Status.INVALID_ARGUMENT.withDescription(
         "the request cannot be parsed: " + wrong.getMessage() + "; strings must be UTF-8");
   }
 
-  /// The answer to a call that is refused before anything of it is read.
+  /// Returns the response to a gRPC call that is rejected before its body is read.
   public static HttpResponse refusal(ApiError error) {
     ResponseHeaders start =
         ResponseHeaders.builder(HttpStatus.OK)

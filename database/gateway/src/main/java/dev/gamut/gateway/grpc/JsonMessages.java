@@ -9,10 +9,10 @@ import java.io.OutputStream;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// Messages in JSON, of which requests are read within their bounds.
+/// Converts gRPC messages to and from JSON, and applies the size limits to requests.
 ///
-/// Few callers send JSON, and the marshaller generates a class for each kind of message: that is a
-/// third of what a node does to start, and so left to the first call that needs it.
+/// The underlying marshaller is created on first use. It generates a class for each message type,
+/// which would be a third of a node's startup work, and few callers send JSON.
 final class JsonMessages implements GrpcJsonMarshaller {
   private final ServiceDescriptor service;
   private final AtomicReference<@Nullable GrpcJsonMarshaller> json = new AtomicReference<>();

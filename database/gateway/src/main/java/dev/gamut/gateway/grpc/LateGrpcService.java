@@ -17,8 +17,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Calls over gRPC, whose service is made for the first of them, or some seconds after the port is
-/// open: that takes a third of what a node does to start, and nobody else is to wait for it.
+/// A gRPC service that is created on its first call, or a few seconds after the port opens.
+/// Creating it is a third of a node's startup work, which must not delay other requests.
 public final class LateGrpcService implements HttpServiceWithRoutes {
   private final String name;
   private static final int PREPARED_SECONDS = 5;
@@ -26,14 +26,18 @@ public final class LateGrpcService implements HttpServiceWithRoutes {
   private final Supplier<HttpService> maker;
   private final AtomicReference<@Nullable Making> making = new AtomicReference<>();
 
-  /// Reflection is ready only when all other services are made, and is one of them itself.
+  /// The two stages of creating a service: constructed (`made`), and able to serve calls (`ready`).
+  /// They are separate because the reflection service becomes ready only after all services,
+  /// including itself, are constructed.
   private record Making(
       CompletableFuture<HttpService> made, CompletableFuture<HttpService> ready) {}
 
-  /// Set before the port is open.
+  /// The server's configuration for this service, which is set before the port opens.
   private volatile @Nullable ServiceConfig config;
 
-  /// @param name of the service, as paths begin with it
+  /// Creates the placeholder for a service that `maker` constructs later.
+  ///
+  /// @param name the service's full name, with which its request paths start
   public LateGrpcService(String name, Supplier<HttpService> maker) {
     this.name = name;
     this.maker = maker;
@@ -44,13 +48,14 @@ public final class LateGrpcService implements HttpServiceWithRoutes {
     return Set.of(Route.builder().glob("/" + name + "/*").build());
   }
 
-  /// Returns whether the service was made, so that its classes are loaded.
+  /// Returns whether the service has been created, so that its classes are loaded.
   public boolean isReady() {
     Making known = making.get();
     return known != null && known.ready().state() == Future.State.SUCCESS;
   }
 
-  /// Reflection asks all services of the server what they have.
+  /// Unwraps this service. A request for the underlying gRPC service creates it, because the
+  /// reflection service inspects all services of the server in this way.
   @Override
   public <T> @Nullable T as(Class<T> type) {
     T found = HttpServiceWithRoutes.super.as(type);

@@ -41,10 +41,12 @@ import tools.jackson.core.json.JsonFactory;
 /// created. For the same reason, its unknown fields are discarded. Those of a condition are
 /// rejected first.
 final class RequestMarshaller<T extends Message> implements MethodDescriptor.Marshaller<T> {
-  /// A message below this size does no harm, whatever it holds.
+  /// Messages below this size are parsed without first counting their list elements, because they
+  /// cannot use much memory.
   static final int UNCOUNTED_SIZE_MAX = 16 << 10;
 
-  /// In JSON: more than a batch of as many items as are allowed can have.
+  /// The maximum number of values in a JSON message. It exceeds what the largest valid batch
+  /// contains.
   private static final int VALUES_MAX = 64 + 16 * Limits.BATCH_COUNT_MAX;
 
   private static final JsonFactory JSON = new JsonFactory();
@@ -65,9 +67,9 @@ final class RequestMarshaller<T extends Message> implements MethodDescriptor.Mar
     discardingParser = DiscardUnknownFieldsParser.wrap(parser);
   }
 
-  /// The same service, whose requests are read by this.
+  /// Returns a copy of a service definition that parses its requests with this class.
   ///
-  /// @param json for those that come as JSON
+  /// @param json the marshaller for requests in JSON
   static ServerServiceDefinition readingFor(
       ServerServiceDefinition service, GrpcJsonMarshaller json) {
     ServiceDescriptor described = service.getServiceDescriptor();
@@ -120,7 +122,7 @@ final class RequestMarshaller<T extends Message> implements MethodDescriptor.Mar
     }
   }
 
-  /// The same for a message in JSON.
+  /// Parses a request in JSON, after checking that its number of values is within the limit.
   T parseJson(InputStream stream) throws IOException {
     try {
       byte[] message = whole(stream);
@@ -131,7 +133,8 @@ final class RequestMarshaller<T extends Message> implements MethodDescriptor.Mar
     }
   }
 
-  /// A compressed message becomes larger here than the body that was counted.
+  /// Reads an entire message. Reserves additional memory for a compressed one, which expands beyond
+  /// the body size that the request has reserved.
   private static byte[] whole(InputStream stream) throws IOException {
     byte[] message = stream.readNBytes(stream.available());
     byte[] rest = stream.readAllBytes();
@@ -147,7 +150,8 @@ final class RequestMarshaller<T extends Message> implements MethodDescriptor.Mar
     return both;
   }
 
-  /// Passes over a message, and counts what would become elements of lists.
+  /// Scans an encoded message without building it, and rejects it if a list has too many elements
+  /// or a condition has an unknown field.
   private static void count(CodedInputStream in, Descriptor type) throws IOException {
     int elements = 0;
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
@@ -183,8 +187,8 @@ final class RequestMarshaller<T extends Message> implements MethodDescriptor.Mar
         : Limits.BATCH_COUNT_MAX;
   }
 
-  /// Counts the values of a message in JSON before anything is made of it: an empty object has two
-  /// characters, and a hundred bytes in memory.
+  /// Rejects a JSON message with too many values before any object is built. An empty object takes
+  /// two characters in JSON, but a hundred bytes in memory.
   private static void requireFew(byte[] message) {
     int values = 0;
     try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), message)) {

@@ -96,7 +96,8 @@ final class ScanStream {
                 loop);
   }
 
-  /// Each page has the priority and the session that the request names.
+  /// Reads one page in the context of the gRPC request, so that it has the request's priority and
+  /// session.
   private CompletableFuture<Reply> ask(Call scan) {
     try (SafeCloseable _ = context.push()) {
       return Revocation.guard(context, client.ask(scan));

@@ -22,21 +22,23 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The services that the tools of gRPC expect of every server: its health, and reflection, which
-/// tells them the calls and messages so that they need no `.proto`. Reflection is there in version
-/// 1 and in the version before it, which older tools ask for.
+/// The standard gRPC services: health checking, and reflection, which describes the methods and
+/// messages so that tools need no `.proto` file. Reflection is offered as `v1`, and as `v1alpha`
+/// for older tools.
 public final class StandardServices {
-  /// Longer than anything that is asked here.
+  /// The maximum body size for the health and reflection services, which exceeds any normal
+  /// request.
   public static final long BODY_MAX = 64 << 10;
 
-  /// Its messages are those of version 1, byte for byte.
+  /// The name of the `v1alpha` reflection service, whose messages are encoded exactly like those of
+  /// `v1`.
   private static final String OLDER_REFLECTION = "grpc.reflection.v1alpha.ServerReflection";
 
   private StandardServices() {}
 
-  /// The function that makes each service, by its name.
+  /// Returns a factory for each standard service, by service name.
   ///
-  /// @param serves whether the node takes requests
+  /// @param serves reports whether the node accepts requests
   public static Map<String, Supplier<GrpcService>> of(Supplier<CompletableFuture<Boolean>> serves) {
     return Map.of(
         HealthGrpc.SERVICE_NAME,
@@ -58,9 +60,9 @@ public final class StandardServices {
         .build();
   }
 
-  /// The standard health service, for load balancers and orchestrators: SERVING when `/health` or
-  /// `/readyz` answers 200. It knows the whole node, named by the empty text, and `gamut.v1.Gamut`,
-  /// which are one.
+  /// The standard gRPC health service, for load balancers and orchestrators. It reports `SERVING`
+  /// when `/health` or `/readyz` returns 200. The empty service name, which means the whole node,
+  /// and `gamut.v1.Gamut` have the same status.
   private static final class HealthService extends HealthGrpc.HealthImplBase {
     private static final long LOOK_MILLIS = 1_000;
 
@@ -75,7 +77,7 @@ public final class StandardServices {
       return service.isEmpty() || service.equals(GamutGrpc.SERVICE_NAME);
     }
 
-    /// A node that cannot say how it is does not serve.
+    /// Returns the node's health. A failed check counts as `NOT_SERVING`.
     private CompletableFuture<ServingStatus> status() {
       return serves
           .get()
@@ -110,7 +112,8 @@ public final class StandardServices {
                   ServiceRequestContext.current().eventLoop());
     }
 
-    /// Tells each change until the caller ends it, so it has no time limit.
+    /// Streams each change of the node's health until the caller cancels or the node shuts down.
+    /// The call has no timeout.
     @Override
     public void watch(HealthCheckRequest request, StreamObserver<HealthCheckResponse> observer) {
       ServiceRequestContext context = ServiceRequestContext.current();
@@ -129,7 +132,7 @@ public final class StandardServices {
       }
     }
 
-    /// A caller that is told of changes. Lives on the connection's event loop.
+    /// A stream that reports health changes to one caller. Confined to the connection's event loop.
     private final class Watch {
       private final ServerCallStreamObserver<HealthCheckResponse> observer;
       private final EventLoop loop;

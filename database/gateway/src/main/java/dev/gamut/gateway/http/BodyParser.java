@@ -9,14 +9,14 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.core.TokenStreamContext;
 import tools.jackson.core.util.JsonParserDelegate;
 
-/// Reads the JSON of a request, and leaves the documents in it as they are: what stands behind
-/// `document`, or another name, becomes a slice of the body. So nothing in it is changed, and no
-/// tree is made of it.
+/// Parses a JSON request body, but leaves the documents in it unparsed. The value of a field such
+/// as `document` becomes a slice of the body, so it is preserved exactly and needs no tree.
 ///
-/// The rest is counted while it is read: an empty object has two characters, and a hundred bytes in
-/// memory, and so a tree could grow much larger than its body.
+/// All other values are counted against a limit. An empty object takes two characters in JSON but a
+/// hundred bytes in memory, so a tree could be much larger than the body.
 final class BodyParser extends JsonParserDelegate {
-  /// Longer than any number that a request has beside its documents: amounts have 38 digits.
+  /// The maximum length of a number outside documents. The longest valid ones are amounts, with 38
+  /// digits.
   private static final int NUMBER_LENGTH_MAX = 48;
 
   private static final int VALUES_MAX = 64;
@@ -28,11 +28,13 @@ final class BodyParser extends JsonParserDelegate {
   private long valuesLeft;
   private boolean isDocumentNext;
 
-  /// When it is the current token.
+  /// The bytes of the current token if it is an unparsed document; otherwise null.
   private @Nullable Bytes document;
 
-  /// @param elementsMax of any list outside of documents
-  /// @param documentNames what a document stands behind
+  /// Wraps a parser of `body`.
+  ///
+  /// @param elementsMax the maximum length of any array outside documents
+  /// @param documentNames the names of the fields whose values are documents
   BodyParser(JsonParser parser, byte[] body, int elementsMax, List<String> documentNames) {
     super(parser);
     this.documentNames = documentNames;

@@ -9,13 +9,15 @@ import dev.gamut.model.Value;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The kind of a `PUT`'s body, by its content type. Only a JSON type makes a document of it, as in
-/// every release: programs compare what they stored as text with text.
+/// Classifies the body of a `PUT` by its content type. Only a JSON type is stored as a document.
+/// That must not change, because applications compare values that they stored as text byte for
+/// byte.
 enum BodyType {
   JSON,
-  /// `application/octet-stream`, of which nobody expects a document.
+  /// The content type `application/octet-stream`, with which a caller clearly intends bytes.
   BYTES,
-  /// Any other or none: curl, `fetch` and Python's `requests` send JSON so, unless they are told.
+  /// Any other content type, or none. By default, curl, `fetch` and Python's `requests` send JSON
+  /// this way, so the caller may have intended a document.
   OTHER;
 
   private static final String NOTE =
@@ -38,9 +40,9 @@ enum BodyType {
     return isJson ? JSON : type.is(MediaType.OCTET_STREAM) ? BYTES : OTHER;
   }
 
-  /// Refuses the body of a `PATCH` that is in another format for changes, such as a JSON merge
-  /// patch (RFC 7396): the type says what the change is (RFC 5789 §2.2). Types that programs send
-  /// without being told are taken for JSON.
+  /// Rejects a `PATCH` whose content type specifies another patch format (RFC 5789 §2.2), such as a
+  /// JSON merge patch (RFC 7396). Content types that HTTP libraries send by default are treated as
+  /// JSON.
   static void requireChange(@Nullable MediaType type) {
     if (type != null && !CHANGES.contains(type.type() + "/" + type.subtype())) {
       throw ApiException.of(
@@ -55,7 +57,8 @@ enum BodyType {
     return this == JSON ? Value.Kind.DOCUMENT : Value.Kind.BYTES;
   }
 
-  /// For the caller who may have meant a document; empty for others.
+  /// Returns a hint for the response if a body looks like JSON but was sent without a JSON content
+  /// type, so that it is not stored as a document. Otherwise returns an empty string.
   String note(Bytes body) {
     return this == OTHER && isObjectOrList(body) ? NOTE : "";
   }

@@ -7,14 +7,14 @@ import dev.gamut.gateway.ApiError;
 import java.util.List;
 import java.util.function.BiFunction;
 
-/// A request that callers may make, and what it reads of one beside its path and its body. The page
-/// `openapi.json` describes each; a test compares it with these.
+/// An HTTP method and path, with its handler and the parameters and headers that it accepts. A test
+/// checks that `openapi.json` matches these definitions.
 ///
-/// @param query the parameters behind the `?`; others are refused by writes and ignored by reads
-/// @param headers in lower case, without those of HTTP that say what a body is
-/// @param bodyMax bytes
-/// @param answerBytes what the answer is taken to hold before its size is known
-/// @param failure makes the answer to a request that was not carried out
+/// @param query the query parameters; writes reject any others, and reads ignore them
+/// @param headers the request headers in lower case, except the standard ones that describe a body
+/// @param bodyMax the maximum size of the request body in bytes
+/// @param answerBytes the memory to reserve for the response before its size is known
+/// @param failure builds the response to a failed request
 record Endpoint(
     HttpMethod method,
     String path,
@@ -26,7 +26,7 @@ record Endpoint(
     BiFunction<ServiceRequestContext, ApiError, HttpResponse> failure) {
   private static final long BODY_MAX_DEFAULT = 64 << 10;
 
-  /// Reads nothing of a request, and answers little.
+  /// Returns an endpoint with no query parameters or headers, and a small body and response.
   static Endpoint of(HttpMethod method, String path, Routes.Handler handler) {
     return new Endpoint(
         method,
@@ -39,7 +39,8 @@ record Endpoint(
         (_, error) -> JsonResponses.error(error));
   }
 
-  /// Does something with the cluster, and so has what all such requests have.
+  /// Returns an endpoint that calls the cluster, and therefore accepts the timeout and priority
+  /// headers.
   static Endpoint operation(HttpMethod method, String path, Routes.Handler handler) {
     return of(method, path, handler).withHeaders(Exchange.TIMEOUT, Exchange.PRIORITY);
   }

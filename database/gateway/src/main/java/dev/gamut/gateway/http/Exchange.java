@@ -28,8 +28,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param armeriaContext null on the fast path, which serves only [ItemRoutes#fastEndpoints]
 /// @param pathParameters the values of the placeholders in the endpoint's path
-/// @param place what it holds of the memory for all requests
-/// @param endpoint that it asks for; nothing else may be read of it
+/// @param place the request's memory reservation
+/// @param endpoint the matched endpoint; only the parameters and headers that it declares may be
+///     read
 /// @param roundTripNanos see [GatewayClient#roundTripNanos]
 record Exchange(
     GatewayRequest request,
@@ -49,13 +50,14 @@ record Exchange(
   static final String EXPIRES = "gamut-expires";
   static final String IGNORED = "gamut-ignored-parameters";
 
-  /// Headers of HTTP that say what a body is, or should be.
+  /// The standard headers about the format of a body, which a handler may read although its
+  /// endpoint does not declare them.
   private static final List<String> OF_BODIES = List.of("content-encoding", "accept");
 
-  /// The conditions of WebDAV (RFC 4918 §10.4).
+  /// The name of WebDAV's header for conditional requests (RFC 4918 §10.4).
   private static final String DAV_CONDITION = "if";
 
-  /// Where the key stands in `/v1/tables/{table}/items/{key}`.
+  /// The index of the key among the segments of the path `/v1/tables/{table}/items/{key}`.
   private static final int KEY_SEGMENT = 4;
 
   Exchange(
@@ -83,18 +85,21 @@ record Exchange(
     return path("table");
   }
 
-  /// What stands in the path in the place of this name.
+  /// Returns the value of a placeholder in the endpoint's path, or an empty string if there is
+  /// none.
   String path(String name) {
     return pathParameters.getOrDefault(name, "");
   }
 
-  /// The key in the path, with the sort key in the query.
+  /// Returns the item's key: the partition key from the path, and the sort key from the query
+  /// parameter `sort`.
   Key key() {
     return new Key(
         bytes("key", target.segment("the key", KEY_SEGMENT)), bytes("sort", query("sort")));
   }
 
-  /// A key of the request, which may be in base64 for the sake of bytes that are no text.
+  /// Converts a key in the request to bytes: as UTF-8, or from base64url if the request has
+  /// `encoding=base64url`, which allows binary keys.
   Bytes bytes(String name, String text) {
     return switch (query("encoding")) {
       case "" -> Bytes.utf8(text);
@@ -105,14 +110,14 @@ record Exchange(
     };
   }
 
-  /// Empty when it is not there.
+  /// Returns a query parameter, or an empty string if it is absent.
   String query(String name) {
     String value = parameter(name);
     return value == null ? "" : value;
   }
 
-  /// Null when it is not there. An empty one is refused: it is mostly a variable that is not set,
-  /// and must not mean what leaving it out does, nor anything else.
+  /// Returns a query parameter, or null if it is absent. An empty value is rejected, because it
+  /// usually comes from an unset variable and must not be mistaken for an omitted parameter.
   @Nullable String given(String name) {
     String value = parameter(name);
     if (value != null && value.isEmpty()) {
@@ -130,9 +135,9 @@ record Exchange(
     return target.parameter(name);
   }
 
-  /// Refuses what the endpoint does not have and would change what a write means: it would be done
-  /// without that. RFC 9110 has the other headers ignored here, `Range` and `If-Modified-Since` too
-  /// (§13.1.3, §14.2), and RFC 7240 what `Prefer` says.
+  /// Rejects a write with an unsupported parameter or header that would change its meaning, because
+  /// the write would otherwise be executed without it. Other headers are ignored, including `Range`
+  /// and `If-Modified-Since` (RFC 9110 §13.1.3, §14.2) and `Prefer` (RFC 7240).
   void refuseOtherParameters() {
     target.allowOnly(endpoint.query());
     if (request.headers().contains(IdempotencyKey.HEADER)
@@ -160,14 +165,15 @@ record Exchange(
     }
   }
 
-  /// Whether a write is to be done only if nothing has changed since some time. Beside `If-Match`
-  /// that is ignored, and so is what is no time (RFC 9110 §13.1.4).
+  /// Returns whether the request has an effective `If-Unmodified-Since` header. That header is
+  /// ignored if it is not a valid date, or if `If-Match` is present (RFC 9110 §13.1.4).
   private boolean isConditionOfTime() {
     return !request.headers().contains(Precondition.MATCH)
         && request.headers().getTimeMillis(HttpHeaderNames.IF_UNMODIFIED_SINCE) != null;
   }
 
-  /// Names the parameters that had no effect, such as misspelt ones, in the answer to a read.
+  /// Adds a response header that lists the query parameters that a read ignored, such as misspelled
+  /// ones.
   HttpResponse tellIgnored(HttpResponse response) {
     String ignored = target.others(endpoint.query());
     return ignored.isEmpty()
@@ -179,19 +185,21 @@ record Exchange(
     return headers(name).isEmpty() ? null : headers(name).getFirst();
   }
 
-  /// A header that is a list, which may come in several lines (RFC 9110 §5.3); null when it is not
-  /// there.
+  /// Returns the value of a list header, joining multiple lines with commas (RFC 9110 §5.3), or
+  /// null if it is absent.
   @Nullable String list(String name) {
     return headers(name).isEmpty() ? null : String.join(", ", headers(name));
   }
 
-  /// Whether `If-Match` of a read allows this version. What cannot be read there asks for nothing.
+  /// Returns whether a read's `If-Match` header accepts this version. A missing or malformed header
+  /// accepts every version.
   boolean isWanted(String version) {
     EntityTags tags = tags(Precondition.MATCH);
     return tags == null || tags.hasStrongly(version);
   }
 
-  /// Whether a read is for a caller who has this version, as `If-None-Match` says.
+  /// Returns whether a read's `If-None-Match` header matches this version, which means that the
+  /// caller already has it.
   boolean isKnown(String version) {
     EntityTags tags = tags(Precondition.NONE_MATCH);
     return tags != null && tags.hasWeakly(version);
@@ -217,12 +225,12 @@ record Exchange(
     return content.array();
   }
 
-  /// Time left for a read or write of items or locks.
+  /// Returns the request's timeout, or the default for operations on items and locks.
   long timeoutNanos() {
     return timeoutNanos(GatewayClient.TIMEOUT_NANOS_DEFAULT);
   }
 
-  /// Time left for a change of the catalog, or a look at it.
+  /// Returns the request's timeout, or the default for reading or changing the catalog.
   long changeTimeoutNanos() {
     return timeoutNanos(GatewayClient.CHANGE_TIMEOUT_NANOS_DEFAULT);
   }
@@ -248,7 +256,8 @@ record Exchange(
     }
   }
 
-  /// What the caller calls its write; null when it leaves that to the node.
+  /// Returns the operation ID that the caller supplied for a write, in the operation header or as
+  /// an idempotency key. Returns null if there is none, and the gateway's client assigns one.
   @Nullable OperationId operationId() {
     String text = header(OPERATION);
     if (text == null) {

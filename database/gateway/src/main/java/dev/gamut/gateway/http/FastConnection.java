@@ -14,7 +14,9 @@ final class FastConnection {
   private final @Nullable SSLSession sslSession;
   private long noticedNanos = System.nanoTime();
 
-  /// @param channel has completed its TLS handshake, if it is encrypted
+  /// Creates the state of a connection.
+  ///
+  /// @param channel the connection, which must have completed its TLS handshake if it is encrypted
   FastConnection(Channel channel) {
     this.channel = channel;
     SslHandler tls = channel.pipeline().get(SslHandler.class);
@@ -25,12 +27,13 @@ final class FastConnection {
     return channel;
   }
 
-  /// Returns null if the connection is not encrypted.
+  /// Returns the connection's TLS session, or null if it is not encrypted.
   @Nullable SSLSession sslSession() {
     return sslSession;
   }
 
-  /// Runs a task when the body of a request that is held now is overdue.
+  /// Schedules a task after [FastPath#BODY_DELAY_MAX], the time for which the fast path waits for a
+  /// request's body.
   Future<?> afterBodyDelay(Runnable task) {
     return channel
         .eventLoop()
@@ -42,7 +45,8 @@ final class FastConnection {
     noticedNanos = System.nanoTime();
   }
 
-  /// Returns whether Armeria needs the next request, to know that the connection is in use.
+  /// Returns whether Armeria has seen no request on this connection for so long that it must
+  /// receive the next one. Otherwise it would eventually close the connection as idle.
   boolean looksIdle(FastPath.Timeouts timeouts) {
     return System.nanoTime() - noticedNanos > timeouts.unnoticed().toNanos();
   }

@@ -48,13 +48,16 @@ import org.jspecify.annotations.Nullable;
 final class FastPath {
   static final int BODY_MAX = 16 << 10;
 
-  /// Many clients send headers and body separately. Armeria takes over if the body is any later.
+  /// How long the fast path waits for a body after the headers, which many clients send separately.
+  /// If the body is later, Armeria serves the request.
   static final Duration BODY_DELAY_MAX = Duration.ofMillis(10);
 
-  /// Armeria closes a connection on which it sees no requests, so it gets one at this interval.
+  /// The interval after which a connection's next request goes to Armeria instead of the fast path,
+  /// because Armeria closes connections on which it sees no requests.
   static final Duration UNNOTICED_MAX = Duration.ofSeconds(10);
 
-  /// A request has to end before Armeria considers its connection idle.
+  /// The longest request timeout that the fast path accepts. Armeria does not see these requests,
+  /// so they must end before it closes their connection as idle.
   private static final long TIMEOUT_NANOS_MAX = TimeUnit.SECONDS.toNanos(100);
 
   private static final String TABLES = "/v1/tables/";
@@ -71,8 +74,12 @@ final class FastPath {
   private volatile boolean isStopping;
   private volatile Timeouts timeouts = Timeouts.DEFAULT;
 
-  /// @param unnoticed after which Armeria gets the next request of a connection
-  /// @param unread after which the stream of an unread HTTP/2 response is reset
+  /// The timeouts of the fast path.
+  ///
+  /// @param unnoticed the interval after which a connection's next request goes to Armeria, to
+  /// reset its idle timer
+  ///
+  /// @param unread the time after which the stream of an unread HTTP/2 response is reset
   record Timeouts(Duration unnoticed, Duration unread) {
     static final Timeouts DEFAULT = new Timeouts(UNNOTICED_MAX, HttpGateway.TIME_MAX);
   }
@@ -102,7 +109,8 @@ final class FastPath {
     isEnabled = enabled;
   }
 
-  /// From now on, each HTTP/1.1 connection ends after its next response, on either path.
+  /// Starts the shutdown: each HTTP/1.1 connection is closed after its next response, whether the
+  /// fast path or Armeria sends it.
   void beginShutdown() {
     isStopping = true;
   }
@@ -205,6 +213,9 @@ final class FastPath {
     return request;
   }
 
+  /// Starts an HTTP request for one item, and returns its response, or null if Armeria must serve
+  /// it.
+  ///
   /// @throws ApiException only if nothing was started
   private @Nullable CompletableFuture<FastResponse> startItem(
       FastRequest request, byte[] body, RequestMemoryLimiter.Reservation place) {

@@ -14,7 +14,8 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 /// handshake, or after the first bytes of a plain connection. If a pipeline is not the expected
 /// one, nothing is added and Armeria serves all requests.
 final class FastPathInstaller extends ChannelInboundHandlerAdapter {
-  /// Enough for Armeria to recognize TLS and the HTTP/2 preface, and less than any request.
+  /// The number of initial bytes from which Armeria detects a connection's protocol. They suffice
+  /// to recognize TLS and the HTTP/2 preface, and are fewer than any complete request.
   private static final int DETECTION_SIZE = 5;
 
   private final FastPath fastPath;
@@ -50,9 +51,11 @@ final class FastPathInstaller extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /// Follows the handler that configures the pipeline for the negotiated protocol.
+  /// Installs the fast path when the TLS handshake completes, after Armeria has configured the
+  /// pipeline for the negotiated protocol.
   private final class AfterHandshake extends ChannelInboundHandlerAdapter {
-    /// Data before the end of the handshake may be a request, whose response would not be counted.
+    /// Gives up installing the fast path if data arrives before the handshake completes. The data
+    /// may be a request, and the fast path could not keep track of its response.
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
       context.pipeline().remove(this);
@@ -80,7 +83,8 @@ final class FastPathInstaller extends ChannelInboundHandlerAdapter {
 
     private UpgradeWithExpect() {}
 
-    /// Does nothing on a connection that cannot be upgraded.
+    /// Adds this handler before Armeria's HTTP/2 upgrade handler. Does nothing on a connection that
+    /// cannot be upgraded.
     static void decline(ChannelPipeline pipeline) {
       if (pipeline.context(ARMERIA_UPGRADER) != null) {
         pipeline.addBefore(ARMERIA_UPGRADER, null, new UpgradeWithExpect());

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A request in progress on the [FastPath]. It holds its memory until its response is written.
 final class FastRequest extends GatewayRequest {
-  /// Netty copies an `AsciiString` in bulk and caches its hash code.
+  /// The default response headers as `AsciiString`s, which Netty copies in bulk and whose hash
+  /// codes it caches.
   private static final List<Map.Entry<AsciiString, AsciiString>> DEFAULTS =
       StandardHeaders.DEFAULTS.stream()
           .map(field -> Map.entry(field.getKey(), AsciiString.of(field.getValue())))
@@ -49,7 +50,7 @@ final class FastRequest extends GatewayRequest {
 
   private record HttpDate(long second, AsciiString text) {}
 
-  /// The protocol's part of a response.
+  /// Writes a response in the connection's version of HTTP.
   interface Sender {
     /// Writes a response, with the headers of [FastRequest#addHeaders].
     ///
@@ -112,7 +113,8 @@ final class FastRequest extends GatewayRequest {
     gone.complete(null);
   }
 
-  /// Passes on the headers of a response except its status, and those that all responses have.
+  /// Passes to `target` the headers to send: those of `response` except its status, the default
+  /// headers, and any session token, site token and receipt.
   void addHeaders(FastResponse response, BiConsumer<CharSequence, CharSequence> target) {
     BiConsumer<AsciiString, String> fields =
         (name, value) -> {

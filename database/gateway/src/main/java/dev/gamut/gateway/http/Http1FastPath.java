@@ -47,14 +47,16 @@ import org.jspecify.annotations.Nullable;
 final class Http1FastPath extends ChannelDuplexHandler {
   private static final String ARMERIA_DECODER = "Http1RequestDecoder#0";
 
-  /// The fields come from Armeria's headers, which validate them.
+  /// Creates Netty headers without validation, because their fields come from Armeria's headers,
+  /// which are already validated.
   private static final HttpHeadersFactory HEADERS =
       DefaultHttpHeadersFactory.headersFactory().withValidation(false);
 
   private final FastPath fastPath;
   private final FastConnection connection;
 
-  /// The parts of the waiting requests. The socket is not read while there are any.
+  /// The decoded parts of pipelined requests that wait for an earlier response. The socket is not
+  /// read while there are any.
   private final ArrayDeque<Object> pipelined = new ArrayDeque<>();
 
   /// A request whose body is being read.
@@ -315,7 +317,8 @@ final class Http1FastPath extends ChannelDuplexHandler {
     }
   }
 
-  /// After an upgrade to HTTP/2, the codec that this handler follows is gone.
+  /// Replaces this handler with [Http2FastPath] once the connection is upgraded to HTTP/2, which
+  /// removes the HTTP/1.1 codec that this handler depends on.
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (Http2FastPath.install(context.pipeline(), fastPath)) {

@@ -44,7 +44,7 @@ final class Http2FastPath extends Http2FrameListenerDecorator {
   private final Http2ConnectionHandler codec;
   private final ChannelHandlerContext context;
 
-  /// The [FastRequest] of a stream.
+  /// The key under which an HTTP/2 stream stores its [FastRequest].
   private final Http2Connection.PropertyKey running;
 
   private final List<Held> held = new ArrayList<>();
@@ -56,7 +56,8 @@ final class Http2FastPath extends Http2FrameListenerDecorator {
 
   private record Unflushed(int streamId, ChannelFuture written) {}
 
-  /// The frames of a stream that neither path has started. Flow control has not released its body.
+  /// The headers and body of a stream that are buffered until it is assigned to the fast path or to
+  /// Armeria. The body's bytes have not been returned to the flow control window.
   private static final class Held {
     final Http2Stream stream;
     final Http2Headers headers;
@@ -314,7 +315,8 @@ final class Http2FastPath extends Http2FrameListenerDecorator {
     setBodyTimer();
   }
 
-  /// A stream closes when it is reset by either side, or with its connection.
+  /// Discards the buffered frames and cancels the request of a stream that closes, as when either
+  /// side resets it or the connection ends.
   private final class ClosedStreams extends Http2ConnectionAdapter {
     @Override
     public void onStreamClosed(Http2Stream stream) {

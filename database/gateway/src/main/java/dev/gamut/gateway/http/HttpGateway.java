@@ -59,17 +59,21 @@ import org.jspecify.annotations.Nullable;
 public final class HttpGateway implements AutoCloseable {
   private static final long BODY_MAX = 64 << 10;
 
-  /// Two minutes, plus the time for which Armeria may not have noticed a connection's requests.
+  /// The idle timeout of a connection: two minutes, plus the time for which the fast path may serve
+  /// requests that Armeria does not see.
   private static final Duration IDLE_MAX = Duration.ofMinutes(2).plus(FastPath.UNNOTICED_MAX);
 
-  /// Longer than the longest time of a call, which ends by itself.
+  /// The server's request timeout. It exceeds the longest timeout of a call, so that calls time out
+  /// on their own first.
   static final Duration TIME_MAX = Duration.ofSeconds(310);
 
-  /// A key of 4 KiB may take three characters a byte in a path.
+  /// The maximum size of a request line or of the headers. A key of 4 KiB can take three characters
+  /// per byte when it is percent-encoded in a path.
   private static final int FIRST_LINE_MAX = 32 << 10;
 
-  /// A gRPC client resets every call that misses its deadline. At Armeria's default of 400 resets a
-  /// minute, a brief stall would close a busy connection and fail all of its other calls.
+  /// The limit on HTTP/2 stream resets on one connection. A gRPC client resets every call that
+  /// misses its deadline. At Armeria's default of 400 resets a minute, a brief stall would close a
+  /// busy connection and fail all of its other calls.
   private static final int RESETS_PER_SECOND_MAX = 10_000;
 
   private static final long CLOSE_SECONDS_MAX = 10;
@@ -123,8 +127,8 @@ public final class HttpGateway implements AutoCloseable {
     }
   }
 
-  /// Loads what the interface is made of, which takes about as long as opening a journal: for a
-  /// thread that has nothing else to do meanwhile.
+  /// Preloads the HTTP server's classes. That takes about as long as opening the journal, so an
+  /// idle thread can do it concurrently during startup.
   public static void prepare() {
     var _ =
         Server.builder()
@@ -133,7 +137,7 @@ public final class HttpGateway implements AutoCloseable {
             .build();
   }
 
-  /// Blocks until the port is open.
+  /// Starts the gateway, and blocks until its port is open.
   public static HttpGateway open(GatewayHost node) throws IOException {
     HttpGateway gateway = new HttpGateway(node);
     try {
@@ -151,8 +155,8 @@ public final class HttpGateway implements AutoCloseable {
     return gateway;
   }
 
-  /// The registry of each server is its own: one that two share warns of every meter that both
-  /// have.
+  /// Configures the HTTP server. Each server has its own meter registry, because a shared one logs
+  /// a warning for every meter that two servers register.
   private static ServerBuilder builder(
       GatewayHost node, EventLoopGroup workers, FastPath.Filters filters, @Nullable HttpTls tls) {
     GatewayConfig config = node.gatewayConfig();
@@ -199,12 +203,13 @@ public final class HttpGateway implements AutoCloseable {
     ConsoleFiles.install(builder);
   }
 
-  /// A node that is not encrypted knows nobody, whatever a header says that was meant for others.
+  /// Returns the decorator that authenticates requests. Without TLS there is no authentication, and
+  /// credentials in headers, which may be intended for a proxy, are ignored.
   private static DecoratingHttpServiceFunction signIn(@Nullable SignIn signIn) {
     return signIn == null ? HttpService::serve : signIn;
   }
 
-  /// All that the port answers.
+  /// Returns all services of the HTTP server.
   List<ServiceConfig> services() {
     return server.serviceConfigs();
   }
@@ -230,8 +235,9 @@ public final class HttpGateway implements AutoCloseable {
     return connections.run(deadlineNanos);
   }
 
-  /// Returns when the port and all its connections are closed. The server says only seconds later
-  /// that it has stopped, because the thread of its port waits for two seconds of quiet.
+  /// Closes the port and all its connections, and returns when they are closed. It does not wait
+  /// for the server to report that it has stopped, which takes two more seconds while its acceptor
+  /// thread shuts down.
   @Override
   public void close() {
     var _ = server.stop();
@@ -256,7 +262,7 @@ public final class HttpGateway implements AutoCloseable {
     metrics.close();
   }
 
-  /// Answers to requests that the HTTP server itself refuses, in the same form as everything else.
+  /// Formats the errors of the HTTP server itself in the same JSON form as the API's errors.
   private static final class JsonErrors implements ServerErrorHandler {
     @Override
     public @Nullable HttpResponse onServiceException(
@@ -294,7 +300,8 @@ public final class HttpGateway implements AutoCloseable {
           FlagEvaluationRoutes.errorBody(headers == null ? "" : headers.path(), error));
     }
 
-    /// For keys that a path cannot have, or only in another form.
+    /// Returns the advice to append to an error of the HTTP server, such as how to encode a key
+    /// that a path cannot contain. Empty if there is none.
     private static String wayOut(
         ServiceConfig config, HttpStatus status, @Nullable RequestHeaders headers) {
       boolean isItem = headers != null && headers.path().contains("/items/");

@@ -50,16 +50,18 @@ import tools.jackson.databind.JsonNode;
 final class ItemRoutes {
   private static final String ITEM = "/v1/tables/{table}/items/{key}";
 
-  /// A value, and some room for what surrounds it.
+  /// The maximum body size of a write of one item: the largest value plus a margin.
   private static final long BODY_MAX = Limits.VALUE_SIZE_MAX + (64 << 10);
 
-  /// What a read reserves until its reply arrives. The actual value is counted then.
+  /// The memory that a read reserves for its response in advance. The value's actual size is
+  /// reserved when the reply arrives.
   private static final long READ_BYTES = 4 << 10;
 
-  /// What the answer to a write takes.
+  /// The memory reserved for the response to a write.
   private static final long WRITTEN_BYTES = 4 << 10;
 
-  /// Two values, of which base64 makes a third more.
+  /// The maximum body size of a compare-and-swap, which has two values. Base64 enlarges each by a
+  /// third.
   private static final long SWAP_BODY_MAX = 3L * Limits.VALUE_SIZE_MAX + (64 << 10);
 
   private static final String[] WRITE_HEADERS = {
@@ -73,10 +75,12 @@ final class ItemRoutes {
   };
   private static final long BATCH_BODY_MAX = 8L << 20;
 
-  /// Base64 makes a third more of values, and escapes even more.
+  /// The maximum body size of a transaction. It is twice the limit on its data, because base64
+  /// enlarges values by a third, and JSON escapes by more.
   private static final long TRANSACTION_BODY_MAX = 2L * Limits.TRANSACTION_SIZE_MAX;
 
-  /// What an answer without values takes: up to a version, or a refusal in words, for each item.
+  /// The memory reserved for the response to a batch, excluding values. It allows for a version or
+  /// an error message for each item.
   private static final long BATCH_ANSWER_BYTES = 256 << 10;
 
   private final Routes routes;
@@ -187,7 +191,8 @@ final class ItemRoutes {
         : HttpResponse.of(headers.build(), HttpData.wrap(value.bytes().toByteArray()));
   }
 
-  /// Concurrent values, of which none may be taken for the only one: the caller chooses.
+  /// Returns `300 Multiple Choices` with all concurrent values (siblings) of an item, so that the
+  /// caller cannot mistake one of them for the only value.
   private static HttpResponse several(Item item) {
     ResponseHeaders headers =
         ResponseHeaders.builder(HttpStatus.MULTIPLE_CHOICES)
@@ -260,12 +265,14 @@ final class ItemRoutes {
         (condition, timeout) -> new Call.Put(table, key, value, condition, timeout));
   }
 
-  /// A write that is still without its condition and the time that is left for it.
+  /// Builds the call for a write, given its condition and remaining timeout.
   private interface Write {
     Call call(Condition condition, long timeoutNanos);
   }
 
-  /// @param note for the caller, once it is done; empty for none
+  /// Executes a write under the request's precondition, and responds with the new version.
+  ///
+  /// @param note a hint to include in a successful response; empty for none
   private CompletableFuture<HttpResponse> write(
       Exchange exchange, Precondition precondition, String note, Write write) {
     return write(
@@ -338,7 +345,8 @@ final class ItemRoutes {
     return new PageRequest(limit, Limits.PAGE_SIZE_MAX, token == null ? null : token(token));
   }
 
-  /// How many items are wanted.
+  /// Returns the page size from the query parameter `limit`, or the default. Rejects a value
+  /// outside the range from 1 to `most`.
   static int limit(Exchange exchange, int most) {
     String asked = exchange.given("limit");
     long limit = asked == null ? CallRules.PAGE_COUNT_DEFAULT : Exchange.number("limit", asked);
@@ -451,7 +459,8 @@ final class ItemRoutes {
         written -> JsonResponses.ok(json -> one(json, written)));
   }
 
-  /// Each item stands for itself, so the whole is always done.
+  /// Returns the response to a batch. Its status is always 200, because each item has its own
+  /// result or error.
   private static HttpResponse many(Reply.Many many) {
     return JsonResponses.ok(
         json -> JsonResponses.list(json, "results", many.replies(), ItemRoutes::one));

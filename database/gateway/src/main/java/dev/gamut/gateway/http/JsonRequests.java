@@ -32,7 +32,8 @@ import tools.jackson.databind.node.POJONode;
 /// Parses JSON request bodies. An unknown field is an error, because a misspelled condition must
 /// not result in an unconditional write.
 final class JsonRequests {
-  /// The bodies of batches and transactions wrap documents in a few levels of their own.
+  /// The extra nesting depth that a request body may have beyond a document's limit, because
+  /// batches and transactions wrap their documents in a few levels.
   private static final int WRAPPING = 6;
 
   private static final JsonMapper BODIES =
@@ -44,18 +45,22 @@ final class JsonRequests {
           .enable(DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY)
           .build();
 
-  /// Keeps all digits of numbers.
+  /// A JSON reader that preserves all digits of numbers.
   private static final ObjectReader EXACT =
       BODIES.reader(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
 
   private JsonRequests() {}
 
-  /// @param elementsMax of any list in it, outside of documents
+  /// Parses a request body that must be a JSON object. Fields named `document` remain unparsed.
+  ///
+  /// @param elementsMax the maximum length of any array outside documents
   static JsonNode object(byte[] body, int elementsMax) {
     return object(body, elementsMax, "document");
   }
 
-  /// @param documentNames behind which stands what is kept as it is, for [#document]
+  /// Parses a request body that must be a JSON object.
+  ///
+  /// @param documentNames the fields whose values remain unparsed, for [#document]
   static JsonNode object(byte[] body, int elementsMax, String... documentNames) {
     String fault = JsonSyntax.fault(Bytes.wrap(body), Limits.DOCUMENT_DEPTH_MAX + WRAPPING);
     if (fault != null) {
@@ -71,7 +76,8 @@ final class JsonRequests {
     }
   }
 
-  /// Parses valid JSON, which can still have duplicate fields or numbers that are out of range.
+  /// Builds the tree of syntactically valid JSON. Reports duplicate fields and out-of-range numbers
+  /// as an invalid request.
   private static JsonNode tree(String name, Supplier<JsonNode> reader) {
     try {
       return reader.get();
@@ -84,7 +90,7 @@ final class JsonRequests {
     }
   }
 
-  /// A list of texts, numbers, true and false.
+  /// Parses a JSON array of strings, numbers and booleans.
   static List<Object> scalars(String name, byte[] json) {
     String fault = JsonSyntax.fault(Bytes.wrap(json));
     if (fault != null) {
@@ -106,12 +112,13 @@ final class JsonRequests {
     return scalars;
   }
 
-  /// A value that is kept as long as its `ttl` says.
+  /// Returns the value with the TTL from the `ttl` field of `owner`, or unchanged if there is no
+  /// such field.
   static Value kept(JsonNode owner, Value value) {
     return owner.has("ttl") ? value.expiringAfter(ttl(text(owner, "ttl"))) : value;
   }
 
-  /// How long an item is kept; zero for ever.
+  /// Parses a time to live (TTL). A result of zero means that the item never expires.
   static Duration ttl(String text) {
     return ApiException.reading("ttl: ", () -> TimeToLive.parse(text));
   }
@@ -151,7 +158,7 @@ final class JsonRequests {
     return node.longValue();
   }
 
-  /// At least 1, or 0 when it is not there.
+  /// Returns a field that must be a positive integer, or 0 if it is absent.
   static long count(JsonNode object, String name) {
     long count = number(object, name);
     if (count < 1 && object.has(name)) {
@@ -198,7 +205,7 @@ final class JsonRequests {
         name + " is not base64: ", () -> Bytes.wrap(Base64.getDecoder().decode(text)));
   }
 
-  /// What was kept as it is; null when it is not there.
+  /// Returns the bytes of a field that was left unparsed as a document, or null if it is absent.
   static @Nullable Bytes document(JsonNode object, String name) {
     return object.get(name) instanceof POJONode document && document.getPojo() instanceof Bytes json
         ? json
@@ -209,8 +216,7 @@ final class JsonRequests {
     return BODIES.createParser(json.array(), json.offset(), json.length());
   }
 
-  /// The same JSON without spaces and escapes that it can do without, and with all digits of its
-  /// numbers.
+  /// Returns JSON without unnecessary whitespace and escapes. Numbers retain all their digits.
   static String compact(Bytes json) {
     StringWriter out = new StringWriter();
     try (JsonParser in = parser(json);
@@ -226,7 +232,8 @@ final class JsonRequests {
     return out.toString();
   }
 
-  /// One of `document`, `text` and `base64`.
+  /// Parses an item's value from an object that must have exactly one of the fields `document`,
+  /// `text` and `base64`.
   static Value value(JsonNode object) {
     int given = 0;
     for (String name : List.of("document", "text", "base64")) {
@@ -246,7 +253,8 @@ final class JsonRequests {
             : base64("base64", text(object, "base64")));
   }
 
-  /// `ifAbsent`, `ifPresent`, `ifVersion` or `context`, and `fencedBy` with any of them.
+  /// Parses a write's condition from the field `ifAbsent`, `ifPresent`, `ifVersion` or `context`.
+  /// The field `fencedBy` can be combined with any of them.
   static Condition condition(JsonNode object) {
     Condition ofItem = conditionOfItem(object);
     return object.has("fencedBy") ? ApiFormats.fenced(text(object, "fencedBy"), ofItem) : ofItem;
@@ -282,7 +290,8 @@ final class JsonRequests {
     return node != null && node.booleanValue();
   }
 
-  /// The condition of a write with the fence that the request asks for.
+  /// Adds to a write's condition the fencing token from the query parameter `fenced-by`, if
+  /// present.
   static Condition fenced(Exchange exchange, Condition condition) {
     return exchange.hasQuery("fenced-by")
         ? ApiFormats.fenced(exchange.query("fenced-by"), condition)

@@ -41,14 +41,14 @@ final class JsonResponses {
     return HttpResponse.of(HttpStatus.OK, MediaType.JSON, json(fields));
   }
 
-  /// Of something that is done, with nothing else to say of it.
+  /// Returns a success response that has only the field `outcome`.
   static HttpResponse done() {
     return ok(json -> json.writeStringProperty("outcome", "done"));
   }
 
-  /// A list of objects.
+  /// Writes a field whose value is an array of objects.
   ///
-  /// @param fields writes those of one
+  /// @param fields writes the fields of one object
   static <T> void list(
       JsonGenerator json,
       String name,
@@ -64,7 +64,9 @@ final class JsonResponses {
     json.writeEndArray();
   }
 
-  /// @param note for the caller; empty for none
+  /// Returns the response to a successful write.
+  ///
+  /// @param note a hint for the caller; empty for none
   static HttpResponse written(Version version, String note) {
     return written(
         version,
@@ -75,7 +77,9 @@ final class JsonResponses {
         });
   }
 
-  /// @param more fields beside the version
+  /// Returns the response to a successful write, with the new version in the body and the `ETag`.
+  ///
+  /// @param more writes additional fields
   static HttpResponse written(Version version, Consumer<JsonGenerator> more) {
     ResponseHeaders headers =
         ResponseHeaders.builder(HttpStatus.OK)
@@ -96,7 +100,8 @@ final class JsonResponses {
     return '"' + version.token() + '"';
   }
 
-  /// Refuses a request before anything of it is read, over gRPC in its form.
+  /// Rejects a request without reading its body. A gRPC request receives the error in gRPC's
+  /// format.
   static HttpResponse refusal(HttpRequest request, ApiError error) {
     request.abort();
     MediaType type = request.contentType();
@@ -120,7 +125,7 @@ final class JsonResponses {
     return json(json -> write(json, error));
   }
 
-  /// The fields of an error, alone or as an item of a batch.
+  /// Writes the fields of an error, for an error response or for one item of a batch.
   static void write(JsonGenerator json, ApiError error) {
     json.writeStringProperty("outcome", error.code().outcome());
     json.writeStringProperty("code", error.code().label());

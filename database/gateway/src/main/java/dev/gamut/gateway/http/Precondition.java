@@ -15,21 +15,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The condition that the headers `If-Match`, `If-None-Match` and `Gamut-Context` of a write set
-/// for the item.
+/// The condition of a write, from the headers `If-Match`, `If-None-Match` and `Gamut-Context`.
 ///
-/// A write has one condition, and a header may name several versions. So the first condition stands
-/// for one of them; when it does not hold, the version that was found says whether another one
-/// would.
+/// A write can have only one condition, but a header can list several versions. The write is first
+/// sent with a condition for one of them. If that fails, the item's actual version shows whether to
+/// retry with another condition.
 ///
-/// @param first what the write is sent with
-/// @param allows whether the header lets a write replace this version, or nothing when it is
-///   [Version#NONE]; null when the first condition says it all
+/// @param first the condition of the first try
+/// @param allows whether the headers permit replacing a version, where [Version#NONE] means a
+/// missing item; null if `first` expresses the headers completely
 record Precondition(Condition first, @Nullable Predicate<Version> allows) {
   static final String MATCH = "if-match";
   static final String NONE_MATCH = "if-none-match";
 
-  /// No item has it: there was no write in 1970.
+  /// A version that no item can have, because its timestamp is in 1970.
   private static final Version OF_NO_ITEM = new Version(new HybridTime(1), new Dot(1, 1));
 
   private static Precondition of(Condition condition) {
@@ -59,7 +58,8 @@ record Precondition(Condition first, @Nullable Predicate<Version> allows) {
             new Condition.Absent(), current -> !noneMatch.hasWeakly(current.token()));
   }
 
-  /// A condition that cannot be read must not become a write without one.
+  /// Parses the entity tags of a conditional header, or returns null if it is absent. A malformed
+  /// header is rejected, because ignoring it would make the write unconditional.
   private static @Nullable EntityTags tags(Exchange exchange, String name) {
     String field = exchange.list(name);
     if (field == null) {
@@ -94,7 +94,8 @@ record Precondition(Condition first, @Nullable Predicate<Version> allows) {
             current -> !current.equals(Version.NONE) && tags.hasStrongly(current.token()));
   }
 
-  /// Null for the tag of somebody else, which no item has.
+  /// Parses an entity tag as a version. Returns null for a tag that Gamut did not issue, which
+  /// matches no item.
   private static @Nullable Version version(String opaque) {
     try {
       return Version.parse(opaque);
@@ -103,7 +104,8 @@ record Precondition(Condition first, @Nullable Predicate<Version> allows) {
     }
   }
 
-  /// What to try after a condition did not hold; null when the header does not allow the write.
+  /// Returns the condition with which to retry a write after `tried` has failed on an item with
+  /// version `current`, or null if the headers do not permit the write.
   @Nullable Condition after(Condition tried, Version current) {
     if (allows == null || !allows.test(current)) {
       return null;
@@ -114,22 +116,23 @@ record Precondition(Condition first, @Nullable Predicate<Version> allows) {
     return next.equals(tried) ? null : next;
   }
 
-  /// The versions that `If-Match` and `If-None-Match` name (RFC 9110 §13.1.1, §13.1.2): `*`, or a
-  /// list of entity tags (§8.8.3), each of them quoted and perhaps weak: `W/"…"`.
+  /// The value of an `If-Match` or `If-None-Match` header (RFC 9110 §13.1.1, §13.1.2): `*`, or a
+  /// list of entity tags (§8.8.3). Each tag is quoted, and can be weak: `W/"…"`.
   ///
-  /// @param isAny for `*`
+  /// @param isAny whether the value is `*`
   record EntityTags(boolean isAny, List<Tag> tags) {
-    /// An entity tag between commas, which it may have within. Tags without quotes are no tags, but
-    /// earlier releases took them.
+    /// Matches one element of a comma-separated list of entity tags. A quoted tag can contain
+    /// commas. Unquoted tags are not standard, but are accepted for compatibility with earlier
+    /// releases.
     private static final Pattern ELEMENT =
         Pattern.compile("[ \\t]*(?:(W/)?\"([^\"\\s]*)\"|([^\",\\s]+))?[ \\t]*(?:,|$)");
 
-    /// A version of a representation.
+    /// An entity tag, which identifies a version of a resource.
     ///
-    /// @param isQuoted whether it was written as an entity tag is
+    /// @param isQuoted whether it was in double quotes, as the standard requires
     record Tag(boolean isWeak, String opaque, boolean isQuoted) {}
 
-    /// Null for what is no such list.
+    /// Parses a header value, or returns null if it is neither `*` nor a list of entity tags.
     static @Nullable EntityTags parse(String field) {
       if (field.strip().equals("*")) {
         return new EntityTags(true, List.of());
@@ -153,12 +156,13 @@ record Precondition(Condition first, @Nullable Predicate<Version> allows) {
       return tags.isEmpty() ? null : new EntityTags(false, tags);
     }
 
-    /// Whether one of them is this, weak or not, as `If-None-Match` compares (§8.8.3.2).
+    /// Returns whether any tag, weak or strong, matches `opaque`. This is the comparison for
+    /// `If-None-Match` (RFC 9110 §8.8.3.2).
     boolean hasWeakly(String opaque) {
       return isAny || tags.stream().anyMatch(tag -> tag.opaque().equals(opaque));
     }
 
-    /// Whether one of them is this and not weak, as `If-Match` compares.
+    /// Returns whether any strong tag matches `opaque`. This is the comparison for `If-Match`.
     boolean hasStrongly(String opaque) {
       return isAny || tags.stream().anyMatch(tag -> !tag.isWeak() && tag.opaque().equals(opaque));
     }

@@ -38,11 +38,12 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
-/// The parts that all routes have in common: the bound on what they hold, the body read whole, and
-/// failures as JSON. All but large bodies is worked on in the event loop of the connection, and
-/// nothing waits there.
+/// The processing that all HTTP routes share: reserving memory, reading the whole body, and
+/// reporting errors as JSON. Except for large bodies, it runs on the connection's event loop, and
+/// never blocks.
 final class Routes {
-  /// A body is there in parts, and whole, and then as values.
+  /// The bytes of memory reserved for each byte of a request body, which is held three times: as
+  /// received chunks, as one array, and as parsed values.
   static final int BODY_WEIGHT = 3;
 
   private final GatewayClient client;
@@ -59,7 +60,7 @@ final class Routes {
     return client;
   }
 
-  /// The function of a route, which answers a request.
+  /// Produces the response to a request for one endpoint.
   interface Handler {
     CompletableFuture<HttpResponse> handle(Exchange exchange);
   }
@@ -75,7 +76,7 @@ final class Routes {
     }
   }
 
-  /// An endpoint as the HTTP server has it.
+  /// Adapts an [Endpoint] to Armeria's service interface.
   record Served(Routes routes, Endpoint endpoint) implements HttpService {
     @Override
     public HttpResponse serve(ServiceRequestContext context, HttpRequest request) {
@@ -83,10 +84,10 @@ final class Routes {
     }
   }
 
-  /// The calls over gRPC, on the same port.
+  /// Adds the gRPC services to the HTTP server, on the same port.
   ///
-  /// @param serves whether the node takes requests
-  /// @return Gamut's own service
+  /// @param serves reports whether the node accepts requests
+  /// @return the service of Gamut's own API
   LateGrpcService installGrpc(ServerBuilder server, Supplier<CompletableFuture<Boolean>> serves) {
     LateGrpcService own =
         install(
@@ -111,10 +112,10 @@ final class Routes {
     return service;
   }
 
-  /// The same bound for calls over gRPC.
+  /// Wraps a gRPC service so that its calls count against the request memory limit.
   ///
-  /// @param isWatched whether a body that pauses is ended; one that asks its questions one after
-  ///   the other does
+  /// @param isWatched whether to abort a call whose body stalls; false for services whose callers
+  /// may stream requests with pauses between them
   private HttpService forGrpc(HttpService service, boolean isWatched) {
     // A plain lambda would hide from the service which server it is in.
     return new SimpleDecoratingHttpService(service) {
@@ -168,7 +169,8 @@ final class Routes {
     }
   }
 
-  /// Runs the handler of a request, which may also throw what is wrong with the request.
+  /// Runs the endpoint's handler, and adds the common response headers. The handler may throw if
+  /// the request is invalid.
   static CompletableFuture<HttpResponse> respond(Exchange exchange) {
     return exchange
         .endpoint()
@@ -177,7 +179,9 @@ final class Routes {
         .thenApply(response -> withRoundTrip(exchange.tellIgnored(response), exchange));
   }
 
-  /// Lets clients extend their default timeouts as this node does.
+  /// Adds the header `gamut-round-trip-millis`, the latency to the most distant node, so that
+  /// clients can extend their default timeouts as this node does. Omits it if the latency is
+  /// negligible.
   private static HttpResponse withRoundTrip(HttpResponse response, Exchange exchange) {
     long millis = exchange.roundTripNanos() / 1_000_000;
     return millis == 0
@@ -186,7 +190,7 @@ final class Routes {
             headers -> headers.toBuilder().setLong("gamut-round-trip-millis", millis).build());
   }
 
-  /// Gives the place free when the answer is sent or broken off.
+  /// Releases a request's memory reservation when its response has been sent or aborted.
   private static HttpResponse leaving(
       HttpResponse response, RequestMemoryLimiter.Reservation place) {
     var _ =
@@ -213,22 +217,21 @@ final class Routes {
     };
   }
 
-  /// Carries out a call and answers it.
+  /// Executes a call, and converts its reply to a response.
   ///
-  /// @param kind of the reply when the call is done
+  /// @param kind the type of a successful reply
   <R extends Reply> CompletableFuture<HttpResponse> answer(
       Exchange exchange, Call call, Class<R> kind, Function<R, HttpResponse> done) {
     return answer(exchange, ask(exchange, call), kind, done);
   }
 
-  /// Changes the catalog, of which there is nothing to say but that it is done.
+  /// Applies a catalog change, and responds with a plain confirmation.
   CompletableFuture<HttpResponse> change(Exchange exchange, CatalogChange change) {
     Call call = new Call.Change(change, exchange.changeTimeoutNanos());
     return answer(exchange, call, Reply.class, _ -> JsonResponses.done());
   }
 
-  /// Asks for something that follows from an earlier answer, for the same caller: with the priority
-  /// and in the session of the request.
+  /// Executes a call on behalf of a request, with the request's user, priority and session.
   CompletableFuture<Reply> ask(Exchange exchange, Call call) {
     return client.ask(exchange.request(), call);
   }
@@ -250,15 +253,17 @@ final class Routes {
         });
   }
 
-  /// Counts a reply as soon as it arrives, because it may then wait for a thread.
+  /// Reserves memory for a reply as soon as it arrives, because it may then wait for a thread to
+  /// encode it.
   private static Reply counted(Exchange exchange, Reply reply) {
     exchange.place().answers(reply);
     return reply;
   }
 
-  /// On the connection's event loop, or another thread when the answer is very long.
+  /// Builds the response once `found` completes: on the connection's event loop, or on another
+  /// thread if it is large.
   ///
-  /// @param size bytes of the values in the answer
+  /// @param size returns the bytes of the values in the response
   <T> CompletableFuture<HttpResponse> answer(
       Exchange exchange,
       CompletableFuture<T> found,
@@ -271,7 +276,8 @@ final class Routes {
                 () -> response.apply(each), largeBodies.executor(size.applyAsLong(each), loop)));
   }
 
-  /// On the connection's event loop, because an answer can be long.
+  /// Builds the response once `found` completes. That can be slow, so it runs on the connection's
+  /// event loop, not on the thread that completes `found`.
   static <T> CompletableFuture<HttpResponse> answer(
       Exchange exchange, CompletableFuture<T> found, Function<T, HttpResponse> response) {
     return found.thenApplyAsync(response, exchange.context().eventLoop());
@@ -281,10 +287,11 @@ final class Routes {
     return JsonResponses.error(ApiError.of(Refusal.INTERNAL, "unexpected reply: " + reply));
   }
 
-  /// The threads on which large bodies are read and made. On the event loop of a connection,
-  /// megabytes of JSON would hold up the calls of all other connections there.
+  /// The threads that parse large requests and encode large responses. On an event loop, megabytes
+  /// of JSON would delay all its other connections.
   static final class LargeBodies implements AutoCloseable {
-    /// Half of the cores, so that small calls find one.
+    /// The number of threads for large bodies: half of the cores, so that the rest remain available
+    /// for small requests.
     private static final int THREADS =
         Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 4);
 
@@ -292,10 +299,10 @@ final class Routes {
         Executors.newFixedThreadPool(
             THREADS, Thread.ofPlatform().daemon().name("large-bodies-", 1).factory());
 
-    /// Where to work on a body.
+    /// Returns the executor that parses or encodes a body.
     ///
-    /// @param size of the body in bytes, or of the values that it will have
-    /// @param usual where small ones are worked on
+    /// @param size the size in bytes of the body, or of the values that it will contain
+    /// @param usual the executor for small bodies
     Executor executor(long size, Executor usual) {
       return ValueSizes.isLarge(size) ? threads : usual;
     }

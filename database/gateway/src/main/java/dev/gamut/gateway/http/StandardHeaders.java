@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 
 /// The response headers that the HTTP specifications require or recommend.
 public final class StandardHeaders {
-  /// For every response that does not set them itself. Responses contain table data, which a
-  /// browser must neither write to its disk cache nor interpret as a page.
+  /// The default headers of every response. Responses contain table data, so these headers forbid a
+  /// browser to cache it on disk or to interpret it as a page.
   public static final HttpHeaders DEFAULTS =
       HttpHeaders.of(
           HttpHeaderNames.CACHE_CONTROL, "no-store",
@@ -24,7 +24,7 @@ public final class StandardHeaders {
 
   private StandardHeaders() {}
 
-  /// Returns the headers that belong to an error.
+  /// Returns the response headers that HTTP requires or recommends for an error code.
   static HttpHeaders of(Refusal code) {
     HttpHeadersBuilder headers = HttpHeaders.builder();
     if (code.hasPause()) {

@@ -14,9 +14,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The target of a request line, byte for byte as it was sent: the segments of its path, and the
-/// parameters behind the `?`. The HTTP server's own reading replaces what is not UTF-8, and so
-/// makes different keys one.
+/// Parses the path segments and query parameters of a request from the exact bytes that were sent.
+/// The HTTP server's own parser replaces invalid UTF-8, which would make different keys equal.
 final class Target {
   private static final int OTHERS_LENGTH_MAX = 200;
 
@@ -24,7 +23,9 @@ final class Target {
   private final Map<String, String> parameters = new TreeMap<>();
   private @Nullable String repeated;
 
-  /// @param sent path and query; each character stands for a byte
+  /// Parses a request target.
+  ///
+  /// @param sent the path and query, with one character for each byte
   Target(String sent) {
     int question = sent.indexOf('?');
     String path = question < 0 ? sent : sent.substring(0, question);
@@ -51,18 +52,22 @@ final class Target {
     }
   }
 
-  /// @param index from 0, in the path
+  /// Returns a decoded path segment, or an empty string if the path is shorter.
+  ///
+  /// @param name describes the segment in error messages
+  /// @param index the segment's position, from 0
   String segment(String name, int index) {
     return text(name, index < segments.size() ? segments.get(index) : "", false);
   }
 
-  /// Null when it is not there.
+  /// Returns a decoded query parameter, or null if it is absent.
   @Nullable String parameter(String name) {
     String value = parameters.get(name);
     return value == null ? null : text(name, value, true);
   }
 
-  /// Refuses parameters that a write does not know.
+  /// Rejects the request if it has a query parameter that is not in `names`, or the same parameter
+  /// twice.
   void allowOnly(List<String> names) {
     for (String name : parameters.keySet()) {
       if (!names.contains(name)) {
@@ -79,8 +84,8 @@ final class Target {
     }
   }
 
-  /// The names of all parameters but these, for a header: percent-encoded, and cut when there are
-  /// many. Empty when there are none.
+  /// Returns the names of the query parameters that are not in `names`, as a header value:
+  /// percent-encoded, and truncated if long. Empty if there are none.
   String others(List<String> names) {
     if (parameters.isEmpty()) {
       return "";
@@ -109,7 +114,8 @@ final class Target {
     return bytes.toUtf8();
   }
 
-  /// The server has refused a `%` without two digits.
+  /// Decodes percent-encoding. The HTTP server has already rejected any `%` that is not followed by
+  /// two hexadecimal digits.
   private static Bytes decode(String sent, boolean isQuery) {
     ByteArrayOutputStream out = new ByteArrayOutputStream(sent.length());
     for (int i = 0; i < sent.length(); i++) {

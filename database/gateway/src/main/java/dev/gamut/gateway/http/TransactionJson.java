@@ -39,7 +39,8 @@ public final class TransactionJson {
 
   private TransactionJson() {}
 
-  /// Throws an [ApiException] for what is no transaction; it names the item.
+  /// Parses a transaction. Throws an [ApiException] if it is invalid, which identifies the invalid
+  /// item.
   public static Call.Transact read(byte[] json, long timeoutNanos) {
     JsonNode body =
         JsonRequests.object(json, Limits.TRANSACTION_KEY_COUNT_MAX, "document", "change");
@@ -49,7 +50,8 @@ public final class TransactionJson {
         JsonRequests.list(body, "items"), item -> part(item, terms), terms);
   }
 
-  /// The errors of [ChangeJson] call a change "the body", which is wrong inside a transaction.
+  /// Parses the `change` field of a transaction's item. Errors from [ChangeJson] refer to "the
+  /// body", so they are reworded to refer to this field.
   private static DocumentChange readChange(Bytes change) {
     try {
       return ChangeJson.read(change.toByteArray());
