@@ -59,6 +59,7 @@ public final class BackupSelector {
   private final @Nullable String id;
   private final @Nullable ZonedDateTime at;
   private final Incomplete incomplete;
+  private final @Nullable String source;
 
   /// @param id the beginning of a backup's id; null to choose one
   public BackupSelector(Backups backups, @Nullable String id, Incomplete incomplete) {
@@ -69,6 +70,15 @@ public final class BackupSelector {
   /// @param at the time to recover; null for the newest state
   public BackupSelector(
       Backups backups, @Nullable String id, @Nullable ZonedDateTime at, Incomplete incomplete) {
+    this(backups, id, at, incomplete, null);
+  }
+
+  private BackupSelector(
+      Backups backups,
+      @Nullable String id,
+      @Nullable ZonedDateTime at,
+      Incomplete incomplete,
+      @Nullable String source) {
     if (id != null && at != null) {
       throw BackupException.usage(
           "both a backup and a time are specified", "Specify only one of them.");
@@ -77,6 +87,15 @@ public final class BackupSelector {
     this.backups = backups;
     this.id = id;
     this.incomplete = incomplete;
+    this.source = source;
+  }
+
+  /// Returns a selector that reads only the history of one cluster: its own backups and restore
+  /// points, and those of its ancestors up to the state that was restored.
+  ///
+  /// @param cluster the instance or UUID of a cluster; null to infer it, see [Histories#head]
+  public BackupSelector withSource(@Nullable String cluster) {
+    return new BackupSelector(backups, id, at, incomplete, cluster);
   }
 
   /// Chooses a backup of a whole cluster. One without tables is chosen only if none has tables.
@@ -138,6 +157,30 @@ public final class BackupSelector {
 
   private Selection select(@Nullable Collection<String> tables, @Nullable Lineage reader)
       throws IOException {
+    if (source == null) {
+      return select(tables, reader, null);
+    }
+    Lineage cluster = Histories.named(source, backups);
+    if (id == null) {
+      return select(tables, reader, cluster);
+    }
+    Selection selection = select(tables, reader, null);
+    Manifest manifest = selection.manifest();
+    if (selection.isPoint()
+        ? !cluster.includes(manifest.lineage(), manifest.timeMillis())
+        : !cluster.descendsFrom(selection.id(), manifest)) {
+      throw BackupException.refused(
+          selection.id() + " is not in the history of cluster " + cluster.label(),
+          "Omit --source or --backup-id. If an unfinished restore has selected this id, `gamut"
+              + " restore --abandon` removes it.");
+    }
+    return selection;
+  }
+
+  /// @param specified the cluster whose history is read; null to infer it
+  private Selection select(
+      @Nullable Collection<String> tables, @Nullable Lineage reader, @Nullable Lineage specified)
+      throws IOException {
     Archive named = id == null ? null : archiveWith(backups, id);
     if (id != null && named != null) {
       return new PointSelector(List.of(named), tables, reader, incomplete != Incomplete.REJECT)
@@ -155,7 +198,10 @@ public final class BackupSelector {
     List<Saved> considered =
         at != null || candidates.isEmpty() ? withTables(inventory.readable()) : candidates;
     Lineage head =
-        new Histories(inventory.readable(), archives).head(considered, id == null ? reader : null);
+        specified != null
+            ? specified
+            : new Histories(inventory.readable(), archives)
+                .head(considered, id == null ? reader : null);
     PointSelector points =
         new PointSelector(archives, tables, head, incomplete == Incomplete.ALLOW);
     if (at != null) {
@@ -300,7 +346,9 @@ public final class BackupSelector {
       PointSelector points)
       throws IOException {
     StringBuilder remedy =
-        new StringBuilder("Specify a backup or restore point by its id. The newest of each:");
+        new StringBuilder(
+            "Specify a cluster with --source and its instance, or a backup or restore point with"
+                + " --backup-id. The newest of each cluster:");
     for (List<Saved> cluster : clusters) {
       Saved backup = newest(cluster, missing);
       Manifest manifest = backup.manifest();

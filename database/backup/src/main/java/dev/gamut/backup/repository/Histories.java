@@ -1,15 +1,22 @@
 package dev.gamut.backup.repository;
 
+import dev.gamut.backup.BackupException;
 import dev.gamut.backup.repository.Backups.Saved;
 import dev.gamut.backup.storage.Layout;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Decides whose data a command reads from a repository that several clusters use. Without an id, a
 /// command reads only states in the history of one cluster, the *head*. If there is no head, or its
-/// history has no suitable state, the user has to choose.
+/// history has no suitable state, the user has to choose an id, or specify the head with
+/// `--source`.
+///
+/// All clusters share one set of files instead of having a prefix each. A command or node of
+/// another release must find the newest backup where it looks for it, and the backups of a restored
+/// cluster must be able to replace those of its original.
 ///
 /// @param all the readable backups, the oldest first
 record Histories(List<Saved> all, List<Archive> archives) {
@@ -35,6 +42,29 @@ record Histories(List<Saved> all, List<Archive> archives) {
       }
     }
     return newest;
+  }
+
+  /// Returns the only cluster with backups that has an instance or a UUID.
+  ///
+  /// @throws BackupException if there is none, or several clusters have that UUID
+  static Lineage named(String name, Backups backups) throws IOException {
+    List<Lineage> clusters =
+        byCluster(backups.outlines().readable()).stream()
+            .map(cluster -> writer(cluster.getLast()))
+            .toList();
+    List<Lineage> named = clusters.stream().filter(each -> each.isNamed(name)).toList();
+    if (named.size() == 1) {
+      return named.getFirst();
+    }
+    String location = backups.storage().location();
+    List<Lineage> choices = named.isEmpty() ? clusters : named;
+    throw BackupException.refused(
+        named.isEmpty()
+            ? location + " has no readable backup of cluster " + name
+            : named.size() + " clusters with backups in " + location + " have the UUID " + name,
+        backups.listHint()
+            + "\nSpecify the instance of a cluster with --source, or a backup with --backup-id:"
+            + choices.stream().map(each -> "\n  " + each.describe()).collect(Collectors.joining()));
   }
 
   /// Returns whether the reader is related only to backups without an instance, which another

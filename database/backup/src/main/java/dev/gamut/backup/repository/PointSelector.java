@@ -222,7 +222,10 @@ final class PointSelector {
   private BackupException ambiguous(String wanted, List<Found> others) {
     Backups backups = others.getFirst().archive().backups();
     StringBuilder remedy =
-        new StringBuilder(backups.listHint() + "\nTo use one of these points, specify its id:");
+        new StringBuilder(
+            backups.listHint()
+                + "\nTo use one of these points, specify its id with --backup-id, or the"
+                + " instance of its cluster with --source:");
     others.forEach(
         each ->
             remedy.append(

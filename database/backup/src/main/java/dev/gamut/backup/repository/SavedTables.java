@@ -26,9 +26,19 @@ public final class SavedTables implements AutoCloseable {
   /// @param at the time to read; null for the newest state
   public SavedTables(Backups backups, @Nullable String id, @Nullable ZonedDateTime at)
       throws IOException {
+    this(backups, id, at, null);
+  }
+
+  /// Takes ownership of a repository, and reads the history of one of its clusters.
+  ///
+  /// @param source see [BackupSelector#withSource]
+  public SavedTables(
+      Backups backups, @Nullable String id, @Nullable ZonedDateTime at, @Nullable String source)
+      throws IOException {
     this.backups = backups;
     try {
-      this.selector = new BackupSelector(backups, id, at, Incomplete.AS_LAST_RESORT);
+      this.selector =
+          new BackupSelector(backups, id, at, Incomplete.AS_LAST_RESORT).withSource(source);
       this.names = List.copyOf(selector.tableNames());
     } catch (IOException | RuntimeException e) {
       backups.close();

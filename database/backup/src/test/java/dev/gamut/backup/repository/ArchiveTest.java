@@ -346,6 +346,29 @@ final class ArchiveTest {
   }
 
   @Test
+  void aSourceSelectsThePointsOfOneClusterAndOfItsAncestorUpToTheFork() throws IOException {
+    String fork = archive.points.get(1).id();
+    String abandoned = archive.points.getLast().id();
+    TestArchive copy = archiveCopy(archive.points.get(1));
+    String own = copy.points.getLast().id();
+    String remedy = assertThrows(BackupException.class, selectorAt(85)::forCluster).remedy();
+    assertTrue(remedy.contains("--source"), remedy);
+
+    assertEquals(own, selector().withSource("copy").forCluster().id());
+    assertEquals(own, selectorAt(85).withSource("copy").forCluster().id());
+    assertEquals(fork, selectorAt(10).withSource("copy").forCluster().id());
+    assertThrows(BackupException.class, selectorAt(30).withSource("copy")::forCluster);
+    assertEquals(abandoned, selector().withSource("a").forCluster().id());
+    assertThrows(BackupException.class, selectorAt(85).withSource("a")::forCluster);
+
+    BackupSelector byId = new BackupSelector(archive.backups, abandoned, Incomplete.REJECT);
+    assertEquals(abandoned, byId.withSource("a").forCluster().id());
+    assertThrows(BackupException.class, byId.withSource("copy")::forCluster);
+    byId = new BackupSelector(archive.backups, fork, Incomplete.REJECT);
+    assertEquals(fork, byId.withSource("copy").forCluster().id());
+  }
+
+  @Test
   void aTimeSelectsAmongThePointsOfAClusterAndOfTheOneThatItSucceeds() throws IOException {
     TestArchive successor = archiveCopy(archive.points.getLast());
     assertEquals("a=1 b=1", archive.read(10));

@@ -135,6 +135,57 @@ final class BackupSelectorTest {
   }
 
   @Test
+  void aSourceSelectsTheHistoryOfOneCluster() throws IOException {
+    String fork = repository.backUp("stock=1", "carts=1");
+    Lineage copy = repository.restored(fork, "b");
+    String original = repository.backUp("stock=2", "carts=2", "orders=2");
+    String own = repository.backUp(copy, "stock=test");
+    String remedy = assertThrows(BackupException.class, selector::forCluster).remedy();
+    assertTrue(remedy.contains("--source"), remedy);
+
+    assertEquals(original, selector.withSource("1").forCluster().id());
+    assertEquals(original, selector.withSource("a").forTables(List.of("stock"), copy).id());
+    BackupSelector ofCopy = selector.withSource(copy.instance());
+    assertEquals(own, ofCopy.forCluster().id());
+    assertEquals(fork, ofCopy.forTables(List.of("carts"), TestRepository.CLUSTER).id());
+    assertThrows(
+        BackupException.class, () -> ofCopy.forTables(List.of("orders"), TestRepository.CLUSTER));
+  }
+
+  @Test
+  void anIdOutsideTheHistoryOfTheSourceIsRejected() throws IOException {
+    String fork = repository.backUp("stock=1");
+    Lineage copy = repository.restored(fork, "b");
+    String later = repository.backUp("stock=2");
+    repository.backUp(copy, "stock=test");
+    assertEquals(fork, selector(fork, Incomplete.REJECT).withSource("b").forCluster().id());
+    BackupException failure =
+        assertThrows(
+            BackupException.class, selector(later, Incomplete.REJECT).withSource("b")::forCluster);
+    assertTrue(failure.text().contains("not in the history of cluster b"), failure.text());
+  }
+
+  @Test
+  void anUnknownOrAmbiguousSourceListsTheClusters() throws IOException {
+    repository.backUp("stock=1");
+    repository.backUp(new Lineage("a", "3", List.of()), "stock=");
+    for (String name : List.of("a", "unknown")) {
+      BackupException failure =
+          assertThrows(BackupException.class, selector.withSource(name)::forCluster);
+      assertTrue(failure.text().endsWith(" " + name), failure.text());
+      String remedy = failure.remedy();
+      assertTrue(remedy.contains("(instance 1)") && remedy.contains("(instance 3)"), remedy);
+    }
+  }
+
+  @Test
+  void aSourceDoesNotSkipADamagedManifest() throws IOException {
+    repository.backUp("stock=1");
+    repository.flipBit(Layout.manifest(repository.backUp("stock=2")));
+    assertThrows(BackupException.class, selector.withSource("1")::forCluster);
+  }
+
+  @Test
   void aTableThatOnlyACopyHasSavedIsRestoredToTheOriginalOnlyById() throws IOException {
     Lineage copy = repository.restored(repository.backUp("stock=1"), "b");
     String id = repository.backUp(copy, "stock=1", "orders=test");

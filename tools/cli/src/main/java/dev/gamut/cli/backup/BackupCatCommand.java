@@ -46,11 +46,13 @@ final class BackupCatCommand extends RepositoryCommand {
   private @Nullable String id;
 
   @Mixin private TimeOption at = new TimeOption();
+  @Mixin private SourceOption source = new SourceOption();
 
   @Override
   ExitCode run(Backups backups) throws IOException {
     Selection selection =
         new BackupSelector(backups, id, at.time(), BackupSelector.Incomplete.AS_LAST_RESORT)
+            .withSource(source.cluster())
             .forTables(List.of(table), null);
     selection.skipped().forEach(output::progress);
     output.progress("reading " + at.describe(selection));

@@ -40,7 +40,8 @@ import picocli.CommandLine.Option;
       "",
       "Reads every file of the backup and compares its SHA-256 checksum. With --trial, also"
           + " restores the backup into a temporary cluster on this machine and compares every item."
-          + " Without --backup or --at, also verifies the files that `gamut restore --cluster`"
+          + " Without --backup, --at or --source, also verifies the files that"
+          + " `gamut restore --cluster`"
           + " would read, the last base backup and its restore points. The location is never"
           + " modified."
     },
@@ -74,11 +75,12 @@ final class BackupCheckCommand extends RepositoryCommand {
       names = "--trial-dir",
       paramLabel = "DIRECTORY",
       description =
-          "Where the trial cluster stores its data; implies --trial. Default: the system's"
-              + " temporary directory.")
+          "Where the trial cluster stores its unencrypted data; implies --trial. Default: the"
+              + " system's temporary directory.")
   private @Nullable Path trialDirectory;
 
   @Mixin private TimeOption at = new TimeOption();
+  @Mixin private SourceOption source = new SourceOption();
 
   /// The fault of each region that has been read; empty for an intact one.
   private final Map<Region, String> checked = new HashMap<>();
@@ -96,7 +98,9 @@ final class BackupCheckCommand extends RepositoryCommand {
   @Override
   ExitCode run(Backups backups) throws IOException, InterruptedException {
     Selection point =
-        at.isGiven() || (id != null && !all && isPoint(backups, id)) ? point(backups) : null;
+        at.isGiven() || source.isGiven() || (id != null && !all && isPoint(backups, id))
+            ? point(backups)
+            : null;
     List<String> ids = point == null ? ids(backups) : List.of(point.id());
     Chunks chunks = new Chunks(backups.storage());
     for (String each : ids) {
@@ -141,10 +145,19 @@ final class BackupCheckCommand extends RepositoryCommand {
 
   private Selection point(Backups backups) throws IOException {
     if (all) {
-      throw CommandException.usage("--at and --all are mutually exclusive", "Specify one of them.");
+      throw CommandException.usage(
+          (at.isGiven() ? "--at" : "--source") + " and --all are mutually exclusive",
+          "Specify one of them.");
     }
+    // As without --source, an incomplete backup is verified and then reported.
+    BackupSelector.Incomplete incomplete =
+        at.isGiven() || (id != null && isPoint(backups, id))
+            ? BackupSelector.Incomplete.REJECT
+            : BackupSelector.Incomplete.AS_LAST_RESORT;
     Selection point =
-        new BackupSelector(backups, id, at.time(), BackupSelector.Incomplete.REJECT).forCluster();
+        new BackupSelector(backups, id, at.time(), incomplete)
+            .withSource(source.cluster())
+            .forCluster();
     point.skipped().forEach(output::progress);
     output.progress("checking " + at.describe(point));
     return point;
@@ -180,7 +193,7 @@ final class BackupCheckCommand extends RepositoryCommand {
               .forEachCluster();
       if (states.size() > 1) {
         output.progress(
-            "a restore needs an id, because several clusters use this location; checking "
+            "a restore needs --source, because several clusters use this location; checking "
                 + String.join(" and ", states.stream().map(Selection::id).toList()));
       }
       return states;

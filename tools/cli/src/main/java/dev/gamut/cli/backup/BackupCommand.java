@@ -8,7 +8,21 @@ import picocli.CommandLine.Spec;
 /// `gamut backup`.
 @Command(
     name = "backup",
-    description = "Create, schedule and manage backups.",
+    description = {
+      "Create, schedule and manage backups.",
+      "",
+      "S3 settings come from the environment, or else from the profile in ~/.aws:"
+          + " AWS_PROFILE, AWS_ENDPOINT_URL, AWS_REGION (default with an endpoint: us-east-1),"
+          + " AWS_CA_BUNDLE, AWS_MAX_ATTEMPTS, and the profile's s3 addressing_style (default with"
+          + " an endpoint: path). Credentials are access keys, a web identity, the profile"
+          + " (without MFA prompts), or the container or instance role, in that order. Outages are"
+          + " retried for 5 minutes. The store must be strongly consistent, and support"
+          + " ListObjectsV2 with start-after, which excludes directory buckets.",
+      "",
+      "Reading needs s3:ListBucket and s3:GetObject. A backup also needs s3:PutObject, and"
+          + " s3:DeleteObject on leases/. Pruning, --keep and key rotation need s3:DeleteObject on"
+          + " the whole prefix."
+    },
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       BackupCreateCommand.class,

@@ -42,7 +42,11 @@ import picocli.CommandLine.Parameters;
           + " owner can read the files. With a key, a new location is encrypted.",
       "",
       "While changes are tracked, a backup of a large table reads only the items that have changed."
-          + " `gamut backup schedule` and `gamut backup track` turn tracking on."
+          + " `gamut backup schedule` and `gamut backup track` turn tracking on.",
+      "",
+      "A table is still read completely if it has fewer than 10,000 items, is new, renamed,"
+          + " restored or migrated, or a third of it has changed, and at least every 7 days. A"
+          + " backup of named tables needs only the privilege to read them."
     },
     footer = {
       "",

@@ -28,7 +28,11 @@ import picocli.CommandLine.Option;
       "",
       "A backup is deleted only if N newer backups of the same cluster, or of one restored from it,"
           + " contain all its tables completely and are intact. Files that Gamut did not write are"
-          + " never deleted."
+          + " never deleted.",
+      "",
+      "Restore points before all remaining scheduled backups are deleted too. Pruning works"
+          + " in a full location. It does not start during a backup. In a directory, it also"
+          + " excludes all other commands; in S3, a command fails if its backup is pruned."
     },
     footer = {
       "",
@@ -103,6 +107,12 @@ final class BackupPruneCommand extends RepositoryCommand {
               time(archived.lastPoint())));
     }
     decision.reasons().forEach((id, why) -> lines.add("  keeping " + id + ": " + why));
+    if (!decision.reasons().isEmpty()) {
+      lines.add(
+          "To release the backups of a dropped or renamed table, add --forget-table TABLE. To"
+              + " release those of a cluster that you have replaced, add --forget-cluster with its"
+              + " instance. A retained scheduled backup also retains all later restore points.");
+    }
     output.sayDone(
         String.join("\n", lines),
         JsonFields.of(

@@ -97,6 +97,7 @@ public final class RestoreCommand extends DataCommand {
   private @Nullable String id;
 
   @Mixin private TimeOption at = new TimeOption();
+  @Mixin private SourceOption source = new SourceOption();
   @Mixin private KeyOptions key = new KeyOptions();
 
   @Option(
@@ -213,8 +214,9 @@ public final class RestoreCommand extends DataCommand {
 
   private void checkUsage() {
     var _ = at.time();
-    boolean hasSource = location != null || id != null || at.isGiven() || allowsIncomplete;
-    boolean hasOptions = hasSource || isOfCluster || newName != null || replaces;
+    boolean hasSource = location != null || id != null || at.isGiven() || source.isGiven();
+    boolean hasOptions =
+        hasSource || allowsIncomplete || isOfCluster || newName != null || replaces;
     if (undone != null) {
       if (hasOptions || lists || abandoned != null) {
         throw CommandException.usage(
@@ -322,7 +324,8 @@ public final class RestoreCommand extends DataCommand {
     String chosen = id == null && !at.isGiven() ? unfinishedBackup(backups, catalog) : id;
     BackupSelector selector =
         new BackupSelector(
-            backups, chosen, at.time(), allowsIncomplete ? Incomplete.ALLOW : Incomplete.REJECT);
+                backups, chosen, at.time(), allowsIncomplete ? Incomplete.ALLOW : Incomplete.REJECT)
+            .withSource(source.cluster());
     Selection selected =
         isOfCluster ? selector.forCluster() : selector.forTables(names, Lineage.of(catalog));
     if (replaces && chosen == null && !at.isGiven() && selector.isArchived(selected)) {

@@ -73,16 +73,18 @@ final class Sources {
   }
 
   /// @param id the start of a backup's id; null to choose the backup for each query
+  /// @param cluster the value of `--source`, or null
   static Source ofBackup(
       String location,
       KeyOptions key,
       @Nullable String id,
       TimeOption at,
+      @Nullable String cluster,
       Consumer<String> progress)
       throws IOException {
     ZonedDateTime time = at.time();
     SavedTables saved =
-        new SavedTables(key.open(location, BackupStorage.Access.READ, progress), id, time);
+        new SavedTables(key.open(location, BackupStorage.Access.READ, progress), id, time, cluster);
     return new Source() {
       @Override
       public List<String> tables() {

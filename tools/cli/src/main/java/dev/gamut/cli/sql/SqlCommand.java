@@ -9,6 +9,7 @@ import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.OutputOptions;
 import dev.gamut.cli.Terminal;
 import dev.gamut.cli.backup.KeyOptions;
+import dev.gamut.cli.backup.SourceOption;
 import dev.gamut.cli.backup.TimeOption;
 import dev.gamut.sql.Queries;
 import dev.gamut.sql.QueryException;
@@ -85,6 +86,7 @@ public final class SqlCommand implements Callable<Integer> {
   private @Nullable String id;
 
   @Mixin private TimeOption at = new TimeOption();
+  @Mixin private SourceOption cluster = new SourceOption();
   @Mixin private KeyOptions key = new KeyOptions();
 
   @Option(
@@ -111,8 +113,9 @@ public final class SqlCommand implements Callable<Integer> {
     if (isForSpreadsheet && (file == null || file.encoding() != Result.Encoding.TEXT)) {
       throw CommandException.usage("--spreadsheet applies only to CSV files", "Add --to FILE.csv.");
     }
-    if ((id != null || at.isGiven() || key.isGiven()) && backup == null) {
-      String option = id != null ? "--id" : at.isGiven() ? "--at" : "--key-file";
+    if ((id != null || at.isGiven() || key.isGiven() || cluster.isGiven()) && backup == null) {
+      String option =
+          id != null ? "--id" : at.isGiven() ? "--at" : key.isGiven() ? "--key-file" : "--source";
       throw CommandException.usage(
           option + " selects a backup, but --backup is missing",
           "Add --backup with the location of the backups, or remove "
@@ -122,7 +125,7 @@ public final class SqlCommand implements Callable<Integer> {
     try (Source source =
             backup == null
                 ? Sources.ofCluster(connection)
-                : Sources.ofBackup(backup, key, id, at, output::progress);
+                : Sources.ofBackup(backup, key, id, at, cluster.cluster(), output::progress);
         Queries queries =
             new Queries(source, output::progress, isLarge ? Long.MAX_VALUE : BYTES_MAX)) {
       if (query != null) {
