@@ -26,8 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class DisasterRecoveryTest {
   private static final Path PAGE = Path.of("../../docs/how-to/operate/disaster-recovery.md");
   private static final Pattern BLOCK = Pattern.compile("(?ms)^```sh\n(.*?)^```$");
-  private static final Pattern MEMBER =
-      Pattern.compile("\"db(\\d)\\.internal\", \"framePort\": 7400, \"httpPort\": 7401");
+  private static final String SEEDS = "--seeds a.db.internal,b.db.internal,c.db.internal";
   private static final String ON_EACH_HOST = "# On each host:\n";
   private static final long SECONDS_MAX = 280;
 
@@ -68,6 +67,17 @@ final class DisasterRecoveryTest {
     try {
       assertEquals("done", shell.inputReader().readLine(), () -> read(log));
       checkAsApplication(" --server 127.0.0.1:" + (port + 2) + " --credentials " + path("shop"));
+      // The restored cluster can also continue the location of the lost one.
+      String key = " --key-file " + path("backup.key");
+      done(
+          "backup schedule set --continuous --wait --to "
+              + path("backups")
+              + key
+              + " --server 127.0.0.1:"
+              + port
+              + " --credentials "
+              + path("workstation/certificates/admin"));
+      assertTrue(done("backup cat " + path("backups") + " stock" + key).contains("desk"));
     } finally {
       kill(shell);
     }
@@ -111,24 +121,31 @@ final class DisasterRecoveryTest {
     for (var block : BLOCK.matcher(Files.readString(PAGE)).results().toList()) {
       String commands = block.group(1);
       if (commands.startsWith(ON_EACH_HOST)) {
-        String local = commands.replace("/etc/gamut", "\"$PWD/db$id.internal\"/etc/gamut");
-        commands = "for id in 1 2 3; do (\n" + local + ") 3>&- & done\n";
+        commands = onEachHost(commands, port);
       }
       blocks.add(commands);
     }
-    return MEMBER
-        .matcher(String.join("", blocks))
-        .replaceAll(
-            member -> {
-              int first = port + 2 * (Integer.parseInt(member.group(1)) - 1);
-              return "\"127.0.0.1\", \"framePort\": " + first + ", \"httpPort\": " + (first + 1);
-            })
-        .replace("db1.internal:7400", "127.0.0.1:" + port)
+    return String.join("", blocks)
+        .replace("a.db.internal:7400", "127.0.0.1:" + port)
+        .replace("node=*.db.internal", "node=127.0.0.1")
         .replace("/backups/gamut", path("backups").toString())
         .replace("/secure/", directory + "/")
-        .replace("--key-file /etc/", "--key-file \"$PWD\"/db1.internal/etc/")
-        .replace("/var/lib/gamut/data", "data")
-        .replace("\"memoryMebibytes\": 768", "\"memoryMebibytes\": 256");
+        .replace("--key-file /etc/", "--key-file \"$PWD\"/a.db.internal/etc/");
+  }
+
+  private static String onEachHost(String commands, int port) {
+    String seeds =
+        "--seeds 127.0.0.1:" + port + ",127.0.0.1:" + (port + 2) + ",127.0.0.1:" + (port + 4);
+    String local =
+        commands
+            .replace(SEEDS, seeds)
+            .replace("--host a.db.internal", "--host 127.0.0.1 --port $port --memory 256")
+            .replace(" /", " \"$PWD/$host\"/");
+    return "port="
+        + port
+        + "\nfor host in a.db.internal b.db.internal c.db.internal; do (\n"
+        + local
+        + ") 3>&- & port=$((port + 2)); done\n";
   }
 
   /// The credentials were issued by the lost cluster.
