@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /// Checks that the table of levels in `docs/concepts/consistency.md` matches the code. Run with
@@ -17,6 +18,8 @@ final class LevelsPageTest {
   private static final String END = "<!-- /levels -->";
   private static final Quorums STRICT = Quorums.majorities(3);
   private static final Quorums SLOPPY = new Quorums(2, 2, true, ConflictPolicy.SIBLINGS);
+  private static final Quorums CONDITIONAL =
+      new Quorums(2, 2, false, ConflictPolicy.SIBLINGS, true);
   private static final List<Level.Kind> LEVELS =
       List.of(
           Level.Kind.LINEARIZABLE,
@@ -27,25 +30,21 @@ final class LevelsPageTest {
           Level.Kind.ATOMIC,
           Level.Kind.REGULAR);
 
-  private static String cell(LevelOffer offer) {
-    return offer.isOffered() ? offer.how() : "not supported: " + offer.how();
+  private static String row(String tables, StrategyKind strategy, Quorums quorums) {
+    return LEVELS.stream()
+        .filter(level -> LevelOffer.of(strategy, quorums, level).isOffered())
+        .map(level -> "`" + level.name().toLowerCase(Locale.ROOT) + "`")
+        .collect(Collectors.joining(", ", "| " + tables + " | ", " |\n"));
   }
 
   private static String table() {
-    StringBuilder table = new StringBuilder();
-    table.append("| Level | `consensus`, `single-leader` | `leaderless` |");
-    table.append(" `leaderless --sloppy` | `multi-leader` | `local` |\n");
-    table.append("|---|---|---|---|---|---|\n");
-    for (Level.Kind level : LEVELS) {
-      table
-          .append("| `" + level.name().toLowerCase(Locale.ROOT) + "` | ")
-          .append(cell(LevelOffer.of(StrategyKind.CONSENSUS, Quorums.NONE, level)) + " | ")
-          .append(cell(LevelOffer.of(StrategyKind.LEADERLESS, STRICT, level)) + " | ")
-          .append(cell(LevelOffer.of(StrategyKind.LEADERLESS, SLOPPY, level)) + " | ")
-          .append(cell(LevelOffer.of(StrategyKind.MULTI_LEADER, STRICT, level)) + " | ")
-          .append(cell(LevelOffer.of(StrategyKind.LOCAL, Quorums.NONE, level)) + " |\n");
-    }
-    return table.toString();
+    return "| Table | Supported levels |\n|---|---|\n"
+        + row("`consensus`, `single-leader`", StrategyKind.CONSENSUS, Quorums.NONE)
+        + row("`leaderless`", StrategyKind.LEADERLESS, STRICT)
+        + row("`leaderless --sloppy`", StrategyKind.LEADERLESS, SLOPPY)
+        + row("`leaderless --conditional-only`", StrategyKind.LEADERLESS, CONDITIONAL)
+        + row("`multi-leader`", StrategyKind.MULTI_LEADER, STRICT)
+        + row("`local`", StrategyKind.LOCAL, Quorums.NONE);
   }
 
   @Test

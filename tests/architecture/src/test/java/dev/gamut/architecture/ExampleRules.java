@@ -1,6 +1,7 @@
 package dev.gamut.architecture;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.architecture.Sources.Source;
 import java.io.IOException;
@@ -56,15 +57,15 @@ final class ExampleRules {
   /// So the code on the page is code that is tested.
   @Test
   void thePageOnResilienceShowsCodeOfItsExample() throws IOException {
-    String page = read("docs/concepts/overload.md");
-    String section = page.substring(page.indexOf("## Guarding other services"));
+    String page = read("examples/calls/README.md");
+    assertTrue(JAVA.matcher(page).find(), "the page shows no code");
     List<String> sources =
         Sources.java().stream()
             .filter(source -> source.path().startsWith("examples/calls/"))
             .map((Source source) -> withoutSpace(String.join("\n", source.lines())))
             .toList();
     List<String> unknown =
-        JAVA.matcher(section)
+        JAVA.matcher(page)
             .results()
             .map((MatchResult block) -> block.group(1))
             .filter(code -> sources.stream().noneMatch(it -> it.contains(withoutSpace(code))))
