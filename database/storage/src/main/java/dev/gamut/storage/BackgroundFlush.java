@@ -9,16 +9,18 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The changes that a [BufferingStore] has handed to the store behind, or is handing to it: one
-/// large batch at a time, and which of the batches written there have arrived here and are flushed.
+/// Writes the buffered changes of a [BufferingStore] to the underlying store, one large batch at a
+/// time. It also tracks which of the buffered batches have reached that store, and which it has
+/// flushed.
 final class BackgroundFlush {
   private final Store store;
   private @Nullable WriteBuffer underWay;
 
-  /// A table that has arrived, to be used again: a new one of its size would soon be old garbage.
+  /// An emptied buffer that is kept for reuse. Allocating a new one each time would fill the old
+  /// generation with garbage.
   private @Nullable WriteBuffer spare;
 
-  /// To be done when what is under way has arrived.
+  /// The tasks to run when the write in flight has reached the underlying store.
   private final List<Runnable> onceArrived = new ArrayList<>();
 
   private final ArrayDeque<Arrived> unflushed = new ArrayDeque<>();
@@ -27,7 +29,8 @@ final class BackgroundFlush {
   private boolean stalled;
   private boolean closed;
 
-  /// Everything up to a sequence of the store in front was here with one of the store behind.
+  /// Records that the buffered batches up to `sequence` reached the underlying store in its batch
+  /// `storeSequence`.
   private record Arrived(long sequence, long storeSequence) {}
 
   BackgroundFlush(Store store) {
@@ -38,12 +41,12 @@ final class BackgroundFlush {
     return underWay != null;
   }
 
-  /// Whether the store behind refused what it was handed last.
+  /// Returns whether the underlying store rejected the last write because of a write stall.
   boolean isStalled() {
     return stalled;
   }
 
-  /// The change of a key that is under way.
+  /// Returns the change of a key in the write that is in flight, or null if there is none.
   Batch.@Nullable Change find(Bytes key) {
     return underWay == null ? null : underWay.find(key);
   }
@@ -52,20 +55,20 @@ final class BackgroundFlush {
     return underWay == null ? List.of() : underWay.changes();
   }
 
-  /// The last batch that has arrived.
+  /// Returns the sequence of the last buffered batch that has reached the underlying store.
   long last() {
     return last;
   }
 
-  /// An empty table.
+  /// Returns an empty buffer, reusing the previous one if possible.
   WriteBuffer take() {
     WriteBuffer taken = spare != null ? spare : new WriteBuffer();
     spare = null;
     return taken;
   }
 
-  /// Begins with the last changes of some keys, of batches up to a sequence. The table is given
-  /// away: another thread reads it.
+  /// Starts to write the changes of the batches up to `sequence` in the background. The caller must
+  /// not modify `changes` afterward, because another thread reads it.
   void begin(WriteBuffer changes, long sequence) {
     underWay = changes;
     send(changes, sequence);
@@ -99,7 +102,8 @@ final class BackgroundFlush {
     }
   }
 
-  /// The same before it returns; false when the store behind stalls.
+  /// Writes the changes of the batches up to `sequence` synchronously. Returns false if the
+  /// underlying store is stalled.
   boolean atOnce(WriteBuffer changes, long sequence) {
     long written = store.write(batchOf(changes));
     stalled = written == Store.STALLED;
@@ -118,12 +122,12 @@ final class BackgroundFlush {
     unflushed.add(new Arrived(sequence, storeSequence));
   }
 
-  /// Calls, on the loop, when what is under way has arrived.
+  /// Runs a task on the loop when the write in flight has reached the underlying store.
   void onceArrived(Runnable task) {
     onceArrived.add(task);
   }
 
-  /// The last batch that is known to be flushed.
+  /// Returns the sequence of the last buffered batch that the underlying store has made durable.
   long flushedSequence() {
     long flushed = store.flushedSequence();
     while (!unflushed.isEmpty() && unflushed.element().storeSequence() <= flushed) {
@@ -136,11 +140,11 @@ final class BackgroundFlush {
     closed = true;
   }
 
-  /// A change and the beginning of its key, by which nearly all of them are told apart: comparing
-  /// whole keys looks at three objects each time.
+  /// A change with the first eight bytes of its key, for fast sorting. That prefix decides nearly
+  /// all comparisons, whereas comparing whole keys reads three objects each time.
   record ChangeByKey(long head, Store.Batch.Change change) implements Comparable<ChangeByKey> {
-    /// In the order of their keys: an engine finds the place of a key sooner if it is near that of
-    /// the one before.
+    /// Returns changes in key order. A storage engine inserts a key faster if it is close to the
+    /// previous one.
     static List<Store.Batch.Change> sorted(Collection<Store.Batch.Change> changes) {
       ChangeByKey[] order = new ChangeByKey[changes.size()];
       int count = 0;
@@ -155,7 +159,7 @@ final class BackgroundFlush {
       return sorted;
     }
 
-    /// The first bytes of a key as one number; zeros behind its end.
+    /// Returns the first eight bytes of a key as one number, padded with zeros.
     private static long head(Bytes key) {
       long head = 0;
       for (int i = 0; i < Long.BYTES; i++) {

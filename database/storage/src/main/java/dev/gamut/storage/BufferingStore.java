@@ -32,11 +32,12 @@ public final class BufferingStore implements Store {
   private static final RarePath OVERLAY = new RarePath("store.overlaid-read");
   private static final RarePath WRITE_THROUGH = new RarePath("store.write-through");
 
-  /// A scan or view writes the buffer synchronously only if it holds at most `bytesMax` divided by
-  /// this.
+  /// A scan or view first writes the buffer to the underlying store if the buffer is at most its
+  /// capacity divided by this. A larger buffer is overlaid on the results instead.
   private static final int SYNC_WRITE_DIVISOR = 8;
 
-  /// By how much urgent batches may overfill the buffer during a stall.
+  /// The bytes by which urgent batches (see [Store.Batch#markUrgent]) may exceed the buffer's
+  /// capacity during a write stall.
   private static final long URGENT_BYTES_MAX = 8 << 20;
 
   private final Store store;

@@ -6,8 +6,9 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 
-/// Where keys stand in an array of bytes: a hash table with open addressing, of plain numbers. At
-/// each place in the array stands the length of a key, and the key itself some bytes behind that.
+/// A hash table that maps keys to the offsets of their entries in a byte array. It uses open
+/// addressing, and stores only numbers. Each entry starts with the length of its key, and has the
+/// key itself at a fixed distance after that.
 final class KeyIndex {
   private static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
@@ -16,12 +17,15 @@ final class KeyIndex {
 
   private final int keyOffset;
 
-  /// Pairs: a key's hash, and its place plus one, or 0 where the slot is free.
+  /// Two numbers for each slot: the key's hash, and its entry's offset plus one, or 0 if the slot
+  /// is free.
   private int[] slots = new int[SLOTS_MIN * 2];
 
   private int count;
 
-  /// @param keyOffset how far behind its place a key begins
+  /// Creates an empty index.
+  ///
+  /// @param keyOffset the distance in bytes from the start of an entry to its key
   KeyIndex(int keyOffset) {
     this.keyOffset = keyOffset;
   }
@@ -34,7 +38,7 @@ final class KeyIndex {
     INT.set(bytes, at, value);
   }
 
-  /// Forgets all, and keeps the room.
+  /// Removes all keys, and retains the allocated memory.
   void clear() {
     Arrays.fill(slots, 0);
     count = 0;
@@ -44,7 +48,7 @@ final class KeyIndex {
     return count;
   }
 
-  /// The slot of a key, or the free one where it would go.
+  /// Returns the slot of a key or, if it is absent, the free slot where it would be added.
   int slotOf(byte[] bytes, Bytes key) {
     int hash = key.hashCode();
     int slot = firstSlot(hash);
@@ -54,7 +58,7 @@ final class KeyIndex {
     return slot;
   }
 
-  /// The slot of the key that stands at a place.
+  /// Returns the slot of the entry with the given hash and offset, which must be in the index.
   int slotOf(int hash, int place) {
     int slot = firstSlot(hash);
     while (place(slot) != place) {
@@ -70,17 +74,18 @@ final class KeyIndex {
         bytes, at, at + get(bytes, place), key.array(), offset, offset + key.length());
   }
 
-  /// Where the key of a slot stands; negative when the slot is free.
+  /// Returns the offset of a slot's entry, or a negative number if the slot is free.
   int place(int slot) {
     return slots[slot + 1] - 1;
   }
 
-  /// The key of a slot stands elsewhere now.
+  /// Updates a slot after its entry has moved to another offset.
   void move(int slot, int place) {
     slots[slot + 1] = place + 1;
   }
 
-  /// Takes a free slot for a key of this hash. Slots that were asked for before hold no more.
+  /// Stores an entry's hash and offset in a free slot. This invalidates slot numbers that were
+  /// obtained earlier.
   void add(int slot, int hash, int place) {
     slots[slot] = hash;
     slots[slot + 1] = place + 1;
@@ -89,7 +94,7 @@ final class KeyIndex {
     }
   }
 
-  /// Frees a slot. Slots that were asked for before hold no more.
+  /// Frees a slot. This invalidates slot numbers that were obtained earlier.
   void remove(int slot) {
     count--;
     slots[slot + 1] = 0;

@@ -14,8 +14,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A view of a store with changes laid over it that the store does not have yet: the value of each
-/// key, or null where it is deleted.
+/// A view of a store combined with buffered changes that have not reached the store. A buffered put
+/// or delete overrides the stored value of its key.
 final class OverlaidView implements Store.View {
   private final Store.View below;
   private final TreeMap<Bytes, @Nullable Bytes> changes = new TreeMap<>();
@@ -23,14 +23,15 @@ final class OverlaidView implements Store.View {
   private final Bytes from;
   private final @Nullable Bytes to;
 
-  /// Of the keys from one on and up to another, exclusive; null for no end.
+  /// Creates a view of the keys from `from` (inclusive) to `to` (exclusive; null for no limit).
   OverlaidView(Store.View below, Bytes from, @Nullable Bytes to) {
     this.below = below;
     this.from = from;
     this.to = to;
   }
 
-  /// Lays copies of changes over it, and over those laid before.
+  /// Adds copies of the changes that are in the view's range. They override changes that were added
+  /// earlier.
   void lay(Collection<Batch.Change> more) {
     for (Batch.Change change : more) {
       Bytes key = change.key();
@@ -51,7 +52,7 @@ final class OverlaidView implements Store.View {
     fill(new PageBuilder(range), range, caller, answer);
   }
 
-  /// Goes on with a page that has room for more, from the start of `rest` on.
+  /// Continues to fill a page from the start of `rest`, until the page is full or the range ends.
   private void fill(PageBuilder builder, Range rest, Caller caller, Consumer<Page> answer) {
     below.scan(
         rest,
@@ -92,8 +93,8 @@ final class OverlaidView implements Store.View {
     below.close();
   }
 
-  /// Adds what a page of the view below is under the changes, which says how things are there from
-  /// the start of the range to its own end. Returns the key that did not fit any more.
+  /// Adds to `builder` one page of the underlying view, merged with the buffered changes in the
+  /// keys that this page covers. Returns the first key that did not fit, or null if all did.
   private @Nullable Bytes addTo(PageBuilder builder, Range range, Page page) {
     TreeMap<Bytes, Bytes> entries = new TreeMap<>();
     for (Entry entry : page.entries()) {

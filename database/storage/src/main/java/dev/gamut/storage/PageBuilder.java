@@ -6,10 +6,11 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Gathers the entries of one page until a limit of its range is reached; so that every store ends
-/// its pages at the same entry.
+/// Collects the entries of one page of a scan until a count or size limit is reached. All stores
+/// use it, so that they end their pages at the same entry.
 public final class PageBuilder {
-  /// Room for entries that is made at once; most pages need no more.
+  /// The maximum number of entries for which space is allocated in advance. Most pages need no
+  /// more.
   private static final int ROOM_MAX = 256;
 
   private final Store.Range range;
@@ -26,8 +27,8 @@ public final class PageBuilder {
     this(new Store.Range(Bytes.EMPTY, null, Integer.MAX_VALUE, bytesMax));
   }
 
-  /// Whether an entry of this many bytes still belongs to the page. When not, its key is where the
-  /// next page begins.
+  /// Returns whether an entry of this size fits on the page. If not, the next page starts at its
+  /// key.
   public boolean fits(long entryBytes) {
     return entries.isEmpty()
         || (entries.size() < range.countMax() && sizeBytes + entryBytes <= range.bytesMax());
@@ -39,12 +40,12 @@ public final class PageBuilder {
     sizeBytes += key.length() + value.length();
   }
 
-  /// The page, and the range goes on behind it.
+  /// Returns the page, for a scan that continues at the key `next`.
   public Store.Page upTo(Bytes next) {
     return new Store.Page(entries, next);
   }
 
-  /// The page, with which the range ends.
+  /// Returns the page as the last one of its range.
   public Store.Page last() {
     return new Store.Page(entries, null);
   }

@@ -7,20 +7,20 @@ import dev.gamut.base.Bytes;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Caches the values of keys that are read often: a storage engine takes microseconds to find even
-/// what is in its memory.
+/// Caches the values of frequently read keys, because a storage engine takes microseconds even to
+/// find a value that is in its memory.
 ///
-/// A key comes in when it is read again soon after it was read. So what passes once, an import or a
-/// walk through everything, does not drive out what is in use. When room is short, those go that
-/// have not been used since they were looked at last, in a round (the second chance of a FIFO
-/// queue): a list in the order of use would be written to at each reading.
+/// A key is admitted only when it is read twice in a short time, so that an import or a full scan
+/// does not evict the working set. Eviction uses the second-chance algorithm: the oldest entry is
+/// evicted unless it was used since it was last considered. An LRU list would need an update on
+/// every read.
 ///
-/// The queue is a ring of bytes, an entry behind the other, and each is overwritten in place as
-/// long as its room does: objects that live as long and are exchanged as often would be copied by
-/// every collection, and the old generation would fill with them.
+/// Entries are stored consecutively in a ring of bytes, and a value is overwritten in place if it
+/// fits. Separate objects would be copied by every garbage collection, and would fill the old
+/// generation.
 final class ReadCache {
-  /// In an entry: the key's length; room for the value, and the value's length; the key's hash;
-  /// whether it was used. Then the key and the room.
+  /// The size of an entry's header: the key's length, the value's capacity and length, the key's
+  /// hash, and a flag for recent use. The key and the value follow.
   private static final int HEADER_SIZE = 20;
 
   private static final int ROOM = 4;
@@ -28,43 +28,49 @@ final class ReadCache {
   private static final int HASH = 12;
   private static final int USED = 16;
 
-  /// Lengths of a value: there is none, and the key has another entry or none.
+  /// Special value lengths: `MISSING` means that the key does not exist in the store, and `GONE`
+  /// that this entry is obsolete.
   private static final int MISSING = -1;
 
   private static final int GONE = -2;
 
   private static final Limit RING_MIN = new Limit("store.cache-initial-bytes", 4096, 1, 500);
 
-  /// An entry is at most this part of the ring.
+  /// An entry is cached only if its size is at most the cache's capacity divided by this.
   private static final int PARTS_MIN = 8;
 
-  /// Entries that get their second chance before one must go anyway.
+  /// The maximum number of recently used entries that one allocation spares from eviction. After
+  /// that, the oldest entry is evicted even if it was used.
   private static final Limit SPARED_MAX = new Limit("store.cache-second-chances", 16, 0, 2);
 
-  /// A power of two.
+  /// The number of slots that remember keys that were read once. It must be a power of two.
   private static final int NOTED_COUNT = 1 << 15;
 
   private final int bytesMax;
   private final KeyIndex index = new KeyIndex(HEADER_SIZE);
   private byte[] ring;
 
-  /// Where the oldest entry begins, and where the next one will.
+  /// The offsets in the ring of the oldest entry (`tail`) and of the next one to be added (`head`).
   private int tail;
 
   private int head;
 
-  /// Where entries end before they go on at the ring's beginning; 0 when they do not.
+  /// The offset at which the entries end before they continue at the start of the ring; 0 if they
+  /// do not wrap around.
   private int wrap;
 
-  /// Hashes of keys that were read once, each in a place that another may take.
+  /// The hashes of keys that were read once, so that a second read can admit them to the cache. A
+  /// colliding hash overwrites an earlier one.
   private final int[] noted;
 
-  /// The known content of a key.
+  /// The cached state of a key.
   ///
-  /// @param value null when it is known not to be there
+  /// @param value null if the key is known not to exist
   record Known(@Nullable Bytes value) {}
 
-  /// @param bytesMax of keys and values, and what they cost besides; 0 for none
+  /// Creates an empty cache.
+  ///
+  /// @param bytesMax the capacity, including keys, values and headers; 0 disables the cache
   ReadCache(long bytesMax) {
     require(bytesMax >= 0 && bytesMax <= 1 << 30, "recent values of %d bytes", bytesMax);
     this.bytesMax = (int) bytesMax;
@@ -72,7 +78,7 @@ final class ReadCache {
     this.noted = new int[bytesMax == 0 ? 0 : NOTED_COUNT];
   }
 
-  /// What is known of a key; null for nothing.
+  /// Returns the cached state of a key, or null if it is not cached.
   @Nullable Known find(Bytes key) {
     int place = index.count() == 0 ? -1 : index.place(index.slotOf(ring, key));
     if (place < 0) {
@@ -89,7 +95,8 @@ final class ReadCache {
     return new Known(Bytes.wrap(Arrays.copyOfRange(ring, at, at + length)));
   }
 
-  /// A key that was not found here was read from the store.
+  /// Records a read from the store after a cache miss. The value is cached if the key was also read
+  /// shortly before.
   void read(Bytes key, @Nullable Bytes value) {
     if (bytesMax == 0) {
       return;
@@ -103,14 +110,15 @@ final class ReadCache {
     set(key, value, true);
   }
 
-  /// Keys of one table that end in counted numbers must not share places; and 0 is nobody's hash.
+  /// Mixes the bits of a hash, so that sequential keys do not collide. Never returns 0, which marks
+  /// an empty slot.
   private static int spread(int hash) {
     int mixed = hash * 0x9E3779B9;
     mixed ^= mixed >>> 16;
     return mixed == 0 ? 1 : mixed;
   }
 
-  /// A key was written.
+  /// Updates the cached value of a key that was written. A key that is not cached is not added.
   void written(Store.Batch.Change change) {
     if (index.count() != 0) {
       set(change.key(), change.value(), false);
@@ -156,7 +164,8 @@ final class ReadCache {
     index.add(index.slotOf(ring, key), key.hashCode(), place);
   }
 
-  /// Makes room for an entry at the head.
+  /// Allocates space for an entry at the head of the ring, evicting entries if necessary, and
+  /// returns its offset.
   private int allocate(int size) {
     int spared = 0;
     while (head + size > limit()) {
@@ -179,8 +188,9 @@ final class ReadCache {
     return wrap == 0 ? ring.length : tail;
   }
 
-  /// Takes the oldest entry out, or to the head if it was used and that is allowed; whether it is
-  /// out. Only while the ring is wrapped: what is free lies before the oldest, so there is room.
+  /// Evicts the oldest entry and returns true. If it was recently used and `mayStay` is set, moves
+  /// it to the head instead and returns false. Call this only while the ring is wrapped: the free
+  /// space then directly precedes the oldest entry, so the move always fits.
   private boolean dropOldest(boolean mayStay) {
     int place = tail;
     int size = HEADER_SIZE + get(place) + get(place + ROOM);
@@ -211,7 +221,7 @@ final class ReadCache {
     return KeyIndex.get(ring, at);
   }
 
-  /// Nothing is known any more.
+  /// Removes all entries from the cache.
   void clear() {
     index.clear();
     tail = 0;

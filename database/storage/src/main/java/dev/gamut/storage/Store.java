@@ -232,8 +232,9 @@ public interface Store extends AutoCloseable {
     private long sizeBytes;
     private boolean isUrgent;
 
-    /// Lets a [BufferingStore] hold this batch in memory during a stall, if it deletes no range.
-    /// For changes of a bounded set of keys, on which the end of the stall may depend.
+    /// Allows a [BufferingStore] to accept this batch into memory even during a write stall, unless
+    /// it deletes a range. Use it only for changes that may be needed to end the stall, and that
+    /// affect a bounded set of keys.
     public void markUrgent() {
       isUrgent = true;
     }

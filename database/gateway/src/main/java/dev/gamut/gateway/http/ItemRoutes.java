@@ -60,7 +60,7 @@ final class ItemRoutes {
   /// The memory reserved for the response to a write.
   private static final long WRITTEN_BYTES = 4 << 10;
 
-  /// The maximum body size of a compare-and-swap, which has two values. Base64 enlarges each by a
+  /// The maximum body size of a compare-and-set, which has two values. Base64 enlarges each by a
   /// third.
   private static final long SWAP_BODY_MAX = 3L * Limits.VALUE_SIZE_MAX + (64 << 10);
 

@@ -290,8 +290,8 @@ final class Routes {
   /// The threads that parse large requests and encode large responses. On an event loop, megabytes
   /// of JSON would delay all its other connections.
   static final class LargeBodies implements AutoCloseable {
-    /// The number of threads for large bodies: half of the cores, so that the rest remain available
-    /// for small requests.
+    /// The number of threads for large bodies: half of the cores, at most four, so that the rest
+    /// remain available for small requests.
     private static final int THREADS =
         Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 4);
 

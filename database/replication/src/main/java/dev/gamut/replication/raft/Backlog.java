@@ -7,7 +7,8 @@ import java.util.Arrays;
 /// end of the log at heartbeats, and interpolates between samples as if all entries had the same
 /// size.
 final class Backlog {
-  /// The number of samples that remain after thinning, which starts at twice this number.
+  /// The number of samples of the log's end that remain after every second one is discarded. That
+  /// happens when there are twice this many.
   private static final Limit THINNED_MARKS = new Limit("raft.backlog-marks", 32, 2, 4);
 
   private static final int INDEX = 0;

@@ -74,7 +74,8 @@ final class Candidate {
     }
   }
 
-  /// Starts an election at once, because the leader is transferring leadership here (Raft §3.10).
+  /// Starts an election immediately, because the leader is transferring leadership to this replica
+  /// (Raft §3.10).
   void timeoutNow() {
     if (state.isPromotable()) {
       campaign(true);

@@ -24,7 +24,7 @@ final class CommittedEntries {
 
   private final RaftState state;
 
-  /// Entries given to the node and not yet applied by it.
+  /// The sizes of the entries that were passed to the node and that it has not applied yet.
   private final InflightBytes given = new InflightBytes();
 
   /// The index of the last entry passed to the node to apply.
@@ -35,7 +35,8 @@ final class CommittedEntries {
   /// The first index of the pending journal read; 0 if no read is pending.
   private long loadingFrom;
 
-  /// When the current batch of committed entries began to wait; [#NOTHING] if none is waiting.
+  /// When the oldest of the committed entries that a follower is batching started to wait to be
+  /// applied; [#NOTHING] if none is waiting.
   private long gatheringNanos = NOTHING;
 
   public CommittedEntries(RaftState state, long applied) {

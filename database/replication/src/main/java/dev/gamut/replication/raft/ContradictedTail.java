@@ -21,13 +21,14 @@ import java.util.List;
 final class ContradictedTail {
   private final RaftState state;
 
-  /// The index and term of the last entry that a leader has confirmed recording. Together they
-  /// identify the entire log up to that entry.
+  /// The index and term of the last conflicting entry that a leader has confirmed recording as
+  /// lost. Together they identify this follower's entire log up to that entry.
   private long toldIndex;
 
   private long toldTerm;
 
-  /// The first index of the latest report to the leader, and when that report was sent.
+  /// The first index of the conflicting entries that were last reported to the leader, and when
+  /// that report was sent.
   private long sentFrom;
 
   private long sentNanos;

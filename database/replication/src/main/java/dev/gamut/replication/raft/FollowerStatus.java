@@ -19,9 +19,11 @@ public record FollowerStatus(
     long bytesBehind,
     long nanosBehind) {
   public enum Stage {
-    /// The leader searches for the point where the logs diverge, one message at a time.
+    /// The leader searches for the last entry that the follower's log has in common with its own,
+    /// one message at a time.
     PROBE,
-    /// Entries are sent before earlier ones are acknowledged.
+    /// The leader sends entries to the follower without waiting for earlier ones to be
+    /// acknowledged.
     REPLICATE,
     SNAPSHOT
   }

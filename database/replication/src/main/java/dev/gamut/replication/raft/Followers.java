@@ -107,8 +107,9 @@ final class Followers {
             });
   }
 
-  /// Whether a majority has the entry with which a follower joined this term. That follower counts
-  /// even while it recovers, because it votes with this entry afterward.
+  /// Returns whether a majority has stored the `Joined` entry that records that a follower has
+  /// adopted this term's log. That follower counts even while it is recovering, because it has the
+  /// entry when it votes again.
   ///
   /// @param own the last durable index of this replica
   boolean haveJoinOf(Progress joiner, long own) {
@@ -125,11 +126,13 @@ final class Followers {
     return joiner.joined && copies >= joiner.joinedIndex;
   }
 
-  /// Returns the highest index that may be committed while a pending membership change replaces a
-  /// set of one or two voters; unlimited at other times. In so small a set, a replica that lost its
-  /// log votes for any candidate that still uses the old membership, so all of the old voters must
-  /// store the new one. A recovering follower is exempt, because it learns the new membership
-  /// before it takes part again; see [Leader#recoveryCommitIndex].
+  /// Returns the highest index that may be committed during a membership change that replaces a set
+  /// of one or two voters; unlimited at other times.
+  ///
+  /// All of the old voters must store an entry first. In so small a set, a replica that has lost
+  /// its log would vote for any candidate that still uses the old membership. A recovering follower
+  /// is exempt, because it learns the new membership before it votes again; see
+  /// [Leader#recoveryCommitIndex].
   long matchOfReplaced(long own) {
     Quorum members = members();
     if (!members.replacesAll()) {

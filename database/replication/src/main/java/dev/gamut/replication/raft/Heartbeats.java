@@ -45,6 +45,8 @@ final class Heartbeats {
     }
   }
 
+  /// Handles the heartbeat timer.
+  ///
   /// @param beat starts a new heartbeat round, which is sent to all followers
   void timerFired(Runnable beat) {
     long now = state.nowNanos();

@@ -44,7 +44,8 @@ final class Leader {
   private final MemberChanges changes;
   private final Backlog backlog = new Backlog();
 
-  /// Entries of this leader that are not committed, or not durable here.
+  /// The sizes of this leader's entries that are not yet committed, or not yet durable on this
+  /// node.
   private final InflightBytes uncommitted = new InflightBytes();
 
   Leader(
@@ -109,8 +110,8 @@ final class Leader {
     }
   }
 
-  /// Aligns the followers with the current membership. Called after every step, so that no follower
-  /// is removed while its response is being handled.
+  /// Adds and removes the followers' progress records to match the current membership. It is called
+  /// after each step, so that no follower is removed while its response is being handled.
   void syncFollowers() {
     if (!followers.areOf(state.quorum)) {
       long last = state.log.lastIndex();
@@ -122,8 +123,9 @@ final class Leader {
     }
   }
 
-  /// Records a follower's conflicting entries in this log. The follower discards them once that
-  /// record is durable.
+  /// Appends to the leader's log a record of a follower's conflicting entries, which may be
+  /// acknowledged writes that a failover has lost. The follower discards them once that record is
+  /// durable.
   private void recordLostTail(NodeId from, LostTail tail) {
     append(inbox.lost(tail.entries()));
     Entry last = tail.entries().getLast();
@@ -183,8 +185,8 @@ final class Leader {
     }
   }
 
-  /// Returns whether a voting response is current, rather than sent before the follower lost its
-  /// log.
+  /// Returns whether a follower's response may count toward a majority. It may not if it was sent
+  /// before the follower lost its log.
   private boolean isCurrent(NodeId from, FollowerResponse answer) {
     Progress follower = followers.of(from);
     if (follower == null || follower.counted) {
@@ -196,13 +198,15 @@ final class Leader {
     return follower.counted;
   }
 
-  /// Returns the commit index that a recovering replica must reach to take part in this term.
-  /// Returns 0 if that is not known yet, or if nothing waits for the replica to learn the latest
-  /// membership.
+  /// Returns the commit index that a replica must reach, after losing its log, before it votes and
+  /// counts toward majorities again. Returns 0, so that the replica keeps waiting, until this
+  /// leader has committed an entry of its term, and while a pending change replaces a set of one or
+  /// two voters.
   ///
-  /// In a group that reports lost writes, it is also 0 until a majority has the entry that records
-  /// the replica's loss. Once the replica has recovered, no later leader would learn of that loss.
-  /// The replica must then have that entry too: it may have lost it again since acknowledging it.
+  /// In a group that reports lost writes, the leader appends an entry that records the replica's
+  /// loss. The result is 0 until a majority has that entry, or a later leader might never learn of
+  /// the loss. The result also includes that entry, because the replica may have lost it again
+  /// since acknowledging it.
   long recoveryCommitIndex(NodeId recovering) {
     Progress follower = followers.of(recovering);
     long required = state.commit;
@@ -464,7 +468,8 @@ final class Leader {
     transfer.maybeTell(follower);
   }
 
-  /// Returns the last index that every follower has, and that was passed to this node to apply.
+  /// Returns the last index that every follower has stored and that was passed to this node to
+  /// apply. Entries up to it are no longer needed in memory.
   long settled() {
     return Math.min(applier.given(), followers.slowestMatch());
   }

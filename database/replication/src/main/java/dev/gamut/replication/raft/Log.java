@@ -31,7 +31,8 @@ final class Log {
   /// leader's timestamps increase even after a truncation.
   private long lastTime;
 
-  /// The most recent slice, which is reused for followers at the same position.
+  /// The result of the latest [#slice], which is reused for other followers that need the same
+  /// entries.
   private Entries sliced = Entries.NONE;
 
   private long slicedFrom;

@@ -10,7 +10,7 @@ package dev.gamut.replication.raft;
 ///
 /// A follower has caught up when it is less than the minimum election timeout behind.
 final class LogRetention {
-  /// The value of an index when no entry is protected.
+  /// The value of the first retained index when no entries are protected from compaction.
   static final long NONE = 0;
 
   private final RaftState state;
@@ -24,8 +24,9 @@ final class LogRetention {
     include(firstIndex);
   }
 
-  /// A new leader does not know which follower needs the protected entries, so it assumes that each
-  /// one does.
+  /// Continues to protect from compaction the entries that the previous leader retained for a
+  /// follower's snapshot. A new leader does not know which follower needs them, so it assumes that
+  /// each one does.
   void inherit(Followers followers) {
     followers.forEach(follower -> follower.firstRetained = state.firstRetained);
   }

@@ -25,7 +25,7 @@ final class Progress {
   /// The last index up to which the follower's log is durable and matches the leader's.
   long matchIndex;
 
-  /// The first index of the next message.
+  /// The index of the next entry to send to the follower.
   long nextIndex;
 
   /// The entries that were sent in the `REPLICATE` stage and are not acknowledged yet.
@@ -54,15 +54,15 @@ final class Progress {
 
   private long sentNanos;
 
-  /// The heartbeat round used to detect lost entries, or -1. A response to this round or a later
-  /// one that reports less than `markedIndex` shows that not all entries sent before it have
-  /// arrived.
+  /// The heartbeat round that tests whether entries sent to the follower were lost; -1 if there is
+  /// none. Entries up to `markedIndex` were sent before this round. A response to this round or a
+  /// later one that reports a lower index shows that some have not arrived.
   private long markedRound = -1;
 
   private long markedIndex;
   private long markedNanos;
 
-  /// How often entries were considered lost since the last progress.
+  /// How many times entries sent to the follower were considered lost since it last made progress.
   private int losses;
 
   long contactNanos;
@@ -76,10 +76,11 @@ final class Progress {
   /// Whether the leader has appended a `Joined` entry for the follower in this term.
   boolean joined;
 
-  /// The index of the entry that records the join.
+  /// The index of the `Joined` entry that records that the follower has adopted this term's log.
   long joinedIndex;
 
-  /// Responses to earlier rounds may predate the follower's loss of state.
+  /// The first heartbeat round whose responses let the follower count toward majorities again.
+  /// Responses to earlier rounds may have been sent before it lost its state.
   private long countsFromRound;
 
   Progress(NodeId node, boolean voter, long nextIndex, long nowNanos) {
@@ -105,15 +106,17 @@ final class Progress {
     countsFromRound = round + 1;
   }
 
-  /// Ignores the acknowledgements of a new member until it answers this heartbeat round or a later
-  /// one: earlier ones may date from a time when it was a member before, and had another log.
+  /// Ignores a new member's acknowledgments until it responds to this heartbeat round or a later
+  /// one. Earlier responses may date from a previous membership of that node, when it had another
+  /// log.
   void countFrom(long round) {
     counted = false;
     countsFromRound = round;
   }
 
-  /// Returns whether a voting response is current. The first such response shows that the follower
-  /// has recovered.
+  /// Returns whether the follower's response to a heartbeat round counts toward majorities. After a
+  /// loss of state, only responses to later rounds do, and the first of them marks the follower as
+  /// recovered.
   boolean isCurrentResponse(long round) {
     counted |= round >= countsFromRound;
     return counted;

@@ -28,8 +28,8 @@ final class ProposalInbox {
   private final LeadershipTransfer transfer;
   private final EntryTimes times;
 
-  /// The last entry recorded as lost in this term, by its index and term in the log that contained
-  /// it.
+  /// The index and term of the last conflicting entry of a replica that this leader has recorded as
+  /// lost. They are used to recognize a repeated report.
   private long lostIndex;
 
   private long lostTerm;
@@ -51,9 +51,12 @@ final class ProposalInbox {
     return joined(new Joined(state.self, false, state.closed.time(), voters, isUpgraded));
   }
 
-  /// Returns an entry that records that a follower has joined this term, if its latest response
-  /// shows that. Only groups whose leaders may acknowledge uncommitted writes need it: until a
-  /// former leader has joined, it is unknown which other writes it acknowledged.
+  /// Returns a `Joined` entry once a follower has first acknowledged an entry of this term, and
+  /// otherwise no entries.
+  ///
+  /// Only groups that may acknowledge uncommitted writes need this record. Until a former leader
+  /// has joined the new term, it may still have acknowledged writes that the new leader does not
+  /// know about.
   Entries joined(Progress follower) {
     if (follower.joined
         || !state.config.reportsTails()
@@ -65,8 +68,9 @@ final class ProposalInbox {
     return joined(Joined.of(follower.node, follower.hasLostLog));
   }
 
-  /// Returns an entry for a member that is removed before it has joined this term, and that will
-  /// therefore never report its entries.
+  /// Returns a `Joined` entry on behalf of a member that is removed before it has joined this term.
+  /// The entry marks its log as lost, because it will never report its conflicting entries. Returns
+  /// no entries if none is needed.
   Entries removed(@Nullable Progress follower) {
     return follower == null || follower.joined || !state.config.reportsTails()
         ? Entries.NONE
@@ -114,9 +118,9 @@ final class ProposalInbox {
     return new Entries(count == entries.length ? entries : Arrays.copyOf(entries, count), bytes);
   }
 
-  /// Returns entries that record what a replica has beyond this log; none for a repeated report. No
-  /// size limit applies: the replica accepts no entries until these are recorded, and without it
-  /// there may be no majority.
+  /// Returns entries that record a replica's conflicting entries as lost, or none for a repeated
+  /// report. The limit on uncommitted bytes does not apply: the replica accepts no entries until
+  /// these are recorded, and there may be no majority without it.
   Entries lost(List<Entry> tail) {
     Entry last = tail.getLast();
     if (last.index() == lostIndex && last.term() == lostTerm && notedTerm == state.term) {

@@ -80,6 +80,8 @@ public final class Raft {
     this(start, now, effects, () -> ClusterVersion.LATEST);
   }
 
+  /// Creates a replica.
+  ///
   /// @param version returns the current cluster version, which selects the format of new entries
   public Raft(
       InitialState start, Now now, List<RaftEffect> effects, Supplier<ClusterVersion> version) {
@@ -279,8 +281,9 @@ public final class Raft {
     }
   }
 
-  /// Becomes a follower in at least the term of a relay (a non-leader that supplies committed
-  /// data). The leader of an earlier term may lack what the relay has committed.
+  /// Becomes a follower, in at least the given term, before accepting committed data from a replica
+  /// that is not the leader (a *relay*). The term must advance, because a leader of an earlier term
+  /// may lack that data.
   private void followRelay(long term) {
     if (term > state.term || state.role != Role.FOLLOWER) {
       roles.follow(term, null);
@@ -383,7 +386,8 @@ public final class Raft {
     return applier.applied();
   }
 
-  /// Returns whether committed entries are waiting for [RaftEvent.ApplyGathered].
+  /// Returns whether this follower is batching committed entries before it applies them.
+  /// [RaftEvent.ApplyGathered] applies them immediately.
   public boolean isGathering() {
     return applier.isGathering();
   }
@@ -411,8 +415,8 @@ public final class Raft {
     return state.members;
   }
 
-  /// Returns whether this replica leads, and the given one has replicated the log up to this term
-  /// and reported any entries that it had beyond that log.
+  /// Returns whether this replica is the leader, and the given node has caught up to this term and
+  /// reported any conflicting entries that it had.
   public boolean hasJoined(NodeId node) {
     return isLeader() && leading.hasJoined(node);
   }

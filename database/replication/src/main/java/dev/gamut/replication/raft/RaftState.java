@@ -72,17 +72,17 @@ final class RaftState {
   @Nullable NodeId leader;
   long commit;
 
-  /// The first index of this leader's own term: until it is committed, the commit index may be
-  /// older than what another leader has acknowledged.
+  /// The index of this leader's first entry in its term. Until that entry is committed, the commit
+  /// index may not include all writes that an earlier leader has acknowledged.
   long ownFirstIndex;
 
   /// Whether a snapshot is partly installed, so that this replica can neither count toward a
   /// majority nor lead.
   boolean installing;
 
-  /// The end of the log that was discarded for the snapshot being installed; null if there is none,
-  /// or if the replica had already lost state. The replica still votes by this position, because
-  /// its entries up to there may have counted toward a majority.
+  /// The last entry of the log that this replica discarded to install a snapshot; null if it is
+  /// installing none, or had already lost state. The replica still compares candidates' logs with
+  /// this position when it votes, because its discarded entries may have counted toward a majority.
   @Nullable SnapshotPoint discardedLogEnd;
 
   /// Whether this replica has lost entries that it had acknowledged. It neither votes nor counts
@@ -268,15 +268,15 @@ final class RaftState {
     }
   }
 
-  /// Evicts entries from memory.
+  /// Evicts durable entries from the in-memory cache.
   ///
-  /// @param settled as for [Log#trim]
+  /// @param settled the last index that neither the state machine nor an up-to-date follower needs
   void trim(long settled) {
     log.trim(durability.durableIndex(), settled);
   }
 
-  /// Resets the commit index after the applied state was rolled back. A higher one that was already
-  /// emitted no longer counts.
+  /// Resets the commit index after the applied state was rolled back. A higher commit index that
+  /// was already sent to the journal is disregarded.
   void restartCommitAt(long index) {
     commit = index;
     emittedCommit = Math.min(emittedCommit, index);

@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
 final class ReadIndex {
   private final RaftState state;
 
-  /// @param closes an index that covers every write acknowledged before the round started
+  /// A heartbeat round that confirms leadership for a number of reads.
+  ///
+  /// @param closes a log index at or above every write that was acknowledged before the round
+  /// started
   private record Round(long number, long commit, long closes, HybridTime start, int reads) {}
 
   /// Rounds that began and are not confirmed, oldest first.
@@ -30,8 +33,8 @@ final class ReadIndex {
   private int waiting;
   private long latest;
 
-  /// The staleness bound to send to followers: the start of the latest confirmed round whose
-  /// `closes` index this leader has committed.
+  /// The staleness bound to send to followers: a time such that all writes acknowledged before it
+  /// are committed. It is the start of the latest confirmed heartbeat round for which that holds.
   private final StalenessBound closed = new StalenessBound();
 
   ReadIndex(RaftState state) {

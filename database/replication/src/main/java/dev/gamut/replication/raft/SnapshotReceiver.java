@@ -89,8 +89,9 @@ final class SnapshotReceiver {
     }
   }
 
-  /// Returns whether a relay's snapshot may start. It must neither interrupt a transfer that makes
-  /// progress, nor leave this replica with less than it had.
+  /// Returns whether to accept a snapshot from a replica that is not the leader (a *relay*). The
+  /// snapshot must neither interrupt a transfer that is making progress, nor leave this replica
+  /// with fewer entries than it had.
   boolean wants(InstallSnapshot chunk) {
     if (state.behind || chunk.chunk() != 0) {
       return false;

@@ -57,13 +57,13 @@ final class SnapshotSender {
     private final boolean isRelayed;
     private final ArrayDeque<InstallSnapshot> sent = new ArrayDeque<>();
 
-    /// The receiver's progress; null if the sender is not, or is no longer, its leader.
+    /// The leader's progress record for the receiver; null if this replica is not its leader.
     private @Nullable Progress follower;
 
     /// The last entry that the snapshot covers; unknown until the first chunk is read.
     private long index = Long.MAX_VALUE;
 
-    /// Chunks before this one are installed.
+    /// The number of chunks that the receiver has installed.
     private long installed;
 
     /// The chunk to read next.
@@ -72,8 +72,9 @@ final class SnapshotSender {
     private boolean reading;
     private boolean wholeRead;
 
-    /// The end of the window that was last sent again. Responses up to here may be to duplicates,
-    /// so they do not indicate a loss; otherwise each retransmission would cause the next.
+    /// The end of the range of chunks that was last retransmitted. Responses up to here may be to
+    /// duplicates, so they do not indicate a loss; otherwise each retransmission would cause the
+    /// next.
     private long repeatedUpTo = -1;
 
     private long progressNanos;
@@ -212,7 +213,8 @@ final class SnapshotSender {
     }
   }
 
-  /// Handles a response to a detached transfer, and returns whether nothing else needs the message.
+  /// Handles a response to a snapshot transfer that this replica continues without being the
+  /// leader. Returns whether the message needs no further handling.
   boolean answeredDetached(NodeId from, RaftMessage message) {
     RaftMessage answer = message instanceof NonVotingResponse(var inner) ? inner : message;
     Transfer transfer = transfers.get(from);
@@ -255,8 +257,9 @@ final class SnapshotSender {
     }
   }
 
-  /// Returns whether the receiver has lost or replaced the transfer. While it makes progress, such
-  /// a response is an early one that others have overtaken.
+  /// Returns whether the receiver has lost or replaced a snapshot transfer: it requests a chunk
+  /// that it had already installed, and the transfer has stalled. While the transfer makes
+  /// progress, such a response has merely arrived out of order.
   private boolean isForgotten(Transfer transfer, long nextChunk) {
     return nextChunk < transfer.installed
         && state.nowNanos() - transfer.progressNanos >= retryNanos();
@@ -277,8 +280,9 @@ final class SnapshotSender {
     }
   }
 
-  /// Aborts transfers to unresponsive receivers, because an open view prevents the store from
-  /// reclaiming space. A detached transfer gets no heartbeat responses, so it probes with a chunk.
+  /// Aborts snapshot transfers to unresponsive receivers, because their open views prevent the
+  /// store from reclaiming space. A sender that is not the leader gets no heartbeat responses, so
+  /// it sends a chunk to test the receiver.
   void timerFired() {
     if (transfers.isEmpty()) {
       return;

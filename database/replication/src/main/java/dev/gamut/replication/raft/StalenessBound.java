@@ -10,7 +10,8 @@ import dev.gamut.base.HybridTime;
 /// The time is by the leader's clock. It is not a lower bound for the timestamps of later entries,
 /// because another leader's clock may be slower.
 final class StalenessBound {
-  /// Raw [HybridTime] values, which avoid separate objects.
+  /// The time up to which the applied state is known to be current. Times are stored as raw
+  /// [HybridTime] values, which avoids separate objects.
   private long time;
 
   private long pendingTime;

@@ -42,10 +42,10 @@ final class Voter {
     }
   }
 
-  /// Postpones this replica's campaign. Between distant replicas, random timeouts differ by less
-  /// than a round trip, so both would pass the pre-vote and split the vote. Of two pre-candidates
-  /// with equal logs, the lower node ID proceeds. It defers once per term, because the other may
-  /// never win.
+  /// Postpones this replica's own campaign in favor of another candidate, to avoid a split vote.
+  /// Distant replicas would otherwise both pass the pre-vote, because their random timeouts differ
+  /// by less than a round trip. If their logs are equal, the lower node ID proceeds. A replica
+  /// defers only once per term, because the other may never win.
   private void deferTo(NodeId candidate, PreVote request) {
     boolean hasPrecedence =
         state.role == Role.PRE_CANDIDATE
@@ -136,9 +136,10 @@ final class Voter {
     return !state.behind || needsAll(candidate, electorate);
   }
 
-  /// Returns whether the candidate's majority consists of all voters. A candidate with an intact
-  /// log then has every committed entry, so even a replica that lost its log may vote for it. After
-  /// a membership change the candidate's `electorate` decides, as the local list may be outdated.
+  /// Returns whether a candidate needs the votes of all voters, as in a group of two. A candidate
+  /// with an intact log then has every committed entry, so even a replica that has lost its log may
+  /// vote for it. After a membership change, this relies on the candidate's `electorate`, because
+  /// the local member list may be outdated.
   private boolean needsAll(NodeId candidate, Electorate electorate) {
     return switch (electorate) {
       case ALL -> true;

@@ -32,8 +32,9 @@ public interface Appender {
   /// Returns the journal's free space, as last reported to this loop.
   DiskSpace room();
 
-  /// Returns whether this many more bytes leave the end of the reserve unused. Always true unless
-  /// only the reserve is left, and the journal has failed to create a segment.
+  /// Returns whether this many more bytes can be appended without using the last part of the space
+  /// that the journal reserves for a full disk. Always true unless only that reserve is left, and
+  /// the journal has failed to create a segment.
   boolean canSpare(long bytes);
 
   /// Returns the I/O error that limits [#room], such as too many open files. Empty if there is

@@ -1,15 +1,16 @@
 package dev.gamut.storage.journal;
 
-/// The room that the journal still has. What was appended is never refused: it is for the node to
-/// ask before it proposes, at its front interface.
+/// How much space the journal has left. The journal never rejects an append, so the node must check
+/// this before it accepts and proposes a write.
 public enum DiskSpace {
-  /// Everything.
+  /// The journal has space for all writes.
   OPEN,
-  /// The next segment is not secured: the disk is full, or retention has reached its bound. Only
-  /// what frees space or keeps the peace may be appended (deletes, compaction, terms and votes); it
-  /// goes to the reserve, like whatever was under way when this began.
+  /// The journal cannot guarantee another segment, because the disk is full or the journal has
+  /// reached its size limit. Only records that free space or keep the groups running may be
+  /// appended: deletes, compaction, terms and votes. They use reserved space, as do writes that
+  /// were already in flight.
   RESERVE,
-  /// The reserve is used up too, or writes fail: what is appended waits in memory, not
-  /// acknowledged, until space returns.
+  /// The reserved space is exhausted too, or writes fail. Appended records wait in memory,
+  /// unacknowledged, until space is available.
   NONE
 }

@@ -14,13 +14,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// A read of entries: their places as the index had them when it was asked, read by another thread.
-/// A segment may be recycled meanwhile; then its records fail the check, and the journal's thread,
-/// asked about the first of them, finds that it is no longer there.
+/// Reads log entries on a reader thread, at the journal positions that were indexed when the read
+/// was requested. A segment can be recycled concurrently. Its records then fail validation, and the
+/// first of them is looked up again on the journal's thread.
 final class EntryFetch implements Worker.Job<List<Bytes>> {
   private static final RarePath SHORT_READ = new RarePath("journal.short-read");
 
-  /// How many times the bytes that are wanted may be read to get them in few calls.
+  /// The limit on read amplification: entries are read in one large read only if it covers at most
+  /// this many times their size.
   private static final int SPREAD_MAX = 4;
 
   private final Journal journal;
@@ -32,7 +33,7 @@ final class EntryFetch implements Worker.Job<List<Bytes>> {
   private final RecordReader reader;
   private boolean stoppedEarly;
 
-  /// Which entries, and how much of them at the most.
+  /// A range of one group's log entries to read, with a limit on their total size.
   record Range(long group, long fromIndex, long toExclusive, int bytesMax) {
     Range before(long index) {
       return new Range(group, fromIndex, Math.min(toExclusive, index), bytesMax);
@@ -50,8 +51,9 @@ final class EntryFetch implements Worker.Job<List<Bytes>> {
     this.reader = new RecordReader(journal.id(), readAtOnce(places, lengths));
   }
 
-  /// Neighbours are read together, but not what mostly belongs to others: in a journal of hundreds
-  /// of groups a group's entries lie far apart.
+  /// Returns the size of the window in which adjacent entries are read together, or 0 to read them
+  /// individually. With hundreds of groups, one group's entries are far apart, and a window would
+  /// mostly contain other groups' records.
   private static int readAtOnce(long[] places, int[] lengths) {
     long wanted = 0;
     long extent = 0;
@@ -64,7 +66,8 @@ final class EntryFetch implements Worker.Job<List<Bytes>> {
     return extent > SPREAD_MAX * wanted ? 0 : (int) RecordReader.WINDOW_MAX.cap(extent);
   }
 
-  /// Looks the places up; on the journal's thread.
+  /// Looks up the journal positions of a range of entries, and returns the job that reads them.
+  /// Runs on the journal's thread.
   static EntryFetch of(Journal journal, Range range, GroupLog log, SegmentSet segments) {
     Segment[] found = new Segment[16];
     long[] places = new long[16];
@@ -130,8 +133,8 @@ final class EntryFetch implements Worker.Job<List<Bytes>> {
         });
   }
 
-  /// Tells of the entry that could not be read. When it was the first one, it is looked up again:
-  /// it may only have moved.
+  /// Reports an unreadable entry to the journal's thread. If it is the first entry and attempts
+  /// remain, retries the read and returns true, because the entry may only have been relocated.
   private boolean askAgain(JournalCommand.Fetch order, int bad) {
     boolean again = bad == 0 && order.attempts() > 1;
     journal.offer(new JournalCommand.Suspected(group, fromIndex + bad, places[bad]));

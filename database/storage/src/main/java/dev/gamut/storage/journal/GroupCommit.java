@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 /// All state is confined to the writer thread, after the thread that opens the journal has set it
 /// up.
 final class GroupCommit {
-  /// The part of a segment that [Appender#canSpare] leaves unused.
+  /// [Appender#canSpare] leaves the segment size divided by this unused, as a last reserve on a
+  /// full disk.
   private static final int UNUSED_SEGMENT_DIVISOR = 8;
 
   private final Journal journal;
@@ -77,9 +78,10 @@ final class GroupCommit {
   /// The result of a round of writing and syncing.
   ///
   /// @param acknowledged how far each appender's batches are durable
-  /// @param idleMarkWanted whether the tail is not covered by a mark
+  /// @param idleMarkWanted whether an empty batch (a mark) must still be written to record that the
+  ///     last batch is durable
   /// @param probeWanted whether an operation has failed that may succeed later
-  /// @param tight whether more segments are in use than should be
+  /// @param tight whether the journal uses more segments than its target
   /// @param more whether recycling should continue immediately
   record GroupCommitResult(
       List<Acknowledged> acknowledged,
@@ -130,7 +132,8 @@ final class GroupCommit {
     tick = false;
   }
 
-  /// Recycling pauses after a read error, while appends continue.
+  /// Runs one step of segment recycling. After a read error, recycling pauses while appends
+  /// continue.
   private void recycleSegments() throws IOException {
     if (recyclerReadErrors > 0 && clock.monotonicNanos() - recyclerRetryNanos < 0) {
       return;
@@ -182,7 +185,8 @@ final class GroupCommit {
     return appenders;
   }
 
-  /// Returns each loop's share of the bytes that certainly fit before the end of the reserve.
+  /// Returns how many bytes each event loop can certainly still append when the journal is down to
+  /// its reserved space; [Long#MAX_VALUE] if it is not.
   long spareBytesPerLoop() {
     if (!pool.hasFailed() || pool.count() > pool.reserved()) {
       return Long.MAX_VALUE;
@@ -380,7 +384,8 @@ final class GroupCommit {
     }
   }
 
-  /// Returns an empty string for a full disk. Some exceptions have only a path as their message.
+  /// Describes an I/O failure for [Appender#fault], or returns an empty string for a full disk.
+  /// Includes the exception's class, because some exceptions have only a path as their message.
   private static String describe(Exception failure) {
     if (failure instanceof Disk.DiskFullException) {
       return "";

@@ -44,8 +44,8 @@ import org.jspecify.annotations.Nullable;
 public final class Journal implements AutoCloseable {
   private static final Limit ROUNDS_A_JOB_MAX = new Limit("journal.rounds-per-job", 64, 0, 2);
 
-  /// A job starts no further round after this time. Its worker would otherwise report many ordinary
-  /// syncs as one slow disk operation.
+  /// How long one job of the writer thread may keep starting rounds of writing and syncing. Without
+  /// this limit, the worker would report many ordinary syncs as one slow disk operation.
   private static final long JOB_NANOS_MAX = 100_000_000;
 
   private static final int FETCH_ATTEMPTS = 3;
@@ -258,8 +258,8 @@ public final class Journal implements AutoCloseable {
     return new JobEnd(outcome, outcome.more() || tryContinue());
   }
 
-  /// Runs rounds of group commit until no work is left or the job's limits are reached. The last
-  /// round is acknowledged when the job completes, and all others from here.
+  /// Runs rounds of group commit until no work is left or the job's limits are reached. Each round
+  /// is acknowledged immediately, except the last, which is acknowledged when the job completes.
   private JobEnd runRounds() {
     long startNanos = dependencies.clock.monotonicNanos();
     for (int left = ROUNDS_A_JOB_MAX.getInt(); ; left--) {
@@ -329,7 +329,8 @@ public final class Journal implements AutoCloseable {
     }
   }
 
-  /// Schedules a mark to be written once the journal has been idle for a while.
+  /// Schedules an empty batch (a *mark*) for when the journal has been idle for a while. It records
+  /// that the last batch is durable, so that recovery can tell its corruption from a torn write.
   private void armMark() {
     if (markArmed) {
       return;
@@ -369,6 +370,9 @@ public final class Journal implements AutoCloseable {
     var _ = home().schedule(dependencies.clock.monotonicNanos() + nanos, task);
   }
 
-  /// @param again whether this job is still responsible for the commands, and must be resubmitted
+  /// The result of a job of the writer thread.
+  ///
+  /// @param again whether the job is still responsible for the queued commands, and must be
+  /// resubmitted
   private record JobEnd(GroupCommitResult outcome, boolean again) {}
 }

@@ -46,7 +46,8 @@ sealed interface JournalCommand {
   /// A reader could not read an entry at its indexed offset.
   record Suspected(long group, long index, long place) implements JournalCommand {}
 
-  /// A timer has fired: an idle journal writes its mark, and a full one checks for space.
+  /// Reports that a timer has fired. An idle journal then writes an empty batch that records what
+  /// is durable, and a full one checks for free space.
   record Tick() implements JournalCommand {}
 
   /// Sets whether free segments are retained for later writes.

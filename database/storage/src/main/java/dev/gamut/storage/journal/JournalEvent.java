@@ -4,9 +4,11 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.storage.journal.JournalListener.SegmentPin;
 import java.util.List;
 
-/// An event that the journal's thread tells every appender's listener.
+/// An event that the journal's writer thread sends to every appender's listener.
 sealed interface JournalEvent {
-  /// @param fault see [Appender#fault]
+  /// Reports a change in the journal's free space.
+  ///
+  /// @param fault the I/O error that limits the space, if any; see [Appender#fault]
   record RoomChanged(DiskSpace room, String fault) implements JournalEvent {}
 
   record Failed(Exception cause) implements JournalEvent {}

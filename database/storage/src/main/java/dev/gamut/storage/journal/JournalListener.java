@@ -4,28 +4,29 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.storage.journal.segment.GroupLog.LogConsumer;
 import java.util.List;
 
-/// Hears what befalls the journal, on the loop of the appender it was given for.
+/// Receives the journal's events, on the event loop of the appender that it was registered with.
 public interface JournalListener {
-  /// What the journal can take has changed.
+  /// Called when the journal's free space has changed to another state.
   void diskSpaceChanged(DiskSpace room);
 
-  /// A sync failed (or the journal's own code did): nothing will be acknowledged any more, and the
-  /// node must end. What was written since the last acknowledgement may or may not be there.
+  /// Called when a sync has failed, or the journal has hit a bug. Nothing more is acknowledged, and
+  /// the node must stop. Records written since the last acknowledgment may or may not be durable.
   void failed(Exception cause);
 
-  /// A record that was durable can no longer be read: the group must neither vote nor serve until
-  /// it has been removed and built anew from its peers.
+  /// Called when a durable record of a group can no longer be read. The replica must neither vote
+  /// nor serve requests until it has been removed and rebuilt from its peers.
   void damaged(PartitionId group, String what);
 
-  /// Retention is above its first bound, and these groups keep the oldest segment: flushing the
-  /// store or sending a snapshot would release it. Copying forward begins without waiting for that.
+  /// Called when the journal has grown beyond a threshold, with the groups whose entries prevent
+  /// recycling its oldest segment. Flushing the store or sending a snapshot would release them. The
+  /// journal does not wait for that before it copies needed entries to the end of the log.
   void pinned(List<SegmentPin> pins);
 
-  /// A group that keeps the oldest segment from being recycled.
+  /// A group whose entries prevent the oldest segment from being recycled.
   ///
-  /// @param holder whose low-water mark is the lowest of the group's
-  /// @param index that mark: the first entry which that holder still needs
-  /// @param last the last of its entries in the oldest segment
-  /// @param bytes of the group's entries in the oldest segment
+  /// @param holder the consumer of the group's log that needs the oldest entries
+  /// @param index the first entry that this consumer still needs
+  /// @param last the group's last entry in the oldest segment
+  /// @param bytes the size of the group's entries in the oldest segment
   record SegmentPin(PartitionId group, LogConsumer holder, long index, long last, long bytes) {}
 }

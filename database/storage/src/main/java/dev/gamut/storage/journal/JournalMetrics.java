@@ -2,15 +2,17 @@ package dev.gamut.storage.journal;
 
 import dev.gamut.base.DurationHistogram;
 
-/// Counts since the journal was opened, and its sizes now.
+/// The journal's current sizes, and its counters since it was opened.
 ///
-/// @param allocatedBytes of all segment files
-/// @param usedBytes of segments that hold something
-/// @param recycled segments that were given free again
-/// @param syncTimes how long the syncs took, a copy of its own
-/// @param durable up to which place of the log everything is: it only rises, and an opened journal
-///   begins no lower, unless its disk lost what it had claimed to have
-/// @param copiedBytes of entries rewritten so that an old segment could be recycled
+/// @param allocatedBytes the size of all segment files
+/// @param usedBytes the size of the segments that are not free
+/// @param recycled the number of segments that were freed for reuse
+/// @param syncTimes a copy of the histogram of sync durations
+/// @param durable the position up to which the log is durable. It never decreases, even across
+/// restarts, unless the disk loses synced data
+///
+/// @param copiedBytes the size of the entries that were rewritten so that an old segment could be
+/// recycled
 public record JournalMetrics(
     long allocatedBytes,
     long usedBytes,

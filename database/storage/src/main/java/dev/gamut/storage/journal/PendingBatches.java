@@ -27,7 +27,8 @@ final class PendingBatches {
     return appends.isEmpty();
   }
 
-  /// Returns whether a pending batch releases older records once it is written.
+  /// Returns whether a pending batch makes older records obsolete once it is written, so that their
+  /// segments can be recycled.
   boolean releasesRecords() {
     return appends.stream().anyMatch(append -> append.batch().releasesRecords());
   }

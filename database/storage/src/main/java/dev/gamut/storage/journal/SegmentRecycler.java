@@ -41,7 +41,8 @@ import java.util.function.Consumer;
 final class SegmentRecycler {
   private static final Limit VACATED_A_STEP_MAX = new Limit("journal.recycled-per-step", 4, 1, 2);
 
-  /// The one that is written, and the one before, which tells that there is another.
+  /// The minimum number of segments in the log: the active one, and its predecessor, whose last
+  /// record proves that the active one exists.
   private static final int KEPT_MIN = 2;
 
   private final JournalConfig config;
@@ -86,7 +87,7 @@ final class SegmentRecycler {
     return copiedBytes;
   }
 
-  /// Bytes of segments that are part of the log, or no longer, but not yet free.
+  /// Returns the size of the segments that are in the log, or have left it but are not yet free.
   long usedBytes() {
     long sum = segments.bytes();
     for (Segment segment : leaving) {
@@ -95,7 +96,8 @@ final class SegmentRecycler {
     return sum;
   }
 
-  /// One step, before the sync of a round.
+  /// Removes unneeded segments from the start of the log, or copies needed entries out of the
+  /// oldest one. Called before each sync of the journal.
   void step() throws IOException {
     more = false;
     writeDamaged();
@@ -114,7 +116,7 @@ final class SegmentRecycler {
     }
   }
 
-  /// After the sync of a round.
+  /// Frees the removed segments whose removal is durable. Called after each sync of the journal.
   void synced() {
     while (!leaving.isEmpty() && leaving.peek().number < tail.statedOldest()) {
       Segment segment = leaving.remove();
@@ -126,12 +128,14 @@ final class SegmentRecycler {
     tail.setOldest(segments.oldest().number);
   }
 
-  /// Whether copying goes on, and the next step should follow at once.
+  /// Returns whether entries are still being copied out of the oldest segment, so that the next
+  /// step should follow immediately.
   boolean wantsMore() {
     return more;
   }
 
-  /// Whether segments wait for a header to say that they do not count, while others are short.
+  /// Returns whether a batch header must be written to record that old segments have left the log.
+  /// They cannot be reused before that, and free segments are scarce.
   boolean mustStateOldest() {
     return tail.hasUnstatedOldest() && supply.count() < supply.target();
   }
@@ -141,7 +145,9 @@ final class SegmentRecycler {
     pinsToldOf = 0;
   }
 
-  /// A group lost a record; what says so must not be lost with it.
+  /// Marks a group as damaged because it has lost a record, and notifies the listeners. The next
+  /// step records the damage in the log, so that it is not forgotten when the corrupt segment is
+  /// recycled.
   void damaged(GroupLog log, String what) {
     if (!log.damaged) {
       log.damaged = true;
@@ -150,7 +156,7 @@ final class SegmentRecycler {
     notices.accept(new JournalEvent.Damaged(new PartitionId(log.group), what));
   }
 
-  /// A group is known to be damaged, but no record says so.
+  /// Schedules a record of a group's damage, which is known but not yet stored in the log.
   void state(GroupLog log) {
     newlyDamaged.add(log);
   }
@@ -168,7 +174,8 @@ final class SegmentRecycler {
     return !supply.isSecured(usedBytes());
   }
 
-  /// Takes the oldest segment, which no entry needs, out of the log.
+  /// Removes the oldest segment, which has no needed entries, from the log, after rewriting the
+  /// groups' state that it contains. Returns false if that is not possible or not worthwhile yet.
   private boolean vacate(Segment oldest) throws IOException {
     long tried = Format.position(oldest.number, segments.active().number);
     if (notWorthWhile == tried && !isShort()) {
@@ -215,8 +222,10 @@ final class SegmentRecycler {
     return flush();
   }
 
-  /// The oldest segment is needed. Beyond a bound, what is needed of it is written again at the end
-  /// when that is little; half full, those who need it are named.
+  /// Works toward freeing the oldest segment, which still has needed entries, once the journal is
+  /// large or short of space. The entries are copied to the end of the log if they fill at most
+  /// half of the segment. Beyond a further threshold, the listeners are told which groups need
+  /// them.
   private void relieve(Segment oldest) throws IOException {
     if (segments.bytes() <= supply.copyForwardBytes() && !isShort()) {
       return;
@@ -297,7 +306,8 @@ final class SegmentRecycler {
     }
   }
 
-  /// Adds the entry to the batch if it still lives; false when the batch is full.
+  /// Adds a copy of an entry to the batch, unless the entry is obsolete or unreadable. Returns
+  /// false if the batch is full.
   private boolean addCopy(LiveEntry entry, Segment source) throws IOException {
     GroupLog log = entry.log;
     if (log.place(entry.index) != entry.place) {
@@ -318,7 +328,7 @@ final class SegmentRecycler {
     return true;
   }
 
-  /// An entry is corrupt.
+  /// Records that an entry is corrupt, and marks its group as damaged.
   void lose(GroupLog log, long entryIndex) {
     log.lose(entryIndex);
     damaged(log, "entry " + entryIndex + " cannot be read");

@@ -6,11 +6,12 @@ import dev.gamut.base.Invariant;
 /// by sequence. A write that replaces the log's tail cancels what earlier, unfinished writes would
 /// have made durable there, regardless of the entries' terms.
 public final class Durability {
-  /// The last index of the current log that the newest write will make durable. With many groups,
-  /// it is usually the only write in flight, and a field avoids a cache miss on the array.
+  /// The last log index that the newest journal write will make durable. With many groups, that is
+  /// usually the only write in flight, so a separate field avoids a cache miss on the array.
   private long newestLast;
 
-  /// The corresponding index for each earlier write that is not yet durable.
+  /// For each earlier journal write that is still in flight, the last log index that it will make
+  /// durable.
   private long[] lastIndexes = new long[4];
 
   private long emitted;

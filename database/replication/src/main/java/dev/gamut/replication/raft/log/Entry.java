@@ -28,9 +28,11 @@ public record Entry(long index, long term, HybridTime time, Kind kind, Bytes pay
     /// Appended by a new leader so that it can commit in its own term; has no payload.
     NOOP,
     COMMAND,
-    /// Records an entry that a replica had beyond this leader's log. The payload is that entry.
+    /// Records a conflicting entry that a replica had, and that this leader's log replaces. The
+    /// payload is that entry.
     LOST,
-    /// Records that a node has this log and no entries beyond it. The payload is a [Joined].
+    /// Records that a node has adopted this leader's log, and has no conflicting entries left. The
+    /// payload is a [Joined].
     JOINED,
     /// Changes the membership from this entry on. The payload is a list of members.
     MEMBERS;

@@ -13,9 +13,9 @@ import java.util.List;
 /// writes use it. A leader appends one for itself as the first entry of its term, and one for each
 /// follower that acknowledges that entry.
 ///
-/// `node varint · 1 if it has lost its own log u8 · time i64`, and of a new leader behind that the
-/// voters, a count (varint) and so many nodes (varint). Earlier releases do not write them, and
-/// skip them. A final byte 1 means `isUpgraded`.
+/// `node varint · 1 if it has lost its own log u8 · time i64`, followed for a new leader by the
+/// voters: a count (varint) and that many nodes (varint). Earlier releases do not write the voters,
+/// and skip them when reading. A final byte 1 means `isUpgraded`.
 ///
 /// @param hasLostLog whether the node can no longer report which entries it had
 /// @param known for a new leader, a time by the previous leader's clock such that all writes

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The index, term and timestamp of the last entry that a snapshot or a log covers.
 public record SnapshotPoint(long index, long term, HybridTime time) {
-  /// Before the first entry.
+  /// The position before the first entry of a log.
   public static final SnapshotPoint ZERO = new SnapshotPoint(0, 0, HybridTime.ZERO);
 
   public SnapshotPoint {

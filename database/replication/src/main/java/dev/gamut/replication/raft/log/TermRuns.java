@@ -53,7 +53,7 @@ public final class TermRuns {
     return terms[runOf(index)];
   }
 
-  /// The first index of the run that an entry belongs to.
+  /// Returns the first index of the run of same-term entries that contains the given index.
   public long firstOfRun(long index) {
     return firsts[runOf(index)];
   }

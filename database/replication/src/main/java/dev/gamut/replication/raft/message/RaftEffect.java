@@ -98,7 +98,7 @@ public sealed interface RaftEffect {
       @Nullable SnapshotPoint givenUp)
       implements RaftEffect {}
 
-  /// Why a proposal was not appended. A refused one certainly never takes effect.
+  /// Why a proposal was not appended to the log. A rejected proposal is certainly never applied.
   enum ProposalRefusal {
     NOT_LEADER,
     TOO_MUCH_UNCOMMITTED,
@@ -106,7 +106,7 @@ public sealed interface RaftEffect {
     TRANSFERRING
   }
 
-  /// Why a leader does not change the members of its group as asked. Nothing was appended.
+  /// Why a leader rejected a membership change. Nothing was appended to the log.
   enum ChangeRefusal {
     NOT_LEADER("this replica does not lead"),
     TRANSFERRING("the leader is handing over: ask again soon"),

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /// An input to a Raft replica: a request, a message, a timer, or the completion of an effect.
 public sealed interface RaftEvent {
-  /// Commands in the order in which they should be appended. Answered one by one, with
+  /// Asks the leader to append commands to the log, in order. Each gets its own
   /// [RaftEffect.ProposalAppended] or [RaftEffect.ProposalRefused].
   record Propose(List<Proposal> proposals) implements RaftEvent {}
 
@@ -40,8 +40,8 @@ public sealed interface RaftEvent {
   /// Allows the replica to drop its log up to `index`, which must already be applied.
   record Compact(long index) implements RaftEvent {}
 
-  /// The answer to [RaftEffect.LoadEntries]: consecutive entries from `from` on, as many as the
-  /// journal gave; none when they are no longer there.
+  /// The response to [RaftEffect.LoadEntries]: consecutive entries from index `from` on, as many as
+  /// the journal returned. Empty if the journal has discarded them.
   record EntriesLoaded(long from, List<Entry> entries) implements RaftEvent {}
 
   /// The answer to [RaftEffect.ReadSnapshotChunk]. `point` is the same for every chunk of a

@@ -117,11 +117,11 @@ public sealed interface RaftMessage {
     }
   }
 
-  /// All chunks before `nextChunk` are installed; 0 when the follower does not know this snapshot.
-  /// A snapshot that is wholly installed is answered with [AppendEntriesAccepted]; only a former
-  /// leader gets this response to its last chunk.
+  /// Reports that the receiver has installed all chunks of a snapshot before `nextChunk`, which is
+  /// 0 if it does not know the snapshot. The current leader receives [AppendEntriesAccepted] for
+  /// the last chunk instead; only a former leader receives this response to it.
   ///
-  /// @param term of the chunks
+  /// @param term the term in the chunks
   record InstallSnapshotResponse(long term, long snapshotId, long nextChunk)
       implements FollowerResponse {}
 

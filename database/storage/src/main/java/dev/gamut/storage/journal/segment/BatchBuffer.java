@@ -44,7 +44,8 @@ public final class BatchBuffer {
     return count;
   }
 
-  /// Returns whether a record releases older ones, so that their segments can be recycled.
+  /// Returns whether a record in this batch makes older records obsolete, so that their segments
+  /// can be recycled.
   public boolean releasesRecords() {
     return releasesRecords;
   }
@@ -139,7 +140,7 @@ public final class BatchBuffer {
     return whole;
   }
 
-  /// Where the image begins in [#array].
+  /// Returns the offset in [#array] at which the block-aligned data that [#image] builds starts.
   int imageAt(int carryLength) {
     return lead - BATCH_HEADER_SIZE - carryLength;
   }

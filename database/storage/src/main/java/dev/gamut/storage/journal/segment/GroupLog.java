@@ -6,12 +6,14 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The log of one group, as the journal knows it: its state, and where each of its entries is. That
-/// is kept in a ring, an entry's slot being its index modulo the ring's size.
+/// The journal's in-memory index of one group's log: its persistent state, and the journal position
+/// of each entry. Positions are stored in a ring buffer, at the entry's index modulo the ring's
+/// size.
 ///
-/// While the journal is being opened a log may have holes, and its start may not be known yet.
+/// While the journal is being opened, the log may have gaps, and its first index may not be known
+/// yet.
 public final class GroupLog {
-  /// The place of an entry that is lost.
+  /// The journal position that stands for a lost entry.
   public static final long MISSING = -1;
 
   private static final long[] EMPTY_RING = new long[0];
@@ -20,31 +22,35 @@ public final class GroupLog {
   public final long group;
   private final SegmentSet segments;
 
-  /// Whether it has any record; one that has none is here for its holders' marks.
+  /// Whether the journal has any record of this group. If not, this object only stores the indexes
+  /// from which the log's consumers need entries.
   public boolean exists;
 
   public int sequence;
   public boolean startKnown;
   public boolean damaged;
 
-  /// Whether a record says that it is damaged.
+  /// Whether the journal has a record that marks this group as damaged.
   public boolean damageStated;
 
-  /// While opening: how many bad places there were before a record that proves that none of this
-  /// group's was lost in them.
+  /// Used during recovery: the number of corrupt regions that precede a record that proves that
+  /// they contained nothing of this group.
   public int provenPast;
 
   public Bytes state = Bytes.EMPTY;
 
-  /// The segments of the records that say its start and its state.
+  /// The numbers of the segments with the latest records of this log's first index and of its
+  /// state.
   public int startSegment;
 
   public int stateSegment;
 
-  /// The oldest segment with entries that were let go without a record that says so.
+  /// The oldest segment with entries that were discarded in memory, without a record of the log's
+  /// new start.
   public int releasedSegment = Integer.MAX_VALUE;
 
-  /// What these will be once the batch that is being put in place is written.
+  /// The values that the corresponding fields will have once the batch that is being prepared is
+  /// written.
   boolean nextExists;
 
   int nextSequence;
@@ -55,11 +61,12 @@ public final class GroupLog {
   private long first = 1;
   private long last;
 
-  /// Each entry's place, and behind it the length of its payload: side by side, because with many
-  /// groups they have to be fetched from cold memory.
+  /// The journal position and payload length of each entry, in adjacent elements. With many groups
+  /// they are rarely in the CPU cache, so this saves a cache miss.
   private long[] ring = EMPTY_RING;
 
-  /// Each entry's epoch, slot by slot, while the journal is being opened.
+  /// The epoch of each entry, indexed like the ring buffer. Used only while the journal is being
+  /// opened.
   private long @Nullable [] epochs;
 
   private final long[] marks = new long[HOLDERS];
@@ -67,16 +74,16 @@ public final class GroupLog {
   /// From this index on, up to the next run, all entries are of this epoch.
   public record EpochRun(long firstIndex, long epoch) {}
 
-  /// The consumers that may still need a group's entries. Each says from which index on; the
-  /// smallest counts.
+  /// The components that may still need a group's log entries. Each reports the first index that it
+  /// needs, and entries are retained from the lowest of these.
   public enum LogConsumer {
-    /// The store: what it has applied but not flushed is applied again after a crash.
+    /// The store, which replays the entries that it has applied but not flushed after a crash.
     STORE,
-    /// Followers that catch up from the log, before a snapshot is the cheaper way.
+    /// Followers that catch up from the log, as long as that is cheaper than a snapshot.
     FOLLOWERS,
-    /// The outcomes kept for retried operations.
+    /// The stored outcomes of writes, by which retries are recognized.
     OUTCOMES,
-    /// Change feeds that have not yet read so far.
+    /// Change feeds whose consumers have not read these entries yet.
     FEED
   }
 
@@ -94,7 +101,8 @@ public final class GroupLog {
     return last;
   }
 
-  /// The plan for a batch begins from what is there.
+  /// Resets the `next…` fields, which predict the state after a pending batch, to the current
+  /// state.
   public void forgetPlan() {
     nextExists = exists;
     nextSequence = sequence;
@@ -102,17 +110,18 @@ public final class GroupLog {
     nextLast = last;
   }
 
-  /// The place of an entry, or [#MISSING].
+  /// Returns the journal position of an entry, or [#MISSING].
   public long place(long index) {
     return index >= first && index <= last ? ring[slot(index)] : MISSING;
   }
 
-  /// The payload's length of an entry that is there.
+  /// Returns the payload length of an entry, which must exist.
   public int length(long index) {
     return (int) ring[slot(index) + 1];
   }
 
-  /// Puts an entry behind those below it and instead of all others. A gap becomes holes.
+  /// Appends an entry, replacing all entries at or after its index. Any skipped indexes are marked
+  /// as missing.
   public void append(long index, long place, int length) {
     if (index < first || (!startKnown && last < first)) {
       dropFrom(first);
@@ -128,7 +137,7 @@ public final class GroupLog {
     put(index, place, length);
   }
 
-  /// Puts an entry in another place, or into a hole.
+  /// Sets the journal position of an entry that was relocated or was missing.
   public void replace(long index, long place, int length) {
     if (index < first && startKnown) {
       return;
@@ -142,7 +151,7 @@ public final class GroupLog {
     put(index, place, length);
   }
 
-  /// Notes the epoch of an entry, if it is there.
+  /// Records the epoch of an entry, if its index is within the log.
   public void setEpoch(long index, long epoch) {
     if (index >= first && index <= last) {
       if (epochs == null) {
@@ -152,7 +161,7 @@ public final class GroupLog {
     }
   }
 
-  /// Where the epochs of its entries change; forgets them.
+  /// Returns the runs of consecutive entries with the same epoch, and discards the stored epochs.
   public List<EpochRun> takeEpochs() {
     List<EpochRun> runs = new ArrayList<>();
     long[] known = epochs;
@@ -166,9 +175,9 @@ public final class GroupLog {
     return runs;
   }
 
-  /// Entries below `newFirst` are gone; a start beyond the end restarts the log there. One below
-  /// the present start, which may have risen without a record, changes nothing, and is not the
-  /// record that says where the log starts.
+  /// Applies a record that sets the log's first index, and discards the entries below it. An index
+  /// beyond the end restarts the log there. An index below the current start is ignored; the start
+  /// can have advanced without a record.
   public void start(long newFirst, int segment) {
     if (newFirst < first && startKnown) {
       return;
@@ -184,7 +193,8 @@ public final class GroupLog {
     startKnown = true;
   }
 
-  /// Raises a holder's mark and lets go what no holder needs.
+  /// Records that a consumer needs entries only from `index` on, and discards those that no
+  /// consumer needs.
   public void keepFrom(LogConsumer holder, long index) {
     marks[holder.ordinal()] = Math.max(marks[holder.ordinal()], index);
     release();
@@ -215,7 +225,7 @@ public final class GroupLog {
     return lowest;
   }
 
-  /// An entry turned out to be unreadable.
+  /// Marks an unreadable entry as missing.
   public void lose(long index) {
     take(index);
     ring[slot(index)] = MISSING;
@@ -230,7 +240,7 @@ public final class GroupLog {
     return false;
   }
 
-  /// The group is gone; nothing of it counts any more.
+  /// Discards all entries and state of a group that was removed.
   public void remove() {
     dropFrom(first);
     exists = false;

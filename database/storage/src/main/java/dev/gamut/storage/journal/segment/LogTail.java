@@ -16,14 +16,16 @@ import java.util.List;
 /// relies on atomic sector writes, and saves the kernel from reading the block.
 ///
 /// A failed batch is retried at the same position, and then in a new segment. It can leave a
-/// complete but unacknowledged batch, which `previousEnd` and the farewell exclude from the log.
+/// complete but unacknowledged batch, which the next segment's `previousEnd` field and the farewell
+/// (see below) exclude from the log.
 ///
 /// Two kinds of empty batches make a loss at the end of the log detectable:
 ///
 /// - An idle journal writes a *mark* after its last batch and another in the next sector, so that
 ///   the batch is covered by a header that would not be lost with it.
 /// - Once a new segment is durable, a *farewell* is appended to the previous one. It contains the
-///   new segment's turn, which distinguishes that segment from failed attempts to start it.
+///   new segment's *turn*, a counter of restarts in another file, which distinguishes that segment
+///   from failed attempts to start it.
 public final class LogTail {
   private static final int SECTOR = 512;
 
@@ -49,7 +51,8 @@ public final class LogTail {
   /// The position up to which the log is durable.
   private long durable;
 
-  /// The part of [#durable] that a header in a later sector has recorded.
+  /// The highest durable position that a batch header in a later sector has recorded. Recovery can
+  /// tell corruption before this position from a torn write.
   private long statedDurable;
 
   /// The position after the last batch that contains records.
@@ -71,7 +74,8 @@ public final class LogTail {
     contentEnd = durable;
   }
 
-  /// The latest turn that a header of this journal states.
+  /// Restores the count of segment restarts (the *turn*) to the highest value in the journal's
+  /// headers.
   public void setTurn(int latest) {
     turn = latest;
   }
@@ -118,13 +122,15 @@ public final class LogTail {
     return statedDurable < contentEnd && contentEnd <= durable;
   }
 
-  /// Returns the padding of a mark after which the next batch starts in another sector.
+  /// Returns the padding that an empty batch needs so that the next batch starts in another disk
+  /// sector.
   public int bytesToNextSector() {
     int end = segments.active().end + BATCH_HEADER_SIZE;
     return -end & (SECTOR - 1);
   }
 
-  /// Returns whether the batch and a farewell fit into the segment.
+  /// Returns whether a batch fits into the active segment, leaving space for the empty batch that
+  /// closes the segment.
   boolean fits(BatchBuffer batch) {
     Segment active = segments.active();
     return batch.length() <= active.size - active.end - 2 * BATCH_HEADER_SIZE;
@@ -135,7 +141,7 @@ public final class LogTail {
     return active.end > active.size / 2;
   }
 
-  /// Of all segments that are in use.
+  /// Returns the total size of the segments in the log.
   long bytes() {
     return segments.bytes();
   }
@@ -160,9 +166,9 @@ public final class LogTail {
     return segments.count() > 0 && segments.active().end == SEGMENT_HEADER_SIZE;
   }
 
-  /// Restarts the unwritten newest segment in another file, with a higher turn. It keeps its
-  /// number, because a skipped number would look like a lost segment. Returns the segment that
-  /// becomes free.
+  /// Moves the newest segment, to which every write has failed, to another file, and increments the
+  /// count of such restarts (the *turn*). The segment keeps its number, because a skipped number
+  /// would look like a lost segment. Returns the segment that becomes free.
   Segment beginElsewhere(Segment segment) {
     Segment unwritten = segments.removeActive();
     segment.number = unwritten.number;
@@ -207,9 +213,10 @@ public final class LogTail {
     }
   }
 
-  /// Appends a farewell to each segment whose successor has durable data. Without it, the loss of
-  /// the newest file would look like a shorter log. It also overwrites any batch that a failed
-  /// write has left there, which would be read if the successor's header were lost.
+  /// Closes each segment whose successor has durable data with an empty batch, a *farewell*.
+  /// Without it, the loss of the newest file would look like a shorter log. It also overwrites any
+  /// batch that a failed write has left there, which would be read if the successor's header were
+  /// lost.
   private void sayFarewells() throws IOException {
     for (var due = farewells.peek(); due != null; due = farewells.peek()) {
       if (Format.segmentOf(durable) <= due.segment.number) {

@@ -9,15 +9,17 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Puts batches at the end of the log, and begins a segment when one is full: with a roll call of
-/// every group, so that a reader of what follows knows what came before.
+/// Appends batches to the log, and starts a new segment when the active one is full. Each segment
+/// starts with a *roll call*, a list of all groups with their record sequence numbers, from which
+/// recovery can tell what earlier segments contained.
 public final class LogWriter {
   private static final Limit ROLL_GROUPS_MAX =
       new Limit("journal.roll-call-groups", Integer.MAX_VALUE, 2, 6);
   private static final int ATTEMPTS = 3;
 
-  /// After so many failures in a row a segment is left, whatever room is left in it. When half of
-  /// all room is used it is worth more attempts: what fails by chance succeeds by then.
+  /// The number of consecutive write failures after which the writer moves to another segment, even
+  /// if the active one has space. A higher limit applies once the journal has half of its maximum
+  /// size, so that transient errors do not waste segments.
   private static final int FAILURES_MAX = 2;
 
   private static final int FAILURES_WHEN_HALF_FULL_MAX = 64;
@@ -40,10 +42,13 @@ public final class LogWriter {
     this.roll = new BatchBuffer(config.blockBytes(), 1024);
   }
 
-  /// Writes a batch; false when there is no segment for it. Upkeep may take the last free segment;
-  /// then everything else waits until upkeep has given another free, because what is left of that
-  /// one may be all that upkeep has. A write that fails is tried again, then once more in a new
-  /// segment, before the failure comes out; it leaves everything as it was.
+  /// Writes a batch, or returns false if no segment is available for it. A failed write is retried,
+  /// the last time in a new segment if possible, before the exception is thrown. A failure changes
+  /// nothing.
+  ///
+  /// @param upkeep whether the batch is the journal's own maintenance, such as recycling. Only
+  /// maintenance may use the last free segment. Other writes then wait until it has freed another,
+  /// because it may need all the remaining space
   public boolean write(BatchBuffer batch, boolean upkeep) throws IOException {
     for (int attempt = 1; ; attempt++) {
       try {
@@ -77,7 +82,8 @@ public final class LogWriter {
     return true;
   }
 
-  /// Begins the very first segment, or a new one because the last cannot be written any more.
+  /// Starts a new segment: the journal's first, or the successor of one that is full or cannot be
+  /// written. Returns false if no free segment is available.
   public boolean begin(boolean upkeep) {
     @Nullable Segment segment = upkeep ? supply.takeForUpkeep() : supply.takeForAppends();
     if (segment == null) {
@@ -102,7 +108,8 @@ public final class LogWriter {
     }
   }
 
-  /// The segment that is written has no roll call, or half of one.
+  /// Makes the next write start with the list of all groups (the roll call), because the active
+  /// segment's list is missing or incomplete.
   public void setRollCallDue() {
     rollCallDue = true;
   }

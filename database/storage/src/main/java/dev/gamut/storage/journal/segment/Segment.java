@@ -4,8 +4,8 @@ import dev.gamut.base.Invariant;
 import dev.gamut.io.Disk;
 import org.jspecify.annotations.Nullable;
 
-/// A segment file and what is known of it. Written by the journal's thread only; readers use the
-/// file and what is final.
+/// A segment file and its metadata. Only the journal's writer thread modifies it. Reader threads
+/// use only the file and the final fields.
 public final class Segment {
   /// The number in the file's name; -1 for a segment whose file is lost.
   public final int slot;
@@ -13,10 +13,10 @@ public final class Segment {
   public final int size;
   private final Disk.@Nullable File file;
 
-  /// Its place in the log; 0 while it is free.
+  /// The segment's sequence number in the log; 0 while it is free.
   public int number;
 
-  /// Behind its last batch.
+  /// The offset after the segment's last batch.
   public int end = Format.SEGMENT_HEADER_SIZE;
 
   public int liveEntries;
@@ -29,7 +29,7 @@ public final class Segment {
     this.file = file;
   }
 
-  /// Stands for a segment that should be there and is not.
+  /// Returns a placeholder for a segment of the log whose file is missing.
   public static Segment lost(int number, int size) {
     Segment segment = new Segment(-1, size, null);
     segment.number = number;

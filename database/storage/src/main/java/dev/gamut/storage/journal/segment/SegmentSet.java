@@ -4,7 +4,8 @@ import dev.gamut.base.Invariant;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The segments that hold the log, oldest first, by consecutive numbers; the last one is written.
+/// The segments that make up the log, oldest first and consecutively numbered. New batches are
+/// written to the last one.
 public final class SegmentSet {
   private final ArrayList<Segment> segments = new ArrayList<>();
   private long bytes;
@@ -53,14 +54,15 @@ public final class SegmentSet {
     return oldest;
   }
 
-  /// Drops the newest, which turned out to hold nothing that counts.
+  /// Removes and returns the newest segment, which has turned out to contain no valid data.
   public Segment removeActive() {
     Segment dropped = segments.removeLast();
     bytes -= dropped.size;
     return dropped;
   }
 
-  /// Counts live entries in or out of the segment where they are.
+  /// Adjusts the number and size of the needed entries in the segment that contains the position
+  /// `place`. Negative values subtract.
   public void count(long place, int entries, long entryBytes) {
     Segment segment = get(Format.segmentOf(place));
     segment.liveEntries += entries;
