@@ -10,6 +10,8 @@ final class Pauses {
   private final long tryNanosMax;
   private int count;
 
+  /// Creates the backoff for one call.
+  ///
   /// @param tryNanosMax the most time to reserve for the next attempt, however long the last took
   Pauses(Scheduler scheduler, long tryNanosMax) {
     this.scheduler = scheduler;

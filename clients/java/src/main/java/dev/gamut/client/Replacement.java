@@ -22,21 +22,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/// Puts a value in the place of whatever a key holds, or removes that, under every strategy.
+/// Replaces or deletes the current value of a key, under any replication strategy.
 ///
-/// A leaderless table keeps a plain put beside what its writer did not say that it saw. So what is
-/// there is read before, unless the later write wins anyway. One table has one of these, which
-/// remembers whether a majority of its replicas answers.
+/// In a table that retains siblings, a put replaces only the values that its context covers, so the
+/// key is read first. Each table handle uses one instance, which also remembers whether a majority
+/// of the replicas was recently unreachable.
 @CheckReturnValue
 final class Replacement {
-  /// For so long nobody waits again for a majority that did not answer.
+  /// After a majority of the replicas has failed to respond, how long updates that can do without a
+  /// majority skip waiting for one.
   private static final long AWAY_NANOS = 10_000_000_000L;
 
   private static final long VISIBLE_NANOS_MAX = 1_000_000_000;
 
   private final Scheduler scheduler;
 
-  /// When a majority of the replicas was last found not to answer; null when it was not.
+  /// When a majority of the replicas last failed to respond; null if that has not happened.
   private volatile @Nullable Long awaySinceNanos;
 
   Replacement(Scheduler scheduler) {
@@ -48,14 +49,15 @@ final class Replacement {
     TableAttempt.perform(table, Intent.REPLACE, attempt -> loop.replace(attempt, value));
   }
 
-  /// Puts a value in the place of whatever each of some keys holds, up to 1,000.
+  /// Replaces the current values of up to 1,000 keys with the same value.
   void putAll(Table table, List<Key> keys, Value value) {
     Set<Key> left = new LinkedHashSet<>(keys);
     TableAttempt.perform(table, Intent.REPLACE, attempt -> putBatch(attempt, left, value));
     left.forEach(key -> put(table, key, value));
   }
 
-  /// Removes the keys from `left` whose writes are applied.
+  /// Writes the value to the keys in `left` as one batch, and removes from `left` those whose
+  /// writes were applied.
   private static void putBatch(TableAttempt attempt, Set<Key> left, Value value) {
     if (attempt.takesOnlyConditions() || left.isEmpty()) {
       return;
@@ -90,7 +92,7 @@ final class Replacement {
         attempt -> requireKnown(attempt.table().delete(key, deleting(attempt))));
   }
 
-  /// Removes what each of some keys holds, all at once.
+  /// Deletes several keys concurrently.
   void deleteAll(Table table, List<Key> keys) {
     TableAttempt.perform(
         table,
@@ -120,12 +122,14 @@ final class Replacement {
     }
   }
 
-  /// Where plain writes are refused, there may be nothing to delete: that is fine too.
+  /// Returns the options for a delete. A table that accepts only conditional writes needs the
+  /// condition that the key exists; failing that condition also counts as success.
   private static WriteOptions deleting(TableAttempt attempt) {
     return attempt.takesOnlyConditions() ? WriteOptions.ifPresent() : WriteOptions.DEFAULT;
   }
 
-  /// Removes what was read. What was written since stays: to be told so is no failure.
+  /// Deletes the values that a read returned. A value that was written since then remains, which is
+  /// not an error.
   void delete(Table table, Key key, ReadResult read) {
     TableAttempt.perform(
         table,
@@ -137,7 +141,9 @@ final class Replacement {
         });
   }
 
-  /// Under last-writer-wins, a delete also wins against values that its context does not cover.
+  /// Returns whether deleting the values of a read could also remove a later write. That can happen
+  /// in a last-writer-wins table, where a delete also wins against values that its context does not
+  /// cover.
   private static boolean wouldDeleteLaterWrite(TableAttempt attempt, Key key, ReadResult read) {
     Context context = read.context();
     return attempt.spec().quorums().conflict() == ConflictPolicy.LAST_WRITER_WINS
@@ -157,9 +163,9 @@ final class Replacement {
     awaySinceNanos = scheduler.nanoTime();
   }
 
-  /// Writes on a condition, and has every later read of this table see it.
+  /// Writes a value conditionally, and then waits briefly until later reads are certain to see it.
   ///
-  /// @return whether the write took effect
+  /// @return whether the write was applied
   boolean putIf(Table table, Key key, Value value, WriteOptions options) {
     return TableAttempt.run(table, Intent.EXPLICIT, attempt -> putIf(attempt, key, value, options));
   }
@@ -172,9 +178,10 @@ final class Replacement {
     return isApplied(result);
   }
 
-  /// A quorum may miss what a majority decided a moment ago. What an atomic read has found none
-  /// that follows misses. Where too few replicas answer for one, nobody waits long: the write is
-  /// done, and must not look as if it had failed.
+  /// Waits briefly until a conditional write is visible to every read quorum. A majority has
+  /// accepted the write, but a quorum read can still miss it until an `atomic` read has returned
+  /// it. If too few replicas respond, this returns without an error, because the write was applied
+  /// and must not appear to have failed.
   private static void awaitVisible(TableAttempt attempt, Key key, Version decided) {
     TableSpec spec = attempt.spec();
     Table table = attempt.table().withIntent(Intent.INTERNAL, null);
@@ -210,7 +217,8 @@ final class Replacement {
     };
   }
 
-  /// A rejected delete has succeeded too: the value that it was to remove no longer exists.
+  /// Throws if the outcome of a delete is unknown. A rejected delete counts as a success, because
+  /// the value that it was to remove no longer exists.
   private static void requireKnown(WriteResult deleted) {
     boolean unused = isApplied(deleted);
   }

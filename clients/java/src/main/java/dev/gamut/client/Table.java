@@ -68,7 +68,7 @@ public final class Table {
     return described().spec();
   }
 
-  /// Returns the table as the newest catalog describes it.
+  /// Fetches the table's descriptor from the latest catalog.
   dev.gamut.model.Table described() {
     return table(new Call.GetTable(name(), deadline().toNanos()));
   }
@@ -117,7 +117,8 @@ public final class Table {
     return replacement;
   }
 
-  /// Returns null if the client has no call listener.
+  /// Returns the component that reports calls to the client's listener, or null if there is no
+  /// listener.
   @Nullable ObservedCalls observedCalls() {
     return gamut.observed();
   }

@@ -47,8 +47,9 @@ final class TableOpener {
     throw failure == null ? new IllegalStateException("not tried") : failure;
   }
 
-  /// Accepts a table that could be altered to the requested definition without moving data. An
-  /// application with a new setting then starts, and logs the command that alters the table.
+  /// Checks that an existing table matches the requested definition. A difference that an
+  /// alteration could remove without moving data is tolerated, so that an application with a new
+  /// setting can start; the command that alters the table is logged.
   private void requireSame(TableSpec found) {
     TableAlteration missing = TableAlteration.towards(wanted, found);
     if (missing.isNothing()) {

@@ -127,7 +127,8 @@ public final class Transaction {
     return new TransactionTable<>(this, table, codec);
   }
 
-  /// Rejects all further use, however this attempt has ended.
+  /// Marks this attempt of the transaction as finished, whether or not it committed, so that any
+  /// further use is rejected.
   void end() {
     isEnded = true;
   }
@@ -264,8 +265,9 @@ public final class Transaction {
         part == null ? null : part.key());
   }
 
-  /// Validates the reads without writing. Returns false only if they are found to be inconsistent.
-  /// After an abort, they are validated as of that abort.
+  /// Checks whether the values that this transaction has read are consistent with each other,
+  /// without writing anything. Returns false only if they are found to be inconsistent. If the
+  /// commit was already aborted, its result decides.
   boolean wasConsistent() {
     items.values().forEach(item -> item.write = null);
     try {
@@ -337,7 +339,8 @@ public final class Transaction {
     return WriteTerms.within(remainingTime().toNanos());
   }
 
-  /// Returns the timeout of the next call. A transaction may have more time than one call can.
+  /// Returns the timeout for the transaction's next call: its remaining time, but at most the limit
+  /// for a single call.
   private Duration remainingTime() {
     long longest = gamut.longestDeadline().toNanos();
     return Duration.ofNanos(Math.clamp(endNanos - gamut.scheduler().nanoTime(), 1, longest));

@@ -21,17 +21,17 @@ import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Reads an item, changes it and writes it back on the condition that nobody wrote meanwhile, again
-/// and again until that holds or the time is up.
+/// Performs a read-modify-write of one item. It writes on the condition that the item is unchanged,
+/// and repeats until that succeeds or the deadline passes.
 ///
-/// Only a write that was certainly rejected is followed by another. The client repeats a write by
-/// itself, under one operation id, until its outcome is known or its time is up; so an unknown
-/// outcome is final here, and is thrown. Whatever took its place could take effect beside it.
+/// Only a write that was certainly rejected is followed by another. An unknown outcome is thrown as
+/// an exception: the client has already retried that write under its operation ID, and a new write
+/// could be applied in addition to it.
 ///
-/// Each call runs as a [TableAttempt], and so starts again if the table is converted.
+/// Each call runs as a [TableAttempt], so it starts again if a migration replaces the table.
 @CheckReturnValue
 final class UpdateLoop {
-  /// The longest wait for replicas that an update can do without.
+  /// The longest wait for replicas whose responses an update prefers, but does not require.
   private static final Duration OPTIONAL_WAIT_MAX = Duration.ofSeconds(4);
 
   private static final RarePath CONFLICT = new RarePath("client.update-conflict");
@@ -56,12 +56,14 @@ final class UpdateLoop {
     endNanos = beganNanos + table.deadline().toNanos();
   }
 
-  /// Replaces the value by another that is made of it. A majority of the replicas decides it; where
-  /// plain writes need fewer, and siblings can be merged, it is done without one when none answers;
-  /// always where each site writes for itself.
+  /// Replaces a value with one that is computed from it, normally with a conditional write that a
+  /// majority of the replicas decides.
   ///
-  /// @param merge makes one value of siblings; null where that is the caller's affair
-  /// @param change is given what is there, and gives what is to be there; empty to leave it
+  /// If `merge` is given, two cases use an unconditional write instead, which can create siblings:
+  /// a multi-leader table, and a table whose writes need no majority while none responds.
+  ///
+  /// @param merge combines two siblings; null if the caller resolves siblings itself
+  /// @param change receives the current value and returns the new one, or empty to write nothing
   Optional<Value> update(
       @Nullable BinaryOperator<Value> merge, Function<Optional<Value>, Optional<Value>> change) {
     Intent intent = merge == null ? Intent.EXPLICIT : Intent.MERGE;
@@ -97,7 +99,8 @@ final class UpdateLoop {
     return decide(attempt, found, merge, change);
   }
 
-  /// What others write meanwhile stays beside it, to be merged when it is met.
+  /// Updates a value without a majority, replacing only the values that were read. Concurrent
+  /// writes remain as siblings, to be merged by a later read or update.
   private Optional<Value> updateSeen(
       TableAttempt attempt,
       BinaryOperator<Value> merge,
@@ -116,8 +119,8 @@ final class UpdateLoop {
     return changed;
   }
 
-  /// What is read is linearizable under every strategy: a quorum may miss what was decided a moment
-  /// ago.
+  /// Updates a value with a conditional write, and retries after conflicts. It reads at the
+  /// `linearizable` level, because a quorum read can miss a recent conditional write.
   private Optional<Value> decide(
       TableAttempt attempt,
       @Nullable BinaryOperator<Value> merge,
@@ -149,7 +152,7 @@ final class UpdateLoop {
     return !CONFLICT.isTaken() && Replacement.putIf(attempt, key, value, unchanged);
   }
 
-  /// Makes one value of siblings, and returns what is there then.
+  /// Merges the key's siblings into one value, and returns the key's resulting value.
   Optional<Value> merge(BinaryOperator<Value> operator) {
     try {
       return TableAttempt.run(table, Intent.INTERNAL, attempt -> merge(attempt, operator));
@@ -172,8 +175,9 @@ final class UpdateLoop {
     }
   }
 
-  /// Such a write replaces what was read and leaves beside it what came meanwhile: whoever wants
-  /// one value looks again, at once after the first time.
+  /// Replaces the siblings that were read with their merge. Concurrent writes remain as new
+  /// siblings, so the caller must read again. It backs off before returning, except after the first
+  /// successful merge.
   private void mergeOnce(
       TableAttempt attempt, ReadResult found, @Nullable BinaryOperator<Value> operator) {
     Value value = kept(fold(found.siblings(), operator), found.siblings());
@@ -187,7 +191,7 @@ final class UpdateLoop {
     }
   }
 
-  /// Replaces whatever is there, siblings included.
+  /// Replaces the key's current value, including all siblings.
   void replace(TableAttempt attempt, Value value) {
     if (attempt.takesOnlyConditions()) {
       Optional<Value> unused = decide(attempt, null, unused2 -> Optional.of(value));
@@ -204,10 +208,10 @@ final class UpdateLoop {
         : WriteOptions.DEFAULT;
   }
 
-  /// Puts a value in the place of what was read. Where the table holds one value and somebody has
-  /// written since, the two are merged.
+  /// Replaces the values that a read returned. If the table stores only one value per key and the
+  /// key has been written since, the new value is merged with the current one.
   ///
-  /// @param merge null where the caller has to decide
+  /// @param merge combines the two values; null to throw an exception instead
   void replace(ReadResult read, Value value, @Nullable BinaryOperator<Value> merge) {
     TableAttempt.perform(table, Intent.REPLACE, attempt -> replace(attempt, read, value, merge));
   }
@@ -236,8 +240,8 @@ final class UpdateLoop {
     }
   }
 
-  /// What is made of a value stays as long as that was to stay, unless it says so itself; of
-  /// siblings the longest counts.
+  /// Returns a new value with the TTL of the values that it replaces, unless it has its own. Among
+  /// siblings, the longest TTL applies.
   private static Value kept(Value value, List<Item.Sibling> before) {
     if (value.ttlMillis() != 0 || before.isEmpty()) {
       return value;
@@ -252,7 +256,9 @@ final class UpdateLoop {
     return value.withTtl(longest);
   }
 
-  /// @param operator is not asked where all values are the same
+  /// Combines siblings into one value.
+  ///
+  /// @param operator merges two values; not called if all values are equal
   static Value fold(List<Item.Sibling> siblings, @Nullable BinaryOperator<Value> operator) {
     List<Value> different = different(siblings);
     Value folded = different.getFirst();
@@ -263,9 +269,9 @@ final class UpdateLoop {
     return folded;
   }
 
-  /// Whether somebody has to say what they come to. Equal values count once: two programs that
-  /// merged the same siblings at the same time wrote the same, and so did one that repeated a write
-  /// whose outcome it did not know.
+  /// Returns whether siblings have different values, and so need a merge function. Equal siblings
+  /// arise when two clients merge the same values concurrently, or when one repeats a write whose
+  /// outcome was unknown.
   static boolean differ(List<Item.Sibling> siblings) {
     return siblings.size() > 1 && different(siblings).size() > 1;
   }

@@ -11,15 +11,15 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps TTLs above ten years from releases up to 0.5.0, which reject them as malformed. See
-/// [dev.gamut.model.Value#hasLongTtl].
+/// Prevents TTLs above ten years from reaching clients and nodes of release 0.5.0 or earlier, which
+/// reject them as malformed. See [dev.gamut.model.Value#hasLongTtl].
 public final class LongTtls {
-  /// The bit of [Envelope#use] by which a client declares that it reads them.
+  /// The bit of [Envelope#use] by which a client declares that it can read TTLs above ten years.
   public static final long READABLE = 1L << 30;
 
   private LongTtls() {}
 
-  /// Returns whether an operation stores such a TTL, which requires cluster version 0.6.
+  /// Returns whether an operation stores a TTL above ten years, which requires cluster version 0.6.
   public static boolean areWrittenBy(Operation operation) {
     return switch (operation) {
       case Operation.Write write -> isStoredBy(write);

@@ -32,11 +32,13 @@ final class ConnectionLimit implements DecoratingHttpServiceFunction {
   private final int reserve;
   private final int clientsMax;
 
-  /// Oldest first.
+  /// The connections that were admitted beyond the clients' share, oldest first.
   private final SequencedSet<Channel> reserved = new LinkedHashSet<>();
 
   private int clients;
 
+  /// Creates the limit for one port.
+  ///
   /// @param connectionsMax the number above which the port accepts no connection
   ConnectionLimit(int connectionsMax) {
     reserve = Math.min(RESERVE_MAX, connectionsMax / 8);

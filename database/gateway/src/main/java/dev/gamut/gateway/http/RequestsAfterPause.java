@@ -11,15 +11,17 @@ import io.netty.channel.EventLoopGroup;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// Requests that are read right after this process stood still, as after a SIGSTOP or on a machine
-/// without time for it, may have come long ago. HTTP does not say when, but whoever has given up
-/// has closed the connection, and that is read next. So they wait for a moment, and are dropped if
-/// there is nobody any more: a write would replace what its caller has written elsewhere since.
+/// Delays requests that are read just after this process was paused, as by SIGSTOP or CPU
+/// starvation, and drops them if their callers have disconnected.
+///
+/// Such a request may have been sent long ago, and a late write could overwrite a newer one that
+/// its caller has since made through another node. HTTP has no send time, but a caller that timed
+/// out has closed its connection, and the short delay lets the node notice that.
 final class RequestsAfterPause implements DecoratingHttpServiceFunction {
   private static final long BEAT_MILLIS = 50;
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
-  /// For how long requests of before a pause are still being read.
+  /// How long after a pause the requests that are read may still date from before it.
   private static final long AFTERMATH_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   private static final long WAIT_MILLIS = 50;
@@ -27,7 +29,9 @@ final class RequestsAfterPause implements DecoratingHttpServiceFunction {
   private volatile long beatNanos = System.nanoTime();
   private volatile long resumedNanos = beatNanos - AFTERMATH_NANOS;
 
-  /// @param workers end this, too
+  /// Starts the timer that detects pauses.
+  ///
+  /// @param workers the event loops that run the timer, which stops when they shut down
   RequestsAfterPause(EventLoopGroup workers) {
     var _ =
         workers

@@ -36,7 +36,8 @@ final class SignIn implements DecoratingHttpServiceFunction {
   private static final String BEARER = "bearer ";
   private static final String GRPC_HEALTH = "/grpc.health.v1.Health/";
 
-  /// A node that was away may hear of a new user a moment later; and who guesses has to wait.
+  /// The delay before an unknown credential is checked a second time. A node that was unreachable
+  /// may learn of a new user in that time, and the delay also slows down guessing.
   private static final long SECOND_LOOK_MILLIS = 300;
 
   private static final String NO_TOKEN =
@@ -108,7 +109,8 @@ final class SignIn implements DecoratingHttpServiceFunction {
         CompletableFuture.supplyAsync(() -> lookAgain(token, service, context, request), later));
   }
 
-  /// Returns null for a caller who is not accepted.
+  /// Returns the caller that a token or client certificate identifies, or null if the caller is not
+  /// accepted.
   private @Nullable Identity identify(@Nullable String token, @Nullable SSLSession session) {
     if (token != null) {
       User user = session == null ? null : access.get().user(User.digest(token));
@@ -142,7 +144,9 @@ final class SignIn implements DecoratingHttpServiceFunction {
     return service.serve(context, request);
   }
 
-  /// A lost node would never learn of a revocation, so it ends the requests in progress.
+  /// Returns the error for a revoked credential, or null if it is still valid. A node that the
+  /// cluster has declared lost always returns an error, because it would never learn of a
+  /// revocation.
   private @Nullable ApiError revocationError(@Nullable String reason) {
     if (reason != null) {
       return ApiError.of(Refusal.UNAUTHENTICATED, reason);
@@ -150,7 +154,8 @@ final class SignIn implements DecoratingHttpServiceFunction {
     return lost.isLost() ? LostNodeFilter.ERROR : null;
   }
 
-  /// Once for each connection, and whenever it changes hands.
+  /// Writes a sign-in to the audit log, once for each connection and again whenever its user
+  /// changes.
   private static void audit(String principal, Channel channel) {
     if (!principal.equals(Principal.NODE)
         && !principal.equals(channel.attr(TOLD).getAndSet(principal))) {
@@ -176,8 +181,10 @@ final class SignIn implements DecoratingHttpServiceFunction {
     }
   }
 
-  /// @param path by which the request was routed, decoded and without its query: the text that was
-  ///   sent may name another service than the one that answers
+  /// Returns whether a path is a health check, which needs no authentication.
+  ///
+  /// @param path the decoded path by which the request was routed, without its query. The raw
+  /// request target could appear to address another service
   static boolean isForAll(String path) {
     return Probes.isProbe(path) || path.startsWith(GRPC_HEALTH);
   }

@@ -25,16 +25,17 @@ import org.jspecify.annotations.Nullable;
 /// the node although the page's author cannot. Requests of applications have no `Origin` and are
 /// accepted. Other pages may link to the console, which then makes its own requests.
 ///
-/// A page can also have its own host name lead to `127.0.0.1` (DNS rebinding), and then it is no
-/// foreign page any more. So a node on loopback answers only to names that nobody can have in the
-/// public DNS. Beyond loopback any name may be right.
+/// A page can also make its own host name resolve to `127.0.0.1` (DNS rebinding), so that its
+/// requests appear to be same-origin. A node that listens on loopback therefore accepts only host
+/// names that a third party cannot control. On other addresses, any host name is accepted.
 final class WebPageFilter {
   private static final String ORIGIN = "origin";
 
-  /// What browsers say of where a request comes from. Pages cannot set it.
+  /// The header in which browsers report whether a request is cross-site. Pages cannot set it.
   private static final String SITE = "sec-fetch-site";
 
-  /// IP addresses, and the domains that are for one machine or network (RFC 6761).
+  /// Matches IP addresses, and domains that are reserved for one machine or a private network (RFC
+  /// 6761).
   private static final Pattern LOCAL_HOST =
       Pattern.compile("[0-9.]+|\\[.*]|(.+\\.)?(localhost|internal)");
 
@@ -47,7 +48,7 @@ final class WebPageFilter {
           HttpMethod.PATCH,
           HttpMethod.DELETE);
 
-  /// Headers of answers.
+  /// The response headers that pages from allowed origins may read.
   private static final List<String> ANSWERED =
       List.of(
           "gamut-unreachable-nodes",
@@ -78,7 +79,8 @@ final class WebPageFilter {
     isLoopback = !address.isUnresolved() && address.getAddress().isLoopbackAddress();
   }
 
-  /// Pages that are allowed also hear from the node that they may read its answers.
+  /// Returns the decorator that applies this filter. It also adds the CORS headers that let pages
+  /// from allowed origins read the responses.
   Function<HttpService, HttpService> decorator() {
     if (allowed.origins().isEmpty()) {
       return this::filtered;
@@ -113,10 +115,12 @@ final class WebPageFilter {
     return !headers.contains(ORIGIN) && refusal(headers, SystemInfo.hostname(), false) == null;
   }
 
-  /// Why a request is refused; null when it is not.
+  /// Returns why a request is rejected, or null if it is accepted.
   ///
-  /// @param machine its name, which the server takes for the host when none is named
-  /// @param isLink whether a user follows a link to the console
+  /// @param machine this machine's name, which the server uses as the host if the request specifies
+  /// none
+  ///
+  /// @param isLink whether a user is following a link to the console
   @Nullable String refusal(RequestHeaders headers, String machine, boolean isLink) {
     String authority = Text.asciiLowerCase(String.valueOf(headers.authority()));
     if (isLoopback && !authority.equals(lastOwnAuthority)) {
@@ -139,7 +143,8 @@ final class WebPageFilter {
         : "the request comes from a web page at " + origin + ", which is not an allowed origin";
   }
 
-  /// Whether the answer is to be a page of its own, not one within another page.
+  /// Returns whether a request is a browser's top-level navigation, as opposed to a request from
+  /// within another page.
   private static boolean isLink(RequestHeaders headers) {
     return headers.method() == HttpMethod.GET
         && "navigate".equals(headers.get("sec-fetch-mode"))

@@ -81,7 +81,7 @@ final class GroupCommit {
   /// @param idleMarkWanted whether an empty batch (a mark) must still be written to record that the
   ///     last batch is durable
   /// @param probeWanted whether an operation has failed that may succeed later
-  /// @param tight whether the journal uses more segments than its target
+  /// @param tight whether the journal is full, or large enough to compact old segments
   /// @param more whether recycling should continue immediately
   record GroupCommitResult(
       List<Acknowledged> acknowledged,

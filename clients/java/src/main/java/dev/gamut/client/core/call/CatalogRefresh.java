@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 
 /// Fetches a catalog that is at least as recent as the start of a call.
 public final class CatalogRefresh {
-  /// After a failure to reach the catalog leader, further attempts use a short timeout for this
-  /// long. A procedure of several calls in an isolated site then waits the full time only once.
+  /// After a failure to reach the catalog leader, how long further requests to it use a short
+  /// timeout. A series of calls in a partitioned site then waits for the full timeout only once.
   private static final long NO_LEADER_NANOS = 5_000_000_000L;
 
   private static final long SLOW_LEADER_NANOS = 5_000_000_000L;

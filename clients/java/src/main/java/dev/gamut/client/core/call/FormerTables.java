@@ -52,8 +52,9 @@ final class FormerTables {
 
   private final OperationDispatcher dispatcher;
 
-  /// For each client and table name, the lowest write number known to be above all that the name's
-  /// former tables received from the client. Writes from that number on need no check.
+  /// For each client and table name, a write number above all that former tables with that name
+  /// received from the client. Writes from this number on cannot be retries of such writes, and
+  /// need no check.
   private final LinkedHashMap<Writer, Long> unusedFrom = new LinkedHashMap<>();
 
   /// The cache key for one client's writes to one table name. It includes the table's ID and name

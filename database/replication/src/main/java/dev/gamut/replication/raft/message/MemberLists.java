@@ -22,7 +22,7 @@ public record MemberLists(Listed committed, @Nullable Listed pending) {
   /// A membership, with the index and term of the log entry that contains it. Both are 0 for a
   /// group's initial membership, which is in no entry.
   public record Listed(long index, long term, Membership members) {
-    /// The list of members in an entry.
+    /// Decodes the membership in a log entry.
     public static Listed of(Entry entry) {
       try {
         return new Listed(entry.index(), entry.term(), Membership.decode(entry.payload()));

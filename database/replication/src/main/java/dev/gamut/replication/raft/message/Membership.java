@@ -13,8 +13,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The members of a group. As bytes: the voters, then the learners, each a count (varint) and so
-/// many nodes (varint). A joint configuration starts with a 0 and the outgoing voter (varint).
+/// The members of a group. Encoded as the voters and then the learners, each as a count (varint)
+/// and that many nodes (varint). A joint configuration starts with a 0 and the outgoing voter
+/// (varint).
 ///
 /// @param voters the members that count in elections and commits
 /// @param learners the members that receive the log, but count toward no quorum

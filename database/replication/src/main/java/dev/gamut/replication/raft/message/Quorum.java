@@ -61,7 +61,7 @@ public final class Quorum {
     replacesAll = needsAll(committedVoters) && committedVoters != latestVoters();
   }
 
-  /// How many members there are.
+  /// Returns the number of members.
   public int size() {
     return nodes.length;
   }
@@ -103,7 +103,8 @@ public final class Quorum {
     return -1;
   }
 
-  /// Whether something is true of every voter of the latest list but this replica.
+  /// Returns whether a predicate is true for every voter of the latest membership, other than this
+  /// replica.
   public boolean areOtherVoters(Predicate<NodeId> what) {
     for (int slot = 0; slot < voters; slot++) {
       if (slot != self && !what.test(nodes[slot])) {
@@ -122,7 +123,7 @@ public final class Quorum {
     }
   }
 
-  /// The largest value that a majority of the voters has reached.
+  /// Returns the highest value, such as a match index, that a majority of the voters has reached.
   ///
   /// @param reached returns the value that the member in a slot has reached
   public long agreed(IntToLongFunction reached) {

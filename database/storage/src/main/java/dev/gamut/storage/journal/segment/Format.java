@@ -81,7 +81,10 @@ public final class Format {
   public record SegmentHeader(
       long journal, int slot, int segment, int size, int oldest, int previousEnd, int turn) {}
 
-  /// @param nextTurn in a farewell, the turn of the segment that follows; else 0
+  /// The header of a batch of records.
+  ///
+  /// @param nextTurn in the empty batch that closes a segment, the next segment's
+  /// [SegmentHeader#turn]; otherwise 0
   public record BatchHeader(
       int segment, int offset, int length, int count, int oldest, int nextTurn, long durable) {
     public int end() {
@@ -206,7 +209,8 @@ public final class Format {
     return source[at + 11];
   }
 
-  /// Returns the sequence together with its first-record flag.
+  /// Returns a record's *stamp*: its sequence number within its group, with the flag that marks the
+  /// group's first record.
   static int stamp(byte[] source, int at) {
     return (int) INT.get(source, at + 4);
   }

@@ -3,8 +3,9 @@ package dev.gamut.storage.journal.segment;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Groups by number: open addressing over plain longs, because every record of every batch looks
-/// its group up. The order of iteration follows from what was added and removed, nothing else.
+/// A hash table of the groups' logs by group number. It uses open addressing with primitive keys,
+/// because every record needs a lookup. The iteration order is deterministic: it depends only on
+/// the additions and removals.
 public final class GroupTable {
   private @Nullable GroupLog[] slots = new @Nullable GroupLog[16];
   private int size;

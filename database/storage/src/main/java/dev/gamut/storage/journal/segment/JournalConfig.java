@@ -4,24 +4,33 @@ import static dev.gamut.base.Invariant.require;
 
 import dev.gamut.base.Buggify.Limit;
 
-/// The journal's sizes and times.
+/// The size limits and intervals of the journal.
 ///
-/// @param segmentBytes the size of a segment file; what is recycled at a time. Large ones mean
-///   fewer headers and roll calls, small ones that less is held by one slow group
-/// @param segmentsPreallocated empty segments kept ready beside the reserve
-/// @param retainedBytesMax all segment files together; beyond it the journal is full, and grows
-///   only to write what lets go of older records. Files that become free are kept up to half of it
-/// @param copyForwardBytes segments in use, in bytes, beyond which live entries of the oldest one
-///   are rewritten into the newest, when they are few, so that the oldest can be recycled: what is
-///   in use is read when a node starts
-/// @param reserveBytes allocated at the start and kept for what must go on when the disk is full
-/// @param batchBytesMax the largest batch written at once, and so the largest record
-/// @param blockBytes writes cover whole blocks of this size: the page size in production, so that
-///   the kernel need not read a page of a recycled file in order to change a part of it
-/// @param idleMarkNanos how long the journal rests before it writes a mark that covers its tail
-/// @param probeNanos how often a full journal looks whether space has returned
-/// @param splitWriteAndSync write and sync as two jobs, so that a crash can come between; costs a
-///   hand-off
+/// @param segmentBytes the size of a segment file, which is the unit of recycling. Large segments
+/// need fewer headers and group lists; with small ones, a slow group retains less space
+///
+/// @param segmentsPreallocated the number of empty segments to keep ready in addition to the
+/// reserve
+///
+/// @param retainedBytesMax the limit on the total size of all segment files. Beyond it, the journal
+/// is full, and grows only to write records that release older ones. Free files are retained while
+/// the total is below half of it
+///
+/// @param copyForwardBytes the size of the segments in use above which the oldest segment's needed
+/// entries, if few, are rewritten to the newest so that it can be recycled. This limits what a node
+/// must read at startup
+///
+/// @param reserveBytes the space allocated at startup for essential writes on a full disk
+/// @param batchBytesMax the largest batch in one write, and therefore the largest record
+/// @param blockBytes the alignment of writes. In production it is the page size, so that the kernel
+/// need not read a page of a recycled file to change a part of it
+///
+/// @param idleMarkNanos how long the journal is idle before it writes an empty batch that records
+/// that the last batch is durable
+///
+/// @param probeNanos how often a full journal checks for free space
+/// @param splitWriteAndSync whether writing and syncing are separate jobs, so that a simulated
+/// crash can occur between them; this costs an extra hand-off
 public record JournalConfig(
     int segmentBytes,
     int segmentsPreallocated,
@@ -59,29 +68,29 @@ public record JournalConfig(
         segmentBytes);
   }
 
-  /// Segments in use, in bytes, beyond which those who need the oldest one are asked to let go.
+  /// Returns the size of the segments in use above which the consumers that need the oldest segment
+  /// are asked to release it.
   public long releaseBytes() {
     return retainedBytesMax / 2;
   }
 
-  /// The bytes that are written as one batch although they were handed over as several. A segment
-  /// that a batch does not fit into any more is left as it is: so large a part of it may stay
-  /// empty.
+  /// Returns the size up to which submitted batches are merged into one write. A batch that does
+  /// not fit starts a new segment, so this much of a segment can remain unused because of merging.
   public int joinedBytesMax() {
     return Math.min(batchBytesMax, segmentBytes / 16);
   }
 
-  /// The bytes that may wait to be written before others are asked to wait.
+  /// Returns how many bytes may wait to be written before the node applies backpressure.
   public long backlogBytesMax() {
     return BACKLOG_BYTES_MAX.cap(retainedBytesMax / 8);
   }
 
-  /// For a server: segments of 64 MiB, 2 GiB in all.
+  /// Returns the configuration for a server: segments of 64 MiB, and 2 GiB in total.
   public static JournalConfig production() {
     return production(64 << 20);
   }
 
-  /// For a server: 2 GiB in all.
+  /// Returns the configuration for a server, with 2 GiB in total.
   ///
   /// @param segmentBytes at least 16 MiB; one segment is read into memory when the journal opens
   public static JournalConfig production(int segmentBytes) {
@@ -98,9 +107,10 @@ public record JournalConfig(
         false);
   }
 
-  /// For a node within another program, which should not wait for a server's preallocation.
+  /// Returns the configuration for a node that is embedded in an application, which preallocates
+  /// less so that it starts quickly.
   ///
-  /// @param bytesMax of all segments together
+  /// @param bytesMax the limit on the total size of all segments
   public static JournalConfig embedded(int segmentBytes, long bytesMax) {
     return new JournalConfig(
         segmentBytes,
@@ -115,16 +125,16 @@ public record JournalConfig(
         false);
   }
 
-  /// For simulations and tests: segments of 16 KiB, 256 KiB in all, so that everything that rarely
-  /// happens happens often.
+  /// Returns the configuration for simulations and tests: segments of 16 KiB and 256 KiB in total,
+  /// so that rare events such as recycling happen often.
   ///
-  /// @param apart whether writing and syncing are two jobs
+  /// @param apart whether writing and syncing are separate jobs
   public static JournalConfig tiny(boolean apart) {
     return new JournalConfig(
         16 << 10, 2, 256 << 10, 96 << 10, 16 << 10, 8 << 10, 512, 50_000_000, 50_000_000, apart);
   }
 
-  /// The same with another bound of all segments together.
+  /// Returns a copy with another limit on the total size of all segments.
   public JournalConfig retaining(long bytesMax) {
     return new JournalConfig(
         segmentBytes,

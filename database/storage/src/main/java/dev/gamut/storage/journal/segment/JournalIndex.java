@@ -7,9 +7,11 @@ import dev.gamut.base.Invariant;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Every group and where its entries are. A batch goes through it twice: before it is written, when
-/// each record gets its sequence and its checksum the mask of its place, and after, when what it
-/// says takes effect. In between a failed write can be taken back.
+/// The in-memory index of all groups and the journal positions of their entries.
+///
+/// It processes each batch twice. Before the write, it assigns each record a sequence number, and
+/// binds its checksum to its position. After the write, it applies the records to the index. If the
+/// write fails, the first step can be undone.
 public final class JournalIndex {
   private final GroupTable groups = new GroupTable();
   private final SegmentSet segments;
@@ -34,7 +36,8 @@ public final class JournalIndex {
     return log;
   }
 
-  /// Prepares the records of a batch for their place.
+  /// Assigns sequence numbers to a batch's records, and binds their checksums to the position at
+  /// which the batch will be written.
   void stamp(BatchBuffer batch, int segment, int offset) {
     byte[] bytes = batch.array();
     if (touched.length < batch.count()) {
@@ -62,7 +65,7 @@ public final class JournalIndex {
     }
   }
 
-  /// Takes [#stamp] back, before the batch gets another place.
+  /// Undoes [#stamp], so that a batch can be written at another position.
   void unstamp(BatchBuffer batch, int segment, int offset) {
     byte[] bytes = batch.array();
     int shift = offset + Format.BATCH_HEADER_SIZE - batch.recordsAt();
@@ -76,7 +79,7 @@ public final class JournalIndex {
     }
   }
 
-  /// Lets a batch that was written at its place take effect.
+  /// Updates the index with the records of a batch that was written at the given position.
   void apply(BatchBuffer batch, int segment, int offset) {
     byte[] bytes = batch.array();
     int shift = offset + Format.BATCH_HEADER_SIZE - batch.recordsAt();
@@ -107,7 +110,8 @@ public final class JournalIndex {
     return stamp;
   }
 
-  /// Notes what a record will change; refuses one that cannot follow what is there.
+  /// Computes the range of indexes that a group's log will have after a record is written. Fails if
+  /// an entry would leave a gap in the log.
   private static void plan(GroupLog log, RecordKind kind, long index) {
     switch (kind) {
       case ENTRY -> {

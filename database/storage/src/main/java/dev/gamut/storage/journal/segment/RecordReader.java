@@ -3,8 +3,8 @@ package dev.gamut.storage.journal.segment;
 import dev.gamut.base.Buggify.Limit;
 import java.util.zip.CRC32C;
 
-/// Reads single records back and checks that each is the one that should be there. Neighbours are
-/// read together. Not for two threads.
+/// Reads individual records from the journal, and verifies that each is the expected one. Adjacent
+/// records are fetched in one read. Not thread-safe.
 public final class RecordReader {
   public static final Limit WINDOW_MAX = new Limit("journal.read-window-bytes", 1 << 16, 1, 1_000);
   private static final int ATTEMPTS = 4;
@@ -17,18 +17,23 @@ public final class RecordReader {
   private int from;
   private int to;
 
-  /// @param readAtOnce bytes, at most [#WINDOW_MAX]; a longer record is read whole all the same
+  /// Creates a reader.
+  ///
+  /// @param readAtOnce the bytes to fetch in one read, at most [#WINDOW_MAX]; a longer record is
+  /// still read completely
   public RecordReader(long journal, int readAtOnce) {
     this.journal = journal;
     this.readAtOnce = readAtOnce;
   }
 
-  /// The array in which [#find] found its record, until the next call.
+  /// Returns the buffer that contains the record from the last [#find]. It is valid until the next
+  /// call.
   public byte[] array() {
     return window;
   }
 
-  /// Where the entry's record begins in [#array], or -1 if it is corrupt or has been overwritten.
+  /// Reads an entry's record, and returns its offset in [#array], or -1 if it is corrupt or has
+  /// been overwritten.
   public int find(Segment source, long group, long index, long place, int length)
       throws JournalReadException {
     int size = Format.recordSize(length);

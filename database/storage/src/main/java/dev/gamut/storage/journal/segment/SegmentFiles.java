@@ -26,10 +26,9 @@ public final class SegmentFiles {
     return Text.format("%s%06d", PREFIX, slot);
   }
 
-  /// Gives files their names whose numbers stand in digits of another script: the first releases
-  /// named them so under a locale that has its own, such as Persian. Where a file with the right
-  /// name is there, a later journal has begun, and the others are left as they are. Returns whether
-  /// there was such a file.
+  /// Renames segment files whose numbers are in non-Latin digits, which early releases wrote under
+  /// locales such as Persian. Does nothing if a correctly named file exists, because that belongs
+  /// to a newer journal. Returns whether any file was renamed.
   public static boolean renameFromOtherDigits(Disk disk, List<String> names) throws IOException {
     if (names.stream().anyMatch(name -> slot(name).isPresent())) {
       return false;
@@ -56,7 +55,8 @@ public final class SegmentFiles {
     return latin.toString();
   }
 
-  /// The slot that a file name stands for, if it is one of ours.
+  /// Returns the number in a segment file's name, or empty if the name is not that of a segment
+  /// file.
   public static OptionalInt slot(String name) {
     if (name.length() != PREFIX.length() + 6
         || !name.startsWith(PREFIX)
@@ -96,7 +96,8 @@ public final class SegmentFiles {
     }
   }
 
-  /// Makes a segment that holds nothing which counts look like new.
+  /// Resets a segment that contains no valid data: fills it with zeros, marks it as free, and syncs
+  /// it.
   public void wipe(Segment segment) throws IOException {
     zero(segment, 0);
     writeFreeHeader(segment.file(), segment.slot, segment.size);
@@ -105,8 +106,8 @@ public final class SegmentFiles {
     segment.end = Format.SEGMENT_HEADER_SIZE;
   }
 
-  /// Makes sure that a segment which says that it is free says so after a crash too: a process that
-  /// died while it wiped the segment may have synced nothing.
+  /// Rewrites and syncs the header of a free segment. A process that crashed while it wiped the
+  /// segment may not have synced that header.
   public void free(Segment segment) throws IOException {
     writeFreeHeader(segment.file(), segment.slot, segment.size);
     segment.file().sync();
@@ -132,8 +133,8 @@ public final class SegmentFiles {
     file.write(0, header, 0, header.length);
   }
 
-  /// A file that could not be prepared gives back the room it took. When that fails too, the next
-  /// start of the journal finds a file without a header and deletes it.
+  /// Deletes a segment file that could not be prepared, to release its space. If that fails too,
+  /// the next startup finds a file without a header and deletes it.
   private void discard(int slot, Disk.File file) {
     try {
       file.close();

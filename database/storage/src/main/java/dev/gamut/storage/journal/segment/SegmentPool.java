@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// files are therefore retained until used and free files together reach half of
 /// `retainedBytesMax`, or the disk is full.
 public final class SegmentPool {
-  /// A task for a job beside the writer.
+  /// A file operation that runs in the background, outside the journal's writer thread.
   public sealed interface Task {
     record Create(int slot) implements Task {}
 
@@ -37,7 +37,7 @@ public final class SegmentPool {
     this.config = config;
   }
 
-  /// A file that is there, free or not.
+  /// Records that a segment file with this number exists, whether it is free or in use.
   public void know(int slot) {
     slots.add(slot);
   }
@@ -60,7 +60,8 @@ public final class SegmentPool {
     return free.size() > 1 ? take() : null;
   }
 
-  /// Takes a segment for the journal's own upkeep.
+  /// Takes a free segment for the journal's own maintenance, which may use the last one. Returns
+  /// null if there is none.
   @Nullable Segment takeForUpkeep() {
     return free.isEmpty() ? null : take();
   }
@@ -71,7 +72,8 @@ public final class SegmentPool {
     return segment;
   }
 
-  /// Segments that ordinary appends leave alone.
+  /// Returns the number of free segments to keep in reserve: those for a full disk, and one for
+  /// recycling.
   public int reserved() {
     return (int) ((config.reserveBytes() + config.segmentBytes() - 1) / config.segmentBytes()) + 1;
   }
@@ -80,13 +82,14 @@ public final class SegmentPool {
     return reserved() + config.segmentsPreallocated();
   }
 
-  /// One segment beyond the reserve is enough for a journal of one segment, which is new or hardly
-  /// used, and while a store needs the space.
+  /// Returns how many free segments to keep ready. One beyond the reserve suffices while the
+  /// journal uses only one segment, or while the store needs the disk space.
   private int wanted(long usedBytes) {
     return usedBytes <= config.segmentBytes() || !spareKept ? reserved() + 1 : target();
   }
 
-  /// Whether the next segment is there, or can be made in time.
+  /// Returns whether a free segment beyond the reserve exists, or can be created within the size
+  /// limit.
   public boolean isSecured(long usedBytes) {
     return free.size() > reserved() || (canGrow(usedBytes) && !creationFailed);
   }
@@ -95,10 +98,11 @@ public final class SegmentPool {
     return usedBytes + freeBytes + config.segmentBytes() <= config.retainedBytesMax();
   }
 
-  /// The next thing to do to the files, or null. One at a time.
+  /// Returns the next segment file to create or delete, or null if there is none or a task is
+  /// already running.
   ///
-  /// @param isReleaseWaiting whether what waits to be written lets go of older records: the journal
-  ///   grows beyond its bound for that, or it would stay full
+  /// @param isReleaseWaiting whether a pending write releases older records. The journal then grows
+  /// beyond its size limit, or it would remain full
   @Nullable
   public Task next(long usedBytes, boolean isReleaseWaiting) {
     if (taskUnderWay) {
@@ -126,13 +130,14 @@ public final class SegmentPool {
     spareKept = kept;
   }
 
-  /// Segments in use, in bytes, beyond which little-used old ones are given free: on a full disk
-  /// all of them are.
+  /// Returns the size of the segments in use above which mostly obsolete old segments are compacted
+  /// and freed. It is 0 on a full disk.
   public long copyForwardBytes() {
     return spareKept ? config.copyForwardBytes() : 0;
   }
 
-  /// Segments in use, in bytes, beyond which those who need the oldest one are asked to release it.
+  /// Returns the size of the segments in use above which the consumers that need the oldest segment
+  /// are asked to release it. It is 0 on a full disk.
   public long releaseBytes() {
     return spareKept ? config.releaseBytes() : 0;
   }
@@ -147,7 +152,8 @@ public final class SegmentPool {
     }
   }
 
-  /// A file that could not be deleted is not used again; the next start finds it free.
+  /// Records the end of a segment file's deletion. If it failed, the file is not used again until
+  /// the next startup finds it free.
   public void deleted(Segment segment, boolean done) {
     taskUnderWay = false;
     if (done) {
@@ -155,7 +161,7 @@ public final class SegmentPool {
     }
   }
 
-  /// Time has passed: what failed may be tried again.
+  /// Allows another attempt to create a segment after a failure.
   public void retry() {
     awaitsRetry = false;
   }
