@@ -265,9 +265,9 @@ public final class Transaction {
         part == null ? null : part.key());
   }
 
-  /// Checks whether the values that this transaction has read are consistent with each other,
-  /// without writing anything. Returns false only if they are found to be inconsistent. If the
-  /// commit was already aborted, its result decides.
+  /// Checks whether the values that this transaction has read are consistent, by committing it
+  /// without its writes. Returns false only if they are found to be inconsistent. After an abort,
+  /// they are validated as of that abort.
   boolean wasConsistent() {
     items.values().forEach(item -> item.write = null);
     try {

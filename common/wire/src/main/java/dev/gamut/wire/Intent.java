@@ -41,8 +41,8 @@ public enum Intent {
   /// last write, or an upper bound without a timestamp.
   REVALIDATE,
 
-  /// A get as for [#REVALIDATE], which also makes the replica track the key's writes individually,
-  /// so that later reads report an exact version instead of an upper bound.
+  /// A get as for [#REVALIDATE], which also makes the replica record the key's later removals
+  /// exactly, instead of as an upper bound.
   WATCH,
 
   /// A transaction of a Redis command that can also write one key at a time. From cluster version
