@@ -35,8 +35,7 @@ final class ExamplesInPagesTest {
             "how-to/develop/ttl.md",
             "concepts/overload.md")) {
       String text = Files.readString(Path.of("../../docs", page));
-      // What a program does without a cluster has an example of its own.
-      String[] parts = text.split("## Guarding other services", 2)[0].split("```java\n", -1);
+      String[] parts = text.split("```java\n", -1);
       assertTrue(parts.length > 1, page + " has no examples");
       for (int i = 1; i < parts.length; i++) {
         String example = parts[i].substring(0, parts[i].indexOf("```"));
