@@ -67,13 +67,14 @@ public final class Main {
       run(
           NodeOptions.parse(hasLinks ? given.subList(0, given.size() - 2) : given),
           hasLinks ? Path.of(given.getLast()) : null);
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | RuntimeException | Error e) {
+      // After an uncaught error, the node's other threads would keep the process alive.
       failStart(e);
     }
   }
 
   @SuppressWarnings("SystemOut") // The log may be a file.
-  private static void failStart(Exception cause) {
+  private static void failStart(Throwable cause) {
     String reason =
         cause instanceof AccessDeniedException
             ? Text.format(
@@ -83,7 +84,7 @@ public final class Main {
             : cause.getMessage();
     LOG.error(
         LogLine.of("start-failed", "reason", reason),
-        cause instanceof RuntimeException ? cause : null);
+        cause instanceof IOException ? null : cause);
     closeLog();
     System.err.println("the node cannot start: " + reason);
     ImmediateExit.with(UNUSABLE);
