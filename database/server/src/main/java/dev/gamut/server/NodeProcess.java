@@ -169,7 +169,7 @@ final class NodeProcess {
       end();
       restarting.set(false);
       start();
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | RuntimeException | Error e) {
       halt.fatal("restart", e);
     } finally {
       changing.unlock();

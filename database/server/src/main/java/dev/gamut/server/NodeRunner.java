@@ -36,14 +36,14 @@ final class NodeRunner {
   private final NodeOptions options;
   private final SiteLinks links;
   private final FatalHandler halt;
-  private final Consumer<Exception> failStart;
+  private final Consumer<Throwable> failStart;
   private final CountDownLatch stopped = new CountDownLatch(1);
   private volatile @Nullable NodeProcess process;
 
   /// @param halt ends the process after a failure of the running node
   /// @param failStart ends the process if a later start fails
   NodeRunner(
-      NodeOptions options, SiteLinks links, FatalHandler halt, Consumer<Exception> failStart) {
+      NodeOptions options, SiteLinks links, FatalHandler halt, Consumer<Throwable> failStart) {
     this.options = options;
     this.links = links;
     this.halt = halt;
@@ -185,7 +185,7 @@ final class NodeRunner {
       } else {
         start();
       }
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | RuntimeException | Error e) {
       failStart.accept(e);
     }
   }
