@@ -103,10 +103,10 @@ final class CallPreparation {
         : call;
   }
 
-  /// Wraps a put on a handoff node so that, until it is answered, the replicas do not
-  /// garbage-collect the markers that they write meanwhile. The put may be the retry of a write
-  /// that they have already replaced, which only those markers show. Returns any other call
-  /// unchanged.
+  /// Wraps a put that a handoff node coordinates, so that the replicas retain their new
+  /// deduplication markers until the put is answered. The put may be the retry of a write whose
+  /// value the replicas have already replaced, and only such a marker then identifies it as a
+  /// duplicate. Returns any other call unchanged.
   NodeCall retainingMarkers(NodeCall call) {
     return !machine.rules().replica()
             && machine.rules().keepsSiblings()
@@ -144,12 +144,13 @@ final class CallPreparation {
             || pastReads.start(call));
   }
 
-  /// Returns whether this replica may have discarded the write numbers of the call's client as
-  /// expired, and so cannot recognize a retry.
+  /// Returns whether this replica cannot tell if a write is a retry, because it may have discarded
+  /// its record of the client's write numbers when it considered the client's ID expired. Applies
+  /// only to application-assigned operation IDs.
   ///
-  /// A clock that jumps ahead can make valid clients look expired. A write that states the age of
-  /// its first attempt therefore counts only if its client ID has also expired by the current
-  /// clock.
+  /// A clock that jumps ahead can make the replica discard the records of valid clients, whose
+  /// writes would then all fail. If a write states the age of its first attempt, this therefore
+  /// returns true only if the client's ID has also expired by the current clock.
   private boolean isFromEvictedClient(NodeCall call) {
     OperationId id = call.request().envelope().operation();
     return WriteName.of(id).isOfCaller()
@@ -219,9 +220,10 @@ final class CallPreparation {
         && copiesAmong(withoutSurplusGuest(missing)) >= (own == 0 ? terms.copies() : own);
   }
 
-  /// Returns `nodes` without the node that is joining or leaving the partition, if that node cannot
-  /// add to a quorum. The source and the destination of a replica move never count toward the same
-  /// quorum, and the destination counts toward none while it is still copying.
+  /// Returns `nodes` without the extra node that a replica move adds to the partition (the one that
+  /// is joining or leaving), if counting it would overstate the quorum that `nodes` can form. That
+  /// is so if `nodes` has both the source and the destination of the move, which never count toward
+  /// the same quorum, or if the destination is still copying and so counts toward none.
   private List<NodeId> withoutSurplusGuest(List<NodeId> nodes) {
     Move move = replica.terms().descriptor().peers().move();
     if (move == null || move.resizes() || machine.table().quorums().sloppy()) {

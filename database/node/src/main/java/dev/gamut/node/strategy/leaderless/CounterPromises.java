@@ -37,9 +37,10 @@ final class CounterPromises {
     this.areComplete = host.clusterVersion().isAtLeast(ClusterVersion.V0_6);
   }
 
-  /// Returns whether the response to a lookup must wait, because the replica has yet to log its
-  /// promise not to execute that write itself. If so, logs the promise. The response follows when
-  /// the sender repeats its request.
+  /// Handles another node's query for earlier attempts at a write to a counter table. A response is
+  /// a promise not to execute that write on this replica, so the promise must be logged first.
+  /// Returns true if it is not logged yet, and logs it unless the disk is full. The query then
+  /// remains unanswered until its sender repeats it.
   boolean withholds(LeaderlessMessage.RetryLookupRequest request) {
     WriteName name = request.name();
     if (!replica.machine().rules().counts()

@@ -68,9 +68,10 @@ record DeleteViews(
   /// @param hasAll whether as many replicas responded as the read wanted, not only the minimum
   record ViewedDelete(NodeCall call, Item view, boolean hasAll, Doubt doubt)
       implements DelegatingCall {
-    /// Returns whether the delete is known to replace the values of as many replicas as it should
-    /// read. Returns false until a lookup has ruled out other attempts at the delete, because one
-    /// of those may have read fewer replicas and been the one that took effect.
+    /// Returns whether the delete is known to have read as many replicas as it needs to find, and
+    /// so replace, all acknowledged values. Returns false while another attempt at the delete may
+    /// exist, because that attempt may have read fewer replicas, and may be the one that took
+    /// effect.
     boolean isComplete() {
       return hasAll && doubt == Doubt.NONE;
     }

@@ -112,9 +112,11 @@ final class Incarnation {
     }
   }
 
-  /// Returns the writes that every replica is known to have, which a retried put on an add-wins
-  /// table replaces. Call it once the log is applied. All writes from before an upgrade are
-  /// included, because release 0.5.0 does not log this set, and its retries replace every value.
+  /// Returns the writes that every replica is known to have, as recovered from the log. A retried
+  /// put on an add-wins table replaces exactly these writes. Call it once the log is applied.
+  ///
+  /// Release 0.5.0 does not log this set, and its retries replace every value. After an upgrade,
+  /// the set is therefore initialized with the writes that this replica has, and logged.
   Frontier recoverConverged(TableSpec table) {
     boolean isUpgrading =
         hasOldMarker

@@ -178,10 +178,11 @@ final class LeaderlessCalls {
     return terms;
   }
 
-  /// Returns the event that looks up earlier attempts of a write, or null if the call needs no
-  /// lookup.
+  /// Returns the protocol event that asks the other replicas for earlier attempts at a write, or
+  /// null if the call needs no such search.
   ///
-  /// @param isKnown whether this replica has applied the write, or may have forgotten it
+  /// @param isKnown whether this replica has applied the write, or may have applied it and since
+  ///   discarded its outcome
   /// @param isReplaced whether a migration has replaced the table. No attempt is then in flight, so
   ///   a conditional write that no replica knows was never executed
   @Nullable LeaderlessEvent retryLookup(NodeCall call, boolean isKnown, boolean isReplaced) {

@@ -156,10 +156,11 @@ record LeaderlessCapabilities(
             regularReaders(), replicaCount()));
   }
 
-  /// Returns the consistency level that the receipt of a write reports. It applies to unconditional
-  /// writes, and to a conditional write whose retry has found an earlier attempt. Such an attempt
-  /// is reported as linearizable only if a majority suffices for that level, because it may have
-  /// been decided by no more replicas.
+  /// Returns the consistency level that the receipt of a write reports, if this replica runs no
+  /// Paxos round for it. That applies to an unconditional write, and to the retry of a conditional
+  /// write that an earlier attempt has applied. The earlier attempt may have reached only a
+  /// majority of the replicas, so it is reported as `eventual` if the table's quorums need more
+  /// than a majority for `linearizable`.
   Level.Kind writeLevel(NodeCall call) {
     if (needsPaxos(call)) {
       int needed = Math.max(decisionReaders(false).wanted(), decisionCopies(true).wanted());

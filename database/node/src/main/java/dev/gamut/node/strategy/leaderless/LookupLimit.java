@@ -10,9 +10,11 @@ import dev.gamut.wire.Envelope;
 /// A lookup that is unlikely to complete ends early, and the attempt that caused it is rejected. A
 /// client whose attempts were all rejected can send the write as a new one, which needs no lookup.
 ///
-/// The lookup for a delayed first attempt ends after 500 ms. One that needs an unreachable node is
-/// rejected likewise, and any other for an unknown plain write after 2 seconds, because a damaged
-/// replica never responds. The client does not retry the new write without a response.
+/// The lookup ends after about 500 ms if its write is a first attempt that was delayed in transit,
+/// or if it needs an unreachable node. For any other unconditional write that this replica has no
+/// record of, it ends after about 2 seconds, because a damaged replica never responds although its
+/// node is reachable. A client that has sent the write as a new one does not retry it until that
+/// attempt has certainly ended.
 record LookupLimit(long untilNanos, Rejection rejection) {
   /// The time limit for the lookup of a write that was delayed in transit. It is short because the
   /// client knows whether it has sent another attempt, so rejecting the write is faster than

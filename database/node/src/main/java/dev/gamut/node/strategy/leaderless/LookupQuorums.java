@@ -18,8 +18,11 @@ import java.util.List;
 /// retried write.
 record LookupQuorums(
     ReplicaHost host, LeaderlessCapabilities terms, MergeRules rules, QuorumRounds rounds) {
-  /// Returns how many replicas must have a conditional write that an earlier attempt has applied,
+  /// Returns how many replicas must store a conditional write that an earlier attempt has applied,
   /// before its retry is acknowledged.
+  ///
+  /// @param isReplaced whether a migration has replaced the table, in which case one replica
+  ///   suffices
   int decidedCopies(boolean isReplaced) {
     int copies = Math.max(terms.majority(), terms.decisionCopies(true).wanted());
     return isReplaced ? 1 : rounds.reaches(copies) ? copies : terms.majority();

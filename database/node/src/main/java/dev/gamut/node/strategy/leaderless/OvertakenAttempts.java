@@ -19,16 +19,19 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /// Prevents a delayed attempt of a write from running after another node has executed its retry. It
-/// applies to writes with application-assigned IDs that would otherwise skip a lookup: first
-/// attempts, and *confined* retries, which state that all attempts went to this replica or site.
+/// applies to writes with application-assigned operation IDs whose other attempts would not be
+/// searched for on all nodes: first attempts, and *confined* retries, which state that all attempts
+/// went to this replica or site.
 ///
-/// An attempt can be delayed before it reaches the gateway, where nothing detects the delay. So if
-/// another node has looked up the same write, that node may have executed a later attempt. It may
-/// also merely have rejected an earlier one. The write therefore proceeds if all such nodes confirm
-/// that they have not applied it.
+/// An attempt can be delayed between the application and the cluster, where nothing detects the
+/// delay. So if another node has asked this one about the same write (a lookup), that node may have
+/// executed a later attempt. It may also merely have rejected an earlier one. The write therefore
+/// proceeds if all such nodes confirm that they have not applied it.
 ///
-/// A first attempt also needs an unused number. For a last-writer-wins delete, a majority must rule
-/// it out if write quorums overlap. The numbers of retries are sent ahead of other messages.
+/// For a last-writer-wins delete, a majority of the replicas must confirm that too, if write
+/// quorums overlap. Two other checks complement this one: the write number of a first attempt must
+/// not be recorded as used ([WriteAttempts#isLate]), and replicas send each other the numbers of
+/// retried writes ahead of other messages ([RetryNotices]).
 record OvertakenAttempts(
     ReplicaHost host, ReplicaMoveTask.Shared replica, RemoteLookups lookups, PartitionPolls polls) {
   /// Before the first attempt of a delete runs, its replica asks other nodes whether they have
@@ -143,8 +146,12 @@ record OvertakenAttempts(
               && (!needsQuorum || hasMajorityWithout(missing)));
     }
 
-    /// Lets the write proceed if no other attempt can have been applied, and otherwise rejects it.
-    /// The gateway's other attempts, which may still be running, then determine the outcome.
+    /// Handles the end of the query that asks other nodes whether they have executed another
+    /// attempt at this write. Lets the write proceed if their responses rule that out, and are
+    /// still current. Otherwise rejects this attempt, which leaves the write's outcome to its other
+    /// attempts.
+    ///
+    /// @param isComplete whether enough nodes have responded
     @Override
     public void finish(boolean isComplete) {
       if (!isComplete || mayBeApplied || mayHaveBeenResent() || (isFirstDelete() && isObsolete())) {
@@ -170,9 +177,10 @@ record OvertakenAttempts(
           || !replica.core().grantCheck(host.self(), name, startNanos);
     }
 
-    /// Returns whether this first attempt has waited so long that the gateway may have sent a
-    /// retry. It must then be rejected. The gateway sends another attempt after the rejection,
-    /// which no retry can overtake.
+    /// Returns whether this is a first attempt that has waited on this node so long that its sender
+    /// may have sent a retry to another node. The attempt must then be rejected, because it could
+    /// overwrite writes that follow that retry. The sender reacts to the rejection with a new
+    /// attempt, which no retry can overtake.
     private boolean mayHaveBeenResent() {
       Attempts attempts = call.request().envelope().attempts();
       return attempts.equals(Attempts.FIRST)

@@ -85,8 +85,8 @@ final class PaxosOperation {
         });
   }
 
-  /// Returns whether the items that were read contain a conditional write. Only tables with sloppy
-  /// quorums mark such writes in their timestamps.
+  /// Returns whether any value that the operation has read was written by a conditional write. That
+  /// shows in a flag in the value's timestamp, which only tables with sloppy quorums set.
   boolean seesConditionalWrite() {
     return view.siblings().stream()
         .anyMatch(each -> WriteStamps.isConditional(each.version().time()));

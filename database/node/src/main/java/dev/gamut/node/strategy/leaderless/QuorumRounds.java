@@ -62,8 +62,9 @@ final class QuorumRounds {
     }
   }
 
-  /// The highest threshold that a round reached: the wanted number of replicas, only the required
-  /// number, or neither.
+  /// The result of a request to the replicas: how many responded, compared with the two thresholds
+  /// of its [Goal]. `WANTED` means enough to overlap the table's quorums, `REQUIRED` only enough
+  /// for the operation to proceed, and `NONE` too few, so that it fails.
   enum Reached {
     WANTED,
     REQUIRED,

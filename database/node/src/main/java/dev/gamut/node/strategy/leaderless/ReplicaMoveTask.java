@@ -321,7 +321,9 @@ final class ReplicaMoveTask {
                     }));
   }
 
-  /// Handles a transfer message. Drops it if the disk is full; the sender retransmits.
+  /// Handles a peer's message that requests, carries or acknowledges replica state other than
+  /// items: Paxos acceptor states, client write numbers, the conflict log, removed writes or the
+  /// change feed. Drops the message if the disk is full, because the sender retransmits it.
   void receive(NodeId sender, ByteReader in) throws MalformedException {
     if (!host.hasDiskSpace()) {
       return;

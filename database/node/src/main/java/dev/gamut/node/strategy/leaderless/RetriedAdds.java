@@ -25,12 +25,13 @@ final class RetriedAdds {
 
   private RetriedAdds() {}
 
-  /// Returns a context whose timestamp limits the values that an add-wins put replaces to those
-  /// before its first attempt. Returns null if the write needs no such context.
+  /// Returns the causal context for a put to an add-wins table that may be a retry. Its timestamp
+  /// makes the put replace only the values that were written before its first attempt. Returns null
+  /// if the write needs no such context.
   ///
-  /// @param isChecked whether the put does not state the age of its first attempt, and overlapping
-  ///   quorums show that no attempt was acknowledged. It can then take effect as if it were the
-  ///   first
+  /// @param isChecked true if the put does not state the age of its first attempt, but a quorum has
+  ///   confirmed that no earlier attempt was acknowledged. The put is then treated as the first
+  ///   attempt
   static @Nullable Context context(
       NodeCall call, LeaderlessCapabilities terms, boolean isChecked, ReplicaHost host) {
     if (terms.table().quorums().conflict() != ConflictPolicy.ADD_WINS

@@ -69,10 +69,13 @@ public final class RetryNotices {
     }
   }
 
-  /// The progress of the notices from one peer.
+  /// How far this replica has received one peer's notices of retried writes. The peer numbers the
+  /// changes that it reports consecutively.
   ///
-  /// @param received the number of the peer's change up to which no notice is missing
-  /// @param complete the end of the last such notice that was not truncated
+  /// @param stream identifies the peer's numbering, which restarts in each process and epoch
+  /// @param received the change number up to which no notice is missing
+  /// @param complete the highest change number that ended such a notice when the peer had no
+  ///   further changes to send
   private record Incoming(long stream, long received, long complete) {}
 
   RetryNotices(ReplicaHost host, ReplicaMoveTask.Shared replica) {

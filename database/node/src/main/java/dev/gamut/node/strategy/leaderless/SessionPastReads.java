@@ -277,10 +277,12 @@ record SessionPastReads(
                   .anyMatch(node -> hasAssigned(node, last) && !missing.contains(node)));
     }
 
-    /// Returns whether a dot in an item's causal context proves that the item reflects all effects
-    /// of that write. It does under last-writer-wins and for counters. Under the other policies, a
-    /// write replaces some values through its [Marker.SessionPast]. A client's context can add the
-    /// write's dot without that marker, so the item may still have those values.
+    /// Returns whether finding a write's dot in an item's causal context proves that the values
+    /// which that write replaced are gone from the item. That holds under last-writer-wins and for
+    /// counters. Under the other conflict policies, a session's write removes some values through a
+    /// separate marker in the item ([Marker.SessionPast]). A client can supply a context with the
+    /// write's dot to a replica that lacks the marker, whose item then has both the dot and those
+    /// values.
     private boolean contextProvesWrites() {
       return switch (machine.rules().conflict()) {
         case LAST_WRITER_WINS, COUNTER -> true;
@@ -292,10 +294,11 @@ record SessionPastReads(
       return partition.originOf(node) == Origins.owner(dot.origin());
     }
 
-    /// Returns whether a write that the session has seen may be permanently lost. That is so if no
-    /// node has reported it, and the replica that coordinated it has been removed or may have lost
-    /// data. Nodes do not report the dots after a gap, so the write may exist after all. A loss on
-    /// a current replica is therefore assumed only for a call that can be retried.
+    /// Returns whether to treat a write that the session has seen as permanently lost, because no
+    /// node has reported it and its coordinator has been removed or may have lost data. The write
+    /// may exist after all, because nodes do not report the dots that follow a gap. If the
+    /// coordinator is still a replica, this therefore returns true only for a call that is rejected
+    /// without the write (`Need.REQUIRED`), and so can be retried.
     private boolean isLost(Dot last) {
       long origin = last.origin();
       boolean mayBeReverted =

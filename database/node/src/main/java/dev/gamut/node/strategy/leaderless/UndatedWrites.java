@@ -122,8 +122,9 @@ record UndatedWrites(
       return new RetryLookupRequest(id, key, name, 1);
     }
 
-    /// Notes whether a response shows that the write was applied or is in progress. Nodes of
-    /// release 0.5.0 respond as to any other lookup, so both kinds of response count.
+    /// Records that the write is a retry if another node responds that it may have applied it
+    /// (`UNDER_WAY`). A node of release 0.5.0 treats this query like any other search for an
+    /// earlier attempt, and can also respond with `STORED`, which counts too.
     @Override
     public void accept(LeaderlessMessage response) {
       isRetry |=

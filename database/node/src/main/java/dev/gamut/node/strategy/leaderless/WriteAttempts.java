@@ -40,7 +40,8 @@ final class WriteAttempts {
 
   private WriteAttempts() {}
 
-  /// Returns whether a write is a retry, or does not state that it is not.
+  /// Returns whether a write may be a retry: it either states that it is one, or has an
+  /// application-assigned operation ID and does not state whether it is the first attempt.
   static boolean mayBeRetry(NodeCall call) {
     return call.request().envelope().attempts().ageNanos() > 0 || isUndated(call);
   }
@@ -59,10 +60,11 @@ final class WriteAttempts {
         && (core.known(write.encodedKey(), name) != null || core.mayHaveForgotten(name));
   }
 
-  /// Returns whether a write may have been applied although this replica does not remember its
-  /// outcome, because the client's write number is recorded as used. On a counter table, that
-  /// record also includes writes that were only looked up ([CounterPromises]), so it counts there
-  /// only for a write that does not state the age of its first attempt.
+  /// Returns whether another attempt at a write may have been applied although this replica does
+  /// not remember the outcome, for example because only the client's write number is still recorded
+  /// as used. On a counter table, a number is also recorded when another node merely asks about the
+  /// write ([CounterPromises]). A used number is therefore ignored there if the write states the
+  /// age of its first attempt.
   static boolean isLate(NodeCall call, LeaderlessStateMachine machine, Leaderless core) {
     WriteName name = WriteName.of(call.request().envelope().operation());
     if (isUndated(call)) {
@@ -78,8 +80,9 @@ final class WriteAttempts {
         && !mayBeApplied(call, core);
   }
 
-  /// Returns whether other replicas must be asked for other attempts of a write: it is a retry, or
-  /// the client's write numbers are too coarsely recorded to show that no retry has overtaken it.
+  /// Returns whether other replicas must be asked for other attempts at a write before it runs.
+  /// That applies to a retry. It can also apply to a first attempt, if this replica has summarized
+  /// the client's write numbers into ranges, and so cannot tell whether a retry was executed first.
   static boolean needsLookup(NodeCall call, LeaderlessStateMachine machine) {
     Envelope envelope = call.request().envelope();
     return envelope.attempts().ageNanos() > 0
@@ -89,9 +92,10 @@ final class WriteAttempts {
             && !machine.rules().counts());
   }
 
-  /// Returns whether the first attempt at a write may be so old that this replica would have
-  /// forgotten a retry of it. That retry may have been executed first. A retry whose attempts all
-  /// went to this site is treated like a first attempt that was sent when it arrived.
+  /// Returns whether an attempt was sent so long ago that a retry of it may have been executed in
+  /// the meantime, and this replica would no longer remember that. Applies to first attempts, and
+  /// to retries that state that all attempts went to this site, because neither is checked with all
+  /// other nodes.
   static boolean isForgotten(NodeCall call, Leaderless core) {
     Envelope envelope = call.request().envelope();
     return call.request().operation() instanceof Operation.Write

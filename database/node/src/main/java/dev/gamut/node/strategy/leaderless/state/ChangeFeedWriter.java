@@ -80,9 +80,9 @@ public final class ChangeFeedWriter {
         || feed.omits(orTombstone(shown(item), item), entry);
   }
 
-  /// Returns whether a value was loaded by a migration or restore, rather than written by a client.
-  /// Loaded values have origins from before the cutover. This partition's first origins are also
-  /// that old, so they are excluded.
+  /// Returns whether a value was loaded by a migration or restore, rather than written by a client
+  /// of this table. A loaded value retains its dot, whose origin (replica ID) was assigned before
+  /// the cutover and does not belong to a replica of this partition.
   private boolean wasLoaded(Item.Sibling value) {
     long origin = value.dot().origin();
     return TableState.of(table).mayHaveInherited(origin) && !feed.partition().isOrigin(origin);

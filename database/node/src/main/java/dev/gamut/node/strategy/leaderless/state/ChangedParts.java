@@ -7,9 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Tracks which parts ([SequenceWindow#parts]) of each client's write numbers in [ClientSequences]
-/// have changed, and gives each change a sequence number. Only changed parts are stored or sent to
-/// peers, so the cost does not grow with the number of writes that a client has made.
+/// Tracks which parts of each client's used write numbers ([ClientSequences]) have changed, and
+/// gives each change a sequence number. A part is a subset of the numbers that is stored as one
+/// record ([SequenceWindow#parts]). Only changed parts are stored or sent to peers, so the cost
+/// does not grow with the number of writes that a client has made.
 final class ChangedParts {
   record Part(long client, long index) {}
 

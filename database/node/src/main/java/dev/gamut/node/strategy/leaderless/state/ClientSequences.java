@@ -163,19 +163,24 @@ public final class ClientSequences implements WriteNumbers {
     return name.isOfCaller() && mayBeUsed(name) && !isUsed(name);
   }
 
-  /// Returns whether another site may have looked up an application's write in this site.
+  /// Returns whether a node of another site may have asked this site for earlier attempts at a
+  /// write. That node may then have executed the write itself. Always false unless the application
+  /// assigned the write's operation ID.
   public boolean wasLookedUp(WriteName name) {
     return name.isOfCaller()
         && mayBeUsed(new WriteName(LOOKED_UP + name.client(), name.sequence()));
   }
 
-  /// Returns whether a node may have looked up an application's write.
+  /// Returns whether `node` may have asked for earlier attempts at a write, as a node does before
+  /// it executes a retry. If so, `node` may have executed the write. Such queries are recorded only
+  /// for application-assigned operation IDs, and the result can be a false positive.
   public boolean wasLookedUpBy(NodeId node, WriteName name) {
     return mayBeUsed(new WriteName(lookupsOf(node) + name.client(), name.sequence()));
   }
 
-  /// Returns the entries that record a lookup of a write by `nodes`, for [#wasLookedUpBy] and, if
-  /// `isFromOtherSite`, for [#wasLookedUp].
+  /// Returns the entries to store in order to record that `nodes` have asked for earlier attempts
+  /// at a write, and so may execute it. [#wasLookedUpBy] reads these entries, and so does
+  /// [#wasLookedUp] if `isFromOtherSite` is true.
   public static SortedMap<Long, UsedNumbers> lookup(
       WriteName name, List<NodeId> nodes, boolean isFromOtherSite, long nowMillis) {
     UsedNumbers used = UsedNumbers.grantedBy(SequenceWindow.of(name.sequence()), nowMillis);
@@ -195,7 +200,9 @@ public final class ClientSequences implements WriteNumbers {
     return client != COMPLETE && client < LOOKED_UP;
   }
 
-  /// Records the expiry and the lowest unfinished number of a client whose write is about to run.
+  /// Remembers the operation ID of a write that is about to run, if the application assigned it.
+  /// The ID tells when the client's ID expires, and below which number all its writes have
+  /// finished.
   public void recordRequest(OperationId id) {
     if (WriteName.of(id).isOfCaller()) {
       if (CLIENTS_MAX.isReachedBy(requests.size())) {
@@ -396,7 +403,9 @@ public final class ClientSequences implements WriteNumbers {
     return last;
   }
 
-  /// Records that an application's write may have several attempts; see [#lastRetry].
+  /// Records that a write with an application-assigned operation ID is being retried. Once this
+  /// replica has applied the write, its peers must learn that before they process its later
+  /// messages, so that they do not execute a delayed attempt; see [#lastRetry].
   public void recordRetry(WriteName name, long nowMillis) {
     retried.expect(name, nowMillis);
     Numbers numbers = clients.get(name.client());

@@ -21,7 +21,8 @@ public final class CutoverLock {
   private long runningEpoch;
   private Runnable log = () -> {};
 
-  /// Sets the action that logs the replica's marker, which contains this state.
+  /// Sets the action that makes a change of this lock durable, by writing the replica's
+  /// [ReplicaIdentity.ReplicaMarker], which includes the lock's state, to the journal.
   public void logWith(Runnable action) {
     log = action;
   }

@@ -202,7 +202,8 @@ final class DotChunk {
     return dots.covers(origins[at], sequences[at]);
   }
 
-  /// Returns whether the entry's item may have a tombstone or context that must be collected.
+  /// Returns whether the item that an entry refers to may still need garbage collection, because it
+  /// may contain a tombstone or a causal context.
   boolean isUnsettled(int at) {
     return (flags[at] & UNSETTLED) != 0;
   }

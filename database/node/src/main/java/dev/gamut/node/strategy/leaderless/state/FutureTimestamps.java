@@ -25,8 +25,9 @@ public final class FutureTimestamps {
   private HybridTime latest = HybridTime.ZERO;
   private HybridTime saved = HybridTime.ZERO;
 
-  /// The highest original timestamp of any write whose timestamp was raised when it was applied. A
-  /// write with a later timestamp was applied as logged.
+  /// The highest logged timestamp of any last-writer-wins write that this replica coordinated and
+  /// then stored with a higher timestamp than it had logged. Any write that was logged with a later
+  /// timestamp than this was stored unchanged.
   private HybridTime raised = HybridTime.ZERO;
 
   FutureTimestamps(ConflictPolicy policy) {

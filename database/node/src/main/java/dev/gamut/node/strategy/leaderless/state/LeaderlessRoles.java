@@ -144,10 +144,11 @@ public final class LeaderlessRoles {
         : List.of();
   }
 
-  /// Returns whether a node acts as a Paxos acceptor. A replica that is joining or being rebuilt
-  /// does not know all earlier decisions, so it does only if the other members of each quorum do.
-  /// That holds if they are a majority of the current replicas, or if there is only one other
-  /// replica.
+  /// Returns whether a node may respond to Paxos requests as an acceptor. A replica that is joining
+  /// or being rebuilt does not know all earlier decisions. It may therefore respond only if every
+  /// quorum that includes it also has a replica that knows them. That holds while a move's quorums
+  /// also need a majority of the current replicas, and during a rebuild if the partition has only
+  /// two replicas.
   public static boolean promises(PartitionDescriptor partition, NodeId node) {
     if (partition.isRebuilding(node)) {
       return partition.replicas().size() == 2;
