@@ -28,11 +28,11 @@ import java.util.TreeMap;
 ///                  · count · pending node… · SequenceWindow; client + 2^62 is possibly rejected
 ///
 /// @param version the catalog version in which the table lost the name
-/// @param isLost whether the write numbers of client IDs granted before `millis` will never be
-///   complete
-/// @param copies the number of nodes that know each applied write's number, minus the nodes that
-///     can no longer report
-/// @param pending the nodes that have yet to report their numbers
+/// @param isLost whether some write numbers of the client IDs granted before `millis` are
+///   permanently missing from this record
+/// @param copies the minimum number of nodes that knew the number of each applied write, minus the
+///   nodes that can no longer report theirs
+/// @param pending the nodes that have yet to report the write numbers that they know
 public record NameDeparture(
     long number,
     long version,

@@ -352,9 +352,9 @@ public final class Rebalancing {
         && !partition.isRebuilding(lost);
   }
 
-  /// Returns whether a replica move whose destination is lost can be canceled at its current stage.
-  /// A move that is already being undone (`WITHDRAWING`) can be canceled again, which makes it stop
-  /// waiting for the destination.
+  /// Returns whether a replica move whose destination node is lost can be canceled at its current
+  /// stage. That includes a move that was already canceled, and waits for the destination to hand
+  /// back its writes (`WITHDRAWING`): canceling it again ends that wait.
   private static boolean isCancelable(Move move) {
     return switch (move.stage()) {
       case RETIRING, JOINING, WITHDRAWING, ADDING -> true;

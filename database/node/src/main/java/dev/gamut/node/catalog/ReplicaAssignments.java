@@ -19,7 +19,7 @@ import java.util.TreeMap;
 /// joining node, and for partitions that could not recover if a new replica were mistaken for a
 /// lost one.
 ///
-/// These replicas are pending:
+/// These replicas are *pending*, which means that they await that acceptance:
 ///
 /// - On a node that has just joined, all with an origin assigned after the join, because any number
 ///   of new nodes can be empty at the same time.
@@ -32,9 +32,14 @@ import java.util.TreeMap;
 final class ReplicaAssignments {
   private ReplicaAssignments() {}
 
-  /// Returns `next` with the replicas that have become pending since `before`.
+  /// Returns the catalog `next` with those of its new replicas marked as *pending* that must not
+  /// start until their node has accepted them through a further catalog change. The acceptance lets
+  /// a node with an empty disk tell a new replica from one that it has lost.
   ///
-  /// @param isSupported whether the entry proves that all nodes support pending replicas
+  /// @param before the catalog before the change that produced `next`
+  /// @param isSupported whether the format of the log entry with that change shows that all nodes
+  ///   support pending replicas. Nothing is marked before the first such entry that leaves the
+  ///   cluster with several nodes
   static Catalog track(Catalog before, Catalog next, boolean isSupported) {
     // A single node loses the catalog together with its replicas.
     boolean startsTracking = isSupported && next.members().size() > 1;

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Computes the catalog after each step of an online migration; see [TableCopy]. The target table
 /// and its indexes are created alongside the source table, and take over its name in one change.
-/// References by table id continue to mean the source table, and end with it.
+/// The target has its own table ID, so the source's ID never refers to it, and becomes invalid when
+/// the source is dropped.
 final class TableMigrations {
   /// How long a leaderless table remains after a migration has replaced it, so that retried writes
   /// can still find their outcomes there. This is longer than the table retains those outcomes.
