@@ -284,8 +284,9 @@ public final class CatalogRecovery {
   }
 
   /// Completes recovery once the catalog replica has applied an entry of the current leader's term.
-  /// Used if the disk is an older copy: the node then does not know how far its log had reached,
-  /// but it has all of those entries once it has such an entry.
+  /// Used if the disk is an outdated copy, which does not show how far the catalog's log had
+  /// reached before the node stopped. An entry of the current term follows all earlier committed
+  /// entries, so the node's catalog is then at least as new as it was.
   private void awaitTerm(AppliedPosition applied, Runnable recovered) {
     Replica replica = first.replicas().get(PartitionId.CATALOG);
     if (replica != null

@@ -15,11 +15,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Stores how far each other node has reported its journal to reach ([JournalPosition]), so that
-/// this node can tell a peer that restarts from an outdated disk. Also stores the generation of
-/// this node's own disk. Runs on the first loop.
+/// Stores the latest journal position ([JournalPosition]) that each other node has reported. If a
+/// peer restarts at an earlier position, this node can then notify it that its disk is an outdated
+/// copy. Also stores the *generation* of this node's own disk: a number that rises whenever the
+/// node continues from an empty or outdated disk, so that peers can tell which of two disks is
+/// newer. Runs on the first loop.
 ///
-/// Both are stored in the journal, as the state of a group without entries:
+/// Both are stored in the journal, as the state record of a reserved partition ID that has no log
+/// entries:
 ///
 ///     format u8 = 1 · generation varint · count varint · (node varint · position)…
 final class DiskReports {
@@ -54,8 +57,9 @@ final class DiskReports {
     }
   }
 
-  /// Decodes the journal's record: adds each node's reported position to `reports`, and returns the
-  /// generation of this node's disk.
+  /// Decodes the record that this class stores in the journal, and adds each peer's last reported
+  /// journal position to `reports`. Returns the generation of this node's disk, a number that rises
+  /// whenever the node continues from an empty or outdated disk.
   static long decode(Bytes state, Map<NodeId, JournalPosition> reports) throws MalformedException {
     ByteReader in = new ByteReader(state);
     int format = in.u8();

@@ -435,8 +435,9 @@ public final class OlderCopyMonitor {
         });
   }
 
-  /// Called once all replicas have started. If the disk is an older copy, records in the store
-  /// which replicas come from it, so that each tracks its own recovery from here on.
+  /// Called once all replicas have started. If the disk is an outdated copy, records in the store
+  /// which leaderless replicas come from that copy, so that they still count as outdated after a
+  /// restart, until they are rebuilt.
   public void replicasStarted() {
     reportDoubt();
     if (replicas.isOlder() && !isRestarting) {

@@ -62,8 +62,9 @@ public final class RecoveredReplicas {
     return !groups.containsKey(PartitionId.CATALOG);
   }
 
-  /// Records that only other nodes have the catalog. Its replica then waits for a snapshot, like
-  /// one that has left its group.
+  /// Records that this node has lost the catalog with its disk, so that only other nodes have it.
+  /// The local catalog replica then starts like one that has left its Raft group: it waits for a
+  /// snapshot, and does not vote until it has recovered.
   void markCatalogRemote() {
     PartitionId id = PartitionId.CATALOG;
     Bytes state = ConsensusStarter.markOfLeft();
