@@ -161,8 +161,9 @@ public final class CausalRequests {
   /// Dependencies normally travel in the frames between nodes, but a transaction's requests to
   /// other partitions, and their responses, can overtake those frames.
   ///
-  /// The attached [CausalPast] also carries the IDs of the transaction's attempts, encoded as the
-  /// origins of its `own` mark.
+  /// The request also carries the IDs of the transaction's attempts, so that the participant can
+  /// cancel the dependencies if the transaction aborts. [CausalPast] has no field for these IDs, so
+  /// each is encoded as the origin of a dot in its `own` field.
   private void prepare(NodeCall call) {
     SessionMark attempts = SessionMark.NONE;
     // A dot of the transaction that is not pending is active for every key that it writes.

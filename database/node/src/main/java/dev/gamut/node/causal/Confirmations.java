@@ -52,9 +52,9 @@ final class Confirmations {
   /// quorum.
   private final Map<Long, Long> confirmed = new HashMap<>();
 
-  /// The dots that nothing needs to wait for any longer, although some writes up to them are lost
-  /// and so never reach a write quorum. They say nothing about other dots of their origin, which it
-  /// may not even have assigned yet.
+  /// The dots that count as confirmed although they never reach a write quorum, because every write
+  /// up to them either has reached one or is on no replica. Unlike an entry of `confirmed`, each
+  /// says nothing about the other dots of its origin, which may not even be assigned yet.
   private final SequencedSet<Dot> lost = new LinkedHashSet<>();
 
   /// For each origin, the last query of its partition's replicas to which a quorum responded

@@ -74,7 +74,9 @@ record Dependency(Scope scope, Dot dot, State state, long attempt, WriteName wri
     this(scope, dot, State.ACTIVE, 0, WriteName.NONE);
   }
 
-  /// Returns a pending dependency, or an active one if `attempt` is 0.
+  /// Creates a dependency of a write. It is pending, and so not yet passed on to readers, until the
+  /// write is applied. An `attempt` of 0 means that the write is already applied, and creates an
+  /// active dependency.
   static Dependency of(Scope scope, Dot dot, long attempt, WriteName write) {
     return new Dependency(scope, dot, attempt == 0 ? State.ACTIVE : State.PENDING, attempt, write);
   }

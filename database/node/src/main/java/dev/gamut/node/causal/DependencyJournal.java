@@ -16,14 +16,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Stores the node's causal dependencies in the journal for one event loop. Each of the
-/// [DependencyPages] is the state record of a journal group that has no log entries. A loop's
-/// records become durable in order, so a write is never logged before its dependencies. Runs on
-/// that loop.
+/// Stores the node's causal dependencies in the journal for one event loop. They are divided into
+/// pages ([DependencyPages]). Each page is the state record of a journal group, a reserved
+/// partition ID without log entries. A loop's records become durable in order, so a write is never
+/// logged before its dependencies. Runs on that loop.
 ///
-/// The group is 2^62 + 2^16 × page + loop, and its state is `1 u8` and up to 48 dependencies. If a
-/// crash loses some, because more than 4 MiB waited for a stalled or full journal, they become a
-/// wildcard.
+/// The group's ID is 2^62 + 2^16 × page + loop, and its state is `1 u8` and up to 48 dependencies.
+/// If more than 4 MiB of pages wait for a stalled or full journal, a wildcard is written instead,
+/// which makes every key depend on all earlier writes after a crash.
 final class DependencyJournal {
   private static final long FIRST_GROUP = 1L << 62;
   private static final long LOOPS = 1 << 16;

@@ -23,12 +23,14 @@ import java.util.function.BiConsumer;
 /// until the writes that they refer to have reached a write quorum. There usually are none. Runs on
 /// the node's first event loop.
 ///
-/// Until they are confirmed, dependencies precede their write in the journal, on every peer link,
-/// and in a transaction's prepare requests and responses. An index worker passes them from the
-/// change feed to its deletes and seals. A cutover waits until most catalog voters have them.
+/// No node may see a write without its dependencies. They therefore precede the write in the
+/// journal and on every connection to a peer, and accompany a transaction's prepare requests and
+/// responses. The worker that maintains a global index passes them on from the change feed to its
+/// own updates. A migration's cutover waits until a majority of the catalog's voters have them.
 ///
-/// Above 200,000 dependencies, the node forgets those that a rejection has *withdrawn*, and
-/// activates the largest groups of one table and origin for their whole table.
+/// Above 200,000 dependencies, the node forgets those of rejected writes. It also merges the
+/// largest groups of per-key dependencies into one dependency each, which applies to all keys of
+/// the table.
 final class DependencyRegistry {
   /// The maximum number of dependencies, which bounds their memory. Simulations do not lower it,
   /// because exceeding it is overload.
@@ -106,9 +108,12 @@ final class DependencyRegistry {
     return 1 + (node.world().entropy().nextLong() >>> 23);
   }
 
-  /// Records the dependencies of a write. Call it before the write is passed to its loop.
+  /// Records that a write to the keys in `scopes` causally depends on the writes in `remainder`,
+  /// which may not have reached a write quorum. Call it before the write is passed to its event
+  /// loop.
   ///
-  /// @param attempt 0 if the write has already been applied
+  /// @param attempt a random ID by which the dependencies can be canceled if the write is rejected;
+  ///   0 if the write has already been applied
   void add(List<Scope> scopes, SessionMark remainder, long attempt, WriteName write) {
     for (Scope scope : scopes) {
       remainder.dots().forEach(dot -> add(Dependency.of(scope, dot, attempt, write)));
