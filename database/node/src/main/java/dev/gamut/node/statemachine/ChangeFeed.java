@@ -263,10 +263,11 @@ public final class ChangeFeed {
   }
 
   /// Records that this new replica has received a page of changed keys from another replica's feed.
-  /// From the first page on, it records every item that it receives, however old.
+  /// From the first page on, it records every item that it receives, however old. After the last
+  /// page, all records so far expire together.
   ///
-  /// @param since on the last page, the new [#backfillSince], after which all records so far expire
-  ///     together; otherwise null
+  /// @param since null except on the last page. It then has the writes that a consumer must have
+  ///   seen for this feed to contain every key that has changed since ([#backfillSince])
   public void advanceBackfill(@Nullable Frontier since) {
     if (awaitsTransfer()) {
       backfillSince = since == null ? TRANSFERRING : since;

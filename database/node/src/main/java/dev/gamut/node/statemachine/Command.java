@@ -67,8 +67,8 @@ public record Command(
   /// is dropped or locked for a cutover. Requires cluster version 1.
   private static final int FORMAT_REVISED_STEP = 10;
 
-  /// Marks the log position at which every replica opens a view for a snapshot. Requires cluster
-  /// version 1.
+  /// The format of a command that makes every replica open a read-only view of its items at this
+  /// log position, for a consistent read of tables (a snapshot). Requires cluster version 1.
   private static final int FORMAT_VIEW = 11;
 
   /// The last format that this release supports.

@@ -279,9 +279,9 @@ public final class DerivedEntries {
     return NOTE_DELAY_MILLIS_MAX.isExceededBy(step) ? before : before + step;
   }
 
-  /// Returns new expiry notes for the values of an item that were checked before they expired,
-  /// because the time of their first note was rounded down. The new notes are due shortly after the
-  /// actual expiration.
+  /// Returns new entries of the expiry index (notes) for those values of an item whose first note
+  /// is due although they have not expired, because its time was rounded down. The new notes are
+  /// due shortly after the actual expiration.
   static Entries preciseNotesOf(Item item, long nowMillis) {
     Set<Bytes> notes = new TreeSet<>();
     for (Item.Sibling sibling : item.siblings()) {

@@ -62,10 +62,11 @@ final class FormerLeaders {
     }
   }
 
-  /// Records a change of leader, after which the previous leader may have lost writes to report. If
-  /// the log skips a term, so may every voter, because any of them may have led in that term. The
-  /// period in doubt includes those of earlier leaders, because the previous leader may be the only
-  /// one to know the losses that they reported.
+  /// Records a change of leader, and the period in which the previous leader may have acknowledged
+  /// writes that this log lacks. If the log skips a term, the period is recorded for every voter,
+  /// because any of them may have led in that term. The period extends back over those of earlier
+  /// leaders that are still recorded, because their reports of lost writes may have reached only
+  /// the previous leader's log.
   private void leaderChanged(
       LogEntry.Joined next, LogEntry entry, AppliedPosition before, Store.Batch batch) {
     Bytes leader = open.remove(LEADER, batch);

@@ -229,9 +229,9 @@ public final class MigrationSteps {
   /// Reads a page of write outcomes for the target table, before the cutover locks the keys.
   ///
   /// It omits the outcomes of prepared transactions that may still be released without a decision,
-  /// because the target table would retain them anyway. The log index that it reports precedes
-  /// those prepares. The final read, under the cutover's lock, continues from that index, and so
-  /// includes those that remain.
+  /// because the target table would retain such an outcome even after the release. The log index
+  /// that it reports as read precedes those prepares. The final read, under the cutover's lock,
+  /// continues from that index, and so copies the outcomes that still exist then.
   private Result read(MigrationRequest.ReadOutcomes step, Version version) {
     Set<Outcome> omitted = new HashSet<>();
     long index = version.dot().sequence();

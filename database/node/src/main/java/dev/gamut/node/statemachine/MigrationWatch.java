@@ -61,7 +61,9 @@ public final class MigrationWatch {
     }
   }
 
-  /// Records the last write of a key that is now absent, see [RemovedWrites#add].
+  /// Records the version of the write after which a key is absent: a delete, or a value that has
+  /// expired. It is always remembered in memory, and is also stored during the recording period
+  /// ([#recordUntil]).
   void removed(Bytes encodedKey, Version write, Store.Batch batch) {
     recent.add(encodedKey, write);
     if (untilMillis != 0) {
@@ -69,8 +71,10 @@ public final class MigrationWatch {
     }
   }
 
-  /// Records the latest write of a leaderless item if a change removes it, see
-  /// [RemovedWrites#changed].
+  /// Called when a leaderless item changes from `before` to `after`. If that removes the item's
+  /// newest write, as collecting a tombstone does, stores the write's version. A report of a value
+  /// that was lost before the table's migration can then still show that the key was written later.
+  /// Does nothing outside the recording period ([#recordUntil]).
   public void changed(Bytes encodedKey, Item before, Item after, Store.Batch batch) {
     if (untilMillis != 0) {
       writes.changed(encodedKey, before, after, batch);

@@ -49,9 +49,10 @@ public final class RedisLocks {
     return isOnlyPartition && fences.knowsExecutor() && command.id().client() != 0;
   }
 
-  /// A Redis commit's lock on a key that an operation accesses.
+  /// A lock that a large Redis commit holds on a key that another operation accesses.
   ///
-  /// @param skips the encoded keys of the items to create if the locked key is overwritten
+  /// @param skips the encoded keys of the marker items to create if that operation overwrites the
+  ///   locked key. They make the commit skip the key, so that it does not undo the later write
   record Lock(List<Bytes> skips) {}
 
   /// Passes the first Redis lock on the keys of an operation to `done`, or null if none is locked.

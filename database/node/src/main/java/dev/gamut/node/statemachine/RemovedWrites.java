@@ -21,8 +21,10 @@ import org.jspecify.annotations.Nullable;
 /// Stores the version of each key's latest write that has left no trace in the items: a delete, or
 /// a value that has expired. It uses no memory, and adding a record needs no read.
 ///
-/// A record maps `prefix · key bytes` to that version. If older siblings remained or the record was
-/// copied, the inverted time (u64) follows the key.
+/// A record maps `prefix · key bytes` to that version. A record that must not overwrite the key's
+/// other records, or be overwritten by them, has the write's inverted timestamp (u64) after the
+/// key. That applies if the item still has older siblings, or if the record comes from another
+/// replica.
 ///
 /// @param prefix the common prefix of the records' keys in the store
 record RemovedWrites(Store store, Bytes prefix) {
@@ -35,7 +37,9 @@ record RemovedWrites(Store store, Bytes prefix) {
     put(key(encodedKey), write, batch);
   }
 
-  /// Records the latest write of a leaderless item, if a change removes it.
+  /// Called when a leaderless item changes from `before` to `after`. If that removes the item's
+  /// newest write, as collecting a tombstone or an expired value does, stores the write's version,
+  /// because the item no longer shows when its key was last written.
   void changed(Bytes encodedKey, Item before, Item after, Store.Batch batch) {
     Version removed = latest(before);
     Version remaining = latest(after);

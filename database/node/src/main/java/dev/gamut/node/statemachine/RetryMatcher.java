@@ -63,11 +63,11 @@ public final class RetryMatcher {
     return outcomes.fingerprint(id) == fingerprint;
   }
 
-  /// Returns the fingerprints that a participant sends when it asks the coordinator to abort a
-  /// prepared transaction. The coordinator stores them with the abort, so that it recognizes
-  /// retries. The result is the fingerprint that the participant has stored, or empty if that is
-  /// only the request's checksum. The checksum alone would not identify a retry after the next
-  /// migration.
+  /// Returns the request fingerprints that a participant sends when it asks the coordinator to
+  /// abort a prepared transaction. The coordinator stores them with the abort, so that it
+  /// recognizes retries. The result has the fingerprint that the participant has stored for the
+  /// transaction, if any. It is empty if that fingerprint is merely the checksum of the encoded
+  /// request, which would no longer match a retry after a migration.
   public List<Integer> fingerprintsOf(Prepared prepared) {
     int stored = outcomes.fingerprint(prepared.operation());
     return stored == RequestFingerprints.NONE || stored == prepared.request()
