@@ -40,10 +40,9 @@ import picocli.CommandLine.Option;
       "",
       "Reads every file of the backup and compares its SHA-256 checksum. With --trial, also"
           + " restores the backup into a temporary cluster on this machine and compares every item."
-          + " Without --backup, --at or --source, also verifies the files that"
-          + " `gamut restore --cluster`"
-          + " would read, the last base backup and its restore points. The location is never"
-          + " modified."
+          + " Without --backup, --at or --source, also verifies the files that `gamut restore"
+          + " --cluster` would read, the last base backup and its restore points. --source selects"
+          + " the latest state of that whole cluster. The location is never modified."
     },
     footer = {
       "",
