@@ -20,12 +20,12 @@ public record LogConfig(Path file, int fileMebibytesMax, int filesMax) {
   public LogConfig {
     require(
         fileMebibytesMax >= 1 && fileMebibytesMax <= FILE_MEBIBYTES_MAX,
-        "log.fileMebibytesMax is %d, but must be from 1 to %d",
+        "log.fileSizeMebibytes is %d, but must be from 1 to %d",
         fileMebibytesMax,
         FILE_MEBIBYTES_MAX);
     require(
         filesMax >= FILES_MIN && filesMax <= FILES_MAX,
-        "log.filesMax is %d, but must be from %d to %d",
+        "log.fileCount is %d, but must be from %d to %d",
         filesMax,
         FILES_MIN,
         FILES_MAX);

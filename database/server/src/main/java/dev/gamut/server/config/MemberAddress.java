@@ -19,9 +19,9 @@ public record MemberAddress(NodeId id, String host, int framePort, int httpPort,
 
   public MemberAddress {
     require(!host.isBlank(), "%s has an empty host", id);
-    requirePort(id, "framePort", framePort);
+    requirePort(id, "port", framePort);
     requirePort(id, "httpPort", httpPort);
-    require(framePort != httpPort, "%s uses %d as both framePort and httpPort", id, framePort);
+    require(framePort != httpPort, "%s uses %d as both port and httpPort", id, framePort);
     require(
         SITE.matcher(site).matches(),
         "%s has the invalid site '%s': use up to 63 letters, digits, dots, hyphens and"

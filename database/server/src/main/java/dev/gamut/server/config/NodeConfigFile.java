@@ -22,15 +22,15 @@ import tools.jackson.databind.node.ObjectNode;
 ///       "clusterId": "00c0ffee00c0ffee",
 ///       "nodeId": 1,
 ///       "nodes": [
-///         {"id": 1, "host": "127.0.0.1", "framePort": 7400, "httpPort": 7401, "site": "eu"},
+///         {"id": 1, "host": "127.0.0.1", "port": 7400, "httpPort": 7401, "site": "eu"},
 ///         …
 ///       ],
 ///       "dataDirectory": "/var/lib/gamut",
 ///       "loops": 1,
 ///       "memoryMebibytes": 1024,
-///       "log": {"file": "/var/log/gamut/node.log", "fileMebibytesMax": 16, "filesMax": 8},
+///       "log": {"file": "/var/log/gamut/node.log", "fileSizeMebibytes": 16, "fileCount": 8},
 ///       "allowedOrigins": ["https://app.example.com"],
-///       "tls": {"folder": "tls", "acceptPlain": false},
+///       "tls": {"directory": "tls", "acceptPlain": false},
 ///       "redis": {"port": 7410, "databases": ["locks", "cache"]},
 ///       "listen": "0.0.0.0",
 ///       "logFormat": "json",
@@ -43,7 +43,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// encrypted, or its `acceptPlain`, when no others are taken; `redis`, when no Redis client uses
 /// it, or its `databases`; and the last three, see [ProcessConfig]. Without `memoryMebibytes` and
 /// `loops`, the node is sized for its [Host], except that an existing data directory keeps its
-/// loops. Relative paths are relative to the file.
+/// loops. Relative paths are relative to the file. Some keys have [KeyAliases].
 public final class NodeConfigFile {
   private static final String LOOPS = "loops";
   private static final String MEMORY = "memoryMebibytes";
@@ -72,6 +72,7 @@ public final class NodeConfigFile {
 
   static NodeConfig read(Fields fields, Supplier<Host> host) throws IOException {
     Path file = fields.file();
+    KeyAliases.replace(fields);
     fields.allow(
         List.of(
             "clusterId",
@@ -147,15 +148,17 @@ public final class NodeConfigFile {
   }
 
   private static LogConfig readLog(Fields log, @Nullable Path folder) throws ConfigException {
-    log.allow(List.of("file", "fileMebibytesMax", "filesMax"));
+    log.allow(List.of("file", "fileSizeMebibytes", "fileCount"));
     return new LogConfig(
-        beside(folder, log.text("file")), log.integer("fileMebibytesMax"), log.integer("filesMax"));
+        beside(folder, log.text("file")),
+        log.integer("fileSizeMebibytes"),
+        log.integer("fileCount"));
   }
 
   private static TlsConfig readTls(Fields tls, @Nullable Path folder) throws ConfigException {
-    tls.allow(List.of("folder", ACCEPT_PLAIN));
+    tls.allow(List.of("directory", ACCEPT_PLAIN));
     return new TlsConfig(
-        beside(folder, tls.text("folder")), tls.has(ACCEPT_PLAIN) && tls.bool(ACCEPT_PLAIN));
+        beside(folder, tls.text("directory")), tls.has(ACCEPT_PLAIN) && tls.bool(ACCEPT_PLAIN));
   }
 
   private static RedisConfig readRedis(Fields redis) throws ConfigException {
@@ -237,15 +240,15 @@ public final class NodeConfigFile {
     DurableFile.write(file, root.toPrettyString() + "\n");
   }
 
-  /// Reads an element of `nodes`, as in the layout above.
+  /// Reads an element of `nodes`, as in the layout above, after [KeyAliases#replace].
   ///
   /// @throws IllegalArgumentException when its values do not fit together
   public static MemberAddress readMember(Fields node) throws ConfigException {
-    node.allow(List.of("id", "host", "framePort", "httpPort", SITE));
+    node.allow(List.of("id", "host", "port", "httpPort", SITE));
     return new MemberAddress(
         new NodeId(node.integer("id")),
         node.text("host"),
-        node.integer("framePort"),
+        node.integer("port"),
         node.integer("httpPort"),
         node.has(SITE) ? node.text(SITE) : "");
   }

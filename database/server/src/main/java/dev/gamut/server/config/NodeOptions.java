@@ -215,6 +215,7 @@ public final class NodeOptions {
   public NodeConfig read() throws IOException {
     List<String> seeds = seeds();
     Fields fields = hasIdentity() ? Fields.read(file()) : placeholder(seeds);
+    KeyAliases.replace(fields);
     if (fields.node() instanceof ObjectNode root) {
       if (has(Setting.LOG_FILE) && !root.has("log")) {
         override(root, Setting.LOG_FILE_SIZE, Integer.toString(LogConfig.FILE_MEBIBYTES_DEFAULT));
@@ -226,7 +227,7 @@ public final class NodeOptions {
           throw new ConfigException(limit.flag() + " requires --log-file");
         }
       }
-      if (acceptsPlain() && !root.path("tls").has("folder")) {
+      if (acceptsPlain() && !root.path("tls").has("directory")) {
         throw new ConfigException("--tls-accept-plain requires --tls");
       }
       if (has(Setting.REDIS_DATABASES) && !root.path("redis").has("port")) {
@@ -266,7 +267,7 @@ public final class NodeOptions {
     ObjectNode root = JsonNodeFactory.instance.objectNode();
     root.put("clusterId", "0000000000000001").put("nodeId", 1);
     ObjectNode self = root.putArray("nodes").addObject();
-    self.put("id", 1).put("framePort", DEFAULT_PORT).put("httpPort", DEFAULT_PORT + 1);
+    self.put("id", 1).put("port", DEFAULT_PORT).put("httpPort", DEFAULT_PORT + 1);
     return new Fields(file(), "", root);
   }
 

@@ -134,7 +134,7 @@ final class NodeConfigFileTest {
             new Mistake(
                 "\"framePort\": 7402",
                 "\"framePort\": 74020",
-                "framePort of n2 is 74020, but must be from 1 to 65535"),
+                "port of n2 is 74020, but must be from 1 to 65535"),
             new Mistake(
                 "\"framePort\": 7402",
                 "\"framePort\": 7401",
@@ -142,11 +142,15 @@ final class NodeConfigFileTest {
             new Mistake(
                 "\"filesMax\": 3",
                 "\"filesMax\": 1",
-                "log.filesMax is 1, but must be from 2 to 20"),
+                "log.fileCount is 1, but must be from 2 to 20"),
             new Mistake(
                 "\"filesMax\"",
                 "\"fileMax\"",
-                "unknown field log.fileMax; valid fields are file, fileMebibytesMax, filesMax"),
+                "unknown field log.fileMax; valid fields are file, fileSizeMebibytes, fileCount"),
+            new Mistake(
+                "\"id\": 2, ",
+                "\"id\": 2, \"port\": 7500, ",
+                "nodes has both port and its alias framePort; remove one of them"),
             new Mistake("\"id\": 2, ", "", "nodes[1].id is missing"),
             new Mistake("\"id\": 2", "\"id\": 1", "nodes lists n1 twice"),
             new Mistake(

@@ -93,11 +93,11 @@ final class NodeLogTest {
   @Test
   void boundsOutOfRangeAreNamed() {
     assertEquals(
-        "log.filesMax is 1, but must be from 2 to 20",
+        "log.fileCount is 1, but must be from 2 to 20",
         assertThrows(IllegalArgumentException.class, () -> new LogConfig(folder, 1, 1))
             .getMessage());
     assertEquals(
-        "log.fileMebibytesMax is 0, but must be from 1 to 1024",
+        "log.fileSizeMebibytes is 0, but must be from 1 to 1024",
         assertThrows(IllegalArgumentException.class, () -> new LogConfig(folder, 0, 8))
             .getMessage());
   }

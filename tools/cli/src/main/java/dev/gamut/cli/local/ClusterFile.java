@@ -9,6 +9,7 @@ import dev.gamut.base.Text;
 import dev.gamut.iosystem.disk.DurableFile;
 import dev.gamut.server.config.ConfigException;
 import dev.gamut.server.config.Fields;
+import dev.gamut.server.config.KeyAliases;
 import dev.gamut.server.config.MemberAddress;
 import dev.gamut.server.config.NodeConfigFile;
 import java.io.IOException;
@@ -48,6 +49,7 @@ public record ClusterFile(
   public static ClusterFile read(Path folder) throws IOException {
     Path file = folder.resolve(NAME);
     Fields fields = Fields.read(file);
+    KeyAliases.replace(fields);
     int format = fields.integer("format");
     if (format != FORMAT) {
       throw new ConfigException(

@@ -68,8 +68,7 @@ final class UpCommandTest {
             new Wrong("--nodes", "99", "--nodes is 99, but must be from 1 to 32"),
             new Wrong("--loops", "0", "--loops is 0, but must be from 1 to 64"),
             new Wrong("--memory", "1", "--memory is 1, but must be from 64 to 1048576"),
-            new Wrong(
-                "--port", "70000", "framePort of n1 is 70000, but must be from 1 to 65535"))) {
+            new Wrong("--port", "70000", "port of n1 is 70000, but must be from 1 to 65535"))) {
       CommandException refused = refused(wrong.flag(), wrong.value());
       assertEquals(ExitCode.USAGE, refused.exit());
       assertEquals(wrong.message(), refused.text());
