@@ -22,7 +22,7 @@ type LockOptions struct {
 	Lease time.Duration
 	// Wait is the time to wait for the lock. The default is one minute; use NoWait for none.
 	Wait time.Duration
-	// Owner is the name that `gamut locks` shows. The default is the host name and process ID.
+	// Owner is the name that `gamut lock list` shows. The default is the host name and process ID.
 	Owner string
 }
 

@@ -205,7 +205,7 @@ groups:
           summary: "A replica of {{ $labels.table }} is down or lagging, according to {{ $labels.instance }}."
           description: >-
             Find it with `gamut status {{ $labels.table }}`. In a leaderless table, the other
-            replicas accumulate its missed writes and retain tombstones; run `gamut repair`.
+            replicas accumulate its missed writes and retain tombstones; run `gamut repair status`.
 
       - alert: GamutReplicationLagGrowing
         expr: gamut_replica_lag_entries > 1000 and deriv(gamut_replica_lag_entries[5m]) > 0

@@ -9,7 +9,7 @@ export interface LockOptions {
   leaseMs?: number;
   /** The time to wait for the lock. The default is 60,000. */
   waitMs?: number;
-  /** The name that `gamut locks` shows. The default is the host name and process ID. */
+  /** The name that `gamut lock list` shows. The default is the host name and process ID. */
   owner?: string;
   /** Ends the wait and withdraws the claim. It has no effect once the lock is acquired. */
   signal?: AbortSignal;

@@ -108,7 +108,7 @@ public final class DistributedLock {
 
   private static String busyMessage(String name, @Nullable LockView lock) {
     return lock == null || lock.holders().isEmpty()
-        ? "'" + name + "' did not become available in time; gamut locks shows its holder"
+        ? "'" + name + "' did not become available in time; gamut lock list shows its holder"
         : "'" + name + "' is " + lock.heldBy(System.currentTimeMillis());
   }
 

@@ -13,7 +13,7 @@ import java.util.List;
 ///
 /// ```java
 /// TableSpec.singleLeader("events").with(Acknowledgement.ASYNC);
-/// TableSpec.singleLeader("orders").with(Acknowledgement.SYNC.orGoOn());
+/// TableSpec.singleLeader("orders").with(Acknowledgement.SYNC.orContinue());
 /// ```
 ///
 /// @param syncReplicas for [Mode#SEMI_SYNC], the number of followers that must have a write. The
@@ -93,37 +93,46 @@ public record Acknowledgement(Mode mode, int syncReplicas, boolean goesOn) {
   ///
   /// @param acknowledge the label of a mode; empty for semi-sync
   /// @param syncReplicas the number of followers to wait for; 0 for the default
-  /// @param whenTooFew `refuse` or `go-on`; empty for `refuse`
+  /// @param whenTooFew `reject` or `continue`; empty for `reject`
   /// @throws IllegalArgumentException if an argument is invalid; the message lists the valid values
   public static Acknowledgement parse(String acknowledge, int syncReplicas, String whenTooFew) {
     Mode mode = acknowledge.isEmpty() ? Mode.SEMI_SYNC : Mode.parse(acknowledge);
     return new Acknowledgement(mode, syncReplicas, !whenTooFew.isEmpty() && goesOn(whenTooFew));
   }
 
-  /// Returns `refuse` or `go-on`: how writes are handled while too few replicas are reachable.
+  /// Returns how writes are handled while too few replicas are reachable, in the form of JSON
+  /// output: `refuse` for `reject`, or `go-on` for `continue`.
   public String whenTooFew() {
     return goesOn ? GO_ON : REFUSE;
   }
 
-  /// Returns true for `go-on` and false for `refuse`.
+  /// Returns true for `continue` or `go-on`, and false for `reject` or `refuse`.
   ///
   /// @throws IllegalArgumentException for any other string
   public static boolean goesOn(String whenTooFew) {
+    String stored = TableOption.storedWord(whenTooFew);
     Invariant.require(
-        List.of(REFUSE, GO_ON).contains(whenTooFew),
-        "'%s' is not a valid action for too few reachable replicas: expected %s or %s",
-        whenTooFew,
-        REFUSE,
-        GO_ON);
-    return whenTooFew.equals(GO_ON);
+        List.of(REFUSE, GO_ON).contains(stored),
+        "'%s' is not a valid action for too few reachable replicas: expected reject or continue",
+        whenTooFew);
+    return stored.equals(GO_ON);
   }
 
   /// Returns a copy with which writes continue with a majority while too few replicas are reachable
   /// for the mode.
   ///
   /// @throws IllegalArgumentException if the mode is [Mode#ASYNC]
-  public Acknowledgement orGoOn() {
+  public Acknowledgement orContinue() {
     return goingOn(true);
+  }
+
+  /// Returns the same as [#orContinue].
+  ///
+  /// @deprecated use [#orContinue]
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester")
+  public Acknowledgement orGoOn() {
+    return orContinue();
   }
 
   /// The same in another mode, which has its usual number of sync replicas.

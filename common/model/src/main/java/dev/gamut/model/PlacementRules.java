@@ -34,7 +34,7 @@ public final class PlacementRules {
     if (sites.size() < 2 || !without.isEmpty()) {
       return Text.format(
           "a multi-leader table requires at least two sites, but %s: start a cluster with"
-              + " `gamut up --sites eu,us`, or use a leaderless table, in which every replica"
+              + " `gamut local up --sites eu,us`, or use a leaderless table, in which every replica"
               + " accepts writes",
           without.isEmpty()
               ? "all nodes are in " + sites.firstKey()

@@ -232,9 +232,9 @@ public record TableAlteration(SortedMap<String, String> options) {
         (name, wanted) -> {
           TableOption<?> option = TableOptions.named(name);
           Object is = option.of(found);
-          String text = is == null ? option.usual() : TableOption.text(is);
-          if (!text.equals(wanted)) {
-            texts.add(option.words() + " " + text + " instead of " + wanted);
+          String text = is == null ? option.usual() : option.display(TableOption.text(is));
+          if (!text.equals(option.display(wanted))) {
+            texts.add(option.words() + " " + text + " instead of " + option.display(wanted));
           }
         });
     return String.join(", ", texts);
@@ -252,7 +252,11 @@ public record TableAlteration(SortedMap<String, String> options) {
 
   private String texts(String separator, BiFunction<String, String, String> text) {
     List<String> texts = new ArrayList<>();
-    options.forEach((name, value) -> texts.add(text.apply(name, value)));
+    options.forEach(
+        (name, value) -> {
+          boolean isKnown = TableOptions.isKnown(name);
+          texts.add(text.apply(name, isKnown ? TableOptions.named(name).display(value) : value));
+        });
     return String.join(separator, texts);
   }
 

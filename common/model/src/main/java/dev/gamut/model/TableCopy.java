@@ -356,7 +356,7 @@ public final class TableCopy {
   /// @param replaced the table that had the name until now; null for none
   static TableSpec withoutOriginal(TableSpec staged, long attempt, @Nullable TableSpec replaced) {
     // Applications that opened the replaced table must be able to open this one. Any migration
-    // history allows that, and the backup's own must remain for `alter --back`.
+    // history allows that, and the backup's own must remain for `alter --revert`.
     TableSpec before =
         replaced == null || !isSameKind(replaced, staged) ? replaced : kindBefore(replaced);
     TableSpec spec =

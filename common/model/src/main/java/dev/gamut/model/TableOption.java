@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.regex.Matcher;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// this. [TableOptions] has them all.
 ///
 /// @param name as JSON has it: `readQuorum`, which is `--read-quorum` on the command line
-/// @param values what can be said, in short: `refuse|go-on`, or a letter that stands for a number
+/// @param values what can be said, in short: `hash|range`, or a letter that stands for a number
 /// @param usual what it is when nothing is said
 /// @param help one sentence
 /// @param only the strategies whose tables have it; none for all
@@ -33,6 +34,11 @@ public record TableOption<T>(
     boolean isAlterable,
     Function<TableSpec, @Nullable T> getter,
     BiFunction<TableSpec, T, TableSpec> setter) {
+
+  /// The standard words whose stored form differs. Catalogs, backups and JSON output contain the
+  /// stored form, and input accepts both.
+  private static final Map<String, String> STORED_WORDS =
+      Map.of("reject", "refuse", "continue", "go-on");
 
   /// One that tables can change at any time. It is stored by its name.
   TableOption(
@@ -175,10 +181,10 @@ public record TableOption<T>(
   /// @throws IllegalArgumentException for what it cannot be, with what it can
   public T parse(Object said) {
     List<String> words = List.of(values.split("\\|"));
-    Object word = said instanceof String text && words.size() > 1 ? text.strip() : said;
+    Object word = said instanceof String text && words.size() > 1 ? storedWord(text.strip()) : said;
     try {
       Invariant.require(
-          words.size() < 2 || words.contains(word),
+          words.size() < 2 || words.contains(standardWord(word.toString())),
           "'%s' is not one of %s",
           said,
           String.join(", ", words));
@@ -186,6 +192,24 @@ public record TableOption<T>(
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(words() + ": " + e.getMessage(), e);
     }
+  }
+
+  /// Returns the form in which a word of [#values] is stored and appears in JSON output.
+  public static String storedWord(String word) {
+    return STORED_WORDS.getOrDefault(word, word);
+  }
+
+  /// Returns the word of [#values] for its stored form. Any other word is returned unchanged.
+  public static String standardWord(String word) {
+    return STORED_WORDS.keySet().stream()
+        .filter(standard -> storedWord(standard).equals(word))
+        .findFirst()
+        .orElse(word);
+  }
+
+  /// Returns a value of this option as messages show it.
+  public String display(Object value) {
+    return values.contains("|") ? standardWord(value.toString()) : value.toString();
   }
 
   /// What a table has; null when that is as usual, or left open.

@@ -183,10 +183,10 @@ public final class TableOptions {
           new TableOption<>(
               "whenTooFew",
               ValueType.TEXT,
-              "refuse|go-on",
-              "refuse",
+              "reject|continue",
+              "reject",
               "How writes are handled when too few replicas are reachable to acknowledge"
-                  + " them. refuse: they are rejected. go-on: a majority is sufficient, and"
+                  + " them. reject: they fail. continue: a majority is sufficient, and"
                   + " receipts list the replicas that have the write.",
               List.of(SINGLE_LEADER),
               true,

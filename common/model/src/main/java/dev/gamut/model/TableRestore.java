@@ -87,7 +87,7 @@ public final class TableRestore {
   public static String isBeingRestored(String table) {
     return Text.format(
         "a restore of table '%s' is unfinished: run it again to complete it, or remove it with"
-            + " `gamut restore --abandon %s`",
+            + " `gamut restore abandon %s`",
         table, table);
   }
 

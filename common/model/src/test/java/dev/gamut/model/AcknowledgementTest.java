@@ -11,7 +11,10 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.model.Acknowledgement.Mode;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// What a single-leader table can choose, and what it has when nobody chooses.
 final class AcknowledgementTest {
@@ -39,7 +42,7 @@ final class AcknowledgementTest {
 
   @Test
   void whatIsChosenStaysWhenTheTableChangesOtherwise() {
-    Acknowledgement chosen = Acknowledgement.semiSync(2).orGoOn();
+    Acknowledgement chosen = Acknowledgement.semiSync(2).orContinue();
     TableSpec spec = EVENTS.with(chosen).forNodes(3).withTtl(Duration.ofHours(1));
     assertEquals(chosen, spec.acknowledgement());
     assertEquals(chosen, spec.byRange("m").withPartitions(2).acknowledgement());
@@ -55,7 +58,7 @@ final class AcknowledgementTest {
     refused("the maximum is 4", () -> five.with(Acknowledgement.semiSync(5)));
     refused("at most 6", () -> Acknowledgement.semiSync(7));
     refused("choose semi-sync", () -> new Acknowledgement(Mode.SYNC, 1, false));
-    refused("choose semi-sync or sync", Acknowledgement.ASYNC::orGoOn);
+    refused("choose semi-sync or sync", Acknowledgement.ASYNC::orContinue);
     refused("not to consensus", () -> TableSpec.consensus("c").with(Acknowledgement.ASYNC));
     refused("async, semi-sync, sync", () -> Mode.parse("always"));
     assertEquals(Mode.SEMI_SYNC, Mode.parse(" Semi-Sync"));
@@ -69,5 +72,26 @@ final class AcknowledgementTest {
       ByteReader in = new ByteReader(out.take());
       assertThrows(MalformedException.class, () -> Acknowledgement.read(in), wrong.toString());
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"continue, go-on", "reject, refuse"})
+  void bothSpellingsAreAcceptedButOneIsStoredAndTheOtherShown(String standard, String stored) {
+    for (String word : List.of(standard, stored)) {
+      assertEquals(stored, Acknowledgement.parse("sync", 0, word).whenTooFew());
+      TableSpec created =
+          TableOptions.create("t", Map.of("strategy", "single-leader", "whenTooFew", word));
+      assertEquals(stored, TableOptions.fields(created).get("whenTooFew"));
+      TableAlteration alteration = TableAlteration.parse(Map.of("whenTooFew", word));
+      assertEquals(Map.of("whenTooFew", stored), alteration.options());
+      assertEquals(Map.of("whenTooFew", stored), alteration.fields());
+      assertEquals("--when-too-few " + standard, alteration.flags());
+    }
+  }
+
+  @Test
+  @SuppressWarnings("deprecation")
+  void orGoOnIsAnAliasOfOrContinue() {
+    assertEquals(Acknowledgement.SYNC.orContinue(), Acknowledgement.SYNC.orGoOn());
   }
 }

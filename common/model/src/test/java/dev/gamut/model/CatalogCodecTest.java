@@ -139,7 +139,7 @@ final class CatalogCodecTest {
   /// The golden bytes of the format that has single-leader tables.
   @Test
   void catalogFormatFour() throws MalformedException {
-    Acknowledgement acknowledgement = Acknowledgement.semiSync(2).orGoOn();
+    Acknowledgement acknowledgement = Acknowledgement.semiSync(2).orContinue();
     TableSpec spec = TableSpec.singleLeader("w").withPartitions(1).withReplicas(3);
     Catalog catalog =
         Catalog.first(new UUID(1, 2), List.of(new Member(new NodeId(1), "a:1", "")))

@@ -94,7 +94,7 @@ public record ClusterHealth(
     List<Remedy> more = new ArrayList<>(remedies);
     for (Cut cut : cuts) {
       all.add(cut.first() + " and " + cut.second() + " are separated by a network partition");
-      String heal = "gamut heal " + cut.first() + " " + cut.second() + cut.dataOption();
+      String heal = "gamut local heal " + cut.first() + " " + cut.second() + cut.dataOption();
       if (ClusterOption.isLocal(cut.dataOption())) {
         more.add(new Remedy("", heal));
       }

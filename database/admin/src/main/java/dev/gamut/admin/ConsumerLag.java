@@ -95,7 +95,7 @@ public record ConsumerLag(
     }
     return new Remedy(
         "Check the log of the application that runs " + consumer + " for a failing handler",
-        "gamut locks" + dataOption);
+        "gamut lock list" + dataOption);
   }
 
   public Map<String, Object> toMap() {

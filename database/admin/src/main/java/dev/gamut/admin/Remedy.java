@@ -55,15 +55,15 @@ public record Remedy(String text, @Nullable String command) {
       case PAUSED ->
           new Remedy(
               String.join(", ", nodes) + (nodes.size() == 1 ? " is" : " are") + " paused",
-              "gamut resume " + names);
+              "gamut local resume " + names);
       case STOPPED, UNREACHED ->
           isLocal && state == NodeReach.State.STOPPED
-              ? new Remedy(start, "gamut start " + names)
+              ? new Remedy(start, "gamut local start " + names)
               : new Remedy(start + ": " + addresses(reached, " and "), null);
       case SILENT, CUT_OFF, ANSWERS ->
           new Remedy(
               nodes.getFirst() + " is running but does not respond; check its log",
-              isLocal ? "gamut logs " + nodes.getFirst() + dataOption : null);
+              isLocal ? "gamut local logs " + nodes.getFirst() + dataOption : null);
     };
   }
 

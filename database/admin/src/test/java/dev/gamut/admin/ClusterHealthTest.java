@@ -89,7 +89,7 @@ final class ClusterHealthTest {
   @Test
   void oneMissingNodeOfThreeDegradesIt() {
     assertEquals(
-        "degraded for 1m5s: n2 is stopped\nStart it: gamut start n2",
+        "degraded for 1m5s: n2 is stopped\nStart it: gamut local start n2",
         health("serving", up(1), node(2, NodeReach.State.STOPPED, 65), up(3)));
   }
 
@@ -104,7 +104,7 @@ final class ClusterHealthTest {
   void itIsUnavailableWhenTheSecondNodeIsMissing() {
     assertEquals(
         "unavailable: 1 of 3 nodes responds, and the catalog needs 2\n"
-            + "n3 is paused: gamut resume n3",
+            + "n3 is paused: gamut local resume n3",
         health(
             "serving",
             up(1),
@@ -117,7 +117,7 @@ final class ClusterHealthTest {
     assertEquals(
         """
         degraded for 5s: n3 is stopped, n5 does not respond
-        Start it: gamut start n3
+        Start it: gamut local start n3
         Start it: n5 at host5:7400\
         """,
         health(
@@ -150,7 +150,7 @@ final class ClusterHealthTest {
     String locks = "transactions coordinated by p7 hold locks on keys of p4, for 1m5s";
     assertEquals("degraded: " + locks, health("serving", figures, up(1)));
     assertEquals(
-        "degraded for 5s: n2 is stopped; " + locks + "\nStart it: gamut start n2",
+        "degraded for 5s: n2 is stopped; " + locks + "\nStart it: gamut local start n2",
         health("serving", figures, up(1), node(2, NodeReach.State.STOPPED, 5), up(3)));
   }
 

@@ -1,6 +1,7 @@
 package dev.gamut.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,6 +12,12 @@ import org.junit.jupiter.api.Test;
 /// regenerates it.
 final class CommandsPageTest {
   private static final Path PAGES = Path.of("../../docs/reference/cli");
+
+  @Test
+  void theReferenceIsWithinItsBudget() {
+    int words = String.join("\n", CommandsPage.write().values()).split("\\s+").length;
+    assertTrue(words <= 14_000, words + " words");
+  }
 
   @Test
   void thePagesMatchTheHelpTexts() throws IOException {

@@ -7,6 +7,7 @@ import java.io.PrintWriter;
 import java.io.Writer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
@@ -23,9 +24,24 @@ final class MainTest {
       arguments.add("--help");
       Run run = Run.gamut(arguments.toArray(String[]::new));
       assertEquals(0, run.exit(), name);
-      assertTrue(run.out().contains("gamut " + String.join(" ", path)), run.out());
+      String standard = CommandAliases.standardName(command.getCommandSpec());
+      assertTrue(run.out().startsWith("Usage: " + standard + " "), run.out());
       assertTrue(run.out().contains("Example"), name + " --help shows no example");
     }
+  }
+
+  @Test
+  void theOverviewFitsOnOneScreenAndListsEveryCommand() {
+    String help = Run.gamut("--help").out();
+    assertTrue(help.lines().count() <= 24, help);
+    assertTrue(help.lines().allMatch(line -> line.length() <= 80), help);
+    assertEquals(
+        Commands.all().keySet().stream().filter(Commands::isListed).sorted().toList(),
+        help.lines()
+            .filter(line -> line.startsWith("  "))
+            .flatMap(line -> Stream.of(line.strip().split("  ", 2)[0].split(", ")))
+            .sorted()
+            .toList());
   }
 
   @Test
@@ -61,7 +77,7 @@ final class MainTest {
     Run run = Run.gamut("tets");
     assertEquals(ExitCode.USAGE.code(), run.exit());
     assertEquals(
-        "gamut: unknown command tets; did you mean \"test\"?\n       See `gamut --help`.\n",
+        "gamut: unknown command tets; did you mean \"lab test\"?\n       See `gamut --help`.\n",
         run.err());
     assertEquals("", run.out());
   }

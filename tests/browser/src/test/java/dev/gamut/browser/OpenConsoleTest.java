@@ -132,7 +132,7 @@ final class OpenConsoleTest {
     assertThat(tab.heading("All tables are available.")).isVisible();
     CLUSTER.gamut("kill", "n3");
     assertThat(tab.region("Summary")).containsText("n3");
-    assertThat(tab.region("Summary")).containsText("gamut start n3");
+    assertThat(tab.region("Summary")).containsText("gamut local start n3");
     assertEquals("", tab.faults());
 
     Tab openedLater = CHROMIUM.open(CLUSTER.console() + "#/nodes/n3");

@@ -33,7 +33,7 @@ final class SingleLeaderTest {
           Acknowledgement.NONE,
           Acknowledgement.semiSync(2),
           Acknowledgement.SYNC,
-          Acknowledgement.SYNC.orGoOn());
+          Acknowledgement.SYNC.orContinue());
 
   private static Table open(Gamut gamut, String name, Acknowledgement acknowledgement) {
     return gamut.createTable(TableSpec.singleLeader(name).with(acknowledgement));
@@ -110,7 +110,7 @@ final class SingleLeaderTest {
   @Tag("slow")
   void whileAReplicaIsMissingSyncGoesOnOnlyIfTheTableSaysSo(Gamut gamut, EmbeddedCluster cluster) {
     Table strict = open(gamut, "strict", Acknowledgement.SYNC);
-    Table going = open(gamut, "going", Acknowledgement.SYNC.orGoOn());
+    Table going = open(gamut, "going", Acknowledgement.SYNC.orContinue());
     assertTrue(strict.put("a", "1").isApplied());
     cluster.stop(3);
     try {
@@ -118,7 +118,7 @@ final class SingleLeaderTest {
       String refusal = refusal(strict.within(Duration.ofSeconds(2)));
       assertTrue(refusal.contains("requires 3 replicas to acknowledge a write"), refusal);
       assertEquals("1", strict.get("a").text().orElseThrow(), "reads go on");
-      strict.alter(spec -> spec.with(Acknowledgement.SYNC.orGoOn()));
+      strict.alter(spec -> spec.with(Acknowledgement.SYNC.orContinue()));
       assertTrue(strict.put("a", "3").isApplied(), "the running replicas hear of it");
     } finally {
       cluster.start(3);

@@ -19,24 +19,15 @@ import picocli.CommandLine.Model.OptionSpec;
 /// Rewrites a command line into the form that the parser knows.
 ///
 /// 1. Moves the names of the command before the common options, as in `gamut --data DIR put`.
-/// 2. Replaces aliases, which therefore appear in neither help nor completion.
+/// 2. Replaces the spellings in [CommandAliases].
 /// 3. Decides whether the first operand is a subcommand, or a location or name. A word that was
 ///    probably meant as a subcommand is rejected, and the error shows the unambiguous spelling.
 final class CommandResolver {
   private static final Set<String> WITH_VALUE =
       Set.of("--credentials", "--data", "--output", "-o", "--server", "--site", "--timeout");
   private static final Set<String> FLAGS = Set.of("--help", "-h");
-  private static final List<String> LOCK_VERBS = List.of("list", "release");
-  private static final List<String> RESTORE_VERBS = List.of("list", "abandon", "undo");
-
-  /// The subcommand that an alias stands for.
-  private static final Map<String, String> ALIASES =
-      Map.of(
-          "user delete", "drop",
-          "flag remove", "drop",
-          "flag get", "show",
-          "backup schedule remove", "drop",
-          "node drop", "remove");
+  static final List<String> LOCK_VERBS = List.of("list", "release");
+  static final List<String> RESTORE_VERBS = List.of("list", "abandon", "undo");
 
   private final List<String> path = new ArrayList<>();
   private final List<String> arguments;
@@ -61,7 +52,7 @@ final class CommandResolver {
 
   private void followSubcommands() {
     while (true) {
-      String name = ALIASES.getOrDefault(name() + " " + nextWord(), nextWord());
+      String name = CommandAliases.subcommand(name(), nextWord());
       Class<?> subcommand = subcommands.get(name);
       if (subcommand != null) {
         arguments.remove(skipCommonOptions());
@@ -71,8 +62,15 @@ final class CommandResolver {
       } else if (name.equals("help") && requiresSubcommand()) {
         arguments.set(skipCommonOptions(), "--help");
       } else {
+        replaceOptionAliases();
         return;
       }
+    }
+  }
+
+  private void replaceOptionAliases() {
+    for (int i = 0; i < arguments.size() && !arguments.get(i).equals("--"); i++) {
+      arguments.set(i, CommandAliases.option(name(), arguments.get(i)));
     }
   }
 
@@ -81,16 +79,35 @@ final class CommandResolver {
       case "backup" -> resolveBackup();
       case "restore" -> resolveRestore();
       case "lock", "elect" -> resolveLock();
-      case "locks" -> removeVerb("list", 0);
-      case "repair" -> removeVerb("status", 1);
+      case "locks" -> removeVerb(0, "list", "show");
+      case "repair" -> removeVerb(1, "status", "show", "list");
+      case "losses", "conflicts" -> resolveLostWrites();
       default -> {
-        if (requiresSubcommand() && !nextWord().isEmpty() && !nextWord().startsWith("-")) {
-          throw unknown(
-              nextWord(),
-              subcommands.keySet(),
-              name().equals("set") ? "To write an item, use `gamut put`. " : "");
+        if (name().equals("local") && nextWord().equals("status")) {
+          path.set(0, arguments.remove(skipCommonOptions()));
+        } else if (requiresSubcommand() && !nextWord().isEmpty() && !nextWord().startsWith("-")) {
+          throw unknown(nextWord(), subcommands.keySet(), remedyForUnknownVerb());
         }
       }
+    }
+  }
+
+  private String remedyForUnknownVerb() {
+    return switch (name()) {
+      case "set" -> "To write an item, use `gamut put`. ";
+      case "backup schedule" -> "To change a schedule, set it again with all its options. ";
+      default -> "";
+    };
+  }
+
+  /// With two operands, the verb could be a table name, which only the command can determine.
+  private void resolveLostWrites() {
+    List<Integer> operands = operands(command);
+    if (nextWord().equals("restore") && operands.size() == 3 && !arguments.contains("--")) {
+      arguments.add(operands.getLast(), "--restore");
+      arguments.remove(skipCommonOptions());
+    } else {
+      removeVerb(2, "list", "show");
     }
   }
 
@@ -105,7 +122,7 @@ final class CommandResolver {
     }
     int first = operands.getFirst();
     String word = arguments.get(first);
-    if (subcommands.containsKey(word) && !isEscaped(first)) {
+    if (subcommands.containsKey(CommandAliases.subcommand(name(), word)) && !isEscaped(first)) {
       arguments.addFirst(arguments.remove(first));
       followSubcommands();
     } else if (isEscaped(first) || isBackupLocation(word)) {
@@ -130,7 +147,7 @@ final class CommandResolver {
         && !CommandSuggestions.isVerb(word.split("-", 2)[0], List.of());
   }
 
-  /// The actions of `restore` are options, and each can also be written as a subcommand.
+  /// The subcommands of `restore` are hidden options to the parser.
   private void resolveRestore() {
     List<Integer> operands = operands(command);
     if (operands.isEmpty() || isEscaped(operands.getFirst())) {
@@ -141,8 +158,9 @@ final class CommandResolver {
     if (!word.matches("[A-Za-z]+") || (selectsData && Files.isDirectory(Path.of(word)))) {
       return;
     }
-    if (RESTORE_VERBS.contains(word)) {
-      arguments.set(operands.getFirst(), "--" + word);
+    String verb = CommandAliases.subcommand(name(), word);
+    if (RESTORE_VERBS.contains(verb)) {
+      arguments.set(operands.getFirst(), "--" + verb);
     } else if (CommandSuggestions.isVerb(word, RESTORE_VERBS)
         || !(selectsData || isBackupLocation(word))) {
       throw unknown(word, RESTORE_VERBS, "If it is a directory, write ./" + word + ". ");
@@ -183,8 +201,8 @@ final class CommandResolver {
   }
 
   /// Removes a verb that only states what the command does anyway.
-  private void removeVerb(String verb, int operandCount) {
-    if (nextWord().equals(verb) && operands(command).size() == 1 + operandCount) {
+  private void removeVerb(int operandCount, String... verbs) {
+    if (List.of(verbs).contains(nextWord()) && operands(command).size() == 1 + operandCount) {
       arguments.remove(skipCommonOptions());
     }
   }

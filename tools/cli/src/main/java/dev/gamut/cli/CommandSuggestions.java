@@ -28,6 +28,8 @@ final class CommandSuggestions {
           "backup schedule stop", "backup schedule drop",
           "backup schedule disable", "backup schedule drop",
           "backup restore", "restore",
+          "backup key alter", "backup key rotate",
+          "cert alter", "cert renew",
           "elect list", "lock list",
           "elect status", "lock list");
 
@@ -51,10 +53,14 @@ final class CommandSuggestions {
         Optional.ofNullable(ELSEWHERE.get(parent + " " + lower))
             .map(command -> "gamut " + command)
             .or(() -> parent.isEmpty() ? commandsWithVerb(lower) : synonym(lower, known))
-            .or(() -> NameSuggestions.to(lower, known));
+            .or(() -> NameSuggestions.to(lower, known).map(name -> withPrefix(parent, name)));
     return "unknown command "
         + word
         + suggestion.map(each -> "; did you mean \"" + each + "\"?").orElse("");
+  }
+
+  private static String withPrefix(String parent, String name) {
+    return parent.isEmpty() ? (Commands.prefixOf(name) + " " + name).strip() : name;
   }
 
   private static Optional<String> synonym(String word, Collection<String> known) {
@@ -67,6 +73,7 @@ final class CommandSuggestions {
 
   private static Optional<String> commandsWithVerb(String verb) {
     return Commands.all().entrySet().stream()
+        .filter(command -> Commands.isListed(command.getKey()))
         .filter(command -> Commands.subcommandsOf(command.getValue()).containsKey(verb))
         .map(command -> command.getKey() + " " + verb)
         .reduce((first, second) -> first + "\" or \"" + second);

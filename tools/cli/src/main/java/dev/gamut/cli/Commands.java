@@ -50,9 +50,9 @@ import picocli.CommandLine.Command;
 /// The commands and their groups. Works with classes instead of parsers, because building the
 /// parser of every command takes longer than most commands run.
 final class Commands {
-  /// A section of `gamut --help`, and a page of the reference.
+  /// A page of the reference.
   ///
-  /// @param prefix the command that also has these as subcommands, or empty
+  /// @param prefix the command that has these as subcommands, and that can be omitted; or empty
   record Group(String title, String prefix, List<String> names) {
     Group(String title, String prefix, String names) {
       this(title, prefix, List.of(names.split(" ")));
@@ -76,8 +76,11 @@ final class Commands {
               "status hot serve node backup restore failover losses conflicts repair cert user"
                   + " completion version"),
           new Group("Locks and flags", "", "lock elect locks flag"),
-          new Group("Testing", "lab", "lab demo verify simulate fault-test scale-test check test"),
-          new Group("Benchmarks", "lab", "levels latency capacity bench ycsb"));
+          new Group(
+              "Testing and benchmarks",
+              "lab",
+              "lab demo verify simulate fault-test scale-test check test levels latency capacity"
+                  + " bench ycsb"));
 
   private static final Map<String, Class<?>> BUILT_IN =
       Map.ofEntries(
@@ -151,6 +154,20 @@ final class Commands {
     }
     names.remove(prefix);
     return select(names);
+  }
+
+  /// Returns the command that a top-level command is documented under, or an empty string.
+  static String prefixOf(String name) {
+    return GROUPS.stream()
+        .filter(group -> group.names().contains(name) && !group.prefix().equals(name))
+        .map(Group::prefix)
+        .findFirst()
+        .orElse("");
+  }
+
+  /// Returns whether help and completion list a top-level command. The others are aliases.
+  static boolean isListed(String name) {
+    return prefixOf(name).isEmpty() && !name.equals("locks");
   }
 
   static Map<String, Class<?>> subcommandsOf(Class<?> command) {

@@ -1,5 +1,7 @@
 package dev.gamut.cli;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.gamut.base.Text;
 import dev.gamut.iosystem.program.Programs;
 import java.io.PrintWriter;
@@ -65,7 +67,22 @@ final class CompletionCommand implements Callable<Integer> {
     private static final String TEMPLATE =
         Programs.resource(CompletionScript.class, "completion.sh");
 
-    private final StringBuilder names = new StringBuilder();
+    /// Subcommands that [CommandResolver] handles instead of the parser.
+    private static final Map<String, List<String>> VERBS =
+        Map.of(
+            "lock", CommandResolver.LOCK_VERBS,
+            "restore", CommandResolver.RESTORE_VERBS,
+            "repair", List.of("status"));
+
+    /// The parser's commands for those of [#VERBS] that have their own arguments.
+    private static final String VERB_COMMANDS =
+        """
+              'lock list') name=locks ;;
+              'lock release') name=locks/release ;;
+              'repair status') name=repair/status ;;
+        """;
+
+    private final StringBuilder names = new StringBuilder(VERB_COMMANDS);
     private final StringBuilder commands = new StringBuilder();
 
     /// What completes the value of an option, by its name.
@@ -76,6 +93,7 @@ final class CompletionCommand implements Callable<Integer> {
     static String of(CommandLine root) {
       CompletionScript script = new CompletionScript();
       script.add("", root);
+      script.add("repair/status", requireNonNull(root.getSubcommands().get("repair")));
       Map<String, List<String>> byWords = new TreeMap<>();
       script.values.forEach(
           (option, words) -> byWords.computeIfAbsent(words, _ -> new ArrayList<>()).add(option));
@@ -97,14 +115,18 @@ final class CompletionCommand implements Callable<Integer> {
       CommandSpec spec = command.getCommandSpec();
       List<String> options = new ArrayList<>();
       for (OptionSpec option : spec.options()) {
-        options.add(option.longestName());
+        if (!option.hidden()) {
+          options.add(option.longestName());
+        }
         if (option.arity().max() > 0) {
           List.of(option.names()).forEach(name -> values.merge(name, words(option), this::either));
         }
       }
       List<String> first = new ArrayList<>(command.getSubcommands().keySet());
+      first.removeIf(name -> path.isEmpty() && !Commands.isListed(name));
+      first.addAll(VERBS.getOrDefault(path, List.of()));
       for (PositionalParamSpec parameter : spec.positionalParameters()) {
-        if (parameter.index().min() == 0) {
+        if (parameter.index().min() == 0 && !VERBS.containsKey(path)) {
           first.add(words(parameter));
         }
       }

@@ -185,7 +185,7 @@ public final class ConnectionOptions {
     if (!running) {
       throw CommandException.unavailable(
           "no node of the cluster in " + cluster.folder() + " is running",
-          "Start it with `gamut up`.");
+          "Start it with `gamut local up`.");
     }
     return openTo(cluster, site);
   }

@@ -46,7 +46,7 @@ final class Errors {
 
   private static int usage(ParameterException failure) {
     CommandLine command = failure.getCommandLine();
-    String name = command.getCommandSpec().qualifiedName();
+    String name = CommandAliases.standardName(command.getCommandSpec());
     String message = String.valueOf(failure.getMessage());
     if (failure instanceof UnmatchedArgumentException unmatched) {
       message = unmatched(command, unmatched);
@@ -148,7 +148,7 @@ final class Errors {
     }
     return failure.adding(
         "`"
-            + spec.qualifiedName()
+            + CommandAliases.standardName(spec)
             + "` has no subcommand "
             + word
             + " either"

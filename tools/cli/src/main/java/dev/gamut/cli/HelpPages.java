@@ -1,8 +1,5 @@
 package dev.gamut.cli;
 
-import dev.gamut.base.Text;
-import java.util.ArrayList;
-import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Help.Column;
@@ -12,13 +9,35 @@ import picocli.CommandLine.Model.UsageMessageSpec;
 
 /// Lays out the pages of `--help`.
 final class HelpPages {
-  private static final int COMMAND_COLUMNS = 14;
+  /// The commands in `gamut --help`, which must fit on a screen of 24 lines and 80 columns.
+  private static final String OVERVIEW =
+      """
+
+        local                     Run a cluster on this machine: gamut local up
+        table, index              Manage tables and secondary indexes
+        get, put, update, delete  Read and write items
+        transaction               Write multiple items atomically
+        set                       Manage sets of strings
+        scan, count, query, sql   Query by key range, by index or in SQL
+        watch                     Stream a table's change feed
+        import, export            Load and save files
+        lock, elect, flag         Use locks, leader election and feature flags
+        serve, node, failover     Run nodes, add and remove them, and move leaders
+        status, hot, repair       Show health, hot spots and repair progress
+        losses, conflicts         List and restore lost or overwritten writes
+        backup, restore           Back up and restore tables or a cluster
+        user, cert                Manage users and TLS certificates
+        lab                       Run demos, tests, simulations and benchmarks
+        completion, version       Print shell completion, or the version
+      """;
 
   private HelpPages() {}
 
   static void install(CommandLine root) {
     addHelp(root);
-    root.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, HelpPages::groups);
+    root.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, _ -> OVERVIEW);
+    root.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_OPTION_LIST_HEADING);
+    root.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_OPTION_LIST);
   }
 
   private static void addHelp(CommandLine command) {
@@ -27,6 +46,7 @@ final class HelpPages {
         OptionSpec.builder("-h", "--help").usageHelp(true).description("Show this help.").build());
     spec.usageMessage().abbreviateSynopsis(true).parameterListHeading("%n").optionListHeading("%n");
     command.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_FOOTER, HelpPages::footer);
+    command.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_SYNOPSIS, HelpPages::synopsis);
     command.getSubcommands().values().forEach(HelpPages::addHelp);
   }
 
@@ -50,37 +70,11 @@ final class HelpPages {
     return page.toString();
   }
 
-  private static String groups(Help help) {
-    StringBuilder page = new StringBuilder();
-    for (Commands.Group group : Commands.GROUPS) {
-      page.append(Text.format("%n%s:%n", group.title()));
-      List<String> prefixed = new ArrayList<>();
-      for (String name : group.names()) {
-        Help command = help.subcommands().get(name);
-        if (command == null) {
-          continue;
-        }
-        if (group.prefix().isEmpty() || group.prefix().equals(name)) {
-          page.append(row(help, name, command.commandSpec().usageMessage().description()[0]));
-        } else {
-          prefixed.add(name);
-        }
-      }
-      if (!prefixed.isEmpty()) {
-        page.append(row(help, group.prefix() + " ...", String.join(", ", prefixed)));
-      }
-    }
-    return page.toString();
-  }
-
-  private static Help.TextTable row(Help help, String name, String description) {
-    int rest = help.commandSpec().usageMessage().width() - COMMAND_COLUMNS;
-    Help.TextTable row =
-        Help.TextTable.forColumns(
-            help.colorScheme(),
-            new Column(COMMAND_COLUMNS, 2, Column.Overflow.SPAN),
-            new Column(rest, 2, Column.Overflow.WRAP));
-    row.addRowValues(help.colorScheme().commandText(name), help.colorScheme().text(description));
-    return row;
+  private static String synopsis(Help help) {
+    CommandSpec spec = help.commandSpec();
+    String synopsis = help.synopsis(help.synopsisHeadingLength());
+    return spec.usageMessage().customSynopsis().length > 0
+        ? synopsis
+        : synopsis.replace(spec.qualifiedName(), CommandAliases.standardName(spec));
   }
 }

@@ -18,20 +18,14 @@ import picocli.CommandLine.Spec;
 /// The `gamut` command.
 @Command(
     name = "gamut",
-    description = {
-      "A distributed key-value and document database with per-table replication. Run strongly"
-          + " consistent and highly available tables in one cluster."
-    },
-    synopsisSubcommandLabel = "COMMAND",
+    description = "A distributed key-value and document database with per-table replication.",
+    customSynopsis = "gamut COMMAND [OPTIONS]",
     commandListHeading = "",
     footer = {
       "",
-      "Exit codes: 0 success; 1 rejected, not found, or a check failed; 2 invalid usage or"
-          + " unreadable input; 3 the outcome is unknown, a check was inconclusive, or the"
-          + " command succeeded but could not print its result; 4 a required resource is"
-          + " unavailable, or the output could not be written.",
-      "The words local and lab are optional before a subcommand, as in gamut up.",
-      "For help on a command, run gamut help COMMAND or gamut COMMAND --help."
+      "For help on a command, run gamut help COMMAND.",
+      "Exit codes: 0 success; 1 rejected, not found, or a check failed; 2 invalid usage or input;"
+          + " 3 the outcome is unknown; 4 unavailable, or incomplete output."
     })
 public final class Main implements Runnable {
   /// Commands of modules that see this one, and so cannot be seen from here: those that prove,

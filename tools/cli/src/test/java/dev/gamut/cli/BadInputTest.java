@@ -173,7 +173,7 @@ final class BadInputTest {
         "257");
     refused(
         ExitCode.USAGE,
-        "--back cannot be combined with other changes",
+        "--revert cannot be combined with other changes",
         "table",
         "alter",
         "carts",

@@ -1,8 +1,13 @@
 package dev.gamut.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -49,10 +54,65 @@ final class CommandResolverTest {
     "flag get remove, flag show remove",
     "flag --data d remove get, flag drop --data d get",
     "node drop n2, node remove n2",
-    "repair status carts, repair carts"
+    "repair status carts, repair carts",
+    "repair show carts, repair carts",
+    "flag create sale on, flag set sale on",
+    "flag alter sale off, flag set sale off",
+    "backup schedule create --to /b, backup schedule set --to /b",
+    "backup schedule list, backup schedule show",
+    "backup --key-file k show /b, backup list --key-file k /b",
+    "restore show, restore --list",
+    "restore undo orders --again, restore --undo orders --again",
+    "node create --host db4, node add --host db4",
+    "index show cities, index list cities",
+    "local status --all, status --all",
+    "losses list events k, losses events k",
+    "conflicts restore carts k --overwrite, conflicts carts --restore k --overwrite",
+    "put t k v -- --expect, put t k v -- --expect"
   })
   void otherSpellingsReachTheSameCommand(String typed, String expected) {
     assertOrder(expected, typed);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "put t k v --expect 1 --bytes, put t k v --if-value 1 --text",
+    "update t k --expect=a=b, update t k --if-value=a=b",
+    "delete t k --expect 1, delete t k --if-value 1",
+    "table alter t --back, table alter t --revert",
+    "repair t --status, repair t --quiet",
+    "cert renew --authority, cert renew --rotate-ca",
+    "restore --backup list /b t, restore --backup-id list /b t",
+    "backup cat /b t --backup 1, backup cat /b t --backup-id 1",
+    "backup --key-file k check /b --backup 1, backup check --key-file k /b --backup-id 1",
+    "sql --backup /b --id 1, sql --backup-location /b --backup-id 1",
+    "user create ann --backup, user create ann --backup-role",
+    "user alter ann --backup, user alter ann --backup-role",
+    "user grant ann --backup, user grant ann --backup-role",
+    "user revoke ann --backup, user revoke ann --backup-role"
+  })
+  void anAliasOfAnOptionIsAcceptedButNotShown(String typed, String standard) {
+    assertOrder(standard, typed);
+    String[] arguments = standard.split(" ");
+    PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
+    var parsed = Main.commandLine(nowhere, nowhere, arguments).parseArgs(arguments);
+    String help = parsed.asCommandLineList().getLast().getUsageMessage();
+    Stream.of(typed.split("[ =]"))
+        .filter(word -> word.startsWith("--") && !List.of(standard.split("[ =]")).contains(word))
+        .forEach(alias -> assertFalse(help.matches("(?s).*" + alias + "(?![\\w-]).*"), alias));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "up, local up",
+    "locks, lock list",
+    "locks release, lock release",
+    "repair, repair status"
+  })
+  void helpShowsTheStandardName(String alias, String standard) {
+    Run help = Run.gamut((alias + " --help").split(" "));
+    assertTrue(help.out().startsWith("Usage: gamut " + standard + " "), help.out());
+    assertEquals(help, Run.gamut((standard + " --help").split(" ")));
   }
 
   @ParameterizedTest
@@ -82,6 +142,8 @@ final class CommandResolverTest {
     "backup LIST /b, mean \"list\"",
     "backup verify /b, mean \"check\"",
     "backup list-backups, unknown command",
+    "backup schedule alter --keep 7d, set it again with all its options",
+    "restrat n1, mean \"local restart\"",
     "backup schedule status, mean \"show\"",
     "restore status, mean \"list\"",
     "restore cancel orders, mean \"abandon\"",

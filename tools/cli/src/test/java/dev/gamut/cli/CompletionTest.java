@@ -36,8 +36,15 @@ final class CompletionTest {
   void commandsOptionsValuesAndNodesAreCompleted() throws IOException, InterruptedException {
     assumeTrue(Files.isExecutable(BASH));
     Files.writeString(folder.resolve("cluster.json"), "{\"nodes\":[{\"id\":1},{\"id\":2}]}");
-    assertEquals("start stop status", complete("st"));
-    assertEquals("start stop status", complete("--output", "json", "st"));
+    assertEquals("status", complete("st"));
+    assertEquals("status", complete("--output", "json", "st"));
+    assertEquals("start stop", complete("local", "st"));
+    assertEquals("n1 n2", complete("local", "kill", "''"));
+    assertEquals("local lock", complete("loc"));
+    assertEquals("list release", complete("lock", "''"));
+    assertEquals("--token", complete("lock", "release", "--to"));
+    assertEquals("list abandon undo", complete("restore", "''"));
+    assertEquals("--quiet", complete("repair", "status", "--q"));
     assertEquals("create", complete("table", "c"));
     assertEquals("--level", complete("get", "cities", "--le"));
     assertEquals("text json", complete("put", "--output", "''"));

@@ -3,6 +3,8 @@ package dev.gamut.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.model.Acknowledgement;
+import dev.gamut.model.TableSpec;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +27,24 @@ final class ListCommandsTest {
   void locksAndRestoresAreListed() {
     assertEquals(new Run(0, "no locks are held\n", ""), NODE.run("lock", "list"));
     assertEquals(new Run(0, "no unfinished restores\n", ""), NODE.run("restore", "list"));
+  }
+
+  @Test
+  void aVerbBeforeTheTableIsIgnoredUnlessATableHasThatName() {
+    NODE.client().createTable(TableSpec.singleLeader("events").with(Acknowledgement.ASYNC));
+    assertEquals(NODE.run("losses", "events"), NODE.run("losses", "list", "events"));
+    assertEquals(NODE.run("conflicts", "events"), NODE.run("conflicts", "show", "events"));
+
+    NODE.client().createTable(TableSpec.consensus("show"));
+    assertEquals(NODE.run("losses", "show"), NODE.run("losses", "show", "events"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"reject", "refuse"})
+  void bothSpellingsOfRejectAreAccepted(String word) {
+    NODE.client().createTable(TableSpec.singleLeader(word));
+    Run run = NODE.run("table", "alter", word, "--when-too-few", word, "--siblings", word);
+    assertEquals(0, run.exit(), run.err());
   }
 
   @ParameterizedTest

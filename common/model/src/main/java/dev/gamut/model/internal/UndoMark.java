@@ -9,8 +9,8 @@ import dev.gamut.model.TableSpec;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Invalidates the change feed positions from before `restore --undo`. The table keeps its id and
-/// its feed, which lacks the changes that applications saw while the restored table had its name.
+/// Invalidates the change feed positions from before `restore undo`. The table keeps its id and its
+/// feed, which lacks the changes that applications saw while the restored table had its name.
 ///
 /// The table stores the time of the undo in the internal option `undoneAt`. A later position has a
 /// [ChangeWitness] with that time for partition 0, which no table has. Clients of release 0.5.0 do

@@ -172,7 +172,7 @@ public final class BackupSelector {
       throw BackupException.refused(
           selection.id() + " is not in the history of cluster " + cluster.label(),
           "Omit --source or --backup-id. If an unfinished restore has selected this id, `gamut"
-              + " restore --abandon` removes it.");
+              + " restore abandon` removes it.");
     }
     return selection;
   }

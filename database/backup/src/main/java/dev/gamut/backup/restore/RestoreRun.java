@@ -432,8 +432,8 @@ public final class RestoreRun {
         isRecorded ? new RestoreStep.Swap(tables) : new RestoreStep.Publish(tables, replaces));
     if (replaces && !isRecorded) {
       note(
-          "a node runs release 0.5.0, so --undo cannot reverse this replacement, and a repeat of it"
-              + " is not rejected");
+          "a node runs release 0.5.0, so `gamut restore undo` cannot reverse this"
+              + " replacement, and a repeat of it is not rejected");
     }
   }
 

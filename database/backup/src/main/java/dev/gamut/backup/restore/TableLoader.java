@@ -126,7 +126,7 @@ final class TableLoader {
     } catch (MalformedException _) {
       throw BackupException.refused(
           "a later release started the restore of table " + name(),
-          "Continue with that release, or remove the restore: gamut restore --abandon " + name());
+          "Continue with that release, or remove the restore: gamut restore abandon " + name());
     }
   }
 
@@ -213,7 +213,7 @@ final class TableLoader {
       if (hashes.stream().map(TableLoader::state).distinct().count() > 1) {
         throw BackupException.unavailable(
             "the replicas of table " + name() + " differ: one has lost data during the restore",
-            "Start over: gamut restore --abandon " + name());
+            "Start over: gamut restore abandon " + name());
       }
     }
   }

@@ -1,5 +1,6 @@
 package dev.gamut.gateway.http;
 
+import dev.gamut.base.Text;
 import dev.gamut.model.TableOption;
 import dev.gamut.model.TableOptions;
 import java.io.IOException;
@@ -43,6 +44,10 @@ final class OpenApiDescription {
       if (!option.shownName().equals(option.name())) {
         shown.put("type", "integer");
       }
+      if (shown.has("enum")) {
+        shown.remove("enum");
+        words(option).stream().map(TableOption::storedWord).forEach(shown.withArray("enum")::add);
+      }
       for (String schema : List.of("Table", "CreatedTable", "DescribedTable")) {
         properties(schemas, schema).set(option.shownName(), shown);
       }
@@ -63,9 +68,20 @@ final class OpenApiDescription {
     if (option.type().json().equals("array")) {
       schema.putObject("items").put("type", "string");
     }
-    if (option.values().contains("|")) {
-      List.of(option.values().split("\\|")).forEach(schema.withArray("enum")::add);
+    for (String word : words(option)) {
+      schema.withArray("enum").add(word);
+      String stored = TableOption.storedWord(word);
+      if (!stored.equals(word)) {
+        schema.withArray("enum").add(stored);
+        String note = Text.format(" Responses contain %s as its alias %s.", word, stored);
+        schema.put("description", schema.get("description").asString() + note);
+      }
     }
     return schema;
+  }
+
+  /// Returns the values of an enumerated option, or an empty list.
+  private static List<String> words(TableOption<?> option) {
+    return option.values().contains("|") ? List.of(option.values().split("\\|")) : List.of();
   }
 }

@@ -37,7 +37,7 @@ const PAGES = {
   consumers: { name: "Consumers", page: ConsumersPage, command: () => "gamut status" },
   changes: { name: "Changes", page: Changes, command: (route) => `gamut watch ${quoted(route.path[1] ?? "TABLE")}` },
   conflicts: { name: "Conflicts", page: Ledgers, command: ledgerCommand },
-  locks: { name: "Locks", page: Locks, command: () => "gamut locks" },
+  locks: { name: "Locks", page: Locks, command: () => "gamut lock list" },
   flags: { name: "Flags", page: Flags, command: () => "gamut flag list" },
   backups: { name: "Backups", page: Backups, command: () => "gamut backup list DIRECTORY" },
   users: { name: "Users", page: Users, command: () => "gamut user list" },

@@ -5,7 +5,7 @@ const AWAY = new Set(["silent", "unreached", "stopped", "paused", "cut"]);
 export const answers = (node) => !AWAY.has(node.state);
 
 /** The command that ends a cut which was made on purpose; only then is it known why a site is silent. */
-export const healOf = ({ health }) => (health.remedies ?? []).find((remedy) => remedy.command?.startsWith("gamut heal "))?.command;
+export const healOf = ({ health }) => (health.remedies ?? []).find((remedy) => remedy.command?.startsWith("gamut local heal "))?.command;
 
 /** The `--data DIR` option that the node puts into its remedies, if commands need it. */
 export const dataOptionOf = (health) => (health.remedies ?? []).map(({ command }) => / --(?:data|server) .*$/.exec(command ?? "")?.[0]).find(Boolean) ?? "";

@@ -35,7 +35,9 @@ final class TableMessagesTest {
             TableSpec.consensus("t").byRange("a,b", "c").withReplicas(3),
             TableSpec.leaderless("t").withReplicas(3).with(quorums).lastWriterWins(),
             TableSpec.leaderless("t").withReplicas(3).with(Degradation.NONE.withoutScans()),
-            TableSpec.singleLeader("t").withReplicas(5).with(Acknowledgement.semiSync(3).orGoOn()),
+            TableSpec.singleLeader("t")
+                .withReplicas(5)
+                .with(Acknowledgement.semiSync(3).orContinue()),
             TableOptions.MAX_VALUE_SIZE
                 .set(TableSpec.local("t"), "64KiB")
                 .withTtl(Duration.ofMillis(1_500))

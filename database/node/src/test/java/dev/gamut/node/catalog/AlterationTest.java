@@ -161,7 +161,8 @@ final class AlterationTest {
         TableAlteration.parse(Map.of("acknowledge", "sync", "whenTooFew", "go-on"));
     assertNull(apply(new CatalogChange.AlterTable("s", sync)));
     assertEquals(
-        Acknowledgement.SYNC.orGoOn(), requireNonNull(catalog.table("s")).spec().acknowledgement());
+        Acknowledgement.SYNC.orContinue(),
+        requireNonNull(catalog.table("s")).spec().acknowledgement());
     TableAlteration async = TableAlteration.parse(Map.of("acknowledge", "async"));
     assertEquals(Result.Reason.BAD_REQUEST, apply(new CatalogChange.AlterTable("s", async)));
   }

@@ -48,7 +48,7 @@ final class ReplicaCountTest extends RebalancingScenario {
             singleLeader,
             singleLeader.with(Acknowledgement.ASYNC),
             singleLeader.with(Acknowledgement.SYNC),
-            singleLeader.with(Acknowledgement.SYNC.orGoOn()))) {
+            singleLeader.with(Acknowledgement.SYNC.orContinue()))) {
       for (int wanted : List.of(2, 1)) {
         NodeId down = shrinkAndStopANode(spec, 3, wanted);
         assertEquals(down, begun().guest(), spec + " to " + wanted);

@@ -40,7 +40,7 @@ public final class NotOffered {
               "every node serves all keys. Connect to any node as to a standalone server"),
           new Family(
               "acl", "manage users with `gamut user create` (docs/how-to/operate/security.md)"),
-          new Family("shutdown", "stop a node with `gamut stop`"),
+          new Family("shutdown", "stop a node with `gamut local stop`"),
           new Family(
               "debug slowlog latency module",
               "use `gamut status`, `gamut hot` and `GET /v1/slow`"));

@@ -371,6 +371,9 @@ final class OpenApiTest {
     String events = "{\"name\":\"events\",\"strategy\":\"single-leader\"," + chosen + "}";
     HttpResponse<String> made = described(tables, new Sent("post", tables, Map.of(), events));
     assertEquals(200, made.statusCode(), made.body());
+    String other = events.replace("events", "clicks").replace("go-on", "continue");
+    String standard = described(tables, new Sent("post", tables, Map.of(), other)).body();
+    assertTrue(standard.contains(chosen), standard);
     Sent describe = new Sent("get", tables + "/events", Map.of(), "");
     HttpResponse<String> shown = described(tables + "/{table}", describe);
     HttpResponse<String> listed = described(tables, new Sent("get", tables, Map.of(), ""));

@@ -54,12 +54,12 @@ import picocli.CommandLine.Spec;
     footer = {
       "",
       "Examples:",
-      "  gamut bench cities --clients 64 --seconds 20 --mix put=50,get=50",
-      "  gamut bench cities --mix get=100 --output json",
-      "  gamut bench carts --seconds 30 --timeline  # while it runs, try: gamut kill n2",
-      "  gamut bench peers --against etcd --clients 64 --seconds 15",
-      "  gamut bench peers --against cassandra",
-      "  gamut bench check --against porcupine",
+      "  gamut lab bench cities --clients 64 --seconds 20 --mix put=50,get=50",
+      "  gamut lab bench cities --mix get=100 --output json",
+      "  gamut lab bench carts --seconds 30 --timeline  # while it runs, try: gamut local kill n2",
+      "  gamut lab bench peers --against etcd --clients 64 --seconds 15",
+      "  gamut lab bench peers --against cassandra",
+      "  gamut lab bench check --against porcupine",
       "",
       "Exit codes: 0 success; 1 some operations failed, benchmark items remain, or the table was"
           + " not found; 2 an option is out of range; 4 no node responded."
@@ -135,7 +135,8 @@ public final class BenchCommand implements Callable<Integer> {
       Duration duration = Duration.ofNanos((long) (Math.clamp(seconds, 0, 1e6) * 1e9));
       return new MixPlan(clients, Mix.parse(mix), sizes.keys, duration, 1);
     } catch (IllegalArgumentException wrong) {
-      throw CommandException.usage(String.valueOf(wrong.getMessage()), "See `gamut bench --help`.");
+      throw CommandException.usage(
+          String.valueOf(wrong.getMessage()), "See `gamut lab bench --help`.");
     }
   }
 
@@ -152,8 +153,8 @@ public final class BenchCommand implements Callable<Integer> {
       footer = {
         "",
         "Examples:",
-        "  gamut bench check --against porcupine",
-        "  gamut bench check --work kv,append --operations 1000 --limit 10 --output json",
+        "  gamut lab bench check --against porcupine",
+        "  gamut lab bench check --work kv,append --operations 1000 --limit 10 --output json",
         "",
         "Exit codes: 0 success; 1 the checkers disagree; 2 an option is out of range; 4 the"
             + " other checker is not available on this machine."
@@ -189,7 +190,7 @@ public final class BenchCommand implements Callable<Integer> {
         names = "--keep",
         paramLabel = "DIR",
         description =
-            "Save the histories in this directory, for use with `gamut check`. Default:"
+            "Save the histories in this directory, for use with `gamut lab check`. Default:"
                 + " delete them at the end.")
     private @Nullable Path keep;
 
@@ -261,7 +262,7 @@ public final class BenchCommand implements Callable<Integer> {
             chosen, operations, keys, clients, indeterminate, histories, runs, limit);
       } catch (IllegalArgumentException wrong) {
         throw CommandException.usage(
-            String.valueOf(wrong.getMessage()), "See `gamut bench check --help`.");
+            String.valueOf(wrong.getMessage()), "See `gamut lab bench check --help`.");
       }
     }
 

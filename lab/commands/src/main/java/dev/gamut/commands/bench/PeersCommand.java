@@ -67,17 +67,17 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "Examples:",
-      "  gamut bench peers  # 64 clients: puts, linearizable gets, locks",
-      "  gamut bench peers --against etcd --clients 64 --seconds 15",
-      "  gamut bench peers --against cassandra --work put,get,get-one",
-      "  gamut bench peers --against postgres --work put",
-      "  gamut bench peers --work lock  # locks with leases, against etcd's lock service",
-      "  gamut bench peers --against postgres --work put,change,transaction,transaction-across",
-      "  gamut bench peers --api java,grpc,http",
-      "  gamut bench peers --work put,get --rate 2000  # latency at a fixed rate",
-      "  gamut bench peers --against baseline --work put --table change-feed",
-      "  gamut bench peers --against baseline --work get --keys 10000000 --memory 768",
-      "  gamut bench peers --clients 1 --work put --output json > peers.json",
+      "  gamut lab bench peers  # 64 clients: puts, linearizable gets, locks",
+      "  gamut lab bench peers --against etcd --clients 64 --seconds 15",
+      "  gamut lab bench peers --against cassandra --work put,get,get-one",
+      "  gamut lab bench peers --against postgres --work put",
+      "  gamut lab bench peers --work lock  # locks with leases, against etcd's lock service",
+      "  gamut lab bench peers --against postgres --work put,change,transaction,transaction-across",
+      "  gamut lab bench peers --api java,grpc,http",
+      "  gamut lab bench peers --work put,get --rate 2000  # latency at a fixed rate",
+      "  gamut lab bench peers --against baseline --work put --table change-feed",
+      "  gamut lab bench peers --against baseline --work get --keys 10000000 --memory 768",
+      "  gamut lab bench peers --clients 1 --work put --output json > peers.json",
       "",
       "Exit codes: 0 success; 1 some responses were incorrect; 2 an option is out of range;"
           + " 4 the other system is not available on this machine."
@@ -297,7 +297,7 @@ final class PeersCommand implements Callable<Integer> {
       return new ComparisonPlan(load, warmUp(), rounds, REST, works(rival), pageCache);
     } catch (IllegalArgumentException wrong) {
       throw CommandException.usage(
-          String.valueOf(wrong.getMessage()), "See `gamut bench peers --help`.");
+          String.valueOf(wrong.getMessage()), "See `gamut lab bench peers --help`.");
     }
   }
 
@@ -333,7 +333,7 @@ final class PeersCommand implements Callable<Integer> {
     if (channels != null && channels < 1) {
       throw CommandException.usage(
           Text.format("--channels is %d, but must be at least 1", channels),
-          "See `gamut bench peers --help`.");
+          "See `gamut lab bench peers --help`.");
     }
     int own = rival.reach().channels() > 0 ? rival.reach().channels() : clients;
     int connections = channels != null ? channels : own;

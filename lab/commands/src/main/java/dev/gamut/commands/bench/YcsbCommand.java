@@ -51,10 +51,10 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "Examples:",
-      "  gamut ycsb",
-      "  gamut ycsb --records 4000000  # data five times the memory of a node",
-      "  gamut ycsb --workloads a,c --rate 1000  # latency at a fixed rate",
-      "  gamut ycsb --only gamut --property requestdistribution=uniform",
+      "  gamut lab ycsb",
+      "  gamut lab ycsb --records 4000000  # data five times the memory of a node",
+      "  gamut lab ycsb --workloads a,c --rate 1000  # latency at a fixed rate",
+      "  gamut lab ycsb --only gamut --property requestdistribution=uniform",
       "",
       "Exit codes: 0 success; 1 some operations failed; 2 an option is out of range; 4 YCSB or"
           + " a system is not available, or has stopped."
@@ -181,7 +181,7 @@ public final class YcsbCommand implements Callable<Integer> {
       return settings.get();
     } catch (IllegalArgumentException invalid) {
       throw CommandException.usage(
-          String.valueOf(invalid.getMessage()), "See `gamut ycsb --help`.");
+          String.valueOf(invalid.getMessage()), "See `gamut lab ycsb --help`.");
     }
   }
 

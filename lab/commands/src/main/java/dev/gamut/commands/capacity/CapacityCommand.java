@@ -59,10 +59,10 @@ import picocli.CommandLine.Parameters;
     footer = {
       "",
       "Examples:",
-      "  gamut capacity stock",
-      "  gamut capacity carts --mix put=10,get=90 --value-size 1000",
-      "  gamut capacity stock --svg capacity.svg  # also write a chart",
-      "  gamut capacity stock --server db1:7400  # from another machine",
+      "  gamut lab capacity stock",
+      "  gamut lab capacity carts --mix put=10,get=90 --value-size 1000",
+      "  gamut lab capacity stock --svg capacity.svg  # also write a chart",
+      "  gamut lab capacity stock --server db1:7400  # from another machine",
       "",
       "Exit codes: 0 success; 1 the table was not found or cannot sustain the lowest load, or"
           + " temporary items remain; 2 usage; 4 no node responded."
@@ -173,7 +173,7 @@ public final class CapacityCommand implements Callable<Integer> {
           duration("--seconds", seconds));
     } catch (IllegalArgumentException wrong) {
       throw CommandException.usage(
-          String.valueOf(wrong.getMessage()), "See `gamut capacity --help`.");
+          String.valueOf(wrong.getMessage()), "See `gamut lab capacity --help`.");
     }
   }
 

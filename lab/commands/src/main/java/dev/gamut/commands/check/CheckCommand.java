@@ -65,13 +65,14 @@ import picocli.CommandLine.Parameters;
     footer = {
       "",
       "Examples:",
-      "  gamut check --model cas-register history.edn",
-      "  gamut check --model cas-register --initial 0 --failed-cas mismatch history.edn",
-      "  gamut check --model kv --nil absent --html why.html history.jsonl",
-      "  gamut check --model register --level monotonic-reads history.edn",
-      "  gamut check --model list-append --level snapshot-isolation --html why.html history.edn",
-      "  gamut check --model mutex --permits 3 semaphore.jsonl",
-      "  gamut check --model queue --limit 60 --output json history.edn",
+      "  gamut lab check --model cas-register history.edn",
+      "  gamut lab check --model cas-register --initial 0 --failed-cas mismatch history.edn",
+      "  gamut lab check --model kv --nil absent --html why.html history.jsonl",
+      "  gamut lab check --model register --level monotonic-reads history.edn",
+      "  gamut lab check --model list-append --level snapshot-isolation --html why.html"
+          + " history.edn",
+      "  gamut lab check --model mutex --permits 3 semaphore.jsonl",
+      "  gamut lab check --model queue --limit 60 --output json history.edn",
       "",
       "Exit codes: 0 the history satisfies the level; 1 it does not; 2 the file is not a"
           + " valid history for the model; 3 undecided within the time limit."
@@ -186,7 +187,7 @@ public final class CheckCommand implements Callable<Integer> {
     } catch (HistoryFormatException wrong) {
       throw CommandException.usage(
           file + " cannot be checked: " + wrong.getMessage(),
-          "See `gamut check --help` for the formats, and select one with --format.");
+          "See `gamut lab check --help` for the formats, and select one with --format.");
     }
     Path page = html;
     if (page != null) {

@@ -48,10 +48,10 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "Examples:",
-      "  gamut fault-test  # one round",
-      "  gamut fault-test --minutes 120 --secure --data-size 640",
-      "  gamut fault-test --seed 7 --actions kill,convert-bank",
-      "  gamut fault-test --contract --minutes 60",
+      "  gamut lab fault-test  # one round",
+      "  gamut lab fault-test --minutes 120 --secure --data-size 640",
+      "  gamut lab fault-test --seed 7 --actions kill,convert-bank",
+      "  gamut lab fault-test --contract --minutes 60",
       "",
       "Exit codes: 0 passed; 1 a violation was found; 2 usage; 4 a port is taken, or the nodes did"
           + " not start."
@@ -119,7 +119,7 @@ public final class FaultTestCommand implements Callable<Integer> {
   @Option(
       names = "--contract",
       description =
-          "Instead of the bank and the shop, run the test of `gamut verify` between distant"
+          "Instead of the bank and the shop, run the test of `gamut lab verify` between distant"
               + " sites, while nodes are killed, paused and partitioned. Continues after a"
               + " violation.")
   private boolean contract;
@@ -146,7 +146,7 @@ public final class FaultTestCommand implements Callable<Integer> {
       throw CommandException.usage(
           Text.format(
               "--data-size must be between 1 and %d, but is %d", DATA_MEBIBYTES_MAX, dataMebibytes),
-          "See `gamut fault-test --help`.");
+          "See `gamut lab fault-test --help`.");
     }
     if (contract && (!chosen.isEmpty() || dataMebibytes != DATA_MEBIBYTES_DEFAULT)) {
       throw CommandException.usage(
@@ -189,7 +189,7 @@ public final class FaultTestCommand implements Callable<Integer> {
     if (port < 1 || port > PORT_MAX) {
       throw CommandException.usage(
           Text.format("--port must be between 1 and %d, but is %d", PORT_MAX, port),
-          "See `gamut fault-test --help`.");
+          "See `gamut lab fault-test --help`.");
     }
     if (!ScratchCluster.areFree(port, TestCluster.PORTS)) {
       throw CommandException.unavailable(

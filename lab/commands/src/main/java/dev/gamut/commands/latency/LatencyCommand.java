@@ -54,10 +54,10 @@ import picocli.CommandLine.Parameters;
     footer = {
       "",
       "Examples:",
-      "  gamut latency",
-      "  gamut latency carts  # the consistency levels of one table",
-      "  gamut latency --svg latency.svg  # also write a chart",
-      "  gamut latency --output json",
+      "  gamut lab latency",
+      "  gamut lab latency carts  # the consistency levels of one table",
+      "  gamut lab latency --svg latency.svg  # also write a chart",
+      "  gamut lab latency --output json",
       "",
       "Exit codes: 0 success; 1 table not found; 2 usage; 4 the specified cluster or table"
           + " is unreachable."
@@ -157,7 +157,7 @@ public final class LatencyCommand implements Callable<Integer> {
     } catch (CommandException none) {
       machine(rows);
       return none.text()
-          + ". Start a cluster with `gamut up`, and run `gamut latency` again for the"
+          + ". Start a cluster with `gamut local up`, and run `gamut lab latency` again for the"
           + " remaining results.";
     }
     try (TcpClient client = opened) {
@@ -402,12 +402,12 @@ public final class LatencyCommand implements Callable<Integer> {
         "",
         "Adds 1,000 temporary items to the table and reads them one at a time. For the"
             + " guarantees of each level, see docs/concepts/consistency.md. For its behavior"
-            + " during a network partition, run `gamut simulate levels`."
+            + " during a network partition, run `gamut lab simulate levels`."
       },
       footer = {
         "",
         "Example:",
-        "  gamut levels feed",
+        "  gamut lab levels feed",
         "",
         "Exit codes: 0 success; 1 table not found; 4 no node responded in time."
       })

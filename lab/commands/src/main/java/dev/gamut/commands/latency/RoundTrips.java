@@ -99,7 +99,7 @@ final class RoundTrips {
                 0,
                 0,
                 Hello.HANDSHAKE_SIZE_MAX,
-                "gamut latency");
+                "gamut lab latency");
         ask(FrameKind.HELLO, hello.encode(), FrameKind.WELCOME);
       } catch (IOException failure) {
         socket.close();

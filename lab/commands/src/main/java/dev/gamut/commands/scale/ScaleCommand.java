@@ -49,9 +49,9 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "Examples:",
-      "  gamut scale-test",
-      "  gamut scale-test --strategy consensus,leaderless --steps rebuild",
-      "  gamut scale-test --items 1000000 --memory 400 --output json",
+      "  gamut lab scale-test",
+      "  gamut lab scale-test --strategy consensus,leaderless --steps rebuild",
+      "  gamut lab scale-test --items 1000000 --memory 400 --output json",
       "",
       "Exit codes: 0 passed; 1 a step failed or exceeded a limit; 2 usage; 4 the nodes did not"
           + " start, or there is too little disk space."
@@ -140,14 +140,14 @@ public final class ScaleCommand implements Callable<Integer> {
     if (items < ITEMS_MIN || items > ITEMS_MAX) {
       throw CommandException.usage(
           Text.format("--items must be between %d and %d, but is %d", ITEMS_MIN, ITEMS_MAX, items),
-          "See `gamut scale-test --help`.");
+          "See `gamut lab scale-test --help`.");
     }
     if (memoryMebibytes < NodeConfig.MEMORY_MEBIBYTES_MIN) {
       throw CommandException.usage(
           Text.format(
               "--memory must be at least %d, but is %d",
               NodeConfig.MEMORY_MEBIBYTES_MIN, memoryMebibytes),
-          "See `gamut scale-test --help`.");
+          "See `gamut lab scale-test --help`.");
     }
     if (!Files.isDirectory(Path.of("/proc/self/task"))) {
       throw CommandException.usage(

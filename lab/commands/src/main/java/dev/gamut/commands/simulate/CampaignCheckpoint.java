@@ -146,7 +146,7 @@ final class CampaignCheckpoint {
                 StandardOpenOption.TRUNCATE_EXISTING,
                 StandardOpenOption.WRITE);
         OutputStream out = Channels.newOutputStream(channel)) {
-      saved.store(out, "Checkpoint of gamut simulate --resume");
+      saved.store(out, "Checkpoint of gamut lab simulate --resume");
       channel.force(false);
     }
     Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);

@@ -66,7 +66,7 @@ final class CampaignProgress implements Campaign.Listener {
 
   private String notice(RunReport run) {
     return format(
-        "seed %d FAILED: %s%n  replay it with: gamut %s%s",
+        "seed %d FAILED: %s%n  replay it with: gamut lab %s%s",
         run.seed(),
         SimulationFormatter.firstLine(run),
         plan.options().replayArguments(run.seed()),

@@ -26,8 +26,8 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "Examples:",
-      "  gamut simulate contract --seeds 100",
-      "  gamut simulate contract --seed 7 --table strategy=leaderless,conflict=counter",
+      "  gamut lab simulate contract --seeds 100",
+      "  gamut lab simulate contract --seed 7 --table strategy=leaderless,conflict=counter",
       "",
       "Exit codes: 0 no violation; 1 a violation, or 500 or more seeds with all tables and faults",
       "left a guarantee or situation unchecked; 2 usage."

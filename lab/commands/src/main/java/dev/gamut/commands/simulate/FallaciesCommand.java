@@ -33,9 +33,9 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "Examples:",
-      "  gamut simulate fallacies  # all eight, in about 15 seconds",
-      "  gamut simulate fallacies --only bandwidth",
-      "  gamut simulate fallacies --only 5 --seed 7",
+      "  gamut lab simulate fallacies  # all eight, in about 15 seconds",
+      "  gamut lab simulate fallacies --only bandwidth",
+      "  gamut lab simulate fallacies --only 5 --seed 7",
       "",
       "Exit codes: 0 all guarantees held; 1 a guarantee was violated; 2 usage."
     })

@@ -29,8 +29,8 @@ import picocli.CommandLine.Command;
     footer = {
       "",
       "Examples:",
-      "  gamut simulate levels",
-      "  gamut simulate levels --output json",
+      "  gamut lab simulate levels",
+      "  gamut lab simulate levels --output json",
       "",
       "Exit codes: 0 every level met its guarantee; 1 a guarantee was violated; 2 usage."
     })

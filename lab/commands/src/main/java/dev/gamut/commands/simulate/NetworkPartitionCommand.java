@@ -24,8 +24,8 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "Examples:",
-      "  gamut simulate split  # 100,000 writes; takes about two minutes",
-      "  gamut simulate split --writes 5000 --seconds 60",
+      "  gamut lab simulate split  # 100,000 writes; takes about two minutes",
+      "  gamut lab simulate split --writes 5000 --seconds 60",
       "",
       "Exit codes: 0 no operation failed and the replicas converged within 30 s; 1"
           + " otherwise; 2 usage."

@@ -49,10 +49,10 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "Examples:",
-      "  gamut simulate overload  # takes about a minute",
-      "  gamut simulate overload --svg overload.svg  # also write a chart of both runs",
-      "  gamut simulate overload --times 2 --seconds 20",
-      "  gamut simulate overload --without budget  # show the effect of the retry budget",
+      "  gamut lab simulate overload  # takes about a minute",
+      "  gamut lab simulate overload --svg overload.svg  # also write a chart of both runs",
+      "  gamut lab simulate overload --times 2 --seconds 20",
+      "  gamut lab simulate overload --without budget  # show the effect of the retry budget",
       "",
       "Exit codes: 0 the protected run met its targets; 1 it did not; 2 usage."
     })

@@ -33,9 +33,9 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "Examples:",
-      "  gamut simulate pbs",
-      "  gamut simulate pbs --profile ymmr --trials 20000",
-      "  gamut simulate pbs --profile lnkd-disk --output json",
+      "  gamut lab simulate pbs",
+      "  gamut lab simulate pbs --profile ymmr --trials 20000",
+      "  gamut lab simulate pbs --profile lnkd-disk --output json",
       "",
       "Exit codes: 0 all simulated and predicted values agree within two percentage points;"
           + " 1 they do not; 2 usage."

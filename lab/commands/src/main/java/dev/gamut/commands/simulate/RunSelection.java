@@ -77,7 +77,7 @@ final class RunSelection {
           || DeclaredPoints.names().stream().noneMatch(name -> name.startsWith(prefix))) {
         throw CommandException.usage(
             "--points '" + prefix + "' matches no buggify point",
-            "List the points with: gamut simulate --seeds 1 --output json");
+            "List the points with: gamut lab simulate --seeds 1 --output json");
       }
     }
     return prefixes;

@@ -68,20 +68,20 @@ import picocli.CommandLine.Spec;
     footer = {
       "",
       "Examples:",
-      "  gamut simulate --seeds 200",
-      "  gamut simulate --minutes 10 --stop-at-first",
-      "  gamut simulate --seeds 1000 --first-seed 5000",
-      "  gamut simulate --seeds 200 --strategy leaderless",
-      "  gamut simulate --seeds 3000 --resume campaign.txt",
-      "  gamut simulate --seed 4711 --trace run.txt --html why.html",
-      "  gamut simulate --seeds 100 --fault disk_replaced",
-      "  gamut simulate --seeds 1000 --kind cluster --pairs",
-      "  gamut simulate --steady",
-      "  gamut simulate pbs",
-      "  gamut simulate split",
-      "  gamut simulate overload",
-      "  gamut simulate levels",
-      "  gamut simulate fallacies",
+      "  gamut lab simulate --seeds 200",
+      "  gamut lab simulate --minutes 10 --stop-at-first",
+      "  gamut lab simulate --seeds 1000 --first-seed 5000",
+      "  gamut lab simulate --seeds 200 --strategy leaderless",
+      "  gamut lab simulate --seeds 3000 --resume campaign.txt",
+      "  gamut lab simulate --seed 4711 --trace run.txt --html why.html",
+      "  gamut lab simulate --seeds 100 --fault disk_replaced",
+      "  gamut lab simulate --seeds 1000 --kind cluster --pairs",
+      "  gamut lab simulate --steady",
+      "  gamut lab simulate pbs",
+      "  gamut lab simulate split",
+      "  gamut lab simulate overload",
+      "  gamut lab simulate levels",
+      "  gamut lab simulate fallacies",
       "",
       "Exit codes: 0 all checks passed; 1 a violation was found, or a fault type,",
       "defensive branch or buggify point never occurred in a campaign of 1,000 or more",
@@ -188,7 +188,7 @@ public final class SimulateCommand implements Callable<Integer> {
       paramLabel = "FILE",
       description =
           "With --seed, write a timeline of the violation if the history of a cluster run"
-              + " is not linearizable, like `gamut check --html`.")
+              + " is not linearizable, like `gamut lab check --html`.")
   private @Nullable Path html;
 
   @Option(
@@ -378,7 +378,7 @@ public final class SimulateCommand implements Callable<Integer> {
       if (!misplaced.isEmpty()) {
         throw CommandException.usage(
             misplaced.getFirst() + " has no effect before a subcommand",
-            "Specify the subcommand first, as in: gamut simulate contract --seeds 100");
+            "Specify the subcommand first, as in: gamut lab simulate contract --seeds 100");
       }
       return execute();
     }

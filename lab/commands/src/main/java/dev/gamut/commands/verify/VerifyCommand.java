@@ -39,9 +39,9 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "Examples:",
-      "  gamut verify",
-      "  gamut verify --server db1:7400 --credentials admin --seconds 300 --rate 20",
-      "  gamut verify --interfaces java,http --output json",
+      "  gamut lab verify",
+      "  gamut lab verify --server db1:7400 --credentials admin --seconds 300 --rate 20",
+      "  gamut lab verify --interfaces java,http --output json",
       "",
       "Exit codes: 0 no violation was found; 1 a guarantee was violated; 2 invalid usage; 3"
           + " inconclusive, for example because a node failed; 4 the test could not start, or could"
@@ -119,7 +119,7 @@ public final class VerifyCommand implements Callable<Integer> {
   private Verification.Options options() {
     if (seconds < 1 || rate < 1) {
       throw CommandException.usage(
-          "--seconds and --rate must be at least 1", "See `gamut verify --help`.");
+          "--seconds and --rate must be at least 1", "See `gamut lab verify --help`.");
     }
     if ((long) seconds * rate > CALLS_MAX) {
       throw CommandException.usage(

@@ -61,7 +61,7 @@ final class SimulateCommandTest {
       Run text = Run.gamut(with(found, "--failures=" + records));
       assertEquals(1, text.exit(), text.err());
       assertTrue(text.out().contains("FAILED: "), text.out());
-      assertTrue(text.err().contains("replay it with: gamut simulate --seed "), text.err());
+      assertTrue(text.err().contains("replay it with: gamut lab simulate --seed "), text.err());
       assertTrue(text.err().contains(" --strategy ordered --fault connection_reset"), text.err());
       assertTrue(text.err().contains("not recorded, because a bug was injected"), text.err());
       assertFalse(Files.exists(records));

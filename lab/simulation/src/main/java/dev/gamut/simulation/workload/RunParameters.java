@@ -420,9 +420,9 @@ public record RunParameters(
   /// Draws the mode of a single-leader table. Half of the modes can lose writes.
   public Acknowledgement acknowledgement(long seed) {
     return switch (RandomSource.seeded(seed ^ 0xac4L).below(8)) {
-      case 0 -> Acknowledgement.SYNC.orGoOn();
+      case 0 -> Acknowledgement.SYNC.orContinue();
       case 1 -> Acknowledgement.SYNC;
-      case 2 -> Acknowledgement.semiSync(replicas / 2).orGoOn();
+      case 2 -> Acknowledgement.semiSync(replicas / 2).orContinue();
       case 3 -> Acknowledgement.semiSync(replicas / 2);
       default -> Acknowledgement.ASYNC;
     };

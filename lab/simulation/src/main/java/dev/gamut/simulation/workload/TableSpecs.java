@@ -17,7 +17,7 @@ public record TableSpecs(RunParameters shape, RandomSource entropy) {
     TableSpec kind =
         entropy.chance(0.5)
             ? TableSpec.consensus(name)
-            : TableSpec.singleLeader(name).with(Acknowledgement.SYNC.orGoOn());
+            : TableSpec.singleLeader(name).with(Acknowledgement.SYNC.orContinue());
     return kind.withReplicas(shape.replicas());
   }
 

@@ -75,7 +75,7 @@ final class MigratedTableWorkloadsTest {
     TableSpec kind =
         isConsensus
             ? TableSpec.consensus("items")
-            : TableSpec.singleLeader("items").with(Acknowledgement.SYNC.orGoOn());
+            : TableSpec.singleLeader("items").with(Acknowledgement.SYNC.orContinue());
     return kind.withPartitions(1).withReplicas(3);
   }
 

@@ -63,8 +63,8 @@ import picocli.CommandLine.Spec;
     footer = {
       "",
       "Examples:",
-      "  gamut demo",
-      "  gamut demo --html why.html",
+      "  gamut lab demo",
+      "  gamut lab demo --html why.html",
       "",
       "Exit codes: 0 no write was lost and the bug was found; 1 otherwise; 4 the nodes did"
           + " not start."
@@ -97,14 +97,14 @@ public final class DemoCommand implements Callable<Integer> {
     boolean isFound = new PlantedDefect(narrator, html).find();
     narrator.say("");
     narrator.say(
-        "Next: start a persistent cluster with `gamut up`, and see"
+        "Next: start a persistent cluster with `gamut local up`, and see"
             + " docs/tutorials/quickstart.md.");
     return (isWhole && isFound ? ExitCode.DONE : ExitCode.REFUSED).code();
   }
 
   private boolean onCluster(Narrator narrator, Path data) throws IOException, InterruptedException {
     narrator.step("Start three nodes");
-    narrator.shown("gamut up");
+    narrator.shown("gamut local up");
     long begin = System.nanoTime();
     try (ScratchCluster cluster = ScratchCluster.start(data)) {
       narrator.say(
@@ -157,7 +157,7 @@ public final class DemoCommand implements Callable<Integer> {
       narrator.say(
           "The simulator runs whole clusters on virtual time, with faults generated from a"
               + " seed:");
-      narrator.shown("gamut simulate --stop-at-first");
+      narrator.shown("gamut lab simulate --stop-at-first");
       Defect.plant(EnumSet.of(Defect.IGNORE_OUTCOMES));
       try {
         for (int seed = 1; seed <= SEEDS_MAX; seed++) {
@@ -283,7 +283,7 @@ public final class DemoCommand implements Callable<Integer> {
               "%s leads %d of the %d partitions of orders. kill -9, as if its power failed:",
               leader.name(), leader.leads(), leader.partitions()));
       long killed = System.nanoTime();
-      narrator.run("kill", leader.name());
+      narrator.run("local", "kill", leader.name());
       Thread.sleep(AFTER_MILLIS);
       long from = killed - TimeUnit.MILLISECONDS.toNanos(BEFORE_MILLIS / 2);
       long to = System.nanoTime();

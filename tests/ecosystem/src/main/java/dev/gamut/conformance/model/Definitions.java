@@ -51,7 +51,8 @@ final class Definitions {
       case "acknowledge" -> spec.with(Acknowledgement.parse(text, 0, ""));
       case "syncReplicas" ->
           spec.with(Acknowledgement.semiSync(options.number(option)).resized(spec.replicaCount()));
-      case "whenTooFew" -> text.equals("go-on") ? spec.with(spec.acknowledgement().orGoOn()) : spec;
+      case "whenTooFew" ->
+          text.equals("go-on") ? spec.with(orContinue(spec.acknowledgement())) : spec;
       case "ttl" -> spec.withTtl(TimeToLive.parse(text));
       case "changes" -> spec.withChanges(TimeToLive.parse(text));
       case "defaultLevel" -> spec.with(Options.level(text));
@@ -114,5 +115,11 @@ final class Definitions {
         .or(isGlobal, () -> IndexSpec.global(name, fields))
         .or(!isGlobal, () -> IndexSpec.local(name, fields))
         .run();
+  }
+
+  @SuppressWarnings("deprecation") // Deprecated methods are public too.
+  private static Acknowledgement orContinue(Acknowledgement acknowledgement) {
+    agree(acknowledgement.orGoOn(), acknowledgement.orContinue());
+    return acknowledgement.orContinue();
   }
 }

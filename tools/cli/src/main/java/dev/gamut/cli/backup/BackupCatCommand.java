@@ -39,7 +39,7 @@ final class BackupCatCommand extends RepositoryCommand {
   private String table = "";
 
   @Option(
-      names = {"--backup-id", "--backup"},
+      names = "--backup-id",
       paramLabel = "ID",
       description =
           "The backup's ID, or a prefix of it. Default: the newest backup or restore point.")

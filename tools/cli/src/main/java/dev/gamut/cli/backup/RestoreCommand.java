@@ -43,24 +43,37 @@ import picocli.CommandLine.Parameters;
 /// `gamut restore`.
 @Command(
     name = "restore",
+    customSynopsis = {
+      "gamut restore [OPTIONS] LOCATION [TABLE...]",
+      "       gamut restore list [OPTIONS]",
+      "       gamut restore undo [OPTIONS] TABLE...",
+      "       gamut restore abandon [OPTIONS] [TABLE...]"
+    },
     description = {
       "Restore tables, or a whole cluster, from a backup or to a point in time.",
       "",
       "The tables stay hidden until all of them are loaded, and then appear together. If a restore"
           + " is interrupted, run the same command again: it continues where it stopped. Expired"
-          + " items are not restored, and restored items are not change events."
+          + " items are not restored, and restored items are not change events.",
+      "",
+      "list: list the restores that are running or were interrupted.",
+      "",
+      "undo: undo the last --replace of a table, atomically for all tables of that restore. Keeps"
+          + " each restored table as NAME-before-undo. Safe to repeat.",
+      "",
+      "abandon: remove the unfinished restores of the specified tables, or of all tables."
     },
     footer = {
       "",
       "Examples:",
       "  gamut restore /backups/gamut stock --as stock-yesterday",
-      "  gamut restore /backups/gamut orders payments --replace --backup 2026-12-22",
+      "  gamut restore /backups/gamut orders payments --replace --backup-id 2026-12-22",
       "  gamut restore s3://bucket/gamut orders payments --replace --at '2026-12-26 14:02'",
       "  gamut restore /backups/gamut orders --replace --at '10 minutes ago' --dry-run",
-      "  gamut restore --undo orders",
+      "  gamut restore undo orders",
       "  gamut restore /backups/gamut --cluster",
-      "  gamut restore --list",
-      "  gamut restore --abandon orders",
+      "  gamut restore list",
+      "  gamut restore abandon orders",
       "",
       "Exit codes: 0 restored completely; 1 the table exists, the replacement is a repeat or"
           + " cannot be undone, or there is no suitable backup; 3 the outcome is unknown: run it"
@@ -87,7 +100,7 @@ public final class RestoreCommand extends DataCommand {
   private @Nullable String newName;
 
   @Option(
-      names = {"--backup-id", "--backup"},
+      names = "--backup-id",
       paramLabel = "ID",
       description =
           "The backup's ID or a prefix of it, or the ID of a restore point."
@@ -119,19 +132,13 @@ public final class RestoreCommand extends DataCommand {
               + " tables in full, and changes nothing.")
   private boolean isDryRun;
 
-  @Option(
-      names = "--undo",
-      arity = "1..*",
-      paramLabel = "TABLE",
-      description =
-          "Undo the last --replace of this table, atomically for all tables of that restore. Keeps"
-              + " each restored table as NAME-before-undo. Safe to repeat.")
+  @Option(names = "--undo", arity = "1..*", paramLabel = "TABLE", hidden = true)
   private @Nullable List<String> undone;
 
   @Option(
       names = "--again",
       description =
-          "Confirm a repeated --replace from the same point. With --undo, undo the replacement"
+          "Confirm a repeated --replace from the same point. With undo, revert the replacement"
               + " before the one that is already undone.")
   private boolean again;
 
@@ -148,14 +155,10 @@ public final class RestoreCommand extends DataCommand {
               + " issued.")
   private boolean skipsFences;
 
-  @Option(names = "--list", description = "List the restores that are running or were interrupted.")
+  @Option(names = "--list", hidden = true)
   private boolean lists;
 
-  @Option(
-      names = "--abandon",
-      arity = "0..*",
-      paramLabel = "TABLE",
-      description = "Remove the unfinished restores of these tables, or of all tables.")
+  @Option(names = "--abandon", arity = "0..*", paramLabel = "TABLE", hidden = true)
   private @Nullable List<String> abandoned;
 
   @Option(
@@ -204,11 +207,11 @@ public final class RestoreCommand extends DataCommand {
   /// A relative time would select another restore point in the next run.
   private String resume(Selection backup) {
     return (at.isGiven()
-            ? "To continue, run the command again with --backup "
+            ? "To continue, run the command again with --backup-id "
                 + backup.id()
                 + " instead of --at."
             : "Run the same command again to continue.")
-        + " `gamut restore --list` shows the progress, and `gamut restore --abandon`"
+        + " `gamut restore list` shows the progress, and `gamut restore abandon`"
         + " removes what was loaded.";
   }
 
@@ -220,16 +223,19 @@ public final class RestoreCommand extends DataCommand {
     if (undone != null) {
       if (hasOptions || lists || abandoned != null) {
         throw CommandException.usage(
-            "--undo takes only table names, --dry-run, --again, --force and --skip-fences",
-            "For example: gamut restore --undo orders");
+            "`gamut restore undo` takes only table names, --dry-run, --again, --force and"
+                + " --skip-fences",
+            "For example: gamut restore undo orders");
       }
     } else if ((again || force) && !replaces) {
       throw CommandException.usage(
-          (again ? "--again" : "--force") + " applies to --replace and --undo", "Omit it.");
+          (again ? "--again" : "--force") + " applies to --replace and `gamut restore undo`",
+          "Omit it.");
     } else if (lists || abandoned != null) {
       if (hasOptions || skipsFences || isDryRun || (lists && abandoned != null)) {
         throw CommandException.usage(
-            (lists ? "--list" : "--abandon") + " takes no backup location or other restore option",
+            (lists ? "`gamut restore list`" : "`gamut restore abandon`")
+                + " takes no backup location or other restore option",
             "See `gamut restore --help`.");
       }
     } else if (location == null) {
@@ -310,7 +316,7 @@ public final class RestoreCommand extends DataCommand {
       if (failure.file() != null) {
         throw failure.adding(
             "The restore is unfinished, and continues only if the file is repaired. `gamut restore"
-                + " --abandon` removes what was loaded.");
+                + " abandon` removes what was loaded.");
       }
       throw failure.refusal() == Refusal.FORBIDDEN ? failure : failure.adding(resume(backup));
     } catch (IOException failure) {
@@ -331,7 +337,7 @@ public final class RestoreCommand extends DataCommand {
     if (replaces && chosen == null && !at.isGiven() && selector.isArchived(selected)) {
       throw CommandException.usage(
           "--replace needs a time, because the newest backup or restore point has the current data",
-          "Add --at TIME with a time before the mistake, or --backup ID. The newest is "
+          "Add --at TIME with a time before the mistake, or --backup-id ID. The newest is "
               + selected.id());
     }
     Lineage writer = selected.manifest().lineage();
@@ -352,7 +358,7 @@ public final class RestoreCommand extends DataCommand {
           output.progress(
               Text.format(
                   "resuming the unfinished restore from %s; to restore a newer backup instead,"
-                      + " specify it with --backup",
+                      + " specify it with --backup-id",
                   backup));
         }
         return backup;

@@ -19,7 +19,7 @@ record RestoreConflicts(RestoreRun run, Selection backup, TimeOption at) {
     if (TableRestore.isRestoringCluster(catalog)) {
       throw CommandException.refused(
           "a restore of the whole cluster is unfinished",
-          "Run it again to complete it, or remove it: gamut restore --abandon");
+          "Run it again to complete it, or remove it: gamut restore abandon");
     }
     for (Table table : run.existingTables(catalog)) {
       if (!replaces) {

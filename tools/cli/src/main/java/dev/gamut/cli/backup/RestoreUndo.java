@@ -124,7 +124,7 @@ final class RestoreUndo {
             name ->
                 Text.format(
                     "\nan earlier replacement of %s stays in effect; to undo it next:"
-                        + " gamut restore --undo %s --again",
+                        + " gamut restore undo %s --again",
                     name, name))
         .collect(Collectors.joining());
   }

@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// `gamut restore --list` and `--abandon`: restores that are running or were interrupted.
+/// `gamut restore --list` and `abandon`: restores that are running or were interrupted.
 final class UnfinishedRestores {
   private UnfinishedRestores() {}
 
@@ -56,7 +56,7 @@ final class UnfinishedRestores {
       if (!found.contains(name)) {
         throw CommandException.refused(
             "there is no unfinished restore of table " + name,
-            "`gamut restore --list` shows the unfinished restores.");
+            "`gamut restore list` shows the unfinished restores.");
       }
     }
     if (!tables.isEmpty()) {

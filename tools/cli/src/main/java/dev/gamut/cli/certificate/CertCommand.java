@@ -67,8 +67,8 @@ public final class CertCommand implements Runnable {
         "Create the certificates for a new cluster on several hosts.",
         "",
         "Creates a certificate authority (CA), which signs all other certificates, and a"
-            + " directory for each node and for the administrator. For a local cluster, `gamut up"
-            + " --secure` does this automatically."
+            + " directory for each node and for the administrator. For a local cluster,"
+            + " `gamut local up --secure` does this automatically."
       },
       footer = {
         "",
@@ -125,7 +125,7 @@ public final class CertCommand implements Runnable {
               Next steps:
                 1. Copy each node's files to its host, readable by the user that runs the node.
                    Specify their directory with gamut serve --tls, or in node.json:
-                   "tls": {"folder": "/etc/gamut/tls"}
+                   "tls": {"directory": "/etc/gamut/tls"}
                 2. Connect to the cluster: gamut status --server HOST:7400 --credentials %s
                 3. Store %s where only you can read it, and not on any of these hosts.\
               """,
@@ -193,7 +193,7 @@ public final class CertCommand implements Runnable {
         "Only the CA is needed: missing certificates are issued too, for admin and for each node"
             + " that is specified with its host.",
         "",
-        "With --authority, the CA is also rotated, without downtime: both the old and the"
+        "With --rotate-ca, the CA is also rotated, without downtime: both the old and the"
             + " new CA are trusted until `gamut cert retire`. You can copy the files to the hosts"
             + " in any order. Replace your stored copy of authority/ca.key afterward."
       },
@@ -205,7 +205,7 @@ public final class CertCommand implements Runnable {
         "  gamut cert renew --nodes n2=db9.internal  # n2 has moved to another host",
         "  gamut cert renew --nodes n1=db1.internal,admin  # from authority/ca.key alone",
         "  gamut cert renew --nodes node=db1,node=db2  # one certificate for all nodes",
-        "  gamut cert renew --authority",
+        "  gamut cert renew --rotate-ca",
         "",
         "Exit codes: 0 renewed; 1 no certificates found, or some of their files are"
             + " missing; 2 usage, or a file cannot be read; 4 a file cannot be written."
@@ -218,7 +218,7 @@ public final class CertCommand implements Runnable {
         description = "Renew only these certificates, such as n2 or admin. Default: all.")
     private List<String> nodes = new ArrayList<>();
 
-    @Option(names = "--authority", description = "Rotate the CA and renew all certificates.")
+    @Option(names = "--rotate-ca", description = "Rotate the CA and renew all certificates.")
     private boolean authority;
 
     @Option(
@@ -234,7 +234,7 @@ public final class CertCommand implements Runnable {
       requireDays(days);
       if (authority && !nodes.isEmpty()) {
         throw CommandException.usage(
-            "--authority renews all certificates and cannot be combined with --nodes",
+            "--rotate-ca renews all certificates and cannot be combined with --nodes",
             "Specify only one of them.");
       }
       if (authority) {
@@ -309,7 +309,7 @@ public final class CertCommand implements Runnable {
         "Remove the previous CA from the trust bundle after a CA rotation.",
         "",
         "Run this only after all hosts and applications have the files created by `gamut"
-            + " cert renew --authority`. Connections from those that do not are rejected"
+            + " cert renew --rotate-ca`. Connections from those that do not are rejected"
             + " afterward."
       },
       footer = {

@@ -250,7 +250,7 @@ public final class CertificateFolder {
     if (!both.isNew()) {
       throw CommandException.refused(
           "there is no previous CA to retire",
-          "Start a CA rotation with `gamut cert renew --authority`.");
+          "Start a CA rotation with `gamut cert renew --rotate-ca`.");
     }
     List<String> names = names();
     for (String name : names) {
@@ -275,7 +275,7 @@ public final class CertificateFolder {
     int daysLeft = (int) Duration.between(Instant.now(), end).toDays();
     if (daysLeft < 1) {
       throw CommandException.refused(
-          "the CA expired on " + end, "Create a new CA: gamut cert renew --authority");
+          "the CA expired on " + end, "Create a new CA: gamut cert renew --rotate-ca");
     }
     Identity made =
         keytool.create(

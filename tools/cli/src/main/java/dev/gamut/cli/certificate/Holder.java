@@ -60,7 +60,7 @@ public record Holder(String name, List<String> hosts) {
         throw CommandException.usage(
             "--nodes lists the host " + host + " twice",
             "List the host of each node once. To run several nodes on this machine, use"
-                + " `gamut up --secure`.");
+                + " `gamut local up --secure`.");
       }
       nodes.add(node(new NodeId(nodes.size() + 1), host));
     }

@@ -74,6 +74,7 @@ public final class ConflictsCommand extends DataCommand {
 
   @Override
   public ExitCode run(TcpClient client) throws InterruptedException {
+    wanted.removeVerb(client, connection.timeoutNanos());
     check();
     LedgerClient ledger =
         new LedgerClient(client, output, Ledger.CONFLICTS, wanted.table, connection.timeoutNanos());

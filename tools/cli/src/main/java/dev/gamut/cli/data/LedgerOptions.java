@@ -5,10 +5,12 @@ import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.OutputOptions;
+import dev.gamut.cli.TcpClient;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Key;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -38,6 +40,17 @@ final class LedgerOptions {
     if (limit < 1) {
       throw CommandException.usage(
           "--limit is " + limit, "It must be at least 1. The default is 100.");
+    }
+  }
+
+  /// Interprets the operands `list TABLE` and `show TABLE` as `TABLE`, unless a table has the name
+  /// of the verb.
+  void removeVerb(TcpClient client, long timeoutNanos) throws InterruptedException {
+    if (key != null
+        && List.of("list", "show").contains(table)
+        && client.catalog(timeoutNanos).table(table) == null) {
+      table = key;
+      key = null;
     }
   }
 

@@ -98,6 +98,7 @@ public final class LossesCommand extends DataCommand {
 
   @Override
   public ExitCode run(TcpClient client) throws InterruptedException {
+    wanted.removeVerb(client, connection.timeoutNanos());
     check();
     Table table = Tables.find(client, wanted.table, connection.timeoutNanos());
     LedgerClient ledger =

@@ -75,9 +75,7 @@ public abstract class WriteCommand extends DataCommand {
     @Option(names = "--document", description = "Reject a value that is not JSON.")
     private boolean document;
 
-    @Option(
-        names = {"--text", "--bytes"},
-        description = "Store the value as bytes, even if it looks like JSON.")
+    @Option(names = "--text", description = "Store the value as bytes, even if it looks like JSON.")
     private boolean bytes;
 
     @Option(

@@ -74,7 +74,7 @@ final class WriteCommandOptions {
     private @Nullable String version;
 
     @Option(
-        names = {"--if-value", "--expect"},
+        names = "--if-value",
         paramLabel = "VALUE",
         description =
             "Apply only if the item has this value (compare-and-set). @FILE reads the value from"

@@ -49,7 +49,7 @@ public final class FlagCommand implements Runnable {
   @Command(
       name = "set",
       description = {
-        "Create or update a feature flag.",
+        "Create or alter a feature flag.",
         "",
         "Applications see the change within a second. --percent enables the flag for a percentage"
             + " of keys, such as user IDs. A key gets the same result in every application, and"

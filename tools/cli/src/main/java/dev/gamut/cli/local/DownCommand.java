@@ -33,14 +33,14 @@ import picocli.CommandLine.Option;
       "",
       "Shuts down every node gracefully, and kills any node that does not exit within 60 s, or"
           + " 10 s with --wipe."
-          + " The data is kept, and `gamut up` starts the cluster again."
+          + " The data is kept, and `gamut local up` starts the cluster again."
     },
     footer = {
       "",
       "Examples:",
-      "  gamut down",
-      "  gamut down --wipe  # also delete the data; prompts on a terminal",
-      "  gamut down --wipe --yes  # skip the confirmation",
+      "  gamut local down",
+      "  gamut local down --wipe  # also delete the data; prompts on a terminal",
+      "  gamut local down --wipe --yes  # skip the confirmation",
       "",
       "Exit codes: 0 all nodes are stopped; 1 the directory contains no cluster, or the"
           + " confirmation was declined; 4 a node was killed or stopped with unreplicated async"

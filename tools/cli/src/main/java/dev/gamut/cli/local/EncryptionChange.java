@@ -74,7 +74,7 @@ record EncryptionChange(LocalCluster cluster, Consumer<String> progress) {
       if (node.state() == LocalNode.State.PAUSED) {
         throw CommandException.refused(
             node.name() + " is paused, but must be restarted",
-            "Resume it first: gamut resume " + node.name());
+            "Resume it first: gamut local resume " + node.name());
       }
       if (node.state() == LocalNode.State.RUNNING) {
         running.add(node);

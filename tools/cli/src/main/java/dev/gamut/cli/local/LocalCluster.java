@@ -91,7 +91,7 @@ public final class LocalCluster {
     if (!ClusterFile.isIn(folder)) {
       throw CommandException.refused(
           "no local cluster found in " + folder,
-          "Start one with `gamut up`, or specify its directory with --data.");
+          "Start one with `gamut local up`, or specify its directory with --data.");
     }
     return new LocalCluster(folder, ClusterFile.read(folder), jvm);
   }

@@ -11,7 +11,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Run a cluster on this machine.",
       "",
-      "The word `local` is optional: `gamut up` is `gamut local up`."
+      "The word `local` can be omitted. `gamut status` shows the state of the cluster."
     },
     synopsisSubcommandLabel = "COMMAND")
 public final class LocalCommand implements Runnable {

@@ -113,7 +113,7 @@ record LocalRedis(@Nullable Integer firstPort, List<String> databases) {
             ? unusedPort(ports.values())
             : "\n"
                 + String.join(", ", outdated)
-                + ": still running with the previous Redis settings. Run `gamut down`, then"
+                + ": still running with the previous Redis settings. Run `gamut local down`, then"
                 + " run this command again.";
     if (first == null) {
       return again;
@@ -141,7 +141,7 @@ record LocalRedis(@Nullable Integer firstPort, List<String> databases) {
     }
     return Text.format(
         "\nNo node listens on port %d: it is in use, or the nodes were already running and"
-            + " keep their ports until `gamut down`.",
+            + " keep their ports until `gamut local down`.",
         firstPort);
   }
 }

@@ -39,9 +39,9 @@ import picocli.CommandLine.Parameters;
     footer = {
       "",
       "Examples:",
-      "  gamut logs n1",
-      "  gamut logs n1 --lines 200",
-      "  gamut logs n1 --follow",
+      "  gamut local logs n1",
+      "  gamut local logs n1 --lines 200",
+      "  gamut local logs n1 --follow",
       "",
       "Exit codes: 0 success; 1 node not found, or it has no log yet."
     })
@@ -69,7 +69,7 @@ public final class LogsCommand implements Callable<Integer> {
     if (!Files.exists(node.log())) {
       throw CommandException.refused(
           node.name() + " has no log yet: " + node.log(),
-          "Start it with `gamut start " + node.name() + "`.");
+          "Start it with `gamut local start " + node.name() + "`.");
     }
     if (lines < 1) {
       throw CommandException.usage(

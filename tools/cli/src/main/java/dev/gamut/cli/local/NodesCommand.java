@@ -54,7 +54,8 @@ public abstract class NodesCommand implements Callable<Integer> {
     for (LocalNode node : nodes) {
       if (node.process().isEmpty()) {
         throw CommandException.refused(
-            node.name() + " is not running", "Start it with `gamut start " + node.name() + "`.");
+            node.name() + " is not running",
+            "Start it with `gamut local start " + node.name() + "`.");
       }
     }
   }
@@ -85,12 +86,13 @@ public abstract class NodesCommand implements Callable<Integer> {
         "Stop nodes of the local cluster gracefully.",
         "",
         "The node transfers its leaderships to other nodes before it stops, so writers do"
-            + " not wait for an election. Its data is kept, and `gamut start` starts it again."
+            + " not wait for an election. Its data is kept, and `gamut local start` starts"
+            + " it again."
       },
       footer = {
         "",
         "Example:",
-        "  gamut stop n2",
+        "  gamut local stop n2",
         "",
         "Exit codes: 0 stopped; 1 the node is not running or was not found; 4 it stopped with"
             + " unreplicated async writes, or was killed after 60 s."
@@ -115,8 +117,8 @@ public abstract class NodesCommand implements Callable<Integer> {
       footer = {
         "",
         "Examples:",
-        "  gamut restart n2",
-        "  gamut restart n1 n2 n3  # the whole cluster, without downtime",
+        "  gamut local restart n2",
+        "  gamut local restart n1 n2 n3  # the whole cluster, without downtime",
         "",
         "Exit codes: 0 the nodes are serving; 1 a node is not running or was not found; 4 a"
             + " node did not start, was killed after 60 s or stopped with unreplicated async"
@@ -137,12 +139,12 @@ public abstract class NodesCommand implements Callable<Integer> {
         "",
         "Sends SIGKILL (kill -9): the node flushes nothing and notifies no other node."
             + " Acknowledged writes survive, unless a table with --acknowledge async fails over."
-            + " The node stays down until `gamut start`."
+            + " The node stays down until `gamut local start`."
       },
       footer = {
         "",
         "Example:",
-        "  gamut kill n2",
+        "  gamut local kill n2",
         "",
         "Exit codes: 0 killed; 1 the node is not running or was not found."
       })
@@ -158,12 +160,12 @@ public abstract class NodesCommand implements Callable<Integer> {
         "Pause nodes of the local cluster.",
         "",
         "Sends SIGSTOP: the node is alive but unresponsive, as during a long garbage"
-            + " collection pause or a disk stall, until `gamut resume`."
+            + " collection pause or a disk stall, until `gamut local resume`."
       },
       footer = {
         "",
         "Example:",
-        "  gamut pause n2",
+        "  gamut local pause n2",
         "",
         "Exit codes: 0 paused; 1 the node is not running or was not found."
       })
@@ -183,7 +185,7 @@ public abstract class NodesCommand implements Callable<Integer> {
       footer = {
         "",
         "Example:",
-        "  gamut resume n2",
+        "  gamut local resume n2",
         "",
         "Exit codes: 0 resumed; 1 the node is not running or was not found."
       })
@@ -204,8 +206,8 @@ public abstract class NodesCommand implements Callable<Integer> {
       footer = {
         "",
         "Examples:",
-        "  gamut start n2",
-        "  gamut start n1 n2 n3",
+        "  gamut local start n2",
+        "  gamut local start n1 n2 n3",
         "",
         "Exit codes: 0 the nodes are serving; 1 a node is already running or was not found;"
             + " 4 a node did not start."
@@ -222,12 +224,12 @@ public abstract class NodesCommand implements Callable<Integer> {
       for (LocalNode node : nodes) {
         if (node.state() == LocalNode.State.PAUSED) {
           throw CommandException.refused(
-              node.name() + " is paused", "Resume it: gamut resume " + node.name());
+              node.name() + " is paused", "Resume it: gamut local resume " + node.name());
         }
         if (node.state() != LocalNode.State.STOPPED) {
           throw CommandException.refused(
               node.name() + " is already running",
-              "Check it with `gamut status`, or stop it first with `gamut kill`.");
+              "Check it with `gamut status`, or stop it first with `gamut local kill`.");
         }
       }
     }

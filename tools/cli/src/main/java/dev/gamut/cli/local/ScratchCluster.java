@@ -147,7 +147,7 @@ public final class ScratchCluster implements AutoCloseable {
       if (node.state() != LocalNode.State.STOPPED) {
         throw CommandException.refused(
             node.name() + " of the cluster in " + found.folder() + " is already running",
-            "Stop it: gamut down --data " + found.folder());
+            "Stop it: gamut local down --data " + found.folder());
       }
     }
   }

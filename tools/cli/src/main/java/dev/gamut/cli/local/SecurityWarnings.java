@@ -40,7 +40,7 @@ final class SecurityWarnings {
                 "the certificate of %s %s: gamut cert renew%s%s",
                 each.isAuthority() ? "the CA" : each.name(),
                 each.days() < 1 ? "has expired" : "expires in " + each.days() + " days",
-                each.isAuthority() ? " --authority" : "",
+                each.isAuthority() ? " --rotate-ca" : "",
                 dataOption));
       }
     }

@@ -49,7 +49,7 @@ final class SiteLinkOptions {
       return new Link(first, second, millis, false);
     } catch (IllegalArgumentException tooLong) {
       throw CommandException.usage(
-          "--site-latency: " + tooLong.getMessage(), "See `gamut up --help`.");
+          "--site-latency: " + tooLong.getMessage(), "See `gamut local up --help`.");
     }
   }
 

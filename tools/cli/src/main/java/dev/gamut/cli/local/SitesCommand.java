@@ -65,7 +65,7 @@ public abstract class SitesCommand implements Callable<Integer> {
     String between = nodes(cluster, first) + " and " + nodes(cluster, second);
     return cut
         ? Text.format(
-            "The network is partitioned between %s. To heal it, run `gamut heal %s %s%s`.",
+            "The network is partitioned between %s. To heal it, run `gamut local heal %s %s%s`.",
             between, first, second, data.asArgument())
         : "The network is connected between " + between + ".";
   }
@@ -85,7 +85,7 @@ public abstract class SitesCommand implements Callable<Integer> {
     if (sites.isEmpty()) {
       throw CommandException.refused(
           "the cluster in " + cluster.folder() + " has no sites",
-          "Start a cluster with sites: gamut up --sites eu,us --data DIR");
+          "Start a cluster with sites: gamut local up --sites eu,us --data DIR");
     }
     if (!sites.contains(name)) {
       throw CommandException.refused(
@@ -101,7 +101,7 @@ public abstract class SitesCommand implements Callable<Integer> {
       throw CommandException.refused(
           String.join(", ", others)
               + " must be restarted before their site assignments take effect",
-          "Restart them: gamut restart " + String.join(" ", others));
+          "Restart them: gamut local restart " + String.join(" ", others));
     }
   }
 
@@ -111,13 +111,13 @@ public abstract class SitesCommand implements Callable<Integer> {
         "Create a network partition between two sites of the local cluster.",
         "",
         "All messages between the nodes of the two sites are silently dropped until `gamut"
-            + " heal`. Commands can still reach every node. Requires a cluster that was started"
-            + " with `gamut up --sites`."
+            + " local heal`. Commands can still reach every node. Requires a cluster that"
+            + " was started with `gamut local up --sites`."
       },
       footer = {
         "",
         "Example:",
-        "  gamut cut eu us",
+        "  gamut local cut eu us",
         "",
         "Exit codes: 0 the sites are disconnected; 1 site or local cluster not found."
       })
@@ -132,12 +132,12 @@ public abstract class SitesCommand implements Callable<Integer> {
       description = {
         "Heal a network partition between two sites of the local cluster.",
         "",
-        "Reverts `gamut cut`. Connections that lost data are reestablished."
+        "Reverts `gamut local cut`. Connections that lost data are reestablished."
       },
       footer = {
         "",
         "Example:",
-        "  gamut heal eu us",
+        "  gamut local heal eu us",
         "",
         "Exit codes: 0 the sites are connected; 1 site or local cluster not found."
       })

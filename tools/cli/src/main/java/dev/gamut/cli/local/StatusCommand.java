@@ -372,7 +372,7 @@ public final class StatusCommand implements Callable<Integer> {
         lines.add("last backup: " + backup.text(now));
       }
       if (catalog != null && !TableRestore.unfinished(catalog).isEmpty()) {
-        lines.add("a restore is running or was interrupted: see `gamut restore --list`");
+        lines.add("a restore is running or was interrupted: see `gamut restore list`");
       }
       return lines;
     }

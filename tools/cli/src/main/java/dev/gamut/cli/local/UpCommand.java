@@ -47,11 +47,11 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "Examples:",
-      "  gamut up",
-      "  gamut up --nodes 5 --port 9000 --data scratch",
-      "  gamut up --nodes 5  # add two nodes to a cluster" + " of three",
-      "  gamut up --secure",
-      "  gamut up --sites eu,us --site-latency eu-us=80ms  # six nodes, three in each site",
+      "  gamut local up",
+      "  gamut local up --nodes 5 --port 9000 --data scratch",
+      "  gamut local up --nodes 5  # add two nodes to a cluster" + " of three",
+      "  gamut local up --secure",
+      "  gamut local up --sites eu,us --site-latency eu-us=80ms  # six nodes, three in each site",
       "",
       "Exit codes: 0 all nodes are serving; 1 the directory is not a cluster directory, or"
           + " its cluster has more nodes or --loops is not a multiple of its loops; 2 an option"
@@ -217,13 +217,14 @@ public final class UpCommand implements Callable<Integer> {
     requireInRange("--memory", memoryMebibytes, NodeConfig.MEMORY_MEBIBYTES_MIN, MEMORY_MAX);
     requireInRange("--redis-port", redisPort, 1, 65_535);
     if (acceptPlain && !secure) {
-      throw CommandException.usage("--accept-plain requires --secure", "See `gamut up --help`.");
+      throw CommandException.usage(
+          "--accept-plain requires --secure", "See `gamut local up --help`.");
     }
     try {
       var _ = new RedisConfig(1, redisDatabases.isEmpty() ? RedisConfig.DATABASES : redisDatabases);
     } catch (IllegalArgumentException wrong) {
       throw CommandException.usage(
-          "--redis-databases: " + wrong.getMessage(), "See `gamut up --help`.");
+          "--redis-databases: " + wrong.getMessage(), "See `gamut local up --help`.");
     }
   }
 
@@ -289,7 +290,7 @@ public final class UpCommand implements Callable<Integer> {
     if (value != null && (value < least || value > most)) {
       throw CommandException.usage(
           Text.format("%s is %d, but must be from %d to %d", option, value, least, most),
-          "See `gamut up --help`.");
+          "See `gamut local up --help`.");
     }
   }
 
@@ -306,7 +307,8 @@ public final class UpCommand implements Callable<Integer> {
     try {
       return MemberAddress.divide(members, sites);
     } catch (IllegalArgumentException wrong) {
-      throw CommandException.usage("--sites: " + wrong.getMessage(), "See `gamut up --help`.");
+      throw CommandException.usage(
+          "--sites: " + wrong.getMessage(), "See `gamut local up --help`.");
     }
   }
 
@@ -324,7 +326,8 @@ public final class UpCommand implements Callable<Integer> {
     try {
       return ClusterFile.membersFrom(port == null ? PORT : port, count == null ? usual : count);
     } catch (IllegalArgumentException wrong) {
-      throw CommandException.usage(String.valueOf(wrong.getMessage()), "See `gamut up --help`.");
+      throw CommandException.usage(
+          String.valueOf(wrong.getMessage()), "See `gamut local up --help`.");
     }
   }
 
@@ -402,14 +405,14 @@ public final class UpCommand implements Callable<Integer> {
       text.append(
           Text.format(
               "%n%s: still running with the previous memory limit. To apply %d MiB, run"
-                  + " `gamut down`, then `gamut up`.",
+                  + " `gamut local down`, then `gamut local up`.",
               String.join(", ", others), cluster.file().memoryMebibytes()));
     }
     List<String> elsewhere = cluster.nodesOfOtherSites();
     if (!elsewhere.isEmpty()) {
       text.append(
           Text.format(
-              "%n%s: still running without the new sites. To apply them, run `gamut restart"
+              "%n%s: still running without the new sites. To apply them, run `gamut local restart"
                   + " %s`.",
               String.join(", ", elsewhere), String.join(" ", elsewhere)));
     }
@@ -456,7 +459,7 @@ public final class UpCommand implements Callable<Integer> {
         isStrict
             ? "\nConnections are encrypted, and clients must authenticate."
             : "\nUnencrypted connections are also accepted, and access is unrestricted."
-                + " When all applications have credentials, run: gamut up --secure");
+                + " When all applications have credentials, run: gamut local up --secure");
     text.append("\nCommands on this machine use ").append(own.folder());
     text.append(
         "\nTo create credentials for an application: gamut user create shop --write carts"
@@ -483,7 +486,7 @@ public final class UpCommand implements Callable<Integer> {
           gamut table create cities --strategy consensus --partition-by range%1$s
           gamut import cities %2$s --key id%1$s
           gamut status%1$s
-          gamut down%1$s\
+          gamut local down%1$s\
         """,
         where, Objects.toString(SampleData.cities(), SampleData.CITIES));
   }

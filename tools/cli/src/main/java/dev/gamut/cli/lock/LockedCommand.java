@@ -189,6 +189,11 @@ public abstract class LockedCommand implements Callable<Integer> {
   /// `gamut lock`.
   @Command(
       name = "lock",
+      customSynopsis = {
+        "gamut lock [OPTIONS] NAME -- PROGRAM...",
+        "       gamut lock list [OPTIONS]",
+        "       gamut lock release [OPTIONS] NAME"
+      },
       description = {
         "Run a program while holding a distributed lock.",
         "",

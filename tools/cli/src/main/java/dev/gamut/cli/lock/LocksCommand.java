@@ -25,16 +25,17 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `gamut locks`.
+/// `gamut lock list`, which is `gamut locks` to the parser.
 @Command(
     name = "locks",
+    customSynopsis = "gamut lock list [OPTIONS]",
     description = "List the held locks, their holders and their waiters.",
     subcommands = LocksCommand.ReleaseCommand.class,
     footer = {
       "",
       "Examples:",
       "  gamut lock list",
-      "  gamut locks --output json",
+      "  gamut lock list --output json",
       "",
       "Exit codes: 0 success; 4 timed out."
     })
@@ -55,6 +56,7 @@ public final class LocksCommand extends DataCommand {
 
   @Command(
       name = "release",
+      hidden = true,
       description = {
         "Force the release of a lock, so that the next waiter acquires it immediately.",
         "",
@@ -64,7 +66,7 @@ public final class LocksCommand extends DataCommand {
         "",
         "Examples:",
         "  gamut lock release nightly",
-        "  gamut locks release imports --token 42",
+        "  gamut lock release imports --token 42",
         "",
         "Exit codes: 0 released; 1 the lock is not held; 3 the outcome is unknown; 4 timed out."
       })
@@ -100,7 +102,7 @@ public final class LocksCommand extends DataCommand {
                 + name
                 + "'"
                 + (token == null ? "" : " with fencing token " + token),
-            "`gamut locks` lists the current holders.");
+            "`gamut lock list` lists the current holders.");
       }
       for (LockView.Member holder : released) {
         output.sayDone(

@@ -58,7 +58,7 @@ import picocli.CommandLine.Option;
           + " --no-start first; it prints how to create the certificate.",
       "",
       "If the nodes run with --seeds, start the new one with `gamut serve` instead. To add nodes to"
-          + " a local cluster, use `gamut up --nodes N`."
+          + " a local cluster, use `gamut local up --nodes N`."
     },
     footer = {
       "",

@@ -98,7 +98,7 @@ final class Sources {
         if (backup.isPoint()) {
           progress.accept("reading " + at.describe(backup));
         } else if (!backup.skipped().isEmpty()) {
-          progress.accept("reading backup " + backup.id() + "; --id selects another");
+          progress.accept("reading backup " + backup.id() + "; --backup-id selects another");
         }
         for (Map.Entry<String, TableFile> each : files.entrySet()) {
           saved.read(backup, each.getKey(), each.getValue()::add);

@@ -73,14 +73,14 @@ public final class SqlCommand implements Callable<Integer> {
   private @Nullable String query;
 
   @Option(
-      names = {"--backup-location", "--backup"},
+      names = "--backup-location",
       paramLabel = "LOCATION",
       description =
           "Query the latest backup or restore point in this location instead of the cluster.")
   private @Nullable String backup;
 
   @Option(
-      names = {"--backup-id", "--id"},
+      names = "--backup-id",
       paramLabel = "ID",
       description = "With --backup-location: the backup's ID, or a prefix of it.")
   private @Nullable String id;
@@ -115,10 +115,12 @@ public final class SqlCommand implements Callable<Integer> {
     }
     if ((id != null || at.isGiven() || key.isGiven() || cluster.isGiven()) && backup == null) {
       String option =
-          id != null ? "--id" : at.isGiven() ? "--at" : key.isGiven() ? "--key-file" : "--source";
+          id != null
+              ? "--backup-id"
+              : at.isGiven() ? "--at" : key.isGiven() ? "--key-file" : "--source";
       throw CommandException.usage(
-          option + " selects a backup, but --backup is missing",
-          "Add --backup with the location of the backups, or remove "
+          option + " selects a backup, but --backup-location is missing",
+          "Add --backup-location with the location of the backups, or remove "
               + option
               + " to query the cluster.");
     }

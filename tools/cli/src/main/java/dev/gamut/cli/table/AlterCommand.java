@@ -22,6 +22,7 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableCopy;
+import dev.gamut.model.TableOption;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.internal.GuaranteedCopies;
 import dev.gamut.model.internal.TableState;
@@ -54,7 +55,7 @@ import picocli.CommandLine.Spec;
           + " data to a target table while the table is in use, and then pauses reads and writes"
           + " briefly for the cutover. Items keep their versions. A range table is split into"
           + " partitions of equal load or equal item count. `gamut status TABLE` shows the"
-          + " progress, --cancel stops the migration and leaves the table unchanged, and --back"
+          + " progress, --cancel stops the migration and leaves the table unchanged, and --revert"
           + " migrates to the previous configuration.",
       "",
       "Before a migration, the command reports the features that the target table lacks, whether"
@@ -87,9 +88,9 @@ import picocli.CommandLine.Spec;
       "  gamut table alter events --partition-by range --partitions 16",
       "  gamut table alter carts --strategy consensus --siblings latest",
       "  gamut table alter carts --partitions 8 --max-pause 2",
-      "  gamut table alter carts --back",
+      "  gamut table alter carts --revert",
       "  gamut table alter stock --cancel",
-      "  gamut table alter events --acknowledge sync --when-too-few go-on",
+      "  gamut table alter events --acknowledge sync --when-too-few continue",
       "  gamut table alter feed --when-overloaded 'level=eventual, scans=off'",
       "  gamut table alter feed --when-overloaded 'scans=off, flag=feed-lite'",
       "  gamut table alter feed --when-overloaded none",
@@ -116,20 +117,20 @@ final class AlterCommand extends DataCommand.OfTable {
   private boolean cancel;
 
   @Option(
-      names = "--back",
+      names = "--revert",
       description =
           "Return to the strategy, replica count and partitions from before the last migration.")
   private boolean back;
 
   @Option(
       names = "--siblings",
-      paramLabel = "refuse|latest",
-      defaultValue = "refuse",
+      paramLabel = "reject|latest",
+      defaultValue = "reject",
       description =
           "What to do if a key has siblings and the target table stores one value per key. latest"
               + " keeps the latest value and moves the others to the table TABLE-siblings."
-              + " Default: refuse.")
-  private String siblings = "refuse";
+              + " Default: reject.")
+  private String siblings = "reject";
 
   @Option(
       names = "--force",
@@ -166,14 +167,15 @@ final class AlterCommand extends DataCommand.OfTable {
       throw CommandException.usage(
           "--wait is " + waitSeconds + " seconds", "It must be 0 or more.");
     }
-    CommandException.requireKnown("--siblings", siblings, List.of("refuse", "latest"));
+    CommandException.requireKnown(
+        "--siblings", TableOption.standardWord(siblings), List.of("reject", "latest"));
     checkMaxPause();
     boolean isAlone = OptionFlags.said(command).isEmpty();
     if ((cancel || back) && (!isAlone || (cancel && (back || dryRun)))) {
       throw CommandException.usage(
           cancel
               ? "--cancel cannot be combined with other changes"
-              : "--back cannot be combined with other changes",
+              : "--revert cannot be combined with other changes",
           "Omit the other options.");
     }
     if (back) {
@@ -313,7 +315,7 @@ final class AlterCommand extends DataCommand.OfTable {
     if (!Tables.find(client, tableName, connection.timeoutNanos()).id().equals(table.id())) {
       throw CommandException.refused(
           "too late to cancel: the migration of table " + tableName + " has already finished",
-          "`gamut table alter " + tableName + " --back` reverts it.");
+          "`gamut table alter " + tableName + " --revert` reverts it.");
     }
     output.sayDone(
         tableName + " is unchanged: the migration was canceled", Map.of("table", tableName));

@@ -27,7 +27,7 @@ final class ImpliedChanges {
       Object was = previous.get(option.shownName());
       if (was == null
           || was.equals(false)
-          || was.equals(option.usual())
+          || option.display(was).equals(option.usual())
           || specified.contains(option.name())
           || LAYOUT.contains(option.name())) {
         continue;
@@ -36,8 +36,14 @@ final class ImpliedChanges {
       if (!Objects.equals(was, now)) {
         changes.add(
             now == null || now.equals(false)
-                ? option.flag() + (was.equals(true) ? "" : " " + was) + " no longer applies"
-                : option.flag() + " changes from " + was + " to " + now);
+                ? option.flag()
+                    + (was.equals(true) ? "" : " " + option.display(was))
+                    + " no longer applies"
+                : option.flag()
+                    + " changes from "
+                    + option.display(was)
+                    + " to "
+                    + option.display(now));
       }
     }
     Degradation old = before.settings().whenOverloaded();

@@ -46,7 +46,7 @@ import picocli.CommandLine.Option;
       "",
       "Examples:",
       "  gamut repair status carts",
-      "  gamut repair carts --output json",
+      "  gamut repair status carts --output json",
       "",
       "Exit codes: 0 all replicas are up to date, apart from writes in flight; 1 a replica lags,"
           + " differs or is unreachable, or the table was not found; 2 the table is neither"
@@ -54,7 +54,7 @@ import picocli.CommandLine.Option;
     })
 public final class RepairCommand extends DataCommand.OfTable {
   @Option(
-      names = "--status",
+      names = "--quiet",
       description = "Show only the status, without the note on how replicas are repaired.")
   private boolean status;
 

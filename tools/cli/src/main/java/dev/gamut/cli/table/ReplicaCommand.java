@@ -412,7 +412,7 @@ abstract class ReplicaCommand extends DataCommand.OfTable {
       fields.put("table", tableName);
       fields.put("node", node.toString());
       String what = Text.count(chosen.size(), "replica") + " of " + tableName + " on " + node;
-      String more = ": still in progress; `gamut repair " + tableName + "` shows the status";
+      String more = ": still in progress; `gamut repair status " + tableName + "` shows the status";
       return each(
           chosen,
           one -> rebuild(client, table, one, node),

@@ -172,7 +172,8 @@ public final class TableCommand implements Runnable {
       int majority = replicas / 2 + 1;
       return chosen.goesOn() && chosen.copies(replicas) <= majority
           ? Text.format(
-              "(go-on has no effect here: a write always needs %d of %d replicas)",
+              "(--when-too-few continue has no effect here: a write always needs %d of %d"
+                  + " replicas)",
               majority, replicas)
           : null;
     }
@@ -318,7 +319,7 @@ public final class TableCommand implements Runnable {
 
     private static void requireKnown(TableOption<?> option, Object said) {
       List<String> words = List.of(option.values().split("\\|"));
-      if (words.size() > 1 && !words.contains(said)) {
+      if (words.size() > 1 && !words.contains(TableOption.standardWord(said.toString()))) {
         throw CommandException.usage(
             option.flag() + " is '" + said + "'" + NameSuggestions.hint(said.toString(), words),
             "Valid values: " + String.join(", ", words) + ".");

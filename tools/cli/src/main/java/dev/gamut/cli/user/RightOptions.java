@@ -43,7 +43,7 @@ final class RightOptions {
   private List<String> administer = new ArrayList<>();
 
   @Option(
-      names = {"--backup-role", "--backup"},
+      names = "--backup-role",
       description =
           "The backup role: read all tables, and the users with their token hashes, but change"
               + " nothing.")

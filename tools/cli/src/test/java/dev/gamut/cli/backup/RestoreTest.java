@@ -137,7 +137,7 @@ final class RestoreTest {
     assertEquals(1, on.attempt("get", hidden, "k").exit());
     assertEquals(1, on.attempt("put", hidden, "k", "3").exit());
     assertTrue(on.run("restore", "--list").out().contains("first  hidden"));
-    assertTrue(on.attempt("status").out().contains("gamut restore --list"));
+    assertTrue(on.attempt("status").out().contains("gamut restore list"));
 
     assertTrue(on.run("restore", backups, "first", "second").err().contains("first: resuming"));
     assertEquals(Map.of("k", "1"), on.items("first"));
@@ -248,7 +248,7 @@ final class RestoreTest {
 
     String err = on.run("restore", backups, "ledger", "--replace").err();
 
-    assertTrue(err.contains("of the backup: when too few go-on instead of refuse\n"), err);
+    assertTrue(err.contains("of the backup: when too few continue instead of reject\n"), err);
   }
 
   @Test

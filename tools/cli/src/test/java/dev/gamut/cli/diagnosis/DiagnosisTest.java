@@ -81,7 +81,7 @@ final class DiagnosisTest {
   @Test
   void aMinoritySaysHowManyAnswerAndWhichNodeToStart() {
     assertEquals(
-        "1 of 3 nodes responds, and table cities needs 2\nStart one: gamut start n2 --data x",
+        "1 of 3 nodes responds, and table cities needs 2\nStart one: gamut local start n2 --data x",
         explain(
             Refusal.UNAVAILABLE,
             "",
@@ -94,7 +94,7 @@ final class DiagnosisTest {
   void aPausedNodeIsResumedBeforeAnotherIsStarted() {
     assertEquals(
         "1 of 3 nodes responds, and table cities needs 2\n"
-            + "n3 is paused: gamut resume n3 --data x",
+            + "n3 is paused: gamut local resume n3 --data x",
         explain(
             Refusal.UNAVAILABLE,
             "",
@@ -178,7 +178,7 @@ final class DiagnosisTest {
     assertEquals(ExitCode.UNKNOWN, told.exit());
     assertEquals("it may have happened", told.text());
     assertEquals(
-        "Look.\n1 of 3 nodes responds, and table cities needs 2. Start one: gamut start n2",
+        "Look.\n1 of 3 nodes responds, and table cities needs 2. Start one: gamut local start n2",
         told.remedy());
   }
 

@@ -68,22 +68,22 @@ final class MissingNodesTest {
       assertStatus("healthy: 3 nodes are serving", "n1  serving ");
 
       assertEquals(0, run("kill", "n2").exit());
-      assertStatus("degraded for \\d+s: n2 is stopped", "  Start it: gamut start n2 --data ");
+      assertStatus("degraded for \\d+s: n2 is stopped", "  Start it: gamut local start n2 --data ");
 
       assertEquals(0, run("pause", "n3").exit());
       Run get = run("get", "stock", "apples", "--timeout", "2");
       assertEquals(ExitCode.UNAVAILABLE.code(), get.exit());
       String cause = "1 of 3 nodes responds, and table stock needs 2";
       assertTrue(get.err().startsWith("gamut: " + cause + "\n"), get.err());
-      assertTrue(get.err().contains("n3 is paused: gamut resume n3 --data "), get.err());
-      assertStatus("unavailable: " + cause, "  n3 is paused: gamut resume n3");
+      assertTrue(get.err().contains("n3 is paused: gamut local resume n3 --data "), get.err());
+      assertStatus("unavailable: " + cause, "  n3 is paused: gamut local resume n3");
 
       assertEquals(0, run("resume", "n3").exit());
       assertEquals("3\n", run("get", "stock", "apples", "--timeout", WAITS).out());
       assertEquals(0, run("down").exit());
       Run down = run("get", "stock", "apples");
       assertEquals(ExitCode.UNAVAILABLE.code(), down.exit());
-      assertTrue(down.err().contains("Start it with `gamut up`."), down.err());
+      assertTrue(down.err().contains("Start it with `gamut local up`."), down.err());
       assertEquals(3, scratch.cluster().nodes().size());
     }
   }

@@ -65,7 +65,7 @@ final class SingleLeaderTableTest {
         "\"acknowledge\":\"async\",\"whenTooFew\":\"refuse\"");
     made(
         "careful",
-        " --sync-replicas 2 --when-too-few go-on",
+        " --sync-replicas 2 --when-too-few continue",
         "semi-sync: writes wait for 3 of them, or for a majority when fewer are reachable",
         "\"acknowledge\":\"semi-sync\",\"syncReplicas\":2,\"whenTooFew\":\"go-on\"");
   }
@@ -82,7 +82,7 @@ final class SingleLeaderTableTest {
     refused(
         led + "--acknowledge async --when-too-few go-on", "does not wait for", "semi-sync or sync");
     refused(led + "--acknowledge all", "'all'", "async, semi-sync, sync");
-    refused(led + "--when-too-few wait", "'wait'", "refuse, go-on");
+    refused(led + "--when-too-few wait", "'wait'", "reject, continue");
   }
 
   private void refused(ExitCode code, String line, String reason) {

@@ -70,7 +70,7 @@ function restoring(folder, tables, schedule) {
     { title: "Restore a table", text: "The restored table gets a new name. To replace the current table, use --replace instead of --as.", command: `gamut restore ${folder} ${quoted(table)} --as ${quoted(`${table}-before`)}` },
     schedule?.continuous
       ? { title: "Restore to a point in time", text: "The time can also be absolute, such as '2026-12-26 14:02'.", command: `gamut restore ${folder} ${quoted(table)} --as ${quoted(`${table}-before`)} --at '10 minutes ago'` }
-      : { title: "Restore from an earlier backup", text: "Select the backup by a prefix of its ID.", command: `gamut restore ${folder} ${quoted(table)} --as ${quoted(`${table}-before`)} --backup ${new Date(Date.now() - 86_400_000).toISOString().slice(0, 10)}` },
+      : { title: "Restore from an earlier backup", text: "Select the backup by a prefix of its ID.", command: `gamut restore ${folder} ${quoted(table)} --as ${quoted(`${table}-before`)} --backup-id ${new Date(Date.now() - 86_400_000).toISOString().slice(0, 10)}` },
     { title: "Restore a whole cluster", text: "Restores all tables, users and flags into an empty cluster.", command: `gamut restore ${folder} --cluster` },
   ];
 }

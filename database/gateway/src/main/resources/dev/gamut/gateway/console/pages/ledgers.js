@@ -113,7 +113,7 @@ function lossVerdict(table, { writes, mayBeLost = [] }, health) {
       ${gone.length > 0 && html`${said(gone)} were lost with the disk unless they had been replicated. `}
       ${mayBeLost.length === 0 && (table.acknowledge === "async" ? "The leader acknowledges a write before replicating it, so a failover can lose the write." : "Writes are acknowledged only after they are replicated.")}`,
     steps: open.length > 0
-      ? [{ title: `Start ${list(open.map((range) => range.node))}`, text: "Then refresh this list.", command: health.remedies?.some(({ command }) => command?.startsWith("gamut start ")) ? `gamut start ${open.map((range) => range.node).join(" ")}${dataOptionOf(health)}` : undefined }]
+      ? [{ title: `Start ${list(open.map((range) => range.node))}`, text: "Then refresh this list.", command: health.remedies?.some(({ command }) => command?.startsWith("gamut local start ")) ? `gamut local start ${open.map((range) => range.node).join(" ")}${dataOptionOf(health)}` : undefined }]
       : table.acknowledge === "async" ? [{ title: "Prevent further losses", text: "Writes then wait until another replica has stored them.", command: `gamut table alter ${quoted(table.name)} --acknowledge semi-sync` }] : [],
   };
 }

@@ -15,7 +15,7 @@ export function Locks() {
       <${Failure} error=${error} />
       ${shown.length > 0 && html`<table class="fixed locks"><thead><tr><th>lock</th><th>holder</th><th class="w">held for</th><th>lease remaining</th><th class="num w">fencing token</th></tr></thead>
         ${shown.map((lock) => html`<${Lock} key=${lock.lock} lock=${lock} />`)}</table>`}${more}
-      ${data.after && html`<p class="more soft">The list is truncated. Run <code>gamut locks</code> to list all locks.</p>`}</section></div>`;
+      ${data.after && html`<p class="more soft">The list is truncated. Run <code>gamut lock list</code> to list all locks.</p>`}</section></div>`;
 }
 
 function verdictOf({ locks, after }) {
@@ -34,7 +34,7 @@ function verdictOf({ locks, after }) {
     second: waiting > 0 && `${plural(waiting, "client")} ${waiting === 1 ? "is" : "are"} waiting.`,
     kind: "",
     lead: "If a holder fails, the next client in the queue acquires the lock.",
-    steps: first && [{ title: "Force the release of a lock", text: "The next client acquires it immediately. The previous holder finds out within a third of its lease period.", command: `gamut locks release ${quoted(first.lock)}` }],
+    steps: first && [{ title: "Force the release of a lock", text: "The next client acquires it immediately. The previous holder finds out within a third of its lease period.", command: `gamut lock release ${quoted(first.lock)}` }],
   };
 }
 

@@ -17,8 +17,8 @@ const order = (one, other) =>
 /** What is to be done, as `gamut status` says it. */
 export const stepsOf = ({ health, tables }) => [
   ...(health.remedies ?? []).map(({ text, command }) => {
-    const started = /^gamut start ([\w ]+?)(?: --data .*)?$/.exec(command ?? "");
-    const healed = /^gamut heal (\S+) (\S+)/.exec(command ?? "");
+    const started = /^gamut local start ([\w ]+?)(?: --data .*)?$/.exec(command ?? "");
+    const healed = /^gamut local heal (\S+) (\S+)/.exec(command ?? "");
     if (healed) return { title: `Reconnect ${healed[1]} and ${healed[2]}`, text: "Pending writes then replicate automatically in both directions.", command };
     return started
       ? { title: `Start ${list(started[1].split(" "))}`, text: "A restarted node catches up automatically.", command }

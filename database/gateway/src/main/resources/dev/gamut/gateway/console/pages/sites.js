@@ -25,7 +25,7 @@ export function Sites({ cluster }) {
 const OneSite = ({ name }) => html`<${Verdict} first=${name ? `All nodes are in ${name}.` : "No sites are configured."}
   lead=${html`A site is a group of nodes in one zone, data center or region. <b>Multi-leader tables have replicas in every site</b>, and each site can read and write them during a network partition.`}
   steps=${[
-    { title: "Try it on this machine", text: "Starts six nodes in two sites, with simulated transatlantic latency.", command: "gamut up --data sites --port 7500 --sites eu,us --site-latency eu-us=80ms" },
+    { title: "Try it on this machine", text: "Starts six nodes in two sites, with simulated transatlantic latency.", command: "gamut local up --data sites --port 7500 --sites eu,us --site-latency eu-us=80ms" },
     { title: "Configure sites for this cluster", text: html`Set each node’s site with <code>--site</code> or in its node.json, then perform a rolling restart.` },
   ]} />`;
 
@@ -62,7 +62,7 @@ function calm(tables, lags) {
 }
 
 const calmSteps = (cluster, sites) => isLocal(cluster)
-  ? [{ title: "Simulate a network partition", text: "Blocks all traffic between two sites until you run gamut heal.", command: `gamut cut ${quoted(sites[0].name)} ${quoted(sites[1].name)}` }]
+  ? [{ title: "Simulate a network partition", text: "Blocks all traffic between two sites until you run gamut local heal.", command: `gamut local cut ${quoted(sites[0].name)} ${quoted(sites[1].name)}` }]
   : [];
 
 const lastSince = (nodes) => nodes.map((node) => node.since).filter(Boolean).sort().at(-1);

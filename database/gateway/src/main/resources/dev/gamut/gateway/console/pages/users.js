@@ -33,7 +33,7 @@ function verdictOf(users, cluster) {
   // Only a cluster with encrypted connections knows who asks.
   return cluster.user
     ? { first, lead: "Each application or person authenticates with a token and has the privileges listed below.", steps }
-    : { first, second: "Authentication is off.", kind: "wait", lead: "This cluster does not use TLS, so every client has full access without a token. On a shared network, run a secure cluster.", steps: [{ title: "Try a secure cluster on this machine", command: "gamut up --secure --data secure --port 7600" }, ...steps] };
+    : { first, second: "Authentication is off.", kind: "wait", lead: "This cluster does not use TLS, so every client has full access without a token. On a shared network, run a secure cluster.", steps: [{ title: "Try a secure cluster on this machine", command: "gamut local up --secure --data secure --port 7600" }, ...steps] };
 }
 
 function Names({ tables }) {

@@ -95,7 +95,7 @@ public final class LockReplica extends WrappedReplica {
     if (!(call.request().operation() instanceof Operation.OfLocks(LockRequest request))) {
       call.refuse(
           Result.Reason.BAD_REQUEST,
-          "this table stores the locks: use `gamut lock`, `gamut elect` or `gamut locks`");
+          "this table stores the locks: use `gamut lock`, `gamut elect` or `gamut lock list`");
       return;
     }
     switch (request) {

@@ -165,7 +165,7 @@ public final class Orders implements Workload {
     if (judgement.answer() != Judgement.Answer.KEPT) {
       findings.violation(
           "not-serializable",
-          judgement.sentence() + "; see `gamut check --model list-append " + file + "`");
+          judgement.sentence() + "; see `gamut lab check --model list-append " + file + "`");
     }
   }
 }

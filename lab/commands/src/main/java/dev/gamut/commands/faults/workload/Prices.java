@@ -93,7 +93,11 @@ public final class Prices implements Workload {
     if (verdict != Verdict.LINEARIZABLE) {
       findings.violation(
           "not-linearizable",
-          "prices are " + verdict.words() + "; see `gamut check --model register " + file + "`");
+          "prices are "
+              + verdict.words()
+              + "; see `gamut lab check --model register "
+              + file
+              + "`");
     }
   }
 }

@@ -205,7 +205,7 @@ public abstract class Operator extends LogicalProcess {
           others == 0 || entropy.chance(0.5)
               ? Acknowledgement.SYNC
               : Acknowledgement.semiSync(least + entropy.below(others + 1 - least));
-      return entropy.chance(0.5) ? drawn.orGoOn() : drawn;
+      return entropy.chance(0.5) ? drawn.orContinue() : drawn;
     }
 
     private Quorums quorums() {

@@ -119,7 +119,7 @@ public final class TableMigrator extends Operator {
         points,
         spec.quorums(),
         spec.ttlMillis(),
-        isConsensus ? Acknowledgement.NONE : Acknowledgement.SYNC.orGoOn(),
+        isConsensus ? Acknowledgement.NONE : Acknowledgement.SYNC.orContinue(),
         spec.settings());
   }
 }

@@ -102,7 +102,7 @@ public final class TravellingTables {
   TableSpec drawn(String name, RandomSource entropy) {
     List<TableSpec> kinds = new ArrayList<>();
     kinds.add(TableSpec.consensus(name));
-    kinds.add(TableSpec.singleLeader(name).with(Acknowledgement.SYNC.orGoOn()));
+    kinds.add(TableSpec.singleLeader(name).with(Acknowledgement.SYNC.orContinue()));
     if (NumberedTransfers.TABLES.contains(name)) {
       return partitioned(kinds.get(entropy.below(2)).withReplicas(shape.replicas()), entropy);
     }
