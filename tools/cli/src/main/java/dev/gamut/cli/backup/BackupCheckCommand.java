@@ -40,7 +40,7 @@ import picocli.CommandLine.Option;
       "",
       "Reads every file of the backup and compares its SHA-256 checksum. With --trial, also"
           + " restores the backup into a temporary cluster on this machine and compares every item."
-          + " Without --backup, --at or --source, also verifies the files that `gamut restore"
+          + " Without --backup-id, --at or --source, also verifies the files that `gamut restore"
           + " --cluster` would read, the last base backup and its restore points. --source selects"
           + " the latest state of that whole cluster. The location is never modified."
     },
@@ -57,7 +57,7 @@ import picocli.CommandLine.Option;
     })
 final class BackupCheckCommand extends RepositoryCommand {
   @Option(
-      names = {"--backup-id", "--backup"},
+      names = "--backup-id",
       paramLabel = "ID",
       description =
           "The backup's ID or a prefix of it, or the ID of a restore point."
@@ -245,7 +245,7 @@ final class BackupCheckCommand extends RepositoryCommand {
   private List<String> ids(Backups backups) throws IOException {
     if (id != null && all) {
       throw CommandException.usage(
-          "--backup and --all are mutually exclusive", "Specify one of them.");
+          "--backup-id and --all are mutually exclusive", "Specify one of them.");
     }
     List<String> ids = id == null ? backups.ids() : List.of(backups.resolve(id));
     if (ids.isEmpty()) {
