@@ -211,6 +211,7 @@ public final class Documents<T> {
   /// On a leaderless table, a majority of the replicas decides the update, even if the write quorum
   /// is smaller. If the write quorum is smaller and [#merging] is set, the update also succeeds
   /// without a majority: concurrent updates on both sides of a network partition are merged later.
+  /// Such an update first waits a few seconds for a majority.
   ///
   /// A multi-leader table accepts updates only if it keeps siblings and [#merging] is set. It
   /// resolves all concurrent updates by merging.

@@ -9,8 +9,8 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Runs an embedded cluster for a JUnit test class. The cluster starts in the test's JVM before the
-/// first test and is closed after the last. Constructors, test methods and setup methods can
-/// declare parameters of these types:
+/// first test and is closed after the last. Nested classes share it. Constructors, test methods and
+/// setup methods can declare parameters of these types:
 ///
 /// - [dev.gamut.client.Gamut]: the cluster's client, shared by all tests; do not close it
 /// - [dev.gamut.client.Table]: a new, empty table that is dropped after the test; see [NewTable]
