@@ -7,12 +7,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A call whose reply completes a future on the event loop.
-final class AsyncSubmission<T> extends Submission {
+final class AsyncSubmission<T> extends CallSubmission {
   final CompletableFuture<T> future;
   private final Function<Reply, T> result;
 
   AsyncSubmission(
-      Mailbox mailbox,
+      ClientCallQueue mailbox,
       Call call,
       ObservedCalls.@Nullable Observed observed,
       Function<Reply, T> result) {

@@ -16,7 +16,7 @@ import dev.gamut.model.IndexRange;
 import dev.gamut.model.Key;
 import dev.gamut.model.TableId;
 import dev.gamut.model.Value;
-import dev.gamut.wire.Intent;
+import dev.gamut.wire.RequestIntent;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -39,13 +39,13 @@ public final class AsyncTable {
   private final @Nullable Duration deadline;
 
   private final @Nullable SessionView session;
-  private final Intent intent;
+  private final RequestIntent intent;
 
   /// The only table that its single-item calls and batches may reach; null for any of that name.
   private final @Nullable TableId only;
 
   AsyncTable(Gamut gamut, String name) {
-    this(gamut, name, null, null, Intent.EXPLICIT, null);
+    this(gamut, name, null, null, RequestIntent.EXPLICIT, null);
   }
 
   /// @param session the session of its calls; null for none
@@ -54,7 +54,7 @@ public final class AsyncTable {
       String name,
       @Nullable Duration deadline,
       @Nullable SessionView session,
-      Intent intent,
+      RequestIntent intent,
       @Nullable TableId only) {
     this.gamut = gamut;
     this.name = name;
@@ -77,7 +77,7 @@ public final class AsyncTable {
   }
 
   /// See [Table#withIntent].
-  AsyncTable withIntent(Intent other, @Nullable TableId id) {
+  AsyncTable withIntent(RequestIntent other, @Nullable TableId id) {
     return new AsyncTable(gamut, name, deadline, session, other, id);
   }
 
@@ -128,12 +128,12 @@ public final class AsyncTable {
 
   /// Reads a key with the given options.
   public CompletableFuture<ReadResult> get(Key key, ReadOptions options) {
-    return gamut.send(getCall(key, options), Results::read);
+    return gamut.send(getCall(key, options), ClientReplyConverter::read);
   }
 
   /// Reads up to 1,000 keys in one batch. The results are in the order of `keys`.
   public CompletableFuture<List<PerItem<ReadResult>>> getAll(List<Key> keys, ReadOptions options) {
-    return gamut.send(getAllCall(keys, options), Results::reads);
+    return gamut.send(getAllCall(keys, options), ClientReplyConverter::reads);
   }
 
   /// Writes a string. See [Table#put(String, String)].
@@ -163,7 +163,7 @@ public final class AsyncTable {
 
   /// Writes a value with the given options. See [Table#put(String, String)].
   public CompletableFuture<WriteResult> put(Key key, Value value, WriteOptions options) {
-    return gamut.send(putCall(key, value, options), Results::write);
+    return gamut.send(putCall(key, value, options), ClientReplyConverter::write);
   }
 
   /// Writes up to 1,000 values in a non-atomic batch. See [Table#putAll(Map, WriteOptions)].
@@ -176,7 +176,7 @@ public final class AsyncTable {
   /// [Table#putAll(List, WriteOptions)].
   public CompletableFuture<List<PerItem<WriteResult>>> putAll(
       List<Call.Entry> entries, WriteOptions options) {
-    return gamut.send(putAllCall(entries, options), Results::writes);
+    return gamut.send(putAllCall(entries, options), ClientReplyConverter::writes);
   }
 
   /// Deletes a key. See [Table#delete(String)].
@@ -191,7 +191,7 @@ public final class AsyncTable {
 
   /// Deletes a key with the given options. See [Table#delete(String)].
   public CompletableFuture<WriteResult> delete(Key key, WriteOptions options) {
-    return gamut.send(deleteCall(key, options), Results::write);
+    return gamut.send(deleteCall(key, options), ClientReplyConverter::write);
   }
 
   /// Modifies a JSON document atomically on the server. See [Table#change(String, DocumentChange)].
@@ -207,7 +207,7 @@ public final class AsyncTable {
 
   /// Reads one page of a range.
   public CompletableFuture<Page> page(ScanRange range, PageRequest request, ReadOptions options) {
-    return gamut.send(pageCall(range, request, options), Results::page);
+    return gamut.send(pageCall(range, request, options), ClientReplyConverter::page);
   }
 
   static List<Call.Entry> entries(Map<Key, Value> values, WriteOptions options) {
@@ -269,7 +269,7 @@ public final class AsyncTable {
     return bound(new Call.Delete(name, key, options.condition(), terms));
   }
 
-  Scheduler scheduler() {
+  BlockingApiScheduler scheduler() {
     return gamut.scheduler();
   }
 }

@@ -6,7 +6,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /// A call whose thread parks until the reply arrives, which is cheap for a virtual thread.
-final class BlockingSubmission extends Submission {
+final class BlockingSubmission extends CallSubmission {
   private final Thread caller = Thread.currentThread();
   private volatile @Nullable Reply reply;
   private volatile @Nullable Breakage broken;

@@ -48,7 +48,7 @@ public final class ChangeConsumer {
   private static final Duration FAILURE_PAUSE_MAX = Duration.ofSeconds(30);
 
   private final Gamut gamut;
-  private final Scheduler scheduler;
+  private final BlockingApiScheduler scheduler;
   private final String name;
   private final ChangePosition from;
   private final Duration lease;
@@ -201,7 +201,7 @@ public final class ChangeConsumer {
     private final Set<Integer> finished = ConcurrentHashMap.newKeySet();
 
     /// Of the partitions that are being handled.
-    private final Set<PartitionProgress> active = new CopyOnWriteArraySet<>();
+    private final Set<ConsumerPartitionProgress> active = new CopyOnWriteArraySet<>();
 
     private final RunningConsumers.Registration registration =
         gamut.consumers.register(ended::completeExceptionally, !scheduler.isSimulated());
@@ -295,21 +295,21 @@ public final class ChangeConsumer {
           throw e;
         }
         // A copy has taken the place of the table.
-        PartitionProgress last = progress(partition, start, lock);
+        ConsumerPartitionProgress last = progress(partition, start, lock);
         last.advanceTo(e.position());
         save(last, lock);
       }
     }
 
-    private PartitionProgress progress(int partition, ChangePosition start, HeldLock lock) {
-      return new PartitionProgress(
+    private ConsumerPartitionProgress progress(int partition, ChangePosition start, HeldLock lock) {
+      return new ConsumerPartitionProgress(
           scheduler,
           start,
           position -> lock.isHeld() && positions.save(stage, partition, position, lock));
     }
 
     private void follow(int partition, ChangePosition start, HeldLock lock) {
-      PartitionProgress progress = progress(partition, start, lock);
+      ConsumerPartitionProgress progress = progress(partition, start, lock);
       active.add(progress);
       ChangePages pages = gamut.changePages(table.name(), start, partition, null).unconfirmed();
       try (Changes changes = new Changes(gamut, pages, start)) {
@@ -326,7 +326,7 @@ public final class ChangeConsumer {
     /// Stops only where the position is exact: otherwise the next holder of the partition would
     /// receive changes again that were handled here.
     private void deliver(
-        Changes changes, int partition, PartitionProgress progress, HeldLock lock) {
+        Changes changes, int partition, ConsumerPartitionProgress progress, HeldLock lock) {
       while (isOurs(partition, lock) || !changes.isPositionExact()) {
         boolean isMidEntry = !changes.isPositionExact();
         ChangeEvent change = changes.take(POLL).orElse(null);
@@ -356,7 +356,7 @@ public final class ChangeConsumer {
     }
 
     /// Tries until the position is saved: to go on without, or to begin anew, would repeat more.
-    private void save(PartitionProgress progress, HeldLock lock) {
+    private void save(ConsumerPartitionProgress progress, HeldLock lock) {
       while (lock.isHeld()) {
         try {
           if (progress.trySave() || ended.isDone()) {
@@ -372,7 +372,7 @@ public final class ChangeConsumer {
     }
 
     /// Makes one last attempt, also on a thread that was interrupted.
-    private void saveOnce(PartitionProgress progress) {
+    private void saveOnce(ConsumerPartitionProgress progress) {
       boolean wasInterrupted = Thread.interrupted();
       try {
         boolean unused = progress.trySave();
@@ -396,7 +396,7 @@ public final class ChangeConsumer {
     /// Calls the handler until it succeeds.
     ///
     /// @return false if the partition is to go to another program before that: it gets the change
-    private boolean handle(ChangeEvent change, int partition, PartitionProgress progress) {
+    private boolean handle(ChangeEvent change, int partition, ConsumerPartitionProgress progress) {
       Duration pause = FAILURE_PAUSE_MIN;
       do {
         try {

@@ -8,7 +8,7 @@ import dev.gamut.model.Context;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.Value;
-import dev.gamut.model.internal.NameDots;
+import dev.gamut.model.internal.OperationIdDots;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -144,7 +144,7 @@ public final class ChangeEvent {
     Item after = change.after();
     return after == null
         ? Context.NOTHING
-        : Context.of(after.fill(NameDots.of(after, Frontier.EMPTY)));
+        : Context.of(after.fill(OperationIdDots.of(after, Frontier.EMPTY)));
   }
 
   /// Returns the version of the write or deletion, or of the latest value if there are siblings. It

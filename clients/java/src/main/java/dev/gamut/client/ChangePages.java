@@ -3,7 +3,7 @@ package dev.gamut.client;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.call.ChangeReader;
-import dev.gamut.client.core.call.Confirmation;
+import dev.gamut.client.core.call.FeedConfirmationPolicy;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -89,7 +89,7 @@ public final class ChangePages implements AutoCloseable {
   /// Skips the confirmation of each empty page, for a reader that ignores whether it has caught up.
   /// Call it before the first request.
   ChangePages unconfirmed() {
-    reader.setConfirmation(Confirmation.PERIODIC);
+    reader.setConfirmation(FeedConfirmationPolicy.PERIODIC);
     return this;
   }
 

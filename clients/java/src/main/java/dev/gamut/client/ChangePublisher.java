@@ -48,7 +48,7 @@ final class ChangePublisher implements Flow.Publisher<ChangeEvent> {
     }
 
     void start() {
-      gamut.resources.add(ended, ending -> end(Results.failure(ending.reply())));
+      gamut.resources.add(ended, ending -> end(ClientReplyConverter.failure(ending.reply())));
       subscribed.complete(null);
     }
 
@@ -110,7 +110,7 @@ final class ChangePublisher implements Flow.Publisher<ChangeEvent> {
         page.addAll(changes.changes());
         give();
       } else {
-        end(Results.failure(reply));
+        end(ClientReplyConverter.failure(reply));
       }
     }
 

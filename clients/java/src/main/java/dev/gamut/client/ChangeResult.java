@@ -42,7 +42,7 @@ public record ChangeResult(
   /// @throws GamutException if nobody can say, or it was not carried out
   static ChangeResult of(DocumentChange change, Reply reply) {
     if (!(reply instanceof Reply.Written(Outcome outcome, var unused))) {
-      throw Results.failure(reply);
+      throw ClientReplyConverter.failure(reply);
     }
     return switch (outcome) {
       case Outcome.Changed(Version version, List<String> numbers) ->
@@ -52,8 +52,8 @@ public record ChangeResult(
           new ChangeResult(false, why, current, Map.of());
       case Outcome.Rejected(Version current) ->
           new ChangeResult(false, "the condition is not satisfied", current, Map.of());
-      case Outcome.Aborted unused2 -> throw Results.failure(reply);
-      case Outcome.Unknown unused2 -> throw Results.failure(reply);
+      case Outcome.Aborted unused2 -> throw ClientReplyConverter.failure(reply);
+      case Outcome.Unknown unused2 -> throw ClientReplyConverter.failure(reply);
     };
   }
 

@@ -78,7 +78,7 @@ public final class Changes implements Iterable<ChangeEvent>, AutoCloseable {
   /// Polls for a change, but also returns a buffered one to an interrupted thread.
   Optional<ChangeEvent> take(Duration wait) {
     if (pages.isClosed()) {
-      throw Results.failure(ChangePages.CLOSED);
+      throw ClientReplyConverter.failure(ChangePages.CLOSED);
     }
     if (page.isEmpty()) {
       Reply.Changes read = fetch(wait);
@@ -120,7 +120,7 @@ public final class Changes implements Iterable<ChangeEvent>, AutoCloseable {
     gamut.requireCanBlock();
     CompletableFuture<Reply> read = pages.next(wait);
     try {
-      return Results.as(Reply.Changes.class, gamut.scheduler().get(read));
+      return ClientReplyConverter.as(Reply.Changes.class, gamut.scheduler().get(read));
     } catch (ExecutionException e) {
       throw new GamutException.BrokenException(e, false);
     } catch (InterruptedException e) {

@@ -106,7 +106,7 @@ record ClientSnapshotCalls(Gamut gamut) implements ClusterClient {
 
   @Override
   public RuntimeException failure(Reply reply) {
-    return Results.failure(reply);
+    return ClientReplyConverter.failure(reply);
   }
 
   @Override

@@ -11,7 +11,7 @@ import dev.gamut.model.TableId;
 import dev.gamut.model.TableLineage;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
-import dev.gamut.model.internal.UndoMark;
+import dev.gamut.model.internal.RestoreUndoMark;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -99,7 +99,7 @@ final class ConsumerPositions {
     ChangePosition noted = saved.get(stageKey());
     ChangePosition resumed = lineage.resumeAt(noted, saved.values());
     if ((resumed != null && lineage.at(resumed) == null)
-        || saved.values().stream().anyMatch(each -> UndoMark.invalidates(each, lineage))) {
+        || saved.values().stream().anyMatch(each -> RestoreUndoMark.invalidates(each, lineage))) {
       throw gone();
     }
     if (noted == null && !TableLineage.hasPredecessor(lineage.newest().spec())) {
@@ -193,7 +193,7 @@ final class ConsumerPositions {
           (key, each) -> {
             if (position.partitions().isEmpty()
                 || lineage.at(each) == null
-                || UndoMark.invalidates(each, lineage)) {
+                || RestoreUndoMark.invalidates(each, lineage)) {
               saved.delete(key);
             }
           });

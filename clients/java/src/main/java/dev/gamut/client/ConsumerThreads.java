@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 /// The threads of one run of a [ChangeConsumer]. Thread-safe. The sets keep their insertion order,
 /// which a simulation needs to be reproducible.
 final class ConsumerThreads {
-  private final Scheduler scheduler;
+  private final BlockingApiScheduler scheduler;
   private final Set<Thread> running = new CopyOnWriteArraySet<>();
 
   /// Threads that are waiting, and have no position to save.
@@ -21,7 +21,7 @@ final class ConsumerThreads {
 
   private final CompletableFuture<Void> terminated = new CompletableFuture<>();
 
-  ConsumerThreads(Scheduler scheduler) {
+  ConsumerThreads(BlockingApiScheduler scheduler) {
     this.scheduler = scheduler;
   }
 

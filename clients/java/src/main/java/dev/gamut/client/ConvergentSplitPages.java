@@ -14,9 +14,9 @@ import dev.gamut.client.core.SliceScan;
 import dev.gamut.client.core.TableBoundCall;
 import dev.gamut.client.snapshot.ClusterSnapshot;
 import dev.gamut.client.snapshot.ClusterSnapshot.ViewLostException;
-import dev.gamut.client.snapshot.Omissions;
-import dev.gamut.client.snapshot.ReplicaScans;
-import dev.gamut.client.snapshot.RowPages;
+import dev.gamut.client.snapshot.MergedReplicaScans;
+import dev.gamut.client.snapshot.PartitionRowPager;
+import dev.gamut.client.snapshot.SnapshotOmissions;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableIdentity;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads a split of a leaderless or multi-leader table. Such a split may show later writes, so it
 /// continues in the target table of a migration.
-final class ConvergentSplitPages implements RowPages {
+final class ConvergentSplitPages implements PartitionRowPager {
   /// The memory for the rows of one pass over a reordered table.
   private static final Limit REORDERED_BYTES_MAX =
       new Limit("client.split-reordered-bytes", 32 << 20, 4_000, 6_000);
@@ -36,17 +36,17 @@ final class ConvergentSplitPages implements RowPages {
 
   private final ClientSnapshotCalls client;
   private final SnapshotSplit split;
-  private final Omissions omissions;
+  private final SnapshotOmissions omissions;
   private Table table;
 
   /// The first encoded key that has not been read; null after the end of the table.
   private @Nullable Bytes from;
 
-  private @Nullable RowPages merged;
+  private @Nullable PartitionRowPager merged;
   private @Nullable Bytes scanToken;
   private Bytes scanFrom = Bytes.EMPTY;
 
-  ConvergentSplitPages(ClientSnapshotCalls client, SnapshotSplit split, Omissions omissions)
+  ConvergentSplitPages(ClientSnapshotCalls client, SnapshotSplit split, SnapshotOmissions omissions)
       throws ViewLostException {
     this.client = client;
     this.split = split;
@@ -61,7 +61,7 @@ final class ConvergentSplitPages implements RowPages {
     if (isMissing(reply)) {
       throw new ViewLostException(ClusterSnapshot.describe(reply));
     }
-    Table found = Results.as(Reply.TableIs.class, reply).table();
+    Table found = ClientReplyConverter.as(Reply.TableIs.class, reply).table();
     if (!TableIdentity.of(found).table().equals(split.tableId())) {
       throw new ViewLostException("table " + split.table() + " was replaced");
     }
@@ -97,7 +97,7 @@ final class ConvergentSplitPages implements RowPages {
   /// Reads the entire table, over which the split's keys are now spread, and returns the first of
   /// them in their original order. [SnapshotSplit#after] depends on that order.
   private Reply.Page reorder(Bytes start) throws IOException, InterruptedException {
-    RowPages all =
+    PartitionRowPager all =
         new ConvergentSplitPages(client, split.wholeTable(table.spec().partitionBy()), omissions);
     TreeMap<Bytes, Reply.Row> rows = new TreeMap<>();
     Bytes end = null;
@@ -129,7 +129,7 @@ final class ConvergentSplitPages implements RowPages {
     PartitionDescriptor partition = table.locate(start);
     if (merged == null) {
       merged =
-          new ReplicaScans(client, client.responsiveMembers(), omissions)
+          new MergedReplicaScans(client, client.responsiveMembers(), omissions)
               .pages(table, partition, start);
     }
     Reply.Page page = merged.next(countMax);
@@ -158,7 +158,7 @@ final class ConvergentSplitPages implements RowPages {
     if (isMissing(reply)) {
       throw new ViewLostException(ClusterSnapshot.describe(reply));
     }
-    Reply.Page page = Results.as(Reply.Page.class, reply);
+    Reply.Page page = ClientReplyConverter.as(Reply.Page.class, reply);
     scanToken = page.resume();
     if (scanToken == null) {
       from = null;

@@ -138,10 +138,10 @@ public final class DistributedLock {
   /// Claims the lock, and again if the claim ended, or the lock was lost, before this thread had
   /// it.
   private Attempt attempt(long waitNanos) {
-    Scheduler scheduler = gamut.scheduler();
+    BlockingApiScheduler scheduler = gamut.scheduler();
     long began = scheduler.nanoTime();
     long timeout = Math.max(waitNanos, gamut.deadline().toNanos());
-    Pauses pauses = new Pauses(scheduler, 0);
+    ConflictRetryBackoff pauses = new ConflictRetryBackoff(scheduler, 0);
     while (true) {
       Attempt attempt;
       try {
@@ -169,7 +169,7 @@ public final class DistributedLock {
   private Attempt ask(long waitNanos) {
     gamut.requireCanBlock();
     if (gamut.isClosed()) {
-      throw Results.failure(Mailbox.CLOSED);
+      throw ClientReplyConverter.failure(ClientCallQueue.CLOSED);
     }
     Claim claim = claim(newClaimId());
     long timeout = gamut.deadline().toNanos();
@@ -244,7 +244,7 @@ public final class DistributedLock {
   private Attempt answered(Claim claim, Reply reply) {
     if (reply instanceof Reply.Written) {
       if (gamut.isClosed()) {
-        throw Results.failure(Mailbox.CLOSED);
+        throw ClientReplyConverter.failure(ClientCallQueue.CLOSED);
       }
       // Whether it got the lock does not matter any more: it is given up.
       throw new GamutException.UnavailableException(
@@ -252,7 +252,7 @@ public final class DistributedLock {
               + " gamut status");
     }
     if (!(reply instanceof Reply.LockIs(LockAnswer answer, long askedNanos))) {
-      throw Results.failure(reply);
+      throw ClientReplyConverter.failure(reply);
     }
     return answer.state() == LockAnswer.State.HELD
         ? new Attempt(answer, HeldLock.begin(gamut, claim, answer.token(), askedNanos))

@@ -44,8 +44,8 @@ public final class Flags {
   private final CountDownLatch heard = new CountDownLatch(1);
 
   private final AtomicBoolean isToldUnknown = new AtomicBoolean();
-  private final Listeners<Set<String>> listeners = new Listeners<>();
-  private final Listeners<Boolean> contacts = new Listeners<>();
+  private final ClientListenerDispatcher<Set<String>> listeners = new ClientListenerDispatcher<>();
+  private final ClientListenerDispatcher<Boolean> contacts = new ClientListenerDispatcher<>();
   private final AtomicLong firstAskedNanos = new AtomicLong();
   private volatile Map<String, Flag> known = Map.of();
   private volatile boolean isKnown;

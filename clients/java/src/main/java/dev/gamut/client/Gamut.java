@@ -9,8 +9,8 @@ import dev.gamut.base.TestMode;
 import dev.gamut.channel.ChannelStatus;
 import dev.gamut.client.core.AdminCall;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.CallExceptionPolicy;
 import dev.gamut.client.core.ClientConfig;
-import dev.gamut.client.core.Defects;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.call.ChangeReader;
 import dev.gamut.client.core.call.ClientCore;
@@ -73,19 +73,20 @@ public final class Gamut implements AutoCloseable, Locks {
 
   private final ClientWorld world;
   private final ClientCore core;
-  private final RerunQueue reruns;
-  private final Scheduler scheduler;
+  private final TransactionRetryQueue reruns;
+  private final BlockingApiScheduler scheduler;
   private final ThreadSteps steps;
-  private final Mailbox mailbox;
+  private final ClientCallQueue mailbox;
   private final ClientOptions options;
   private final AtomicBoolean isClosed = new AtomicBoolean();
-  private final Listeners.ChannelEvents channels = new Listeners.ChannelEvents();
+  private final ClientListenerDispatcher.ChannelEvents channels =
+      new ClientListenerDispatcher.ChannelEvents();
   private final Flags flags;
   final RunningConsumers consumers = new RunningConsumers();
-  final OpenResources resources = new OpenResources();
+  final OpenClientResources resources = new OpenClientResources();
 
   /// Null for gateways and tools, which report outages to their own callers.
-  final @Nullable OutageLog outages;
+  final @Nullable ClientOutageLog outages;
 
   private final @Nullable CallLoops loops;
 
@@ -95,21 +96,24 @@ public final class Gamut implements AutoCloseable, Locks {
   /// Completed when the core has stopped.
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-  private Gamut(ClientOptions options, ClientWorld world, Scheduler scheduler) {
+  private Gamut(ClientOptions options, ClientWorld world, BlockingApiScheduler scheduler) {
     this.world = world;
     this.scheduler = scheduler;
-    reruns = new RerunQueue(scheduler);
+    reruns = new TransactionRetryQueue(scheduler);
     this.options = options;
     loops = options.hasLoopNotices() ? CallLoops.logged() : null;
     observed = options.observedCalls();
-    outages = options.api() == ClientApi.JAVA ? new OutageLog(scheduler) : null;
+    outages = options.api() == ClientApi.JAVA ? new ClientOutageLog(scheduler) : null;
     steps = new ThreadSteps(world.loop());
-    Steps coreSteps = scheduler instanceof SimulatedScheduler simulated ? simulated.steps() : steps;
+    Steps coreSteps =
+        scheduler instanceof SimulatedApiScheduler simulated ? simulated.steps() : steps;
     ClientCore.Dependencies dependencies =
         new ClientCore.Dependencies(
             world.loop(), world.clock(), world.entropy(), world.dialer(), coreSteps, channels);
-    core = new ClientCore(dependencies, options.config(), options.api(), Defects.END_THEIR_CALL);
-    mailbox = new Mailbox(world.loop(), core);
+    core =
+        new ClientCore(
+            dependencies, options.config(), options.api(), CallExceptionPolicy.END_THEIR_CALL);
+    mailbox = new ClientCallQueue(world.loop(), core);
     flags =
         new Flags(
             this, (news, contact) -> world.loop().post(() -> core.watchCatalog(news, contact)));
@@ -119,7 +123,8 @@ public final class Gamut implements AutoCloseable, Locks {
 
   private void broken(Throwable cause) {
     mailbox.broken(cause);
-    resources.endAll(new OpenResources.Ending(new Reply.Broken(cause), Thread.currentThread()));
+    resources.endAll(
+        new OpenClientResources.Ending(new Reply.Broken(cause), Thread.currentThread()));
     steps.end();
     ended.complete(null);
   }
@@ -144,7 +149,9 @@ public final class Gamut implements AutoCloseable, Locks {
   /// Closing the client also closes `world`.
   public static Gamut connect(ClientOptions options, ClientWorld world) {
     return new Gamut(
-        requireGiven(options, "options"), requireGiven(world, "world"), Scheduler.SYSTEM);
+        requireGiven(options, "options"),
+        requireGiven(world, "world"),
+        BlockingApiScheduler.SYSTEM);
   }
 
   /// Connects a client whose blocking methods are called from `steps` and wait in the virtual time
@@ -156,7 +163,8 @@ public final class Gamut implements AutoCloseable, Locks {
     TestMode.require("a simulated client");
     requireGiven(options, "options");
     requireGiven(world, "world");
-    return new Gamut(options, world, new SimulatedScheduler(world, requireGiven(steps, "steps")));
+    return new Gamut(
+        options, world, new SimulatedApiScheduler(world, requireGiven(steps, "steps")));
   }
 
   /// Connects with a low-level configuration. Intended for Gamut's own tools; applications use
@@ -266,14 +274,14 @@ public final class Gamut implements AutoCloseable, Locks {
   /// and a [GamutException.UnavailableException] if an acknowledged write could be missing.
   public Iterable<Row> read(SnapshotSplit split) {
     requireGiven(split, "split");
-    return () -> new SplitRows(new ClientSnapshotCalls(this), split);
+    return () -> new SnapshotSplitIterator(new ClientSnapshotCalls(this), split);
   }
 
-  Scheduler scheduler() {
+  BlockingApiScheduler scheduler() {
     return scheduler;
   }
 
-  RerunQueue reruns() {
+  TransactionRetryQueue reruns() {
     return reruns;
   }
 
@@ -303,7 +311,7 @@ public final class Gamut implements AutoCloseable, Locks {
 
   /// Returns the catalog (the cluster's metadata) as one of the nodes currently knows it.
   public Catalog catalog() {
-    return Results.as(
+    return ClientReplyConverter.as(
             Reply.CatalogIs.class,
             call(new Call.GetCatalog(withDistance(CHANGE_DEADLINE).toNanos())))
         .catalog();
@@ -462,7 +470,8 @@ public final class Gamut implements AutoCloseable, Locks {
 
   /// Returns the status of each node, or the reason why the node did not report it.
   public List<Reply.MemberStatus> status() {
-    return Results.as(Reply.Statuses.class, call(new Call.GetStatus(deadline().toNanos())))
+    return ClientReplyConverter.as(
+            Reply.Statuses.class, call(new Call.GetStatus(deadline().toNanos())))
         .members();
   }
 
@@ -486,7 +495,7 @@ public final class Gamut implements AutoCloseable, Locks {
   ///   which must then fit in memory
   /// @throws GamutException if the table does not exist or has no conflict ledger
   public Reply.Conflicts conflicts(String table, int countMax) {
-    return Results.as(
+    return ClientReplyConverter.as(
         Reply.Conflicts.class,
         call(new Call.GetConflicts(table, null, countMax, deadline().toNanos())));
   }
@@ -498,7 +507,8 @@ public final class Gamut implements AutoCloseable, Locks {
 
   void change(CatalogChange change) {
     long nanos = Math.max(CHANGE_DEADLINE.toNanos(), deadline().toNanos());
-    Results.requireChanged(call(new AdminCall(change, false, nanos)), scheduler.logger());
+    ClientReplyConverter.requireChanged(
+        call(new AdminCall(change, false, nanos)), scheduler.logger());
   }
 
   /// Returns up to 100 code locations at which this application makes many sequential single-item
@@ -521,7 +531,7 @@ public final class Gamut implements AutoCloseable, Locks {
   /// [Reply.Failed].
   public Reply call(Call call) {
     requireGiven(call, "call");
-    if (TestMode.ENABLED && scheduler instanceof SimulatedScheduler simulated) {
+    if (TestMode.ENABLED && scheduler instanceof SimulatedApiScheduler simulated) {
       return simulated.reply(send(call));
     }
     requireCanBlock();
@@ -530,7 +540,9 @@ public final class Gamut implements AutoCloseable, Locks {
     try {
       Reply reply = loops == null ? submission.await() : submission.await(loops);
       // Closing the connections must not look like an outage.
-      return isClosed() && Results.canReportOutage(reply) ? Mailbox.CLOSED : reply;
+      return isClosed() && ClientReplyConverter.canReportOutage(reply)
+          ? ClientCallQueue.CLOSED
+          : reply;
     } catch (GamutException.InterruptedCallException e) {
       mailbox.cancel(submission);
       throw e;
@@ -593,7 +605,7 @@ public final class Gamut implements AutoCloseable, Locks {
     if (isClosed.getAndSet(true)) {
       return;
     }
-    var ending = new OpenResources.Ending(Mailbox.CLOSED, Thread.currentThread());
+    var ending = new OpenClientResources.Ending(ClientCallQueue.CLOSED, Thread.currentThread());
     world.loop().post(() -> resources.endAll(ending));
     scheduler.awaitUninterruptibly(resources.drained(), withDistance(RELEASE_WAIT));
     mailbox.close();

@@ -5,7 +5,7 @@ import static dev.gamut.base.Invariant.requireGiven;
 import dev.gamut.base.Defect;
 import dev.gamut.client.core.LockCall;
 import dev.gamut.client.core.Reply;
-import dev.gamut.client.core.call.LeaseKeeper;
+import dev.gamut.client.core.call.LockLeaseRenewer;
 import dev.gamut.model.lock.Claim;
 import dev.gamut.model.lock.ClaimId;
 import dev.gamut.world.ClientWorld;
@@ -34,11 +34,11 @@ public final class HeldLock implements AutoCloseable {
   private final Gamut gamut;
   private final Claim claim;
   private final long token;
-  private final LeaseKeeper keeper;
-  private final Listeners<String> listeners = new Listeners<>();
+  private final LockLeaseRenewer keeper;
+  private final ClientListenerDispatcher<String> listeners = new ClientListenerDispatcher<>();
   private final Object turn = new Object();
 
-  /// By [Scheduler#nanoTime].
+  /// By [BlockingApiScheduler#nanoTime].
   private volatile long untilNanos;
 
   /// Why it was lost; null while it was not. Guarded by `turn` where it changes.
@@ -61,14 +61,14 @@ public final class HeldLock implements AutoCloseable {
     this.token = token;
     ClientWorld world = gamut.world();
     this.keeper =
-        new LeaseKeeper(
+        new LockLeaseRenewer(
             (call, done) -> {
               var unused = gamut.send(call, reply -> tell(done, reply));
             },
             world.loop(),
             world.clock(),
             claim,
-            new LeaseKeeper.Listener() {
+            new LockLeaseRenewer.Listener() {
               @Override
               public void lasts(long until) {
                 untilNanos = gamut.scheduler().nanoTime() + until - world.clock().monotonicNanos();
@@ -93,13 +93,13 @@ public final class HeldLock implements AutoCloseable {
   }
 
   /// Releases the lock, but not while its task is still running on another thread.
-  private void endWithClient(OpenResources.Ending ending) {
+  private void endWithClient(OpenClientResources.Ending ending) {
     boolean isClosedByTask;
     synchronized (turn) {
       isClosedByTask = ending.closer().equals(worker);
     }
     if (!isClosedByTask) {
-      lose(String.valueOf(Results.failure(ending.reply()).getMessage()));
+      lose(String.valueOf(ClientReplyConverter.failure(ending.reply()).getMessage()));
     }
     synchronized (turn) {
       if (worker != null && !isClosedByTask) {

@@ -15,13 +15,14 @@ import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.type.TypeFactory;
 
-/// JSON documents as Jackson 3 writes and reads them by default, except for [ExactNumbers] and
-/// [HiddenFields]. Only these classes need Jackson: [Codec] says so when it is missing.
+/// JSON documents as Jackson 3 writes and reads them by default, except for [JacksonExactNumbers]
+/// and [JacksonEmptyObjectCheck]. Only these classes need Jackson: [Codec] says so when it is
+/// missing.
 final class JacksonCodec<T> implements Codec<T> {
   private static final JsonMapper MAPPER =
       JsonMapper.builder()
-          .addModule(ExactNumbers.module())
-          .addModule(HiddenFields.module())
+          .addModule(JacksonExactNumbers.module())
+          .addModule(JacksonEmptyObjectCheck.module())
           .build();
 
   private final JavaType type;
@@ -68,7 +69,7 @@ final class JacksonCodec<T> implements Codec<T> {
     Bytes json = requireGiven(value, "value").bytes();
     @Nullable T object;
     try (JsonParser parser = reader.createParser(json.array(), json.offset(), json.length())) {
-      object = reader.readValue(ExactNumbers.parser(parser));
+      object = reader.readValue(JacksonExactNumbers.parser(parser));
     } catch (JacksonException e) {
       throw undecodable(value, e.getOriginalMessage(), e);
     } catch (NumberFormatException e) {

@@ -41,7 +41,7 @@ public sealed interface Locks permits Gamut {
     while (true) {
       LockCall next =
           new LockCall.ListLocks(from, Limits.LOCK_PAGE_COUNT_MAX, gamut.deadline().toNanos());
-      LockPage page = Results.as(Reply.Locks.class, gamut.call(next)).page();
+      LockPage page = ClientReplyConverter.as(Reply.Locks.class, gamut.call(next)).page();
       all.addAll(page.locks());
       if (page.isWhole()) {
         return all;
@@ -62,6 +62,6 @@ public sealed interface Locks permits Gamut {
     if (reply instanceof Reply.LockIs(LockAnswer answer, var unused)) {
       return answer.state() == LockAnswer.State.RELEASED;
     }
-    throw Results.failure(reply);
+    throw ClientReplyConverter.failure(reply);
   }
 }

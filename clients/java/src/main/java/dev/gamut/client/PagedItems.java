@@ -41,7 +41,7 @@ abstract class PagedItems<T> implements Iterator<T> {
       throw new NoSuchElementException();
     }
     if (gamut.isClosed()) {
-      throw Results.failure(Mailbox.CLOSED);
+      throw ClientReplyConverter.failure(ClientCallQueue.CLOSED);
     }
     if (Thread.currentThread().isInterrupted()) {
       throw new GamutException.InterruptedCallException("interrupted while iterating over items");

@@ -125,7 +125,7 @@ public final class Query<T> implements Iterable<T> {
     return "query of " + table.name() + ", " + wanted;
   }
 
-  private Scheduler scheduler() {
+  private BlockingApiScheduler scheduler() {
     return table.async().scheduler();
   }
 

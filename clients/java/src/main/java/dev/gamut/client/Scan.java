@@ -126,7 +126,7 @@ public final class Scan<T> implements Iterable<T> {
     return "scan of " + table.name() + ", " + range;
   }
 
-  private Scheduler scheduler() {
+  private BlockingApiScheduler scheduler() {
     return table.async().scheduler();
   }
 

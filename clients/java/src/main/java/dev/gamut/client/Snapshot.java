@@ -24,8 +24,8 @@ import dev.gamut.model.TableId;
 import dev.gamut.model.TableIdentity;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.TrackedPosition;
-import dev.gamut.model.internal.InstanceMark;
-import dev.gamut.model.internal.UndoMark;
+import dev.gamut.model.internal.FeedPositionClusterTag;
+import dev.gamut.model.internal.RestoreUndoMark;
 import dev.gamut.model.lock.LocksTable;
 import dev.gamut.wire.RequestRules;
 import dev.gamut.wire.TrackedChanges;
@@ -227,10 +227,10 @@ public final class Snapshot implements AutoCloseable {
       }
     }
     ChangePosition position =
-        UndoMark.marked(
+        RestoreUndoMark.marked(
             new ChangePosition(ChangePosition.Kind.OF_TABLE, table.id(), partitions, witnesses),
-            UndoMark.millis(table.spec()));
-    return InstanceMark.marked(position, reader.catalog().instance());
+            RestoreUndoMark.millis(table.spec()));
+    return FeedPositionClusterTag.marked(position, reader.catalog().instance());
   }
 
   private TrackedPosition positionOf(Reply.PartitionView view) {
@@ -242,7 +242,7 @@ public final class Snapshot implements AutoCloseable {
       throw reply instanceof Reply.Failed(Failure failure)
               && failure.reason() == Failure.Reason.BAD_REQUEST
           ? new GamutException.SnapshotLostException(failure.message())
-          : Results.failure(reply);
+          : ClientReplyConverter.failure(reply);
     }
     if (changes.state() == TrackedChanges.State.UNTRACKED) {
       throw new GamutException.SnapshotLostException(

@@ -20,7 +20,7 @@ import dev.gamut.model.TableLineage;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.wire.CatalogChange;
-import dev.gamut.wire.Intent;
+import dev.gamut.wire.RequestIntent;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -42,13 +42,13 @@ import org.jspecify.annotations.Nullable;
 public final class Table {
   private final Gamut gamut;
   private final AsyncTable async;
-  private final Replacement replacement;
+  private final ItemReplacementCall replacement;
 
   Table(Gamut gamut, String name) {
-    this(gamut, new AsyncTable(gamut, name), new Replacement(gamut.scheduler()));
+    this(gamut, new AsyncTable(gamut, name), new ItemReplacementCall(gamut.scheduler()));
   }
 
-  private Table(Gamut gamut, AsyncTable async, Replacement replacement) {
+  private Table(Gamut gamut, AsyncTable async, ItemReplacementCall replacement) {
     this.gamut = gamut;
     this.async = async;
     this.replacement = replacement;
@@ -79,14 +79,14 @@ public final class Table {
   }
 
   private dev.gamut.model.Table table(Call call) {
-    return Results.as(Reply.TableIs.class, gamut.call(call)).table();
+    return ClientReplyConverter.as(Reply.TableIs.class, gamut.call(call)).table();
   }
 
   /// Returns a handle for the steps of a call that the client composes itself.
   ///
   /// @param only the table that the steps were chosen for: once another one has the name, they fail
   ///   with [GamutException.NoSuchTableException]. Null if they suit any table
-  Table withIntent(Intent intent, @Nullable TableId only) {
+  Table withIntent(RequestIntent intent, @Nullable TableId only) {
     return new Table(gamut, async.withIntent(intent, only), replacement);
   }
 
@@ -109,11 +109,11 @@ public final class Table {
     return gamut;
   }
 
-  Scheduler scheduler() {
+  BlockingApiScheduler scheduler() {
     return gamut.scheduler();
   }
 
-  Replacement replacement() {
+  ItemReplacementCall replacement() {
     return replacement;
   }
 
@@ -168,14 +168,14 @@ public final class Table {
 
   /// Reads a key with the given options. A missing key gives an empty result.
   public ReadResult get(Key key, ReadOptions options) {
-    return Results.read(gamut.call(async.getCall(key, options)));
+    return ClientReplyConverter.read(gamut.call(async.getCall(key, options)));
   }
 
   /// Reads up to 1,000 keys in one batch. Each read succeeds or fails independently.
   ///
   /// @return one result for each key, in the order of `keys`
   public List<PerItem<ReadResult>> getAll(List<Key> keys, ReadOptions options) {
-    return Results.reads(gamut.call(async.getAllCall(keys, options)));
+    return ClientReplyConverter.reads(gamut.call(async.getAllCall(keys, options)));
   }
 
   /// Writes a string.
@@ -213,7 +213,7 @@ public final class Table {
 
   /// Writes a value with the given options, such as a condition. See [#put(String, String)].
   public WriteResult put(Key key, Value value, WriteOptions options) {
-    return Results.write(gamut.call(async.putCall(key, value, options)));
+    return ClientReplyConverter.write(gamut.call(async.putCall(key, value, options)));
   }
 
   /// Writes up to 1,000 values in one batch. The batch is not atomic: each write succeeds or fails
@@ -232,7 +232,7 @@ public final class Table {
   ///   (see [WriteOptions#fencedBy]). Its TTL applies to values that have none of their own
   /// @return one result for each entry, in the order of `entries`
   public List<PerItem<WriteResult>> putAll(List<Call.Entry> entries, WriteOptions options) {
-    return Results.writes(gamut.call(async.putAllCall(entries, options)));
+    return ClientReplyConverter.writes(gamut.call(async.putAllCall(entries, options)));
   }
 
   /// Deletes a key. The outcome is *applied* even if the key does not exist.
@@ -255,7 +255,7 @@ public final class Table {
 
   /// Deletes a key with the given options, such as a condition. See [#delete(String)].
   public WriteResult delete(Key key, WriteOptions options) {
-    return Results.write(gamut.call(async.deleteCall(key, options)));
+    return ClientReplyConverter.write(gamut.call(async.deleteCall(key, options)));
   }
 
   /// Modifies a JSON document atomically on the server, without a prior read. Concurrent changes
@@ -355,7 +355,8 @@ public final class Table {
   }
 
   Reply.Queried query(IndexRange range, PageRequest request, ReadOptions options) {
-    return Results.as(Reply.Queried.class, gamut.call(async.queryCall(range, request, options)));
+    return ClientReplyConverter.as(
+        Reply.Queried.class, gamut.call(async.queryCall(range, request, options)));
   }
 
   /// Opens the table's change feed (change data capture). The reader delivers every change after
@@ -386,7 +387,8 @@ public final class Table {
   /// long as those retain changes. A reader of single partitions needs their partition counts.
   public TableLineage lineage() {
     Call call = new Call.GetTable(name(), gamut.deadline().toNanos());
-    dev.gamut.model.Table newest = Results.as(Reply.TableIs.class, gamut.call(call)).table();
+    dev.gamut.model.Table newest =
+        ClientReplyConverter.as(Reply.TableIs.class, gamut.call(call)).table();
     return TableLineage.of(gamut.catalog(), newest);
   }
 
@@ -512,7 +514,7 @@ public final class Table {
   }
 
   Page read(ScanRange range, PageRequest request, ReadOptions options) {
-    return Results.page(gamut.call(async.pageCall(range, request, options)));
+    return ClientReplyConverter.page(gamut.call(async.pageCall(range, request, options)));
   }
 
   /// Describes which partitions a scan of the range would read.
@@ -524,7 +526,7 @@ public final class Table {
   }
 
   String explanation(ScanRange range) {
-    return Results.as(
+    return ClientReplyConverter.as(
             Reply.Explained.class,
             gamut.call(new Call.Explain(name(), range, deadline().toNanos())))
         .text();

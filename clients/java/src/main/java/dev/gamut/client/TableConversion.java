@@ -10,7 +10,7 @@ import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.internal.TableState;
 import dev.gamut.wire.CatalogChange;
-import dev.gamut.wire.Intent;
+import dev.gamut.wire.RequestIntent;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -75,7 +75,7 @@ final class TableConversion {
   private TableSpec split(TableSpec copy) {
     KeySample sample = new KeySample();
     table
-        .withIntent(Intent.INTERNAL, null)
+        .withIntent(RequestIntent.INTERNAL, null)
         .scan(KeyRange.all(), row -> row.key())
         .with(ReadOptions.DEFAULT.at(Level.eventual()))
         .forEach(sample::add);

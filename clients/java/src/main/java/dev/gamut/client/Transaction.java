@@ -312,7 +312,7 @@ public final class Transaction {
             parts, sessions.stream().reduce(SessionPair::new).map(terms::in).orElse(terms));
     Reply reply = gamut.call(transact);
     if (!(reply instanceof Reply.Written(Outcome outcome, var unused))) {
-      retryCause = Results.failure(reply);
+      retryCause = ClientReplyConverter.failure(reply);
       if (retryCause instanceof GamutException.UnavailableException) {
         return false;
       }
@@ -324,10 +324,10 @@ public final class Transaction {
       // A read-only transaction can be retried whatever its outcome was.
       case Outcome.Unknown unused2 when !isWritten -> false;
       case Outcome.Aborted aborted -> throw refused(transact, aborted);
-      case Outcome.Rejected unused2 -> throw Results.failure(reply);
-      case Outcome.Changed unused2 -> throw Results.failure(reply);
-      case Outcome.Impossible unused2 -> throw Results.failure(reply);
-      case Outcome.Unknown unused2 -> throw Results.failure(reply);
+      case Outcome.Rejected unused2 -> throw ClientReplyConverter.failure(reply);
+      case Outcome.Changed unused2 -> throw ClientReplyConverter.failure(reply);
+      case Outcome.Impossible unused2 -> throw ClientReplyConverter.failure(reply);
+      case Outcome.Unknown unused2 -> throw ClientReplyConverter.failure(reply);
     };
   }
 

@@ -17,11 +17,11 @@ final class TransactionLoop {
 
   private final Gamut gamut;
   private final long endNanos;
-  private final Pauses pauses;
+  private final ConflictRetryBackoff pauses;
 
   TransactionLoop(Gamut gamut, Duration within) {
     this.gamut = gamut;
-    this.pauses = new Pauses(gamut.scheduler(), TRY_NANOS_MAX);
+    this.pauses = new ConflictRetryBackoff(gamut.scheduler(), TRY_NANOS_MAX);
     this.endNanos = gamut.scheduler().nanoTime() + TimeUnit.NANOSECONDS.convert(within);
   }
 
@@ -43,8 +43,8 @@ final class TransactionLoop {
 
   private <T extends @Nullable Object> T run(
       Function<Transaction, T> body, ObservedCalls.@Nullable Observed observed) {
-    RerunQueue queue = gamut.reruns();
-    RerunQueue.Entry entry = null;
+    TransactionRetryQueue queue = gamut.reruns();
+    TransactionRetryQueue.Entry entry = null;
     try {
       while (true) {
         long startNanos = gamut.scheduler().nanoTime();

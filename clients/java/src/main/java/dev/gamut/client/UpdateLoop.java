@@ -10,7 +10,7 @@ import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.Value;
-import dev.gamut.wire.Intent;
+import dev.gamut.wire.RequestIntent;
 import dev.gamut.wire.RequestRules;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 /// an exception: the client has already retried that write under its operation ID, and a new write
 /// could be applied in addition to it.
 ///
-/// Each call runs as a [TableAttempt], so it starts again if a migration replaces the table.
+/// Each call runs as a [StrategyDependentCall], so it starts again if a migration replaces the
+/// table.
 @CheckReturnValue
 final class UpdateLoop {
   /// The longest wait for replicas whose responses an update prefers, but does not require.
@@ -40,7 +41,7 @@ final class UpdateLoop {
   private final Key key;
   private final long endNanos;
   private long beganNanos;
-  private final Pauses pauses;
+  private final ConflictRetryBackoff pauses;
 
   /// The last merge of siblings that this call has written; null before the first.
   private @Nullable Value merged;
@@ -50,7 +51,7 @@ final class UpdateLoop {
 
   UpdateLoop(Table table, Key key) {
     this.table = table;
-    this.pauses = new Pauses(table.scheduler(), Long.MAX_VALUE);
+    this.pauses = new ConflictRetryBackoff(table.scheduler(), Long.MAX_VALUE);
     this.key = Invariant.requireGiven(key, "key");
     beganNanos = table.scheduler().nanoTime();
     endNanos = beganNanos + table.deadline().toNanos();
@@ -66,12 +67,12 @@ final class UpdateLoop {
   /// @param change receives the current value and returns the new one, or empty to write nothing
   Optional<Value> update(
       @Nullable BinaryOperator<Value> merge, Function<Optional<Value>, Optional<Value>> change) {
-    Intent intent = merge == null ? Intent.EXPLICIT : Intent.MERGE;
-    return TableAttempt.run(table, intent, attempt -> update(attempt, merge, change));
+    RequestIntent intent = merge == null ? RequestIntent.EXPLICIT : RequestIntent.MERGE;
+    return StrategyDependentCall.run(table, intent, attempt -> update(attempt, merge, change));
   }
 
   private Optional<Value> update(
-      TableAttempt attempt,
+      StrategyDependentCall attempt,
       @Nullable BinaryOperator<Value> merge,
       Function<Optional<Value>, Optional<Value>> change) {
     RequestRules.Rejection rejection = RequestRules.readModifyWrite(attempt.spec(), merge != null);
@@ -81,7 +82,7 @@ final class UpdateLoop {
     if (merge != null && attempt.spec().strategy().isOfSites()) {
       return updateSeen(attempt, merge, change);
     }
-    Replacement replacement = table.replacement();
+    ItemReplacementCall replacement = table.replacement();
     if (merge == null || !attempt.writesWithoutMajority()) {
       return decide(attempt, merge, change);
     }
@@ -102,7 +103,7 @@ final class UpdateLoop {
   /// Updates a value without a majority, replacing only the values that were read. Concurrent
   /// writes remain as siblings, to be merged by a later read or update.
   private Optional<Value> updateSeen(
-      TableAttempt attempt,
+      StrategyDependentCall attempt,
       BinaryOperator<Value> merge,
       Function<Optional<Value>, Optional<Value>> change) {
     ReadResult found = read(attempt);
@@ -122,14 +123,14 @@ final class UpdateLoop {
   /// Updates a value with a conditional write, and retries after conflicts. It reads at the
   /// `linearizable` level, because a quorum read can miss a recent conditional write.
   private Optional<Value> decide(
-      TableAttempt attempt,
+      StrategyDependentCall attempt,
       @Nullable BinaryOperator<Value> merge,
       Function<Optional<Value>, Optional<Value>> change) {
     return decide(attempt, readLatest(attempt, left()), merge, change);
   }
 
   private Optional<Value> decide(
-      TableAttempt attempt,
+      StrategyDependentCall attempt,
       ReadResult first,
       @Nullable BinaryOperator<Value> merge,
       Function<Optional<Value>, Optional<Value>> change) {
@@ -147,15 +148,16 @@ final class UpdateLoop {
     }
   }
 
-  private boolean isReplaced(TableAttempt attempt, ReadResult found, Value value) {
+  private boolean isReplaced(StrategyDependentCall attempt, ReadResult found, Value value) {
     WriteOptions unchanged = WriteOptions.ifVersion(found.version()).within(left());
-    return !CONFLICT.isTaken() && Replacement.putIf(attempt, key, value, unchanged);
+    return !CONFLICT.isTaken() && ItemReplacementCall.putIf(attempt, key, value, unchanged);
   }
 
   /// Merges the key's siblings into one value, and returns the key's resulting value.
   Optional<Value> merge(BinaryOperator<Value> operator) {
     try {
-      return TableAttempt.run(table, Intent.INTERNAL, attempt -> merge(attempt, operator));
+      return StrategyDependentCall.run(
+          table, RequestIntent.INTERNAL, attempt -> merge(attempt, operator));
     } catch (GamutException e) {
       // Once a merged value is written, a failure to look for newer siblings does not undo that.
       if (merged == null || e instanceof GamutException.UnknownOutcomeException) {
@@ -165,7 +167,7 @@ final class UpdateLoop {
     }
   }
 
-  private Optional<Value> merge(TableAttempt attempt, BinaryOperator<Value> operator) {
+  private Optional<Value> merge(StrategyDependentCall attempt, BinaryOperator<Value> operator) {
     while (true) {
       ReadResult found = read(attempt);
       if (found.siblings().size() < 2) {
@@ -179,7 +181,7 @@ final class UpdateLoop {
   /// siblings, so the caller must read again. It backs off before returning, except after the first
   /// successful merge.
   private void mergeOnce(
-      TableAttempt attempt, ReadResult found, @Nullable BinaryOperator<Value> operator) {
+      StrategyDependentCall attempt, ReadResult found, @Nullable BinaryOperator<Value> operator) {
     Value value = kept(fold(found.siblings(), operator), found.siblings());
     boolean isFirst = merged == null;
     boolean isWritten = isWritten(attempt, value, WriteOptions.seen(found.context()));
@@ -192,7 +194,7 @@ final class UpdateLoop {
   }
 
   /// Replaces the key's current value, including all siblings.
-  void replace(TableAttempt attempt, Value value) {
+  void replace(StrategyDependentCall attempt, Value value) {
     if (attempt.takesOnlyConditions()) {
       Optional<Value> unused = decide(attempt, null, unused2 -> Optional.of(value));
       return;
@@ -202,7 +204,7 @@ final class UpdateLoop {
     }
   }
 
-  private WriteOptions replacing(TableAttempt attempt) {
+  private WriteOptions replacing(StrategyDependentCall attempt) {
     return attempt.keepsSiblings()
         ? WriteOptions.seen(read(attempt).context())
         : WriteOptions.DEFAULT;
@@ -213,11 +215,15 @@ final class UpdateLoop {
   ///
   /// @param merge combines the two values; null to throw an exception instead
   void replace(ReadResult read, Value value, @Nullable BinaryOperator<Value> merge) {
-    TableAttempt.perform(table, Intent.REPLACE, attempt -> replace(attempt, read, value, merge));
+    StrategyDependentCall.perform(
+        table, RequestIntent.REPLACE, attempt -> replace(attempt, read, value, merge));
   }
 
   private void replace(
-      TableAttempt attempt, ReadResult read, Value value, @Nullable BinaryOperator<Value> merge) {
+      StrategyDependentCall attempt,
+      ReadResult read,
+      Value value,
+      @Nullable BinaryOperator<Value> merge) {
     Value wanted = kept(value, read.siblings());
     Value next = wanted;
     ReadResult seen = read;
@@ -288,7 +294,7 @@ final class UpdateLoop {
 
   /// Reads the value that a conditional write will find. Like that write, it proceeds with a
   /// majority if the further replicas that a linearizable read needs are unreachable.
-  private ReadResult readLatest(TableAttempt attempt, Duration timeout) {
+  private ReadResult readLatest(StrategyDependentCall attempt, Duration timeout) {
     beganNanos = table.scheduler().nanoTime();
     ReadOptions linearizable = ReadOptions.DEFAULT.at(Level.linearizable());
     if (!attempt.readsBeyondMajority()) {
@@ -304,7 +310,7 @@ final class UpdateLoop {
     }
     ReadOptions majority =
         ReadOptions.DEFAULT.quorum(attempt.majority()).within(shorter(timeout, left()));
-    return attempt.table().withIntent(Intent.INTERNAL, null).get(key, majority);
+    return attempt.table().withIntent(RequestIntent.INTERNAL, null).get(key, majority);
   }
 
   private Duration optionalWait() {
@@ -315,19 +321,19 @@ final class UpdateLoop {
     return one.compareTo(other) < 0 ? one : other;
   }
 
-  private ReadResult read(TableAttempt attempt) {
+  private ReadResult read(StrategyDependentCall attempt) {
     beganNanos = table.scheduler().nanoTime();
     return attempt.table().get(key, attempt.quorumRead().within(left()));
   }
 
-  private boolean isWritten(TableAttempt attempt, Value value, WriteOptions options) {
+  private boolean isWritten(StrategyDependentCall attempt, Value value, WriteOptions options) {
     if (attempt.keepsSiblings()
         && options.condition() instanceof Condition.Seen
         && Defect.IGNORE_REJECTED_UPDATE.isPlanted()) {
-      boolean unused = Replacement.isApplied(table.put(key, value, options.within(left())));
+      boolean unused = ItemReplacementCall.isApplied(table.put(key, value, options.within(left())));
       return true;
     }
-    return Replacement.isApplied(attempt.table().put(key, value, options.within(left())));
+    return ItemReplacementCall.isApplied(attempt.table().put(key, value, options.within(left())));
   }
 
   private Duration left() {

@@ -82,7 +82,7 @@ final class BrokenClientTest {
   @Test
   void aCallThatFailedBeforeItsThreadWaitsSaysSoWhoeverUsedThePermit() {
     BlockingSubmission call = new BlockingSubmission(new Call.GetCatalog(1), null);
-    call.fail(new Submission.Breakage(defect, true));
+    call.fail(new CallSubmission.Breakage(defect, true));
     LockSupport.park();
     var thrown = assertThrows(GamutException.BrokenException.class, call::await);
     assertSame(defect, thrown.getCause());

@@ -44,8 +44,8 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.resilience.RetryBudget;
 import dev.gamut.wire.ClientApi;
-import dev.gamut.wire.Intent;
 import dev.gamut.wire.MigrationRequest;
+import dev.gamut.wire.RequestIntent;
 import dev.gamut.world.ClientWorld;
 import dev.gamut.world.Steps;
 import java.lang.reflect.Constructor;
@@ -213,7 +213,7 @@ final class NullArgumentsTest {
         Map.entry(long.class, 1L),
         Map.entry(boolean.class, false),
         Map.entry(ClientApi.class, ClientApi.JAVA),
-        Map.entry(Intent.class, Intent.EXPLICIT),
+        Map.entry(RequestIntent.class, RequestIntent.EXPLICIT),
         Map.entry(Gamut.class, gamut),
         Map.entry(Table.class, carts),
         Map.entry(Flags.class, gamut.flags()),

@@ -6,7 +6,7 @@ import dev.gamut.iosystem.loop.FatalHandler;
 import dev.gamut.iosystem.loop.NettyLoop;
 import dev.gamut.iosystem.network.ClientIdentity;
 import dev.gamut.iosystem.network.NettyDialer;
-import dev.gamut.iosystem.network.SiteLinks;
+import dev.gamut.iosystem.network.SiteLinkEmulation;
 import dev.gamut.iosystem.tls.TlsEndpoint;
 import dev.gamut.wire.frame.Hello;
 import dev.gamut.world.ClientWorld;
@@ -36,22 +36,23 @@ public final class RealClientWorld implements ClientWorld.Provider {
 
   /// A world in which only nodes of this cluster are spoken to: another may have its ports by now.
   public static ClientWorld open(UUID cluster) {
-    return open(cluster, SiteLinks.NONE);
+    return open(cluster, SiteLinkEmulation.NONE);
   }
 
   @Override
   public ClientWorld open(Credentials credentials) {
-    return open(Hello.ANY_CLUSTER, SiteLinks.NONE, credentials);
+    return open(Hello.ANY_CLUSTER, SiteLinkEmulation.NONE, credentials);
   }
 
   /// @param links what the way to each node is made to be like
-  public static ClientWorld open(UUID cluster, SiteLinks links) {
+  public static ClientWorld open(UUID cluster, SiteLinkEmulation links) {
     return openWith(cluster, links, null);
   }
 
   /// @param credentials null for connections that are not encrypted
   /// @throws IllegalArgumentException when they are wrong: it says which file, and what to do
-  public static ClientWorld open(UUID cluster, SiteLinks links, @Nullable Credentials credentials) {
+  public static ClientWorld open(
+      UUID cluster, SiteLinkEmulation links, @Nullable Credentials credentials) {
     try {
       return openWith(
           cluster, links, credentials == null ? null : TlsEndpoint.ofClient(credentials));
@@ -61,7 +62,8 @@ public final class RealClientWorld implements ClientWorld.Provider {
   }
 
   /// @param tls null for connections that are not encrypted
-  public static ClientWorld openWith(UUID cluster, SiteLinks links, @Nullable TlsEndpoint tls) {
+  public static ClientWorld openWith(
+      UUID cluster, SiteLinkEmulation links, @Nullable TlsEndpoint tls) {
     LoopAlarm alarm = new LoopAlarm();
     NettyLoop loop = NettyLoop.inBackground(LOOP_NAME, new RealClock(WALL_ERROR_MILLIS), alarm);
     return open(loop, alarm, cluster, links, tls);
@@ -72,7 +74,7 @@ public final class RealClientWorld implements ClientWorld.Provider {
   ///
   /// @param tls null for connections that are not encrypted
   public static ClientWorld openOn(
-      EventLoop eventLoop, UUID cluster, SiteLinks links, @Nullable TlsEndpoint tls) {
+      EventLoop eventLoop, UUID cluster, SiteLinkEmulation links, @Nullable TlsEndpoint tls) {
     LoopAlarm alarm = new LoopAlarm();
     NettyLoop loop =
         NettyLoop.sharing(eventLoop, LOOP_NAME, new RealClock(WALL_ERROR_MILLIS), alarm);
@@ -80,7 +82,11 @@ public final class RealClientWorld implements ClientWorld.Provider {
   }
 
   private static ClientWorld open(
-      NettyLoop loop, LoopAlarm alarm, UUID cluster, SiteLinks links, @Nullable TlsEndpoint tls) {
+      NettyLoop loop,
+      LoopAlarm alarm,
+      UUID cluster,
+      SiteLinkEmulation links,
+      @Nullable TlsEndpoint tls) {
     ClientIdentity self = ClientIdentity.of(cluster, "gamut client");
     RandomSource entropy = RandomSource.seeded(new SecureRandom().nextLong());
     NettyDialer dialer = new NettyDialer(loop, self, links, tls);

@@ -7,8 +7,8 @@ import dev.gamut.base.Crc32c;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.PartitionId;
-import dev.gamut.model.internal.PartialRecord;
-import dev.gamut.model.internal.UndoMark;
+import dev.gamut.model.internal.PartialChangeRecord;
+import dev.gamut.model.internal.RestoreUndoMark;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
@@ -149,7 +149,10 @@ public record ChangePosition(
   public ChangePosition of(PartitionId partition) {
     Bytes position = partitions.get(partition);
     SortedMap<PartitionId, ChangeWitness> marks = marks();
-    marks.tailMap(PartialRecord.FIRST).keySet().retainAll(List.of(PartialRecord.key(partition)));
+    marks
+        .tailMap(PartialChangeRecord.FIRST)
+        .keySet()
+        .retainAll(List.of(PartialChangeRecord.key(partition)));
     ChangePosition none = new ChangePosition(Kind.OF_TABLE, table, new TreeMap<>(), marks);
     return position == null ? none : none.with(partition, position, witnesses.get(partition));
   }
@@ -168,10 +171,10 @@ public record ChangePosition(
     return Base64.getUrlEncoder().withoutPadding().encodeToString(all);
   }
 
-  /// Returns the witnesses that stand for an [UndoMark] or a [PartialRecord].
+  /// Returns the witnesses that stand for an [RestoreUndoMark] or a [PartialChangeRecord].
   private SortedMap<PartitionId, ChangeWitness> marks() {
-    SortedMap<PartitionId, ChangeWitness> marks = new TreeMap<>(UndoMark.of(this));
-    marks.putAll(witnesses.tailMap(PartialRecord.FIRST));
+    SortedMap<PartitionId, ChangeWitness> marks = new TreeMap<>(RestoreUndoMark.of(this));
+    marks.putAll(witnesses.tailMap(PartialChangeRecord.FIRST));
     return marks;
   }
 

@@ -46,7 +46,7 @@ public record ChangeWitness(long origin, long index, long millis, long readTo) {
   }
 
   static Bytes encode(SortedMap<PartitionId, ChangeWitness> all) {
-    // An InstanceMark has no time, and must not lengthen the times of the others.
+    // An FeedPositionClusterTag has no time, and must not lengthen the times of the others.
     long earliest =
         all.entrySet().stream()
             .filter(each -> each.getKey().value() != 0 || each.getValue().millis() != 0)

@@ -2,7 +2,7 @@ package dev.gamut.model;
 
 import dev.gamut.base.Invariant;
 import dev.gamut.base.Text;
-import dev.gamut.model.internal.PauseLimit;
+import dev.gamut.model.internal.RequestPauseLimit;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -32,8 +32,8 @@ public record Cutover(
   /// The budget of the first attempt, and the lowest limit.
   public static final Duration BUDGET_MIN = Duration.ofSeconds(1);
 
-  /// The limit until the catalog leader replaces it with the [PauseLimit], which it does not do
-  /// while nodes of release 0.5.0 remain.
+  /// The limit until the catalog leader replaces it with the [RequestPauseLimit], which it does not
+  /// do while nodes of release 0.5.0 remain.
   public static final Duration LIMIT_DEFAULT = Duration.ofSeconds(8);
 
   public static final Duration LIMIT_MAX = Duration.ofMinutes(5);
@@ -168,9 +168,9 @@ public record Cutover(
   }
 
   /// Returns the state with another limit, unless the operator has set one. Release 0.5.0 does not
-  /// record that, but no default is below the [PauseLimit].
+  /// record that, but no default is below the [RequestPauseLimit].
   public Cutover withDefaultLimit(long millis) {
-    boolean isChosen = isLimitChosen || limitMillis < PauseLimit.NANOS / 1_000_000;
+    boolean isChosen = isLimitChosen || limitMillis < RequestPauseLimit.NANOS / 1_000_000;
     return isChosen ? this : withLimit(millis, false);
   }
 

@@ -125,7 +125,7 @@ public record DocumentChange(List<Step> steps, @Nullable Value initial, long ttl
   /// @return how deep a value there may be
   private static int requirePath(String field, int below) {
     IndexSpec.requireField(field);
-    int depthMax = Limits.DOCUMENT_DEPTH_MAX - FieldReader.names(field).size() - below;
+    int depthMax = Limits.DOCUMENT_DEPTH_MAX - DocumentFieldReader.names(field).size() - below;
     Invariant.require(
         depthMax >= 0,
         "'%s' is nested too deeply: the limit is %d levels of objects and arrays",

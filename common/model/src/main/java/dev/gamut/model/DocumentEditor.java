@@ -42,7 +42,7 @@ final class DocumentEditor {
   static boolean isObject(Value value) {
     return value.kind() == Value.Kind.DOCUMENT
         && value.fault() == null
-        && new JsonForm(value.bytes()).next() == '{';
+        && new JsonEquivalence(value.bytes()).next() == '{';
   }
 
   /// Whether a value is a number that can be added to.
@@ -53,7 +53,7 @@ final class DocumentEditor {
   DocumentChange.Result apply(List<DocumentChange.Step> steps, long ttlMillis) {
     List<String> numbers = new ArrayList<>();
     for (DocumentChange.Step step : steps) {
-      List<Bytes> path = FieldReader.names(step.field());
+      List<Bytes> path = DocumentFieldReader.names(step.field());
       switch (step) {
         case DocumentChange.Add add -> add(path, add, numbers);
         case DocumentChange.Set(var unused, Bytes json) -> set(path, json);
@@ -127,7 +127,7 @@ final class DocumentEditor {
       fault = Text.format("%s is no list", brief(step.field()));
       return;
     }
-    JsonForm list = new JsonForm(text.slice(place.from(), place.to()));
+    JsonEquivalence list = new JsonEquivalence(text.slice(place.from(), place.to()));
     list.enter();
     int end = place.from() + 1;
     boolean isFirst = true;
@@ -184,7 +184,7 @@ final class DocumentEditor {
     }
     int from = 0;
     for (int depth = 0; depth < path.size(); depth++) {
-      JsonForm json = new JsonForm(text.slice(from, text.length()));
+      JsonEquivalence json = new JsonEquivalence(text.slice(from, text.length()));
       if (json.next() != '{') {
         fault =
             depth == 0
@@ -203,7 +203,7 @@ final class DocumentEditor {
 
   /// @param start where the object's text begins
   /// @param names that are left of the path with this one
-  private Place findIn(JsonForm json, int start, Bytes name, int names) {
+  private Place findIn(JsonEquivalence json, int start, Bytes name, int names) {
     json.enter();
     int end = start + json.position();
     boolean isFirst = true;

@@ -85,7 +85,7 @@ public final class IndexValues {
     }
     Bytes utf8 = Bytes.utf8(text);
     return text.startsWith("\"") && JsonSyntax.isReadable(utf8)
-        ? new JsonForm(utf8).readText().toUtf8()
+        ? new JsonEquivalence(utf8).readText().toUtf8()
         : text;
   }
 
@@ -105,7 +105,7 @@ public final class IndexValues {
     return out.u8(0).u8(end < utf8.length() ? 2 : 1).take();
   }
 
-  /// @param form as [JsonForm] writes numbers: `#` digits `e` power of the last digit
+  /// @param form as [JsonEquivalence] writes numbers: `#` digits `e` power of the last digit
   static Bytes ofForm(Bytes form) {
     String text = form.toUtf8();
     if (text.equals("#0")) {
@@ -215,7 +215,7 @@ public final class IndexValues {
       return List.of(List.of());
     }
     List<List<Bytes>> values = new ArrayList<>(fields.size());
-    fields.forEach(field -> values.add(FieldReader.read(value.bytes(), field)));
+    fields.forEach(field -> values.add(DocumentFieldReader.read(value.bytes(), field)));
     return values;
   }
 

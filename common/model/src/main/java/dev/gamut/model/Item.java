@@ -11,7 +11,7 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.base.Version;
 import dev.gamut.model.internal.Marker;
 import dev.gamut.model.internal.Markers;
-import dev.gamut.model.internal.RepeatedValues;
+import dev.gamut.model.internal.RetriedPutValueSharing;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -336,7 +336,7 @@ public record Item(List<Sibling> siblings, Frontier context) {
     boolean ordered = isOrdered();
     int format = ordered ? ORDERED : CONCURRENT;
     if (Markers.areIn(this)) {
-      format = RepeatedValues.markers(this).isEmpty() ? MARKED : REPEATED;
+      format = RetriedPutValueSharing.markers(this).isEmpty() ? MARKED : REPEATED;
     }
     out.u8(format).varint(siblings.size());
     for (int i = 0; i < siblings.size(); i++) {
@@ -346,7 +346,7 @@ public record Item(List<Sibling> siblings, Frontier context) {
         sibling.name().write(out);
       }
       if (format == REPEATED) {
-        RepeatedValues.write(sibling, siblings, out);
+        RetriedPutValueSharing.write(sibling, siblings, out);
       } else {
         sibling.value().write(out);
       }
@@ -381,7 +381,7 @@ public record Item(List<Sibling> siblings, Frontier context) {
     for (int i = 0; i < count; i++) {
       Version version = Version.read(in);
       WriteName name = format == ORDERED ? WriteName.NONE : WriteName.read(in);
-      Value value = format == REPEATED ? RepeatedValues.read(siblings, in) : Value.read(in);
+      Value value = format == REPEATED ? RetriedPutValueSharing.read(siblings, in) : Value.read(in);
       siblings.add(new Sibling(version, value, name));
     }
     checkMarkers(siblings, format);

@@ -2,7 +2,7 @@ package dev.gamut.model;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
-import dev.gamut.model.internal.SiteTolerance;
+import dev.gamut.model.internal.SiteFailureTolerance;
 import dev.gamut.model.internal.SystemTables;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +16,7 @@ public final class LossSafety {
   /// Returns the reason why a permanently lost node can never be replaced, with the remedy, or null
   /// if it can be replaced.
   public static @Nullable String problem(Catalog catalog, NodeId lost) {
-    List<NodeId> voters = SiteTolerance.catalogVoters(catalog, catalog.replicaNodes());
+    List<NodeId> voters = SiteFailureTolerance.catalogVoters(catalog, catalog.replicaNodes());
     if (isStuck(catalog, voters, lost)) {
       return Text.format(
           "the catalog is replicated on %d nodes and needs a majority of them for any"

@@ -7,7 +7,7 @@ import dev.gamut.base.Invariant;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
-import dev.gamut.model.internal.Origins;
+import dev.gamut.model.internal.ReplicaOrigins;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -180,7 +180,7 @@ public record PartitionDescriptor(
 
   /// Returns whether a dot with the given origin can belong to this partition.
   public boolean isOrigin(long dotOrigin) {
-    long of = Origins.owner(dotOrigin);
+    long of = ReplicaOrigins.owner(dotOrigin);
     Move move = peers.move();
     return peers.origins().contains(of)
         || peers.former().contains(of)

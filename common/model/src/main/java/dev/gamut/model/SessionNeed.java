@@ -8,7 +8,7 @@ import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.internal.CausalPast;
-import dev.gamut.model.internal.NameDots;
+import dev.gamut.model.internal.OperationIdDots;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -49,9 +49,10 @@ public record SessionNeed(HybridTime stamp, @Nullable SessionMark mark) {
     return accepted(encoded).gaps();
   }
 
-  /// Returns the [NameDots] of the key's puts that the session has seen. They follow the gaps.
+  /// Returns the [OperationIdDots] of the key's puts that the session has seen. They follow the
+  /// gaps.
   public static Frontier puts(Bytes encoded) {
-    return NameDots.among(gaps(encoded));
+    return OperationIdDots.among(gaps(encoded));
   }
 
   private record Fields(

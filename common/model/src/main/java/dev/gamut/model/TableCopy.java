@@ -5,9 +5,9 @@ import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.model.internal.GuaranteedCopies;
-import dev.gamut.model.internal.Origins;
 import dev.gamut.model.internal.PlannedSplit;
-import dev.gamut.model.internal.TableSwap;
+import dev.gamut.model.internal.ReplicaOrigins;
+import dev.gamut.model.internal.RestoredTableSwap;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
@@ -199,7 +199,7 @@ public final class TableCopy {
 
   /// Whether items that a table took over from another one may have dots of an origin.
   public static boolean mayHaveInherited(TableSpec table, long origin) {
-    return Origins.owner(origin) < number(table, ORIGINS);
+    return ReplicaOrigins.owner(origin) < number(table, ORIGINS);
   }
 
   /// A table with the strategy, replicas and partitions that it had before it was last replaced by
@@ -327,7 +327,7 @@ public final class TableCopy {
   public static TableSpec inPlaceOf(Table original, TableSpec copy, long millis, long nextOrigin) {
     boolean isReordered = original.spec().partitionBy() != copy.partitionBy();
     TableSpec placed = withKindBefore(copy.named(original.name()), original.spec());
-    placed = TableSwap.inherit(original.spec(), placed);
+    placed = RestoredTableSwap.inherit(original.spec(), placed);
     placed = with(with(placed, COPY_OF, 0), REPLACES, original.id().value());
     placed = with(with(placed, SWITCHED, switching(original.spec())), SWITCHED_AT, millis);
     return with(with(placed, ORIGINS, nextOrigin), REORDERED, isReordered ? 1 : 0);

@@ -1,8 +1,8 @@
 package dev.gamut.model;
 
 import dev.gamut.base.Text;
-import dev.gamut.model.internal.TableSwap;
-import dev.gamut.model.internal.UndoMark;
+import dev.gamut.model.internal.RestoreUndoMark;
+import dev.gamut.model.internal.RestoredTableSwap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +34,13 @@ public final class TableRestore {
   static final String RESTORED_AT = "restoredAt";
 
   static final List<String> OPTIONS =
-      List.of(RESTORE_AS, RESTORE_OF, RESTORED_AT, TableSwap.IN, TableSwap.OUT, UndoMark.OPTION);
+      List.of(
+          RESTORE_AS,
+          RESTORE_OF,
+          RESTORED_AT,
+          RestoredTableSwap.IN,
+          RestoredTableSwap.OUT,
+          RestoreUndoMark.OPTION);
 
   private TableRestore() {}
 

@@ -123,12 +123,12 @@ public record Value(Kind kind, Bytes bytes, long ttlMillis) {
   }
 
   /// Returns whether compare-and-set treats the two values as equal: they have the same bytes, or
-  /// are the same JSON regardless of whitespace, field order and escapes, as [JsonForm] defines. In
-  /// contrast, [#equals] always compares bytes.
+  /// are the same JSON regardless of whitespace, field order and escapes, as [JsonEquivalence]
+  /// defines. In contrast, [#equals] always compares bytes.
   public boolean isSameAs(Value other) {
     return kind == other.kind
         && (kind == Kind.DOCUMENT
-            ? JsonForm.isSame(bytes, other.bytes)
+            ? JsonEquivalence.isSame(bytes, other.bytes)
             : bytes.equals(other.bytes));
   }
 

@@ -7,7 +7,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.PartitionId;
-import dev.gamut.model.internal.PartialRecord;
+import dev.gamut.model.internal.PartialChangeRecord;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -91,8 +91,10 @@ final class ChangePositionTest {
   @Test
   void aPartialRecordHasAStableFormat() {
     ChangePosition position =
-        PartialRecord.set(
-            ChangePosition.of(new TableId(1)), new PartitionId(2), new PartialRecord(7, 1, 9, 3));
+        PartialChangeRecord.set(
+            ChangePosition.of(new TableId(1)),
+            new PartitionId(2),
+            new PartialChangeRecord(7, 1, 9, 3));
 
     assertEquals(
         Map.of(new PartitionId((1 << 30) + 2), new ChangeWitness(1, 7, 9, 10)),

@@ -2,7 +2,7 @@ package dev.gamut.model;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.gamut.model.internal.InstanceFlag;
+import dev.gamut.model.internal.LegacyClusterIdFlag;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -13,21 +13,21 @@ final class InstanceFlagTest {
 
   @Test
   void theCatalogAdoptsTheIdOfExistingBackups() {
-    assertEquals(-2, InstanceFlag.adopt(NEW.with(1, FLAG), 7));
-    assertEquals(7, InstanceFlag.adopt(NEW, 7));
+    assertEquals(-2, LegacyClusterIdFlag.adopt(NEW.with(1, FLAG), 7));
+    assertEquals(7, LegacyClusterIdFlag.adopt(NEW, 7));
   }
 
   @Test
   void theIdOfTheCatalogNeedsNoFlag() {
-    assertEquals("", InstanceFlag.instanceOf(NEW));
-    assertEquals("0000000000000007", InstanceFlag.instanceOf(NEW.withInstance(7)));
+    assertEquals("", LegacyClusterIdFlag.instanceOf(NEW));
+    assertEquals("0000000000000007", LegacyClusterIdFlag.instanceOf(NEW.withInstance(7)));
   }
 
   @Test
   void anOlderClientReceivesTheIdOfTheCatalog() {
-    assertEquals(FLAG, InstanceFlag.aligned(NEW, FLAG));
+    assertEquals(FLAG, LegacyClusterIdFlag.aligned(NEW, FLAG));
     assertEquals(
         Flag.on("gamut.instance.0000000000000007"),
-        InstanceFlag.aligned(NEW.withInstance(7), FLAG));
+        LegacyClusterIdFlag.aligned(NEW.withInstance(7), FLAG));
   }
 }

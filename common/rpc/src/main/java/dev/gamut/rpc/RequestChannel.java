@@ -8,12 +8,12 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.channel.ChannelStatus;
 import dev.gamut.io.Connection;
 import dev.gamut.model.TableId;
-import dev.gamut.resilience.SharedCapacity;
+import dev.gamut.resilience.FairShareBulkhead;
+import dev.gamut.wire.FrameSendTime;
 import dev.gamut.wire.MessageBatch;
 import dev.gamut.wire.Response;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.RoundTripReport;
-import dev.gamut.wire.SendTime;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// 1. The circuit breaker, which reports whether work that other nodes can do should go to them
 ///    instead ([#isHealthy]). A request that only this node can serve is sent regardless.
 /// 2. The bulkhead, which limits the bytes in flight and shares them among the tables
-///    ([SharedCapacity]). Each table has a queue for the excess ([WaitingRequests]).
+///    ([FairShareBulkhead]). Each table has a queue for the excess ([ChannelWaitQueue]).
 /// 3. The single connection, which is opened on demand and closed if the node stops responding.
 ///
 /// Requests are batched into few frames at the end of the loop iteration. When the connection ends,
@@ -40,12 +40,12 @@ public final class RequestChannel {
   private final RequestChannels channels;
   private final ChannelConfig config;
   private final String address;
-  private final NodeHealth health;
+  private final ChannelNodeHealth health;
   private final ChannelRoute route;
-  private final RequestSlots slots = new RequestSlots();
-  private final WaitingRequests waiting = new WaitingRequests();
+  private final InFlightRequestTable slots = new InFlightRequestTable();
+  private final ChannelWaitQueue waiting = new ChannelWaitQueue();
   private final MessageBatch batch = new MessageBatch();
-  private SharedCapacity<TableId> inFlight;
+  private FairShareBulkhead<TableId> inFlight;
   private @Nullable Link link;
   boolean isDirty;
   private boolean isUnknownHost;
@@ -146,9 +146,9 @@ public final class RequestChannel {
     this.channels = channels;
     this.config = channels.config();
     this.address = address;
-    health = new NodeHealth(channels, address);
+    health = new ChannelNodeHealth(channels, address);
     route = new ChannelRoute(address, channels.routes());
-    inFlight = new SharedCapacity<>(config.inFlightSizeMax());
+    inFlight = new FairShareBulkhead<>(config.inFlightSizeMax());
   }
 
   public String address() {
@@ -301,7 +301,7 @@ public final class RequestChannel {
     request.becomeSent(nowNanos);
     health.startWaiting(nowNanos);
     if (batch.isEmpty() && current.clock != null) {
-      SendTime.write(batch, current.clock.at(nowNanos));
+      FrameSendTime.write(batch, current.clock.at(nowNanos));
     }
     request.write(batch, request.id(), nowNanos);
     if (FRAME_SIZE_MAX.isReachedBy(batch.sizeBytes())) {
@@ -311,10 +311,10 @@ public final class RequestChannel {
   }
 
   private void read(Bytes frame, @Nullable NodeClock clock, long nowNanos) {
-    ByteReader in = SendTime.messages(frame);
+    ByteReader in = FrameSendTime.messages(frame);
     try {
-      long sentAtNanos = SendTime.of(frame);
-      if (clock != null && sentAtNanos != SendTime.UNKNOWN) {
+      long sentAtNanos = FrameSendTime.of(frame);
+      if (clock != null && sentAtNanos != FrameSendTime.UNKNOWN) {
         clock.read(sentAtNanos, nowNanos);
       }
       while (in.remaining() > 0) {
@@ -426,7 +426,7 @@ public final class RequestChannel {
     List<ChannelRequest> sent = slots.drain();
     List<ChannelRequest> unsent = waiting.drain();
     batch.take();
-    inFlight = new SharedCapacity<>(config.inFlightSizeMax());
+    inFlight = new FairShareBulkhead<>(config.inFlightSizeMax());
     sent.forEach(ChannelRequest::becomeEnded);
     for (ChannelRequest request : sent) {
       request.lost(why);

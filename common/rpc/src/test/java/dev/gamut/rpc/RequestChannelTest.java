@@ -15,10 +15,10 @@ import dev.gamut.io.Connection;
 import dev.gamut.io.StepLoop;
 import dev.gamut.model.TableId;
 import dev.gamut.resilience.CircuitBreaker;
+import dev.gamut.wire.FrameSendTime;
 import dev.gamut.wire.MessageBatch;
 import dev.gamut.wire.Response;
 import dev.gamut.wire.Result;
-import dev.gamut.wire.SendTime;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -54,10 +54,11 @@ final class RequestChannelTest {
     private long clusterRoundTripNanos;
 
     /// What the frame that came last says.
-    private long sentNanos = SendTime.UNKNOWN;
+    private long sentNanos = FrameSendTime.UNKNOWN;
 
-    /// What this node's clock is ahead of the client's; [SendTime#UNKNOWN] if it tells no time.
-    private long aheadNanos = SendTime.UNKNOWN;
+    /// What this node's clock is ahead of the client's; [FrameSendTime#UNKNOWN] if it tells no
+    /// time.
+    private long aheadNanos = FrameSendTime.UNKNOWN;
 
     @Override
     public long clusterRoundTripNanos() {
@@ -66,7 +67,7 @@ final class RequestChannelTest {
 
     @Override
     public long acceptedAtNanos() {
-      return aheadNanos == SendTime.UNKNOWN ? UNKNOWN : loop.monotonicNanos() + aheadNanos;
+      return aheadNanos == FrameSendTime.UNKNOWN ? UNKNOWN : loop.monotonicNanos() + aheadNanos;
     }
 
     @Override
@@ -87,9 +88,9 @@ final class RequestChannelTest {
 
     @Override
     public void send(Bytes frame) {
-      ByteReader in = SendTime.messages(frame);
+      ByteReader in = FrameSendTime.messages(frame);
       try {
-        sentNanos = SendTime.of(frame);
+        sentNanos = FrameSendTime.of(frame);
         while (in.remaining() > 0) {
           unanswered.add(new ByteReader(MessageBatch.next(in)).varint());
         }
@@ -105,8 +106,8 @@ final class RequestChannelTest {
     /// @param delayNanos for how long the answer is under way
     void answer(long delayNanos) {
       MessageBatch batch = new MessageBatch();
-      if (aheadNanos != SendTime.UNKNOWN) {
-        SendTime.write(batch, loop.monotonicNanos() + aheadNanos - delayNanos);
+      if (aheadNanos != FrameSendTime.UNKNOWN) {
+        FrameSendTime.write(batch, loop.monotonicNanos() + aheadNanos - delayNanos);
       }
       new Response(unanswered.removeFirst(), new Result.Missing(), null).write(batch.begin());
       batch.end();
@@ -235,7 +236,7 @@ final class RequestChannelTest {
   void aNodeThatTellsNoTimeIsToldNone() {
     new Ask(CARTS);
     loop.settle();
-    assertEquals(SendTime.UNKNOWN, node.sentNanos);
+    assertEquals(FrameSendTime.UNKNOWN, node.sentNanos);
   }
 
   @Test

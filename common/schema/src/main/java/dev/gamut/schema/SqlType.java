@@ -12,14 +12,15 @@ public sealed interface SqlType {
   /// Any type that is not one of the others.
   ///
   /// @param numbers of a field of mixed types: its numbers, and its strings that contain one
-  record Scalar(String name, Content content, NumberRange numbers) implements SqlType {
-    public static final Scalar VARCHAR = new Scalar("VARCHAR", Content.PLAIN);
+  record Scalar(String name, ColumnContentKind content, DecimalPrecision numbers)
+      implements SqlType {
+    public static final Scalar VARCHAR = new Scalar("VARCHAR", ColumnContentKind.PLAIN);
 
-    public Scalar(String name, Content content) {
-      this(name, content, NumberRange.EMPTY);
+    public Scalar(String name, ColumnContentKind content) {
+      this(name, content, DecimalPrecision.EMPTY);
     }
 
-    public static Scalar json(Content content) {
+    public static Scalar json(ColumnContentKind content) {
       return new Scalar("JSON", content);
     }
 

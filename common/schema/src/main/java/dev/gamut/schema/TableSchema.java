@@ -70,9 +70,9 @@ public final class TableSchema {
   /// Returns the columns for rows of this shape.
   ///
   /// @param isRequired the fields that are columns even if they are rare
-  public Struct of(Shape rows, Predicate<FieldName> isRequired) {
-    SequencedMap<FieldName, Shape> columns = new LinkedHashMap<>();
-    List<Shape> rare = new ArrayList<>();
+  public Struct of(DocumentPathStatistics rows, Predicate<FieldName> isRequired) {
+    SequencedMap<FieldName, DocumentPathStatistics> columns = new LinkedHashMap<>();
+    List<DocumentPathStatistics> rare = new ArrayList<>();
     boolean isPruned = rows.otherFields() != null;
     rows.fields()
         .forEach(
@@ -89,32 +89,36 @@ public final class TableSchema {
     }
     Struct struct = structOf(columns, rare.isEmpty() ? Set.of() : Set.of(EXTRA.text()));
     if (!rare.isEmpty()) {
-      struct.fields().put(EXTRA, new Field(EXTRA.text(), mapOf(rows, Shape.union(rare))));
+      struct
+          .fields()
+          .put(EXTRA, new Field(EXTRA.text(), mapOf(rows, DocumentPathStatistics.union(rare))));
     }
     return struct;
   }
 
   /// DuckDB expands only structs into columns.
-  private SqlType typeOf(FieldName name, Shape shape) {
+  private SqlType typeOf(FieldName name, DocumentPathStatistics shape) {
     boolean isStruct =
         isExpanded.test(name.text())
-            && shape.kinds().equals(Set.of(Shape.Kind.OBJECT))
+            && shape.kinds().equals(Set.of(DocumentPathStatistics.Kind.OBJECT))
             && !shape.fields().isEmpty()
             && shape.otherFields() == null;
     return isStruct ? structOf(shape.fields(), Set.of()) : typeOf(shape);
   }
 
-  private SqlType typeOf(Shape shape) {
+  private SqlType typeOf(DocumentPathStatistics shape) {
     if (shape.kinds().size() != 1) {
       return shape.kinds().isEmpty()
-          ? new Scalar("VARCHAR", Content.NULLS)
+          ? new Scalar("VARCHAR", ColumnContentKind.NULLS)
           : new Scalar(
               "JSON",
-              shape.numbers().fitsLong() ? Content.MIXED : Content.MIXED_FRACTIONS,
+              shape.numbers().fitsLong()
+                  ? ColumnContentKind.MIXED
+                  : ColumnContentKind.MIXED_FRACTIONS,
               shape.allNumbers());
     }
     return switch (shape.kinds().iterator().next()) {
-      case BOOLEAN -> new Scalar("BOOLEAN", Content.PLAIN);
+      case BOOLEAN -> new Scalar("BOOLEAN", ColumnContentKind.PLAIN);
       case NUMBER -> shape.numbers().type(shape.count());
       case STRING -> new Scalar("VARCHAR", shape.strings());
       case ARRAY -> new ListOf(typeOf(shape.elements()));
@@ -122,21 +126,23 @@ public final class TableSchema {
     };
   }
 
-  private SqlType objectType(Shape shape) {
+  private SqlType objectType(DocumentPathStatistics shape) {
     if (shape.fields().isEmpty() && shape.otherFields() == null) {
-      return Scalar.json(Content.PLAIN);
+      return Scalar.json(ColumnContentKind.PLAIN);
     }
-    List<Shape> values = new ArrayList<>(shape.fields().values());
+    List<DocumentPathStatistics> values = new ArrayList<>(shape.fields().values());
     if (shape.otherFields() != null) {
       values.add(shape.otherFields());
     }
-    Set<Shape.Kind> kinds = new HashSet<>();
+    Set<DocumentPathStatistics.Kind> kinds = new HashSet<>();
     values.forEach(value -> kinds.addAll(value.kinds()));
     boolean isUniform = kinds.size() <= 1 && !shape.hasRepeatedNames();
     // A map also keeps the names that a struct would have to change, as in HTTP headers.
     boolean isMap =
         isSparse(shape, isUniform ? SMALL_FIELD_COUNT : MIXED_FIELD_COUNT)
-            || (isUniform && kinds.contains(Shape.Kind.STRING) && needsRenaming(shape));
+            || (isUniform
+                && kinds.contains(DocumentPathStatistics.Kind.STRING)
+                && needsRenaming(shape));
     if (!isMap) {
       Struct struct = structOf(shape.fields(), Set.of());
       // Few names at each of several levels multiply to as many vectors as many names at one.
@@ -144,29 +150,30 @@ public final class TableSchema {
         return struct;
       }
     }
-    return mapOf(shape, Shape.union(values));
+    return mapOf(shape, DocumentPathStatistics.union(values));
   }
 
-  private static boolean isSparse(Shape shape, int fieldCountMax) {
-    long members = shape.fields().values().stream().mapToLong(Shape::count).sum();
+  private static boolean isSparse(DocumentPathStatistics shape, int fieldCountMax) {
+    long members = shape.fields().values().stream().mapToLong(DocumentPathStatistics::count).sum();
     int names = shape.fields().size();
     return shape.otherFields() != null
         || (names > fieldCountMax && members * SPARSE_RATIO < shape.count() * names);
   }
 
-  private boolean needsRenaming(Shape shape) {
+  private boolean needsRenaming(DocumentPathStatistics shape) {
     Set<String> taken = new HashSet<>();
     return !shape.fields().keySet().stream()
         .allMatch(name -> isIdentifier(name.text()) && taken.add(fold.apply(name.text())));
   }
 
-  private SqlType mapOf(Shape objects, Shape values) {
+  private SqlType mapOf(DocumentPathStatistics objects, DocumentPathStatistics values) {
     return objects.hasRepeatedNames()
-        ? Scalar.json(Content.WIDE)
+        ? Scalar.json(ColumnContentKind.WIDE)
         : new MapOf(Scalar.VARCHAR, typeOf(values));
   }
 
-  private Struct structOf(SequencedMap<FieldName, Shape> shapes, Set<String> reserved) {
+  private Struct structOf(
+      SequencedMap<FieldName, DocumentPathStatistics> shapes, Set<String> reserved) {
     Map<FieldName, String> names = uniqueNames(shapes, reserved);
     SequencedMap<FieldName, Field> fields = new LinkedHashMap<>();
     shapes.forEach(
@@ -182,7 +189,7 @@ public final class TableSchema {
         int saved = entry.getValue().type().width() - 1;
         if (width > WIDTH_MAX && saved > 0) {
           width -= saved;
-          entry.setValue(new Field(entry.getValue().name(), Scalar.json(Content.WIDE)));
+          entry.setValue(new Field(entry.getValue().name(), Scalar.json(ColumnContentKind.WIDE)));
         }
       }
     }
@@ -192,7 +199,7 @@ public final class TableSchema {
   /// Of names that a query cannot tell apart, an added column keeps its name, or else the most
   /// frequent field. The others get a numeric suffix.
   private Map<FieldName, String> uniqueNames(
-      Map<FieldName, Shape> shapes, Collection<String> reserved) {
+      Map<FieldName, DocumentPathStatistics> shapes, Collection<String> reserved) {
     Comparator<FieldName> precedence =
         Comparator.comparingInt(FieldName::repeats)
             .thenComparingLong(name -> -requireNonNull(shapes.get(name)).count())
@@ -231,7 +238,9 @@ public final class TableSchema {
       case Scalar scalar when scalar.isJson() -> new JsonString(value.toJson());
       case Scalar scalar when value instanceof JsonNumber(String text) ->
           new JsonString(
-              scalar.content() == Content.FLOATS ? text : new BigDecimal(text).toPlainString());
+              scalar.content() == ColumnContentKind.FLOATS
+                  ? text
+                  : new BigDecimal(text).toPlainString());
       case Scalar unused -> value;
       case ListOf(SqlType element) ->
           new JsonArray(
@@ -267,7 +276,7 @@ public final class TableSchema {
   /// Returns the columns for rows made by [ItemRow], with the added columns first.
   ///
   /// @param isRequired the fields that are columns even if they are rare
-  public Struct ofItems(Shape rows, Predicate<FieldName> isRequired) {
+  public Struct ofItems(DocumentPathStatistics rows, Predicate<FieldName> isRequired) {
     rows.track(ItemRow.addedName("_key"));
     SequencedMap<FieldName, Field> fields = of(rows, isRequired).fields();
     for (String name : ItemRow.ADDED.reversed()) {

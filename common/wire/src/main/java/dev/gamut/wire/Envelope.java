@@ -17,7 +17,7 @@ import dev.gamut.model.Quorums;
 /// @param requestId unique on its connection; the response repeats it
 /// @param principal the user, who is authenticated elsewhere; empty for an anonymous request
 /// @param remainingNanos the time left when the request was sent, never an absolute time; see also
-///   [SendTime]
+///   [FrameSendTime]
 /// @param use the client's description of the call, see [TableUse#code]; 0 for none. In a read of
 ///   the catalog, the latest catalog format that the client reads; 0 up to release 0.5.0
 /// @param session the writes that the caller's session has observed; empty for no session
@@ -41,7 +41,7 @@ public record Envelope(
     long epoch,
     boolean receiptWanted,
     int quorum,
-    Attempts attempts,
+    WriteRetryHistory attempts,
     boolean passOn) {
   private static final int DEFAULT_LEVEL = 1;
   private static final int RECEIPT_WANTED = 2;
@@ -87,7 +87,7 @@ public record Envelope(
         epoch,
         false,
         0,
-        Attempts.FIRST,
+        WriteRetryHistory.FIRST,
         passOn);
   }
 
@@ -171,7 +171,7 @@ public record Envelope(
         epoch,
         (flags & RECEIPT_WANTED) != 0,
         quorum,
-        Attempts.checked(ageNanos, transitNanos, (flags & OF_SITE) != 0),
+        WriteRetryHistory.checked(ageNanos, transitNanos, (flags & OF_SITE) != 0),
         (flags & PASS_ON) != 0);
   }
 
@@ -214,7 +214,8 @@ public record Envelope(
         passOn);
   }
 
-  /// Returns a copy that accumulates the request's delays in transit; see [Attempts#timed].
+  /// Returns a copy that accumulates the request's delays in transit; see
+  /// [WriteRetryHistory#timed].
   Envelope timed() {
     return with(requestId, remainingNanos, attempts.timed(), passOn);
   }
@@ -254,7 +255,7 @@ public record Envelope(
   }
 
   private Envelope with(
-      long newRequestId, long newRemainingNanos, Attempts newAttempts, boolean newPassOn) {
+      long newRequestId, long newRemainingNanos, WriteRetryHistory newAttempts, boolean newPassOn) {
     return new Envelope(
         newRequestId,
         principal,

@@ -51,7 +51,7 @@ public record KeyLoad(Key key, long readsPerSecond, long writesPerSecond) {
           .forEach(
               (figure, perSecond) -> {
                 if (figure.startsWith(KIND + "/")
-                    && partitions.contains(KeyFigure.partition(figure))) {
+                    && partitions.contains(KeyStatusMetric.partition(figure))) {
                   add(table, figure.split("/", -1), perSecond, found);
                 }
               });
@@ -61,7 +61,7 @@ public record KeyLoad(Key key, long readsPerSecond, long writesPerSecond) {
 
   private static void add(Table table, String[] parts, long perSecond, Map<Bytes, KeyLoad> found) {
     try {
-      Bytes encodedKey = KeyFigure.encodedKey(parts[3]);
+      Bytes encodedKey = KeyStatusMetric.encodedKey(parts[3]);
       Key key = Key.fromEncodedKey(table.spec().partitionBy(), encodedKey);
       boolean isRead = parts[1].equals(READ);
       found.merge(
@@ -77,10 +77,10 @@ public record KeyLoad(Key key, long readsPerSecond, long writesPerSecond) {
   public static void put(
       PartitionId partition, Bytes encodedKey, long reads, long writes, Map<String, Long> figures) {
     if (reads > 0) {
-      figures.put(KeyFigure.of(KIND, READ, partition, encodedKey), reads);
+      figures.put(KeyStatusMetric.of(KIND, READ, partition, encodedKey), reads);
     }
     if (writes > 0) {
-      figures.put(KeyFigure.of(KIND, WRITTEN, partition, encodedKey), writes);
+      figures.put(KeyStatusMetric.of(KIND, WRITTEN, partition, encodedKey), writes);
     }
   }
 }

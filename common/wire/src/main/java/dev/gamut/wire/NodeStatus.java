@@ -87,8 +87,9 @@ public record NodeStatus(
     rest.keySet()
         .removeIf(
             figure -> {
-              PartitionId partition = KeyFigure.partition(figure);
-              return KeyFigure.isOne(figure) && (partition == null || !isShown.test(partition));
+              PartitionId partition = KeyStatusMetric.partition(figure);
+              return KeyStatusMetric.isOne(figure)
+                  && (partition == null || !isShown.test(partition));
             });
     return new NodeStatus(node, mode, uptimeMillis, catalogVersion, replicas, rest);
   }

@@ -17,8 +17,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The internal items of a Redis database that matter outside its executor. `InternalKeys` in the
-/// Redis service lists all of them.
+/// The internal items of a Redis database that matter outside its executor. `RedisInternalKeys` in
+/// the Redis service lists all of them.
 public final class RedisItems {
   /// Exists while a commit of several log entries is unfinished. Only an executor can finish it.
   public static final Key PENDING = Key.of("@redis", "pending");

@@ -91,7 +91,9 @@ public record RequestShape(
   public static RequestShape of(Request request) {
     Envelope envelope = request.envelope();
     RequestShape shape = of(request.operation(), envelope.level(), envelope.quorum());
-    return envelope.attempts().ageNanos() >= Attempts.AGE_UNKNOWN ? shape.undated() : shape;
+    return envelope.attempts().ageNanos() >= WriteRetryHistory.AGE_UNKNOWN
+        ? shape.undated()
+        : shape;
   }
 
   public static RequestShape of(Operation operation, Level level, int quorum) {

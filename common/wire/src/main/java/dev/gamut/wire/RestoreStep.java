@@ -66,7 +66,7 @@ public sealed interface RestoreStep {
   }
 
   /// Publishes tables like a [Publish] that replaces, and records a
-  /// [dev.gamut.model.internal.TableSwap] for each.
+  /// [dev.gamut.model.internal.RestoredTableSwap] for each.
   record Swap(List<TableId> tables) implements RestoreStep {
     public Swap {
       tables = List.copyOf(tables);
@@ -75,7 +75,7 @@ public sealed interface RestoreStep {
 
   /// Reverses a [Swap] for all of its tables or none. Has no effect if it is already undone.
   ///
-  /// @param number see [dev.gamut.model.internal.TableSwap#number]
+  /// @param number see [dev.gamut.model.internal.RestoredTableSwap#number]
   /// @param names all names that change hands, for which the caller's privileges are checked
   record Undo(long number, List<String> names) implements RestoreStep {
     public Undo {

@@ -13,7 +13,7 @@ public record SlowRequest(OperationKind kind, PartitionId partition, Bytes encod
   static final String KIND = "slow";
 
   public String figure() {
-    return KeyFigure.of(KIND, word(), partition, encodedKey);
+    return KeyStatusMetric.of(KIND, word(), partition, encodedKey);
   }
 
   String word() {
@@ -30,7 +30,7 @@ public record SlowRequest(OperationKind kind, PartitionId partition, Bytes encod
       return new SlowRequest(
           OperationKind.valueOf(parts[1].toUpperCase(Locale.ROOT)),
           new PartitionId(Long.parseLong(parts[2])),
-          KeyFigure.encodedKey(parts[3]));
+          KeyStatusMetric.encodedKey(parts[3]));
     } catch (IllegalArgumentException unused) {
       return null;
     }

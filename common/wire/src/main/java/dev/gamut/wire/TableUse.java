@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 ///          21      undated
 ///          22-25   intent      Intent
 ///          26-29   interface   ClientApi
-///          30      not part of the use, see LongTtls
+///          30      not part of the use, see LongTtlCompatibility
 ///          31      reserved, 0
 ///          32-63   release     Release.number
 ///
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param shape as the caller stated it, which may differ from the requests that implement it
 /// @param release of the client; [#UNKNOWN_RELEASE] if it does not describe its calls
-public record TableUse(ClientApi api, Release release, Intent intent, RequestShape shape) {
+public record TableUse(ClientApi api, Release release, RequestIntent intent, RequestShape shape) {
   /// Stands for releases up to 0.4.0, which cannot be told apart on the wire.
   public static final Release UNKNOWN_RELEASE = new Release(0);
 
@@ -44,15 +44,16 @@ public record TableUse(ClientApi api, Release release, Intent intent, RequestSha
   private static final List<Kind> KINDS = List.of(Kind.values());
   private static final List<Guard> GUARDS = List.of(Guard.values());
   private static final List<Level.Kind> LEVELS = List.of(Level.Kind.values());
-  private static final List<Intent> INTENTS = List.of(Intent.values());
+  private static final List<RequestIntent> INTENTS = List.of(RequestIntent.values());
   private static final List<ClientApi> APIS = List.of(ClientApi.values());
 
   /// Returns the [#code] of a request's use; 0 if it is no application's use of a table.
   public static long codeOf(Request request) {
-    long described = request.envelope().use() & ~LongTtls.READABLE;
+    long described = request.envelope().use() & ~LongTtlCompatibility.READABLE;
     return described != 0
         ? described
-        : new TableUse(ClientApi.JAVA, UNKNOWN_RELEASE, Intent.EXPLICIT, RequestShape.of(request))
+        : new TableUse(
+                ClientApi.JAVA, UNKNOWN_RELEASE, RequestIntent.EXPLICIT, RequestShape.of(request))
             .code();
   }
 

@@ -16,7 +16,7 @@ final class TableUseTest {
   void theCodeHasTheDocumentedLayout() {
     RequestShape shape =
         RequestShape.of(Kind.PUT, Guard.CONDITION, Level.atomic().orElse(Level.eventual()), 3);
-    TableUse use = new TableUse(ClientApi.REDIS, RELEASE, Intent.MERGE, shape.undated());
+    TableUse use = new TableUse(ClientApi.REDIS, RELEASE, RequestIntent.MERGE, shape.undated());
     assertEquals(0x0000_1388_0d2c_41e7L, use.code());
   }
 
@@ -24,7 +24,7 @@ final class TableUseTest {
   void everyValueOfEachFieldSurvivesEncoding() {
     for (Kind kind : Kind.values()) {
       for (Level.Kind level : Level.Kind.values()) {
-        for (Intent intent : Intent.values()) {
+        for (RequestIntent intent : RequestIntent.values()) {
           for (ClientApi api : ClientApi.values()) {
             Guard guard = Guard.values()[level.ordinal() % Guard.values().length];
             int fallbacks = 1 << level.ordinal();

@@ -252,7 +252,7 @@ final class WireCodecTest {
                 2,
                 false,
                 0,
-                Attempts.FIRST,
+                WriteRetryHistory.FIRST,
                 false),
             new Operation.Put(
                 Bytes.utf8("k"), new Condition.Always(), Value.bytes(Bytes.utf8("v"))));
@@ -281,7 +281,7 @@ final class WireCodecTest {
             2,
             false,
             0,
-            new Attempts(700, 0, false),
+            new WriteRetryHistory(700, 0, false),
             true);
     ByteWriter out = new ByteWriter();
     plain.write(out);
@@ -310,7 +310,7 @@ final class WireCodecTest {
             0,
             true,
             3,
-            new Attempts(300, 0, false),
+            new WriteRetryHistory(300, 0, false),
             false)
         .write(out);
     golden(

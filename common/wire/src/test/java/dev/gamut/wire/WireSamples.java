@@ -50,7 +50,7 @@ final class WireSamples {
         number(entropy),
         entropy.chance(0.5),
         entropy.below(8),
-        new Attempts(
+        new WriteRetryHistory(
             entropy.chance(0.5) ? 0 : natural(entropy),
             entropy.chance(0.5) ? 0 : natural(entropy),
             entropy.chance(0.5)),

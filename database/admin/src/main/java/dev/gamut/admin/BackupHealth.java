@@ -22,7 +22,7 @@ public final class BackupHealth {
   private static final String NO_KEY = "backup_key_unusable";
   private static final String NO_LOCATION = "backup_location_unusable";
 
-  record Problem(String what, Remedy remedy) {}
+  record Problem(String what, HealthRemedy remedy) {}
 
   private BackupHealth() {}
 
@@ -52,7 +52,7 @@ public final class BackupHealth {
     return figures.containsKey(NO_KEY) || figures.containsKey(NO_LOCATION);
   }
 
-  /// @param clusterOption see [ClusterOption]
+  /// @param clusterOption see [SuggestedCommandSuffix]
   static List<Problem> problems(ObservedCluster facts, String clusterOption) {
     List<NodeStatus> nodes =
         facts.nodes().stream()
@@ -67,16 +67,17 @@ public final class BackupHealth {
     List<Problem> problems = new ArrayList<>();
     if (!reporting(FAILING, current).isEmpty()) {
       problems.add(
-          new Problem("the backup schedule is failing", new Remedy("Show the error", show)));
+          new Problem("the backup schedule is failing", new HealthRemedy("Show the error", show)));
     } else if (!reporting(GAP, current).isEmpty()) {
       problems.add(
           new Problem(
               "the backup schedule has no recent restore point of all tables",
-              new Remedy(
+              new HealthRemedy(
                   "A new, restored or migrated table has none until it is backed up", show)));
     } else if (!reporting(OVERDUE, current).isEmpty()) {
       problems.add(
-          new Problem("a scheduled backup is overdue", new Remedy("Check the schedule", show)));
+          new Problem(
+              "a scheduled backup is overdue", new HealthRemedy("Check the schedule", show)));
     }
     addUnusable(reporting(NO_KEY, nodes), "Install the current backup key file", problems);
     addUnusable(
@@ -89,7 +90,8 @@ public final class BackupHealth {
       problems.add(
           new Problem(
               nodes + " cannot open the backup repository",
-              new Remedy(advice + " on " + nodes + " (see the log event backup-failed)", null)));
+              new HealthRemedy(
+                  advice + " on " + nodes + " (see the log event backup-failed)", null)));
     }
   }
 

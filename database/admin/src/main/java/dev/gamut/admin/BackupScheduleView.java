@@ -1,6 +1,6 @@
 package dev.gamut.admin;
 
-import dev.gamut.backup.repository.RecoveryTime;
+import dev.gamut.backup.repository.RestoreTimeFormat;
 import dev.gamut.base.JsonFields;
 import dev.gamut.base.Text;
 import dev.gamut.model.BackupSchedule;
@@ -69,8 +69,8 @@ public record BackupScheduleView(BackupState state, BackupSchedule schedule, Ins
       lines.add(
           Text.format(
               "  last gap: from %s to %s",
-              RecoveryTime.selecting(status.gapFromMillis(), zone),
-              RecoveryTime.selecting(status.gapToMillis(), zone)));
+              RestoreTimeFormat.selecting(status.gapFromMillis(), zone),
+              RestoreTimeFormat.selecting(status.gapToMillis(), zone)));
     }
     if (!status.error().isEmpty()) {
       lines.add("  error: " + Text.visible(status.error()));
@@ -82,7 +82,10 @@ public record BackupScheduleView(BackupState state, BackupSchedule schedule, Ins
     long seconds = Math.max(1, (now.toEpochMilli() - millis) / 1_000);
     return millis == 0
         ? "none yet"
-        : RecoveryTime.selecting(millis, zone) + " (" + TimeToLive.text(1_000 * seconds) + " ago)";
+        : RestoreTimeFormat.selecting(millis, zone)
+            + " ("
+            + TimeToLive.text(1_000 * seconds)
+            + " ago)";
   }
 
   public Map<String, Object> toMap() {

@@ -10,8 +10,8 @@ import dev.gamut.model.Member;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
 import dev.gamut.model.internal.TableState;
-import dev.gamut.wire.LongLock;
 import dev.gamut.wire.NodeStatus;
+import dev.gamut.wire.StuckTransactionLock;
 import dev.gamut.wire.report.NodeReport;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// @param remedies what to do about it; empty for nothing
 /// @param since null when it is well, or if nobody knows
 public record ClusterHealth(
-    State state, String what, List<Remedy> remedies, @Nullable Instant since) {
+    State state, String what, List<HealthRemedy> remedies, @Nullable Instant since) {
   /// How much is wrong.
   public enum State {
     /// Every node serves, and every partition that needs a leader has one.
@@ -54,12 +54,12 @@ public record ClusterHealth(
     }
   }
 
-  /// @param dataOption see [ClusterOption]
+  /// @param dataOption see [SuggestedCommandSuffix]
   public static ClusterHealth of(ObservedCluster facts, String dataOption) {
     ClusterHealth health = withoutLocks(facts, dataOption);
     List<String> all = new ArrayList<>(locks(facts));
     all.addAll(rejectedReleases(facts));
-    List<Remedy> remedies = new ArrayList<>(health.remedies);
+    List<HealthRemedy> remedies = new ArrayList<>(health.remedies);
     for (ConsumerLag failing : facts.consumers().failing()) {
       all.add(failing.trouble());
       remedies.add(failing.remedy(dataOption));
@@ -91,12 +91,12 @@ public record ClusterHealth(
     }
     boolean isHealthy = state == State.HEALTHY;
     List<String> all = new ArrayList<>(isHealthy ? List.of() : List.of(what));
-    List<Remedy> more = new ArrayList<>(remedies);
+    List<HealthRemedy> more = new ArrayList<>(remedies);
     for (Cut cut : cuts) {
       all.add(cut.first() + " and " + cut.second() + " are separated by a network partition");
       String heal = "gamut local heal " + cut.first() + " " + cut.second() + cut.dataOption();
-      if (ClusterOption.isLocal(cut.dataOption())) {
-        more.add(new Remedy("", heal));
+      if (SuggestedCommandSuffix.isLocal(cut.dataOption())) {
+        more.add(new HealthRemedy("", heal));
       }
     }
     return new ClusterHealth(
@@ -105,13 +105,13 @@ public record ClusterHealth(
 
   private static ClusterHealth withoutLocks(ObservedCluster facts, String dataOption) {
     List<NodeReach> silent = facts.nodes().stream().filter(node -> !node.answers()).toList();
-    Demand.Cause cause = shortage(facts, dataOption);
+    ReplicaRequirement.Cause cause = shortage(facts, dataOption);
     if (cause != null) {
       return new ClusterHealth(State.UNAVAILABLE, cause.what(), cause.remedies(), lastOf(silent));
     }
     if (!silent.isEmpty()) {
       String what = String.join(", ", silent.stream().map(ClusterHealth::describe).toList());
-      List<Remedy> remedies = Remedy.of(silent, silent.size(), dataOption);
+      List<HealthRemedy> remedies = HealthRemedy.of(silent, silent.size(), dataOption);
       List<String> refusing = refusing(facts);
       if (!refusing.isEmpty()) {
         String refused = "writes to " + String.join(", ", refusing) + " are rejected because ";
@@ -147,17 +147,20 @@ public record ClusterHealth(
     return silent.stream().map(NodeReach::since).flatMap(Stream::ofNullable);
   }
 
-  private static Demand.@Nullable Cause shortage(ObservedCluster facts, String dataOption) {
+  private static ReplicaRequirement.@Nullable Cause shortage(
+      ObservedCluster facts, String dataOption) {
     Catalog catalog = facts.catalog();
-    List<Demand> demands = new ArrayList<>();
+    List<ReplicaRequirement> demands = new ArrayList<>();
     if (catalog != null) {
       catalog
           .tables()
           .keySet()
-          .forEach(table -> demands.add(new Demand(table, Demand.Access.WRITE, 0)));
+          .forEach(
+              table ->
+                  demands.add(new ReplicaRequirement(table, ReplicaRequirement.Access.WRITE, 0)));
     }
-    demands.add(new Demand(null, Demand.Access.WRITE, 0));
-    return Demand.firstUnmet(demands, facts, dataOption);
+    demands.add(new ReplicaRequirement(null, ReplicaRequirement.Access.WRITE, 0));
+    return ReplicaRequirement.firstUnmet(demands, facts, dataOption);
   }
 
   /// Single-leader tables that want more replicas for a write than are reached.
@@ -249,7 +252,7 @@ public record ClusterHealth(
   private static List<String> locks(ObservedCluster facts) {
     Map<String, Long> longest = new TreeMap<>();
     for (NodeStatus status : facts.known().nodes().values()) {
-      for (LongLock lock : NodeReport.of(status).longLocks()) {
+      for (StuckTransactionLock lock : NodeReport.of(status).longLocks()) {
         String what =
             Text.format(
                 "transactions coordinated by %s hold locks on keys of %s",
@@ -364,7 +367,7 @@ public record ClusterHealth(
     if (since != null) {
       fields.put("since", since.truncatedTo(ChronoUnit.SECONDS).toString());
     }
-    fields.put("remedies", remedies.stream().map(Remedy::toMap).toList());
+    fields.put("remedies", remedies.stream().map(HealthRemedy::toMap).toList());
     return fields;
   }
 }

@@ -8,7 +8,7 @@ import dev.gamut.model.Catalog;
 import dev.gamut.model.LastBackup;
 import dev.gamut.model.Member;
 import dev.gamut.model.Table;
-import dev.gamut.wire.LoadFigures.TableLoad;
+import dev.gamut.wire.NodeLoadMetrics.TableLoad;
 import dev.gamut.wire.NodeStatus;
 import dev.gamut.wire.report.NodeReport;
 import java.time.Instant;
@@ -39,7 +39,7 @@ public record ClusterOverview(
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("health", health.toMap());
     List<Map<String, Object>> nodes = new ArrayList<>();
-    NodeNotes notes = new NodeNotes(facts);
+    NodeStatusAnnotations notes = new NodeStatusAnnotations(facts);
     facts.members().forEach(member -> nodes.add(toMap(member, notes)));
     fields.put("nodes", nodes);
     Catalog catalog = facts.catalog();
@@ -69,7 +69,7 @@ public record ClusterOverview(
     return fields;
   }
 
-  private Map<String, Object> toMap(Reply.MemberStatus told, NodeNotes notes) {
+  private Map<String, Object> toMap(Reply.MemberStatus told, NodeStatusAnnotations notes) {
     Member member = told.member();
     NodeId id = member.id();
     Map<String, Object> fields = new LinkedHashMap<>();

@@ -83,17 +83,17 @@ public record ConsumerLag(
 
   /// Returns what to do about a failing consumer.
   ///
-  /// @param dataOption see [ClusterOption]
-  Remedy remedy(String dataOption) {
+  /// @param dataOption see [SuggestedCommandSuffix]
+  HealthRemedy remedy(String dataOption) {
     if (state == State.EXPIRED) {
-      return new Remedy(
+      return new HealthRemedy(
           Text.format(
               "Rebuild what %s derives from %s and call its restart method; if it is no longer"
                   + " used, delete its rows from the table consumers",
               consumer, table),
           "gamut scan consumers" + dataOption);
     }
-    return new Remedy(
+    return new HealthRemedy(
         "Check the log of the application that runs " + consumer + " for a failing handler",
         "gamut lock list" + dataOption);
   }

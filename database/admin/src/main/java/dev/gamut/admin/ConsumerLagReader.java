@@ -1,7 +1,7 @@
 package dev.gamut.admin;
 
 import dev.gamut.admin.ConsumerLag.State;
-import dev.gamut.admin.SavedPositions.Cursor;
+import dev.gamut.admin.SavedConsumerPositions.Cursor;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.client.core.Call;
@@ -57,7 +57,7 @@ public final class ConsumerLagReader {
 
   private record Probe(Cursor cursor, CompletableFuture<Next> next) {}
 
-  private record Probed(SavedPositions saved, boolean isExpired, List<Probe> probes) {}
+  private record Probed(SavedConsumerPositions saved, boolean isExpired, List<Probe> probes) {}
 
   private ConsumerLagReader(
       Function<Call, CompletableFuture<Reply>> client, long timeoutNanos, long nowMillis) {
@@ -76,24 +76,24 @@ public final class ConsumerLagReader {
   ///
   /// @param catalog null if it is not known
   /// @param nowMillis the time against which the age of changes is measured
-  public static Consumers read(
+  public static ChangeConsumerReport read(
       Function<Call, CompletableFuture<Reply>> client,
       @Nullable Catalog catalog,
       long timeoutNanos,
       long nowMillis) {
     if (catalog == null) {
-      return Consumers.unknown("the catalog is not available");
+      return ChangeConsumerReport.unknown("the catalog is not available");
     }
     return mayHaveConsumers(catalog)
         ? new ConsumerLagReader(client, timeoutNanos, nowMillis).read(catalog)
-        : Consumers.NONE;
+        : ChangeConsumerReport.NONE;
   }
 
   private long leftNanos() {
     return Math.max(1, deadlineNanos - System.nanoTime());
   }
 
-  private Consumers read(Catalog catalog) {
+  private ChangeConsumerReport read(Catalog catalog) {
     List<Reply.Row> rows = new ArrayList<>();
     Bytes resume = null;
     do {
@@ -105,23 +105,25 @@ public final class ConsumerLagReader {
               .join();
       if (!(reply instanceof Reply.Page found)) {
         String cause = reply instanceof Reply.Failed(Failure why) ? why.message() : "" + reply;
-        return Consumers.unknown("table consumers could not be read: " + cause);
+        return ChangeConsumerReport.unknown("table consumers could not be read: " + cause);
       }
       rows.addAll(found.rows());
       // An application may have a large table of its own under this name.
-      boolean isForeign = !found.rows().isEmpty() && SavedPositions.of(found.rows()).isEmpty();
+      boolean isForeign =
+          !found.rows().isEmpty() && SavedConsumerPositions.of(found.rows()).isEmpty();
       resume = isForeign ? null : found.resume();
     } while (resume != null);
     CompletableFuture<@Nullable NavigableMap<String, Long>> locks =
         readLocks(LOCK_PREFIX, new TreeMap<>());
     List<Probed> all = new ArrayList<>();
-    for (SavedPositions saved : SavedPositions.of(rows)) {
+    for (SavedConsumerPositions saved : SavedConsumerPositions.of(rows)) {
       Table table = catalog.table(saved.table);
       if (table != null && table.spec().changesMillis() > 0) {
         probe(saved, TableLineage.of(catalog, table), all);
       }
     }
-    return new Consumers(all.stream().map(each -> summarize(each, locks.join())).toList(), "");
+    return new ChangeConsumerReport(
+        all.stream().map(each -> summarize(each, locks.join())).toList(), "");
   }
 
   /// Completes with the time since which each consumer lock is held, or null on failure.
@@ -143,7 +145,7 @@ public final class ConsumerLagReader {
             });
   }
 
-  private void probe(SavedPositions saved, TableLineage lineage, List<Probed> all) {
+  private void probe(SavedConsumerPositions saved, TableLineage lineage, List<Probed> all) {
     Table current = saved.current(lineage);
     List<Probe> probes = new ArrayList<>();
     for (Cursor cursor : saved.cursors(lineage, current)) {

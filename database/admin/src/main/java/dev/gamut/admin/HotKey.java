@@ -1,6 +1,6 @@
 package dev.gamut.admin;
 
-import dev.gamut.backup.item.ItemFormat;
+import dev.gamut.backup.item.ItemJsonFormat;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
 import dev.gamut.model.Key;
@@ -88,7 +88,7 @@ record HotKey(KeyLoad load, boolean isOneItem, long percent) {
 
   /// `key` for a text, `keyBase64` for other bytes.
   private static void put(String name, Bytes bytes, Map<String, Object> fields) {
-    Optional.ofNullable(ItemFormat.utf8(bytes))
+    Optional.ofNullable(ItemJsonFormat.utf8(bytes))
         .ifPresentOrElse(
             text -> fields.put(name, text),
             () ->

@@ -3,7 +3,7 @@ package dev.gamut.admin;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Table;
 import dev.gamut.wire.KeyLoad;
-import dev.gamut.wire.LoadFigures.PartitionLoad;
+import dev.gamut.wire.NodeLoadMetrics.PartitionLoad;
 import dev.gamut.wire.NodeStatus;
 import dev.gamut.wire.report.NodeReport;
 import java.util.ArrayList;

@@ -12,7 +12,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// A hot partition or key, and what helps.
-record HotSpotAdvice(String table, String what, Remedy remedy) {
+record HotSpotAdvice(String table, String what, HealthRemedy remedy) {
   /// A key with less leaves enough for other partitions to take over.
   private static final long KEY_PERCENT = 25;
 
@@ -24,8 +24,8 @@ record HotSpotAdvice(String table, String what, Remedy remedy) {
 
   private static final int PARTITIONS_MIN = 8;
 
-  private static final Remedy UNKNOWN_KEYS =
-      new Remedy(
+  private static final HealthRemedy UNKNOWN_KEYS =
+      new HealthRemedy(
           "The remedy depends on the keys, which are not available here: viewing them"
               + " requires the read privilege on the table, and queries have no key",
           null);
@@ -34,7 +34,7 @@ record HotSpotAdvice(String table, String what, Remedy remedy) {
   ///
   /// @param ofTable requests a second to the whole table
   /// @param nodes how many there are
-  /// @param dataOption see [ClusterOption]
+  /// @param dataOption see [SuggestedCommandSuffix]
   static @Nullable HotSpotAdvice of(
       HotPartition partition, long ofTable, int nodes, String dataOption) {
     if (!partition.isHot()) {
@@ -56,7 +56,7 @@ record HotSpotAdvice(String table, String what, Remedy remedy) {
           table.name(),
           Text.format(
               "%s receives keys in ascending order, so all new keys go to one partition", name),
-          new Remedy(
+          new HealthRemedy(
               "Start keys with a value that differs between writers, such as the device id;"
                   + " or partition the table by hash if you do not need range scans",
               Text.format(
@@ -87,14 +87,14 @@ record HotSpotAdvice(String table, String what, Remedy remedy) {
         Text.format(
             "global index %s has %,d requests per second on %s",
             name, partition.perSecond(), partition.view().descriptor().id()),
-        new Remedy(
+        new HealthRemedy(
             "Cache the results of frequent queries, or index a field with more distinct values",
             null));
   }
 
-  private static Remedy morePartitions(TableSpec spec, int partitions, String dataOption) {
+  private static HealthRemedy morePartitions(TableSpec spec, int partitions, String dataOption) {
     int more = Math.clamp(2L * partitions, PARTITIONS_MIN, Limits.PARTITION_COUNT_MAX);
-    return new Remedy(
+    return new HealthRemedy(
         "Add partitions to spread the load",
         Text.format("gamut table alter %s --partitions %d%s", spec.name(), more, dataOption));
   }
@@ -108,11 +108,11 @@ record HotSpotAdvice(String table, String what, Remedy remedy) {
         table.name(),
         what,
         !key.isOneItem()
-            ? new Remedy("Spread its items over several partition keys", null)
+            ? new HealthRemedy("Spread its items over several partition keys", null)
             : key.isMostlyRead() ? ofRead(table, dataOption) : ofWritten());
   }
 
-  private static Remedy ofRead(Table table, String dataOption) {
+  private static HealthRemedy ofRead(Table table, String dataOption) {
     TableSpec spec = table.spec();
     boolean isBounded =
         LevelOffer.of(spec.strategy(), spec.quorums(), Level.Kind.BOUNDED).given()
@@ -123,16 +123,16 @@ record HotSpotAdvice(String table, String what, Remedy remedy) {
             || usual == Level.Kind.LINEARIZABLE
             || usual == Level.Kind.CAUSAL;
     return isBounded && isByLeader && spec.replicaCount() > 1
-        ? new Remedy(
+        ? new HealthRemedy(
             "If reads may be up to one second stale, all replicas can serve them",
             Text.format(
                 "gamut table alter %s --default-level bounded=1s%s", spec.name(), dataOption))
-        : new Remedy(
+        : new HealthRemedy(
             "Cache the item briefly in the application instead of reading it each time", null);
   }
 
-  private static Remedy ofWritten() {
-    return new Remedy(
+  private static HealthRemedy ofWritten() {
+    return new HealthRemedy(
         "Shard it over several keys and read them together. A number that is only"
             + " incremented can be stored in a leaderless table with --conflict counter, where"
             + " writes do not go through one leader",

@@ -4,7 +4,7 @@ import dev.gamut.base.Text;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.GlobalIndex;
 import dev.gamut.model.Table;
-import dev.gamut.wire.LoadFigures.TableLoad;
+import dev.gamut.wire.NodeLoadMetrics.TableLoad;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -49,7 +49,7 @@ public record HotSpots(
 
   /// @param facts only what the caller may know
   /// @param only the name of a table; empty for all
-  /// @param dataOption see [ClusterOption]
+  /// @param dataOption see [SuggestedCommandSuffix]
   /// @return null when there is no such table, or no node that knows the tables
   public static @Nullable HotSpots of(ObservedCluster facts, String only, String dataOption) {
     Catalog catalog = facts.catalog();
@@ -94,7 +94,7 @@ public record HotSpots(
   private static List<HotSpotAdvice> advice(List<BusyTable> tables, int nodes, String dataOption) {
     List<HotSpotAdvice> all = new ArrayList<>();
     for (BusyTable table : tables) {
-      Map<Remedy, HotSpotAdvice> found = new LinkedHashMap<>();
+      Map<HealthRemedy, HotSpotAdvice> found = new LinkedHashMap<>();
       table.partitions.stream()
           .sorted(Comparator.comparingLong(HotPartition::perSecond).reversed())
           .map(each -> HotSpotAdvice.of(each, table.load.perSecond(), nodes, dataOption))

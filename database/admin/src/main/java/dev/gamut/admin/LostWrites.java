@@ -13,7 +13,7 @@ import dev.gamut.model.Key;
 import dev.gamut.model.Limits;
 import dev.gamut.model.Table;
 import dev.gamut.model.internal.TableState;
-import dev.gamut.wire.Intent;
+import dev.gamut.wire.RequestIntent;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -281,7 +281,7 @@ public record LostWrites(Cluster cluster, Ledger ledger, String table, int first
                 return CompletableFuture.completedFuture(new Result(decision, null));
               }
               WriteTerms terms =
-                  WriteTerms.within(cluster.timeoutNanos()).withIntent(Intent.INTERNAL);
+                  WriteTerms.within(cluster.timeoutNanos()).withIntent(RequestIntent.INTERNAL);
               return cluster
                   .send(write.call(current.spec(), terms))
                   .thenApply(reply -> new Result(decision, reply));

@@ -109,7 +109,7 @@ public record MigrationView(
   }
 
   private static String obstacle(Table table, Table copy, long leftOver) {
-    String keys = TableDifference.leftOver(leftOver, copy.spec());
+    String keys = MigrationBehaviorChange.leftOver(leftOver, copy.spec());
     if (leftOver > ItemConversion.LEFT_OVER_COUNT_MAX) {
       return Text.format(
           "waiting because %s: the limit is %,d", keys, ItemConversion.LEFT_OVER_COUNT_MAX);

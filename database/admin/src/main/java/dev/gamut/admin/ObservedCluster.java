@@ -31,14 +31,14 @@ public record ObservedCluster(
     List<NodeReach> nodes,
     List<Reply.MemberStatus> members,
     PartitionView.Known known,
-    Consumers consumers) {
+    ChangeConsumerReport consumers) {
   public ObservedCluster(
       @Nullable Catalog catalog, List<NodeReach> nodes, List<Reply.MemberStatus> members) {
-    this(catalog, nodes, members, PartitionView.known(members), Consumers.NONE);
+    this(catalog, nodes, members, PartitionView.known(members), ChangeConsumerReport.NONE);
   }
 
   /// Returns a copy with the lag of the cluster's consumers.
-  public ObservedCluster withConsumers(Consumers measured) {
+  public ObservedCluster withConsumers(ChangeConsumerReport measured) {
     return new ObservedCluster(catalog, nodes, members, known, measured);
   }
 
@@ -170,7 +170,7 @@ public record ObservedCluster(
               ? State.ANSWERS
               : cutSites.contains(member.site())
                   ? State.CUT_OFF
-                  : !OpenCluster.isLoopback(member.address())
+                  : !UnencryptedClusterWarning.isLoopback(member.address())
                       ? State.UNREACHED
                       : told.trouble().contains(REFUSED) ? State.STOPPED : State.SILENT;
       return new NodeReach(

@@ -7,9 +7,9 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Key;
 import dev.gamut.wire.NodeStatus;
-import dev.gamut.wire.SlowDetails;
 import dev.gamut.wire.SlowRequest;
-import dev.gamut.wire.SlowTable;
+import dev.gamut.wire.SlowRequestDetails;
+import dev.gamut.wire.SlowRequestTable;
 import dev.gamut.wire.report.NodeReport;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -35,7 +35,7 @@ public final class SlowRequests {
       @Nullable Key key,
       double millis,
       NodeId node,
-      @Nullable SlowDetails details) {
+      @Nullable SlowRequestDetails details) {
     /// Returns the JSON fields, with the key formatted by the caller.
     public Map<String, Object> toMap(String keyText) {
       Map<String, Object> fields = new LinkedHashMap<>();
@@ -77,7 +77,7 @@ public final class SlowRequests {
       }
       for (NodeReport.Slow reported : NodeReport.of(status).slowRequests()) {
         SlowRequest slow = reported.request();
-        SlowTable table = reported.table() != null ? reported.table() : table(catalog, slow);
+        SlowRequestTable table = reported.table() != null ? reported.table() : table(catalog, slow);
         if (table != null) {
           all.add(
               new Entry(
@@ -95,15 +95,15 @@ public final class SlowRequests {
   }
 
   /// Falls back to the catalog for nodes of earlier releases, which do not report the table.
-  private static @Nullable SlowTable table(Catalog catalog, SlowRequest slow) {
+  private static @Nullable SlowRequestTable table(Catalog catalog, SlowRequest slow) {
     return catalog.tables().values().stream()
         .filter(table -> table.partitions().stream().anyMatch(p -> p.id().equals(slow.partition())))
-        .map(table -> new SlowTable(table.name(), table.spec().partitionBy()))
+        .map(table -> new SlowRequestTable(table.name(), table.spec().partitionBy()))
         .findFirst()
         .orElse(null);
   }
 
-  private static @Nullable Key key(SlowTable table, SlowRequest slow) {
+  private static @Nullable Key key(SlowRequestTable table, SlowRequest slow) {
     try {
       return slow.encodedKey().isEmpty()
           ? null

@@ -1,6 +1,6 @@
 package dev.gamut.admin;
 
-import dev.gamut.backup.item.ItemFields;
+import dev.gamut.backup.item.ExportedItemFields;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
 import dev.gamut.model.Acknowledgement;
@@ -20,7 +20,7 @@ public final class TableText {
 
   /// Text where it is text, Base64 where it is not.
   public static String text(Bytes bytes) {
-    return ItemFields.text(bytes);
+    return ExportedItemFields.text(bytes);
   }
 
   public static String text(TableSpec spec) {

@@ -18,8 +18,8 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
-import dev.gamut.wire.LongLock;
 import dev.gamut.wire.NodeStatus;
+import dev.gamut.wire.StuckTransactionLock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -57,7 +57,7 @@ final class ClusterHealthTest {
     }
     Catalog catalog = Catalog.first(new UUID(1, 1), members);
     ClusterHealth health = ClusterHealth.of(new ObservedCluster(catalog, List.of(nodes), told), "");
-    return (health.toText(NOW) + "\n" + Remedy.toText(health.remedies())).strip();
+    return (health.toText(NOW) + "\n" + HealthRemedy.toText(health.remedies())).strip();
   }
 
   private static String health(Catalog catalog, NodeReach... nodes) {
@@ -144,9 +144,9 @@ final class ClusterHealthTest {
   @Test
   void keysThatStayLockedAreNamedWithWhoeverDecides() {
     Map<String, Long> figures = new TreeMap<>();
-    new LongLock(new PartitionId(4), new PartitionId(7), 999).putInto(figures);
+    new StuckTransactionLock(new PartitionId(4), new PartitionId(7), 999).putInto(figures);
     assertEquals("healthy: 1 node is serving", health("serving", figures, up(1)));
-    new LongLock(new PartitionId(4), new PartitionId(7), 65_000).putInto(figures);
+    new StuckTransactionLock(new PartitionId(4), new PartitionId(7), 65_000).putInto(figures);
     String locks = "transactions coordinated by p7 hold locks on keys of p4, for 1m5s";
     assertEquals("degraded: " + locks, health("serving", figures, up(1)));
     assertEquals(
@@ -215,6 +215,7 @@ final class ClusterHealthTest {
         List.of(node(2, NodeReach.State.STOPPED, 1), node(3, NodeReach.State.SILENT, 1));
     assertEquals(
         "Start it: n2 at host2:7400\nn3 is running but does not respond; check its log",
-        Remedy.toText(Remedy.of(down, 2, ClusterOption.ofServers("host1:7400"))));
+        HealthRemedy.toText(
+            HealthRemedy.of(down, 2, SuggestedCommandSuffix.ofServers("host1:7400"))));
   }
 }

@@ -15,8 +15,8 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
-import dev.gamut.wire.LongLock;
 import dev.gamut.wire.NodeStatus;
+import dev.gamut.wire.StuckTransactionLock;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,7 +53,7 @@ final class ClusterOverviewTest {
       catalog = catalog.with(t, new Table(id, spec, all), catalog.counters());
     }
     Map<String, Long> figures = new TreeMap<>();
-    new LongLock(new PartitionId(1), new PartitionId(1), 65_000).putInto(figures);
+    new StuckTransactionLock(new PartitionId(1), new PartitionId(1), 65_000).putInto(figures);
     List<Reply.MemberStatus> told =
         List.of(
             new Reply.MemberStatus(members.get(0), status(1, leading, figures), ""),

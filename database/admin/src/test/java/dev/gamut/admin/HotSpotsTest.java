@@ -21,9 +21,9 @@ import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
 import dev.gamut.wire.KeyLoad;
-import dev.gamut.wire.LoadFigures;
-import dev.gamut.wire.LoadFigures.PartitionLoad;
-import dev.gamut.wire.LoadFigures.TableLoad;
+import dev.gamut.wire.NodeLoadMetrics;
+import dev.gamut.wire.NodeLoadMetrics.PartitionLoad;
+import dev.gamut.wire.NodeLoadMetrics.TableLoad;
 import dev.gamut.wire.NodeStatus;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,9 +43,9 @@ final class HotSpotsTest {
   private final Map<String, Long> figures = new TreeMap<>();
 
   private void load(long ofTable, long ofFirst, PartitionLoad sampled) {
-    LoadFigures.put(ID, new TableLoad(ofTable, 0, 300, 9_000), figures);
-    LoadFigures.put(FIRST, ofFirst, figures);
-    LoadFigures.put(FIRST, sampled, figures);
+    NodeLoadMetrics.put(ID, new TableLoad(ofTable, 0, 300, 9_000), figures);
+    NodeLoadMetrics.put(FIRST, ofFirst, figures);
+    NodeLoadMetrics.put(FIRST, sampled, figures);
   }
 
   private void key(Key key, long reads, long writes) {
@@ -187,9 +187,9 @@ final class HotSpotsTest {
     TableId id = new TableId(3);
     catalog = with(catalog, id, index.withPartitions(1));
     PartitionId partition = catalog.partitions().lastKey();
-    LoadFigures.put(id, new TableLoad(2_000, 0, 300, 9_000), figures);
-    LoadFigures.put(partition, 2_000, figures);
-    LoadFigures.put(partition, new PartitionLoad(2_000, 0, 0), figures);
+    NodeLoadMetrics.put(id, new TableLoad(2_000, 0, 300, 9_000), figures);
+    NodeLoadMetrics.put(partition, 2_000, figures);
+    NodeLoadMetrics.put(partition, new PartitionLoad(2_000, 0, 0), figures);
     ObservedCluster facts = observe(catalog);
     for (String only : List.of("", "events", "events.by-user")) {
       HotSpots hot = requireNonNull(HotSpots.of(facts, only, ""));

@@ -66,7 +66,7 @@ final class BatchRead {
   ///
   /// @param ask executes a call
   /// @param hold reserves memory for the bytes of values that were read, and throws if none is
-  /// available
+  ///   available
   record World(
       Function<Call, CompletableFuture<Reply>> ask, LongSupplier nanoTime, LongConsumer hold) {}
 
@@ -163,7 +163,7 @@ final class BatchRead {
         late.add(part.get(i));
       }
     }
-    long read = ValueSizes.of(reply);
+    long read = CallPayloadSizes.of(reply);
     size += read;
     world.hold().accept(read);
     putOff.addAll(late);

@@ -1,7 +1,7 @@
 package dev.gamut.gateway;
 
+import dev.gamut.admin.ChangeConsumerReport;
 import dev.gamut.admin.ConsumerLagReader;
-import dev.gamut.admin.Consumers;
 import dev.gamut.model.Catalog;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -18,15 +18,17 @@ public final class ConsumerLagCache {
   /// Longer than common scrape intervals, so that a slow cluster still yields a series.
   private static final long STALE_NANOS = TimeUnit.MINUTES.toNanos(2);
 
-  private static final Consumers PENDING = Consumers.unknown("the measurement is in progress");
+  private static final ChangeConsumerReport PENDING =
+      ChangeConsumerReport.unknown("the measurement is in progress");
 
   private final GatewayClient client;
   private final Supplier<Catalog> catalog;
   private final ReentrantLock lock = new ReentrantLock();
-  private CompletableFuture<Consumers> measuring = CompletableFuture.completedFuture(PENDING);
+  private CompletableFuture<ChangeConsumerReport> measuring =
+      CompletableFuture.completedFuture(PENDING);
   private volatile Measured last = new Measured(PENDING, System.nanoTime() - STALE_NANOS);
 
-  private record Measured(Consumers consumers, long endNanos) {
+  private record Measured(ChangeConsumerReport consumers, long endNanos) {
     long ageNanos() {
       return System.nanoTime() - endNanos;
     }
@@ -38,9 +40,9 @@ public final class ConsumerLagCache {
   }
 
   /// Returns a fresh measurement, or the previous one if that takes too long.
-  public CompletableFuture<Consumers> latest() {
+  public CompletableFuture<ChangeConsumerReport> latest() {
     if (!ConsumerLagReader.mayHaveConsumers(catalog.get())) {
-      return CompletableFuture.completedFuture(Consumers.NONE);
+      return CompletableFuture.completedFuture(ChangeConsumerReport.NONE);
     }
     lock.lock();
     try {
@@ -48,17 +50,19 @@ public final class ConsumerLagCache {
       if (measuring.isDone() && previous.ageNanos() > FRESH_NANOS) {
         measuring = CompletableFuture.supplyAsync(this::measure, Thread::startVirtualThread);
       }
-      Consumers fallback = previous.ageNanos() < STALE_NANOS ? previous.consumers() : PENDING;
+      ChangeConsumerReport fallback =
+          previous.ageNanos() < STALE_NANOS ? previous.consumers() : PENDING;
       return measuring
-          .exceptionally(failure -> Consumers.unknown(String.valueOf(failure.getCause())))
+          .exceptionally(
+              failure -> ChangeConsumerReport.unknown(String.valueOf(failure.getCause())))
           .completeOnTimeout(fallback, WAIT_MILLIS, TimeUnit.MILLISECONDS);
     } finally {
       lock.unlock();
     }
   }
 
-  private Consumers measure() {
-    Consumers consumers =
+  private ChangeConsumerReport measure() {
+    ChangeConsumerReport consumers =
         ConsumerLagReader.read(
             client::askForNode,
             catalog.get(),

@@ -23,8 +23,8 @@ import dev.gamut.model.Outcome;
 import dev.gamut.model.Priority;
 import dev.gamut.model.Refusal;
 import dev.gamut.model.TableSpec;
-import dev.gamut.node.GatewayChannel;
-import dev.gamut.node.request.Access;
+import dev.gamut.node.RedisPeerChannel;
+import dev.gamut.node.request.RequestAuthorizer;
 import dev.gamut.rpc.RoundTripEstimate;
 import dev.gamut.wire.ClientApi;
 import dev.gamut.world.ClientWorld;
@@ -56,9 +56,9 @@ public final class GatewayClient implements AutoCloseable {
   private static final long PENDING_BYTES_MAX = 64 << 20;
 
   private final PriorityClients clients;
-  private final GatewayChannel peers;
+  private final RedisPeerChannel peers;
   private final Supplier<Catalog> catalog;
-  private final CallerSite site;
+  private final SiteConfinementHeader site;
 
   /// The catalog version that this node must have applied before it serves feature flags from its
   /// own catalog.
@@ -67,7 +67,7 @@ public final class GatewayClient implements AutoCloseable {
   private GatewayClient(PriorityClients clients, GatewayHost node) {
     this.clients = clients;
     this.catalog = node::catalog;
-    this.site = new CallerSite(catalog, node.gatewayConfig().nodeId());
+    this.site = new SiteConfinementHeader(catalog, node.gatewayConfig().nodeId());
     this.peers = node.gateways();
   }
 
@@ -116,7 +116,9 @@ public final class GatewayClient implements AutoCloseable {
         ClientConfig.of(config.frameAddresses())
             .withSite(config.frameAddress())
             .withPrincipal(
-                tls == null || tls.acceptsPlain() ? Principal.NODE : Access.UNAUTHENTICATED)
+                tls == null || tls.acceptsPlain()
+                    ? Principal.NODE
+                    : RequestAuthorizer.UNAUTHENTICATED)
             .withLimits(new ClientConfig.LimitConfig(IN_FLIGHT_BYTES_MAX, PENDING_BYTES_MAX));
     Connection.Dialer dialer = node.internalDialer(world.dialer());
     return Gamut.connect(
@@ -156,7 +158,7 @@ public final class GatewayClient implements AutoCloseable {
     if (request != null) {
       return ask(request, call);
     }
-    Gamut gamut = clients.of(null, ValueSizes.isLarge(call));
+    Gamut gamut = clients.of(null, CallPayloadSizes.isLarge(call));
     return gamut.send(call).thenCompose(reply -> explained(gamut, null, call, named(call, reply)));
   }
 
@@ -165,9 +167,10 @@ public final class GatewayClient implements AutoCloseable {
   /// callbacks must not block.
   public CompletableFuture<Reply> ask(GatewayRequest request, Call asked) {
     Call call =
-        CallerAttempt.dated(request, IdempotencyKey.apply(request.headers(), asked, catalog.get()));
-    Gamut gamut = clients.of(request, ValueSizes.isLarge(call));
-    CallerSession session = CallerSession.of(request, call);
+        GatewayRetryDetector.dated(
+            request, IdempotencyKey.apply(request.headers(), asked, catalog.get()));
+    Gamut gamut = clients.of(request, CallPayloadSizes.isLarge(call));
+    GatewaySession session = GatewaySession.of(request, call);
     String principal = request.principal();
     CompletionStage<?> gone = call instanceof Call.Get ? null : request.whenGone();
     if (call instanceof Call.OfCatalog of && !(call instanceof Call.GrantClient)) {
@@ -225,7 +228,7 @@ public final class GatewayClient implements AutoCloseable {
   /// Executes a call for an already authenticated user, outside any HTTP request. A transaction
   /// conflict is returned unchanged, so that the caller can recognize it and retry.
   public CompletableFuture<Reply> askInNameOf(String principal, Call call) {
-    return send(clients.of(null, ValueSizes.isLarge(call)), call, null, principal)
+    return send(clients.of(null, CallPayloadSizes.isLarge(call)), call, null, principal)
         .thenApply(
             reply ->
                 reply instanceof Reply.Written(Outcome.Aborted aborted, _) && aborted.isCollision()
@@ -288,22 +291,22 @@ public final class GatewayClient implements AutoCloseable {
   /// Sends the caller's session token in the trailers of a streamed response. Call it once the
   /// stream has no operation in flight.
   public static void tellSessionAtEnd(ServiceRequestContext context) {
-    CallerSession.tellAtEnd(context);
+    GatewaySession.tellAtEnd(context);
   }
 
   /// Adds to an `unavailable` error the number of replicas that the call needs. That comes from the
   /// catalog, which any node can supply without a quorum.
   ///
   /// @param principal the user for whom the catalog is read, whose privileges determine which
-  /// partition boundaries are visible
+  ///   partition boundaries are visible
   private static CompletableFuture<Reply> explained(
       Gamut gamut, @Nullable String principal, Call call, Reply reply) {
-    return QuorumNeed.isUnavailable(reply)
+    return QuorumErrorDetails.isUnavailable(reply)
         ? send(gamut, new Call.GetCatalog(CATALOG_NANOS_MAX), null, principal)
             .thenApply(
                 found ->
                     found instanceof Reply.CatalogIs(Catalog catalog)
-                        ? QuorumNeed.explained(call, reply, catalog)
+                        ? QuorumErrorDetails.explained(call, reply, catalog)
                         : reply)
         : CompletableFuture.completedFuture(reply);
   }
@@ -319,7 +322,7 @@ public final class GatewayClient implements AutoCloseable {
         new BatchRead.World(
             call -> send(gamut, call, null, principal), System::nanoTime, place::hold);
     GatewayRequest request = GatewayRequest.current();
-    CallerSession session = request == null ? null : CallerSession.of(request, all);
+    GatewaySession session = request == null ? null : GatewaySession.of(request, all);
     Call.GetMany asked = session == null ? all : session.in(all);
     return new BatchRead(asked, world)
         .withLatency(peers.withRoundTrips(0, 3))
@@ -369,7 +372,7 @@ public final class GatewayClient implements AutoCloseable {
 
   /// Tracks the user on whose behalf an HTTP or gRPC request calls the nodes. If authentication is
   /// required, a call without a user has no privileges; see
-  /// [dev.gamut.node.request.Access#UNAUTHENTICATED].
+  /// [dev.gamut.node.request.RequestAuthorizer#UNAUTHENTICATED].
   public static final class Principal {
     /// The principal of the node itself, which has all privileges. It is also used for
     /// administrators, and on nodes that do not require authentication.

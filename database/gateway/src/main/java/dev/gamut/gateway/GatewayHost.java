@@ -4,12 +4,12 @@ import dev.gamut.base.NodeId;
 import dev.gamut.channel.ChannelStatus;
 import dev.gamut.io.Connection;
 import dev.gamut.iosystem.loop.FatalHandler;
-import dev.gamut.iosystem.network.SiteLinks;
+import dev.gamut.iosystem.network.SiteLinkEmulation;
 import dev.gamut.iosystem.tls.TlsEndpoint;
 import dev.gamut.model.Catalog;
-import dev.gamut.node.GatewayChannel;
+import dev.gamut.node.RedisPeerChannel;
 import dev.gamut.node.metrics.NodeMetrics;
-import dev.gamut.node.request.Access;
+import dev.gamut.node.request.RequestAuthorizer;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +32,7 @@ public interface GatewayHost {
   @Nullable TlsEndpoint tls();
 
   /// Returns the simulated conditions of the links to other sites.
-  SiteLinks links();
+  SiteLinkEmulation links();
 
   /// Returns the handler that stops the node after a bug on an event loop.
   FatalHandler fatalHandler();
@@ -41,7 +41,7 @@ public interface GatewayHost {
   Catalog catalog();
 
   /// Returns the users and privileges that the node has applied.
-  Access access();
+  RequestAuthorizer access();
 
   /// Returns whether [#access] may lack users that were created before this node started. Call it
   /// before [#access], which may gain them in between.
@@ -59,7 +59,7 @@ public interface GatewayHost {
   CompletableFuture<Long> stampLeadMillis();
 
   /// Returns the channel to the gateways of the other nodes.
-  GatewayChannel gateways();
+  RedisPeerChannel gateways();
 
   /// Returns whether the node has an open connection to a peer.
   boolean isConnectedTo(NodeId peer);

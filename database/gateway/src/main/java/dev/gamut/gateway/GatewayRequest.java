@@ -19,7 +19,7 @@ public abstract class GatewayRequest {
 
   /// The caller's session; null until the request's first read or write of items. All pages of a
   /// stream share it.
-  volatile @Nullable CallerSession session;
+  volatile @Nullable GatewaySession session;
 
   public abstract RequestHeaders headers();
 
@@ -40,7 +40,7 @@ public abstract class GatewayRequest {
   /// built. An empty receipt is omitted.
   protected abstract void setResultHeaders(String token, String receipt);
 
-  /// Sets the [CallerSite] header of the response, like [#setResultHeaders].
+  /// Sets the [SiteConfinementHeader] header of the response, like [#setResultHeaders].
   protected abstract void setSiteToken(String token);
 
   /// Returns the request of an Armeria context.
@@ -87,7 +87,7 @@ public abstract class GatewayRequest {
     protected CompletionStage<?> whenGone() {
       CompletableFuture<Void> gone = new CompletableFuture<>();
       var _ = context.whenRequestCancelled().thenRun(() -> gone.complete(null));
-      Revocation.whenDetected(context, () -> gone.complete(null));
+      CredentialRevocationCheck.whenDetected(context, () -> gone.complete(null));
       Channel channel = context.log().partial().channel();
       if (channel != null) {
         ChannelFutureListener closed = _ -> gone.complete(null);
@@ -99,19 +99,19 @@ public abstract class GatewayRequest {
 
     @Override
     protected @Nullable Long sentSinceNanos() {
-      return CallerAttempt.sentSinceNanos(context);
+      return GatewayRetryDetector.sentSinceNanos(context);
     }
 
     @Override
     protected void setSiteToken(String token) {
-      context.setAdditionalResponseHeader(CallerSite.HEADER, token);
+      context.setAdditionalResponseHeader(SiteConfinementHeader.HEADER, token);
     }
 
     @Override
     protected void setResultHeaders(String token, String receipt) {
       context.mutateAdditionalResponseHeaders(
           headers -> {
-            headers.set(CallerSession.HEADER, token);
+            headers.set(GatewaySession.HEADER, token);
             if (receipt.isEmpty()) {
               headers.remove(ReceiptHeader.NAME);
             } else {

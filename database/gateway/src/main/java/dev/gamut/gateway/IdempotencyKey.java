@@ -5,7 +5,7 @@ import dev.gamut.client.core.Call;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Table;
-import dev.gamut.wire.Intent;
+import dev.gamut.wire.RequestIntent;
 import dev.gamut.wire.RequestRules;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -69,9 +69,9 @@ public final class IdempotencyKey {
     if (key == null) {
       return call;
     }
-    if (!headers.contains(CallerAttempt.HEADER)) {
+    if (!headers.contains(GatewayRetryDetector.HEADER)) {
       requireAccepted(catalog.table(write.table()));
-      write = write.withTerms(write.terms().withIntent(Intent.IDEMPOTENCY_KEY));
+      write = write.withTerms(write.terms().withIntent(RequestIntent.IDEMPOTENCY_KEY));
     }
     if (!(call instanceof Call.Named named)) {
       return new Call.Named(write, key);

@@ -109,13 +109,13 @@ public final class RequestMemoryLimiter {
     ///
     /// @throws ApiException if the memory limit is reached
     public void answers(Reply reply) {
-      hold(2 * ValueSizes.of(reply));
+      hold(2 * CallPayloadSizes.of(reply));
     }
 
     /// Releases the memory that [#answers] reserved for a reply, after it was sent as one part of a
     /// stream.
     public void hasSent(Reply reply) {
-      release(2 * ValueSizes.of(reply));
+      release(2 * CallPayloadSizes.of(reply));
     }
 
     /// Attaches this reservation to a request's context, for code that has only the context.

@@ -11,7 +11,7 @@ import dev.gamut.io.Clock;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
 import dev.gamut.node.clock.ClockReading;
-import dev.gamut.node.clock.Clocks;
+import dev.gamut.node.clock.ClusterTimeEstimator;
 import dev.gamut.node.shard.Shards;
 import java.time.Duration;
 import java.util.HashSet;
@@ -38,7 +38,7 @@ final class ClockMonitor {
   private final Clock clock;
   private final Shards shards;
   private final Supplier<Catalog> catalog;
-  private final Clocks clocks;
+  private final ClusterTimeEstimator clocks;
   private final Set<NodeId> queried = new HashSet<>();
 
   /// The nodes whose clocks were wrong at the last comparison, with their offsets in milliseconds.
@@ -49,7 +49,7 @@ final class ClockMonitor {
     this.clock = clock;
     this.shards = shards;
     this.catalog = catalog;
-    this.clocks = new Clocks(self, clock.monotonicNanos());
+    this.clocks = new ClusterTimeEstimator(self, clock.monotonicNanos());
   }
 
   void runMaintenance() {

@@ -15,10 +15,10 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Priority;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
-import dev.gamut.model.internal.PauseLimit;
+import dev.gamut.model.internal.RequestPauseLimit;
 import dev.gamut.model.internal.TableHistory;
 import dev.gamut.model.internal.TableState;
-import dev.gamut.node.catalog.ReplacedTables;
+import dev.gamut.node.catalog.ReplacedTableRelocation;
 import dev.gamut.node.shard.Shard;
 import dev.gamut.node.strategy.replica.InternalCall;
 import dev.gamut.wire.CatalogChange;
@@ -48,8 +48,8 @@ final class CutoverSupervisor {
   private static final int ROUND_TRIPS_BEFORE_LOCK = 2;
 
   /// How far the default time limit of a cutover may fall below its ideal value, derived from
-  /// [PauseLimit], before it is updated. The tolerance keeps the catalog from changing with every
-  /// measurement of the round trip.
+  /// [RequestPauseLimit], before it is updated. The tolerance keeps the catalog from changing with
+  /// every measurement of the round trip.
   private static final long LIMIT_SLACK_MILLIS = 400;
 
   /// A cutover attempt is aborted if a node that is now unreachable was still reachable this
@@ -174,15 +174,15 @@ final class CutoverSupervisor {
     return !first.reachability().isUnreachable(node, Long.MAX_VALUE);
   }
 
-  /// Updates the default time limit of a table's cutover to match the [PauseLimit], which depends
-  /// on the measured round trip between nodes.
+  /// Updates the default time limit of a table's cutover to match the [RequestPauseLimit], which
+  /// depends on the measured round trip between nodes.
   private void adjustLimit(Table table) {
     Cutover cutover = TableState.of(table).cutover();
     if (cutover == null || !catalog.clusterVersion().isAtLeast(ClusterVersion.V0_6)) {
       return;
     }
-    int roundTrips = PauseLimit.ROUND_TRIPS + ROUND_TRIPS_BEFORE_LOCK;
-    long millis = first.time().withRoundTrips(PauseLimit.NANOS, roundTrips) / 1_000_000;
+    int roundTrips = RequestPauseLimit.ROUND_TRIPS + ROUND_TRIPS_BEFORE_LOCK;
+    long millis = first.time().withRoundTrips(RequestPauseLimit.NANOS, roundTrips) / 1_000_000;
     long slackMillis = millis - cutover.limitMillis();
     if ((slackMillis < 0 || slackMillis > LIMIT_SLACK_MILLIS)
         && !cutover.withDefaultLimit(millis).equals(cutover)) {
@@ -273,7 +273,7 @@ final class CutoverSupervisor {
   /// the drops precede it in the log.
   void prepareFor(CatalogChange change, Catalog latest) {
     if (change instanceof CatalogChange.SetMemberState(NodeId node, Member.State state)) {
-      for (Table table : ReplacedTables.blocking(latest, node, state)) {
+      for (Table table : ReplacedTableRelocation.blocking(latest, node, state)) {
         first.event(
             LogLine.of(
                 "replaced-table-dropped",

@@ -5,14 +5,14 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.base.Text;
 import dev.gamut.model.Member;
 import dev.gamut.model.Table;
-import dev.gamut.model.internal.NameSafety;
+import dev.gamut.model.internal.NameChangePrerequisites;
 import dev.gamut.node.shard.AppliedCatalog;
 import dev.gamut.node.shard.Shard;
 import dev.gamut.node.strategy.replica.NodeCall;
-import dev.gamut.node.strategy.replica.Refusals;
+import dev.gamut.node.strategy.replica.ReplicaErrorResponses;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Envelope;
-import dev.gamut.wire.NameChanges;
+import dev.gamut.wire.NameChangeTargets;
 import dev.gamut.wire.Result;
 import java.util.List;
 import java.util.Optional;
@@ -57,15 +57,15 @@ record NameChangeProbe(
             .filter(node -> liveness.isSilentFor(node, now - sinceNanos))
             .toList();
     Optional<Table> exposed =
-        NameChanges.losingNames(change, catalog.get()).stream()
-            .filter(table -> NameSafety.canFormQuorum(table, unresponsive))
+        NameChangeTargets.losingNames(change, catalog.get()).stream()
+            .filter(table -> NameChangePrerequisites.canFormQuorum(table, unresponsive))
             .findFirst();
     if (exposed.isEmpty()) {
       proceed.accept(call);
     } else if (now < sinceNanos + WAIT_NANOS && now + 2 * POLL_NANOS < call.deadlineNanos()) {
       var _ = first.loop().schedule(now + POLL_NANOS, () -> poll(call, change, sinceNanos));
     } else if (now < sinceNanos + WAIT_NANOS) {
-      call.answer(Refusals.TOO_LATE, null);
+      call.answer(ReplicaErrorResponses.TOO_LATE, null);
     } else {
       call.refuseForNow(
           Result.Reason.QUORUM_NOT_REACHED,

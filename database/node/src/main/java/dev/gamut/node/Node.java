@@ -12,7 +12,7 @@ import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
 import dev.gamut.node.admission.LoopLoad;
 import dev.gamut.node.admission.StorePressure;
-import dev.gamut.node.catalog.ClientGrants;
+import dev.gamut.node.catalog.ClientIdAllocator;
 import dev.gamut.node.causal.CausalRequests;
 import dev.gamut.node.causal.DependencyNetwork;
 import dev.gamut.node.environment.NodeEnvironment;
@@ -25,14 +25,14 @@ import dev.gamut.node.peer.FailureDetector;
 import dev.gamut.node.peer.PeerBreakers;
 import dev.gamut.node.peer.PeerRelay;
 import dev.gamut.node.recovery.PeerAdmission;
-import dev.gamut.node.request.Access;
-import dev.gamut.node.request.Mode;
+import dev.gamut.node.request.NodeOperatingMode;
+import dev.gamut.node.request.RequestAuthorizer;
 import dev.gamut.node.shard.AppliedCatalog;
-import dev.gamut.node.shard.Housekeeping;
 import dev.gamut.node.shard.MetricsCollector;
 import dev.gamut.node.shard.NodeContext;
 import dev.gamut.node.shard.Shard;
 import dev.gamut.node.shard.Shard.ShardOwner;
+import dev.gamut.node.shard.ShardMaintenance;
 import dev.gamut.node.shard.Shards;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.QuarantinedReplica;
@@ -81,8 +81,8 @@ public final class Node {
   private final ClockMonitor clocks;
   private final FailureDetector detector;
   private final MemberLiveness liveness;
-  private final Housekeeping housekeeping;
-  private final GatewayChannel gateways;
+  private final ShardMaintenance housekeeping;
+  private final RedisPeerChannel gateways;
   private HostMetrics hostFigures = _ -> Map.of();
   private final long startedNanos;
 
@@ -104,7 +104,8 @@ public final class Node {
             settings.raft(), shards.first().loop(), world.clock(), new LivenessListener());
     this.liveness = new MemberLiveness(self, detector, shards, new PeerAdmission(context));
     this.registry =
-        new ReplicaRegistry(context, proposals, liveness, () -> mode.enter(Mode.NORMAL));
+        new ReplicaRegistry(
+            context, proposals, liveness, () -> mode.enter(NodeOperatingMode.NORMAL));
     this.breakers = new PeerBreakers(self, world.clock(), catalog, world.events());
     this.forwarder =
         new RequestForwarder(
@@ -118,11 +119,11 @@ public final class Node {
             shards.first().requests());
     forwarder.expectRoundTrip(() -> shards.first().time().withRoundTrips(0, 1));
     forwarder.avoid(peer -> shards.first().reachability().isUnreachable(peer, Long.MAX_VALUE));
-    Router router = new Router(context, registry, forwarder, this::metrics);
+    RequestRouter router = new RequestRouter(context, registry, forwarder, this::metrics);
     this.causal = new CausalRequests(context, network, proposals::checkNewest, router::route);
     this.clocks = new ClockMonitor(self, world.clock(), shards, catalog);
-    this.housekeeping = new Housekeeping(settings, journal, shards, this::runMaintenance);
-    this.gateways = new GatewayChannel(world.network(), shards, mode);
+    this.housekeeping = new ShardMaintenance(settings, journal, shards, this::runMaintenance);
+    this.gateways = new RedisPeerChannel(world.network(), shards, mode);
     registry.memberCheck().addLostListener(mode::lostChanged);
     registry.olderCopyMonitor().reportDoubtTo(mode::diskDoubtChanged);
     registry.olderCopyMonitor().reportStartsTo(forwarder::closeIdle);
@@ -137,7 +138,7 @@ public final class Node {
               && from.clusterVersion().isAtLeast(ClusterVersion.V0_6);
       causal.route(
           mayGrant
-              ? ClientGrants.withFallback(call, from.time().wallMillis(), world.entropy())
+              ? ClientIdAllocator.withFallback(call, from.time().wallMillis(), world.entropy())
               : call,
           from);
     }
@@ -183,7 +184,7 @@ public final class Node {
     forwarder.reconnect(peer);
   }
 
-  private void modeChanged(Mode next) {
+  private void modeChanged(NodeOperatingMode next) {
     shards.forEach(
         shard -> {
           shard.chain().enter(next);
@@ -203,7 +204,7 @@ public final class Node {
     public void sendHeartbeats() {
       int pressure = shards.first().load().backpressure().pressure().percent();
       int flags =
-          (isStopping || mode.current() == Mode.LOST ? StorePressure.STOPPING : 0)
+          (isStopping || mode.current() == NodeOperatingMode.LOST ? StorePressure.STOPPING : 0)
               | (mode.current().isReadOnly() ? StorePressure.READ_ONLY : 0);
       for (Member member : catalog.get().members()) {
         if (!member.id().equals(self)) {
@@ -243,8 +244,8 @@ public final class Node {
     mode.update();
     clocks.runMaintenance();
     causal.runMaintenance();
-    registry.runMaintenance(mode.current() == Mode.NORMAL);
-    if (mode.current() == Mode.LOST) {
+    registry.runMaintenance(mode.current() == NodeOperatingMode.NORMAL);
+    if (mode.current() == NodeOperatingMode.LOST) {
       // A lost node's replicas vote until they are replaced, but must not lead: the node rejects
       // requests.
       shards.forEach(shard -> resignLeadership(shard.index()));
@@ -289,7 +290,7 @@ public final class Node {
 
   /// Rejects new requests, in preparation for a shutdown.
   public void drain() {
-    mode.enter(Mode.DRAINING);
+    mode.enter(NodeOperatingMode.DRAINING);
   }
 
   /// Returns whether a loop has requests that a shutdown should wait for. Call on that loop.
@@ -328,7 +329,7 @@ public final class Node {
   }
 
   /// Returns the channel between the Redis services of the nodes. Thread-safe.
-  public GatewayChannel gateways() {
+  public RedisPeerChannel gateways() {
     return gateways;
   }
 
@@ -351,7 +352,7 @@ public final class Node {
     return registry;
   }
 
-  /// Returns the label of the node's [Mode]. Call on the first loop.
+  /// Returns the label of the node's [NodeOperatingMode]. Call on the first loop.
   public String mode() {
     return mode.current().label();
   }
@@ -361,7 +362,7 @@ public final class Node {
   public String health() {
     boolean isStalled =
         shards.all().stream().anyMatch(shard -> shard.load().monitor().disk().isHanging());
-    return isStalled && mode.current() == Mode.NORMAL ? "disk stalled" : mode();
+    return isStalled && mode.current() == NodeOperatingMode.NORMAL ? "disk stalled" : mode();
   }
 
   /// Returns the latest catalog that this node has applied. Call on the first loop.
@@ -371,7 +372,7 @@ public final class Node {
 
   /// Registers a listener for changes of the users and their privileges; see
   /// [AppliedCatalog#onAccess]. Call on the first loop.
-  public void addAccessListener(Consumer<Access> listener) {
+  public void addAccessListener(Consumer<RequestAuthorizer> listener) {
     catalog.onAccess(listener);
   }
 

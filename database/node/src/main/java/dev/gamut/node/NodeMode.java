@@ -1,7 +1,7 @@
 package dev.gamut.node;
 
 import dev.gamut.base.LogLine;
-import dev.gamut.node.request.Mode;
+import dev.gamut.node.request.NodeOperatingMode;
 import dev.gamut.node.shard.Shard;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -10,38 +10,43 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/// Determines the node's [Mode], which decides which requests it accepts. Runs on the first loop.
+/// Determines the node's [NodeOperatingMode], which decides which requests it accepts. Runs on the
+/// first loop.
 final class NodeMode {
   private final Consumer<String> events;
-  private final Consumer<Mode> changed;
+  private final Consumer<NodeOperatingMode> changed;
   private final BooleanSupplier isCatalogQuarantined;
 
-  /// The shards that cannot write, each with [Mode#FULL] or [Mode#UNWRITABLE].
-  private final Map<Shard, Mode> full = new LinkedHashMap<>();
+  /// The shards that cannot write, each with [NodeOperatingMode#FULL] or
+  /// [NodeOperatingMode#UNWRITABLE].
+  private final Map<Shard, NodeOperatingMode> full = new LinkedHashMap<>();
 
   private final Set<Shard> recovering = new LinkedHashSet<>();
   private boolean isLost;
   private boolean isDiskInDoubt;
-  private Mode mode = Mode.RECOVERING;
+  private NodeOperatingMode mode = NodeOperatingMode.RECOVERING;
 
   /// The mode that the node's life cycle has set: recovering, normal or draining. Other conditions,
   /// such as a full disk, override it only if it is `NORMAL`.
-  private Mode requested = Mode.RECOVERING;
+  private NodeOperatingMode requested = NodeOperatingMode.RECOVERING;
 
   /// @param changed receives each new mode
-  NodeMode(Consumer<String> events, Consumer<Mode> changed, BooleanSupplier isCatalogQuarantined) {
+  NodeMode(
+      Consumer<String> events,
+      Consumer<NodeOperatingMode> changed,
+      BooleanSupplier isCatalogQuarantined) {
     this.isCatalogQuarantined = isCatalogQuarantined;
     this.events = events;
     this.changed = changed;
   }
 
-  Mode current() {
+  NodeOperatingMode current() {
     return mode;
   }
 
   /// Requests a mode. A draining node keeps draining, even if its recovery completes.
-  void enter(Mode next) {
-    if (requested != Mode.DRAINING) {
+  void enter(NodeOperatingMode next) {
+    if (requested != NodeOperatingMode.DRAINING) {
       requested = next;
     }
     update();
@@ -52,7 +57,7 @@ final class NodeMode {
   /// @param reason describes the file that the shard cannot write; empty if it can write again
   /// @param isFault whether the cause is an I/O error other than a full disk
   void diskSpaceChanged(Shard shard, String reason, boolean isFault) {
-    Mode cause = isFault ? Mode.UNWRITABLE : Mode.FULL;
+    NodeOperatingMode cause = isFault ? NodeOperatingMode.UNWRITABLE : NodeOperatingMode.FULL;
     if (reason.isEmpty()) {
       full.remove(shard);
     } else if (full.put(shard, cause) != cause) {
@@ -80,30 +85,32 @@ final class NodeMode {
     update();
   }
 
-  private Mode effectiveMode() {
-    if (requested != Mode.NORMAL) {
+  private NodeOperatingMode effectiveMode() {
+    if (requested != NodeOperatingMode.NORMAL) {
       return requested;
     }
     if (isLost) {
-      return Mode.LOST;
+      return NodeOperatingMode.LOST;
     }
     if (isDiskInDoubt) {
-      return Mode.RECOVERING;
+      return NodeOperatingMode.RECOVERING;
     }
     if (isCatalogQuarantined.getAsBoolean()) {
-      return Mode.CATALOG_QUARANTINED;
+      return NodeOperatingMode.CATALOG_QUARANTINED;
     }
     if (!full.isEmpty() && !recovering.isEmpty()) {
-      return Mode.CATCHING_UP_READ_ONLY;
+      return NodeOperatingMode.CATCHING_UP_READ_ONLY;
     }
     if (!full.isEmpty()) {
-      return full.containsValue(Mode.UNWRITABLE) ? Mode.UNWRITABLE : Mode.FULL;
+      return full.containsValue(NodeOperatingMode.UNWRITABLE)
+          ? NodeOperatingMode.UNWRITABLE
+          : NodeOperatingMode.FULL;
     }
-    return recovering.isEmpty() ? Mode.NORMAL : Mode.CATCHING_UP;
+    return recovering.isEmpty() ? NodeOperatingMode.NORMAL : NodeOperatingMode.CATCHING_UP;
   }
 
   void update() {
-    Mode effective = effectiveMode();
+    NodeOperatingMode effective = effectiveMode();
     if (effective != mode) {
       mode = effective;
       events.accept(LogLine.of("mode-changed", "mode", effective.label()));

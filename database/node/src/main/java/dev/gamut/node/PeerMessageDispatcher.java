@@ -37,7 +37,7 @@ import java.util.List;
 ///     2^63 − 5   MemberCheck        u8: 1 query, 2 not a member, 3 declared lost, which the
 ///                                   catalog leader also sends unasked
 ///     2^63 − 9   StorePressure      percent u8 · flags u8, if any: 1 stopping, 2 read-only
-///     2^63 − 10  GatewayChannel     a frame between Redis services
+///     2^63 − 10  RedisPeerChannel     a frame between Redis services
 ///     2^63 − 17  PeerRelay          a relayed frame
 ///     2^63 − 18  DependencyNetwork  causal dependencies
 final class PeerMessageDispatcher implements Network.Receiver {
@@ -49,7 +49,7 @@ final class PeerMessageDispatcher implements Network.Receiver {
   private final PeerAdmission admission;
   private final CatalogRecovery catalogRecovery;
   private final MemberCheck members;
-  private final GatewayChannel gateways;
+  private final RedisPeerChannel gateways;
   private final CausalRequests causal;
 
   PeerMessageDispatcher(
@@ -58,7 +58,7 @@ final class PeerMessageDispatcher implements Network.Receiver {
       ClockMonitor clocks,
       CatalogProposals proposals,
       ReplicaRegistry registry,
-      GatewayChannel gateways,
+      RedisPeerChannel gateways,
       CausalRequests causal) {
     this.causal = causal;
     this.gateways = gateways;
@@ -116,7 +116,7 @@ final class PeerMessageDispatcher implements Network.Receiver {
           shards.first().run(() -> members.receive(from, body));
           continue;
         }
-        if (partition.equals(GatewayChannel.CHANNEL)) {
+        if (partition.equals(RedisPeerChannel.CHANNEL)) {
           gateways.receiver().receive(from, body);
           continue;
         }

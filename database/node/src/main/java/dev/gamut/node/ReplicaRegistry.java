@@ -14,9 +14,9 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
+import dev.gamut.node.catalog.CatalogRetryFilter;
 import dev.gamut.node.catalog.CatalogStateMachine;
 import dev.gamut.node.catalog.Rebalancing;
-import dev.gamut.node.catalog.RecentDecisions;
 import dev.gamut.node.environment.NodeSettings;
 import dev.gamut.node.recovery.CatalogRecovery;
 import dev.gamut.node.recovery.OlderCopyMonitor;
@@ -89,8 +89,8 @@ final class ReplicaRegistry {
   private final ClusterUpgrade upgrade;
   private final CatalogProposals proposals;
   private final MemberLiveness liveness;
-  private final RecentDecisions decisions = new RecentDecisions();
-  private final DroppedTables dropped;
+  private final CatalogRetryFilter decisions = new CatalogRetryFilter();
+  private final DroppedTableCleanup dropped;
   private final CutoverSupervisor cutovers;
   final SequenceReports sequences;
   private final Runnable whenServing;
@@ -127,7 +127,7 @@ final class ReplicaRegistry {
     this.proposals = proposals;
     this.liveness = liveness;
     this.upgrade = new ClusterUpgrade(node, proposals, liveness);
-    this.dropped = new DroppedTables(shards.first(), proposals, liveness);
+    this.dropped = new DroppedTableCleanup(shards.first(), proposals, liveness);
     this.cutovers = new CutoverSupervisor(shards.first(), proposals, node.catalog().get());
     this.sequences = new SequenceReports(node, proposals, liveness, registered.values());
     this.acceptance = new ReplicaAcceptance(self, node.catalog(), proposals, shards.first());
@@ -472,7 +472,7 @@ final class ReplicaRegistry {
     return catalogRecovery;
   }
 
-  RecentDecisions decisions() {
+  CatalogRetryFilter decisions() {
     return decisions;
   }
 

@@ -10,13 +10,13 @@ import dev.gamut.model.Catalog;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.model.WriteName;
-import dev.gamut.model.internal.NameSafety;
+import dev.gamut.model.internal.NameChangePrerequisites;
 import dev.gamut.model.internal.SequenceWindow;
 import dev.gamut.node.catalog.FormerWrites;
 import dev.gamut.node.catalog.NameDeparture;
 import dev.gamut.node.shard.NodeContext;
 import dev.gamut.node.shard.Shard;
-import dev.gamut.node.statemachine.InheritedWrites;
+import dev.gamut.node.statemachine.MigratedWriteOutcomes;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.Replica;
 import dev.gamut.wire.CatalogChange.ReportSequences;
@@ -48,7 +48,7 @@ final class SequenceReports {
   private final CatalogProposals proposals;
   private final MemberLiveness liveness;
   private final Collection<RegisteredReplica> replicas;
-  private final List<ReceivedSequences> received;
+  private final List<ReceivedWriteNumbers> received;
   private final Map<Long, Report> reports = new TreeMap<>();
   private @Nullable FormerWrites former;
   private Loop.@Nullable Timer timer;
@@ -82,7 +82,7 @@ final class SequenceReports {
     this.proposals = proposals;
     this.liveness = liveness;
     this.replicas = replicas;
-    this.received = node.shards().all().stream().map(_ -> new ReceivedSequences()).toList();
+    this.received = node.shards().all().stream().map(_ -> new ReceivedWriteNumbers()).toList();
   }
 
   void start(FormerWrites state) {
@@ -187,7 +187,7 @@ final class SequenceReports {
     return !report.pending.isEmpty()
         && !report.isRepeated
         && table != null
-        && !NameSafety.isLockable(table.spec());
+        && !NameChangePrerequisites.isLockable(table.spec());
   }
 
   private List<RegisteredReplica> replicasOf(TableId table) {
@@ -223,7 +223,7 @@ final class SequenceReports {
     BiConsumer<Long, SequenceWindow> add = addingTo(part.clients);
     received
         .get(shard.index())
-        .list(table, (client, used) -> add.accept(InheritedWrites.ATTEMPTED + client, used));
+        .list(table, (client, used) -> add.accept(MigratedWriteOutcomes.ATTEMPTED + client, used));
     ofLoop.forEach(
         (partition, registered) -> {
           registered.machine.listSequences(add);

@@ -28,12 +28,12 @@ import dev.gamut.storage.disk.MemoryDisk;
 import dev.gamut.storage.journal.Journal;
 import dev.gamut.storage.journal.segment.JournalConfig;
 import dev.gamut.wire.CatalogChange;
+import dev.gamut.wire.FrameSendTime;
 import dev.gamut.wire.MessageBatch;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Response;
 import dev.gamut.wire.Result;
-import dev.gamut.wire.SendTime;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,9 +61,9 @@ public final class LoneNode implements Connection, Network {
   private long lastSequence;
   private boolean closed;
 
-  /// For how long frames to the node are under way; [SendTime#UNKNOWN] for a client that does not
-  /// say when it sends them.
-  public long delayNanos = SendTime.UNKNOWN;
+  /// For how long frames to the node are under way; [FrameSendTime#UNKNOWN] for a client that does
+  /// not say when it sends them.
+  public long delayNanos = FrameSendTime.UNKNOWN;
 
   /// Bytes of answers that the client has not read.
   public long unreadBytes;
@@ -164,8 +164,8 @@ public final class LoneNode implements Connection, Network {
 
   private void deliver(Request request) {
     MessageBatch batch = new MessageBatch();
-    if (delayNanos != SendTime.UNKNOWN) {
-      SendTime.write(batch, loop.monotonicNanos() - delayNanos);
+    if (delayNanos != FrameSendTime.UNKNOWN) {
+      FrameSendTime.write(batch, loop.monotonicNanos() - delayNanos);
     }
     request.write(batch.begin());
     batch.end();
@@ -195,8 +195,9 @@ public final class LoneNode implements Connection, Network {
   public void send(Bytes frame) {
     unreadBytes += leavesUnread ? frame.length() : 0;
     try {
-      assertEquals(delayNanos != SendTime.UNKNOWN, SendTime.of(frame) != SendTime.UNKNOWN);
-      ByteReader in = SendTime.messages(frame);
+      assertEquals(
+          delayNanos != FrameSendTime.UNKNOWN, FrameSendTime.of(frame) != FrameSendTime.UNKNOWN);
+      ByteReader in = FrameSendTime.messages(frame);
       while (in.remaining() > 0) {
         Response answer = Response.read(new ByteReader(MessageBatch.next(in)));
         if (answers.put(answer.requestId(), answer.result()) != null) {

@@ -3,7 +3,7 @@ package dev.gamut.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.gamut.base.PartitionId;
-import dev.gamut.node.request.Mode;
+import dev.gamut.node.request.NodeOperatingMode;
 import dev.gamut.node.shard.Shard;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
@@ -13,22 +13,22 @@ final class NodeModeTest {
   void aFullDiskDoesNotHideThatReplicasAreRecovering() throws IOException {
     Shard shard = LoneNode.started().node.shards().first();
     NodeMode mode = new NodeMode(_ -> {}, _ -> {}, () -> false);
-    mode.enter(Mode.NORMAL);
+    mode.enter(NodeOperatingMode.NORMAL);
     mode.recoveringChanged(shard, true);
     for (boolean isFault : new boolean[] {true, false}) {
       mode.diskSpaceChanged(shard, "no room", isFault);
-      assertEquals(Mode.CATCHING_UP_READ_ONLY, mode.current());
+      assertEquals(NodeOperatingMode.CATCHING_UP_READ_ONLY, mode.current());
     }
     mode.recoveringChanged(shard, false);
-    assertEquals(Mode.FULL, mode.current());
+    assertEquals(NodeOperatingMode.FULL, mode.current());
   }
 
   @Test
   void theEndOfRecoveryDoesNotCancelADrain() {
     NodeMode mode = new NodeMode(_ -> {}, _ -> {}, () -> false);
-    mode.enter(Mode.DRAINING);
-    mode.enter(Mode.NORMAL);
-    assertEquals(Mode.DRAINING, mode.current());
+    mode.enter(NodeOperatingMode.DRAINING);
+    mode.enter(NodeOperatingMode.NORMAL);
+    assertEquals(NodeOperatingMode.DRAINING, mode.current());
   }
 
   @Test

@@ -8,10 +8,10 @@ import dev.gamut.model.Level;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Priority;
 import dev.gamut.model.Value;
-import dev.gamut.wire.Attempts;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
+import dev.gamut.wire.WriteRetryHistory;
 
 /// Requests as a client would send them, changed a part at a time.
 public record Requests(
@@ -82,7 +82,7 @@ public record Requests(
             epoch,
             false,
             quorum,
-            Attempts.FIRST,
+            WriteRetryHistory.FIRST,
             false);
     return new Request(envelope, what);
   }

@@ -11,8 +11,8 @@ import dev.gamut.model.Catalog;
 import dev.gamut.model.Right;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
-import dev.gamut.redis.data.KeyClock;
-import dev.gamut.redis.data.Meter;
+import dev.gamut.redis.data.RedisAttemptClock;
+import dev.gamut.redis.data.RedisResourceMeter;
 import dev.gamut.world.Steps;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +32,7 @@ public interface RedisHost {
   RandomSource entropy();
 
   /// May be called from any thread.
-  Meter meter();
+  RedisResourceMeter meter();
 
   /// Returns the catalog as this node knows it; from any thread.
   Catalog catalog();
@@ -48,7 +48,7 @@ public interface RedisHost {
   long wallMillis();
 
   /// Returns the clock for one attempt on a table; from any thread.
-  KeyClock clock(TableSpec table);
+  RedisAttemptClock clock(TableSpec table);
 
   /// Returns whether a principal has a privilege; from any thread.
   boolean may(String principal, Right right, String table);

@@ -8,7 +8,8 @@ import java.lang.foreign.MemoryLayout;
 import java.lang.invoke.MethodHandle;
 
 /// Gives compaction threads a third of the CPU share of other threads, so that requests are served
-/// first when all cores are busy. If compaction falls behind, [WritePressure] slows the writes.
+/// first when all cores are busy. If compaction falls behind, [RocksWritePressure] slows the
+/// writes.
 ///
 /// RocksDB's own setting is nice 19. At that level other programs can starve a compaction, even
 /// while it holds a lock that an event loop needs.

@@ -1,7 +1,7 @@
 package dev.gamut.rocksdb;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.rocksdb.LostKeys.Span;
+import dev.gamut.rocksdb.RepairLostKeys.Span;
 import dev.gamut.storage.Store.Batch;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,7 +79,7 @@ final class DeletedRanges {
   private synchronized void add(Span span) {
     List<Span> all = new ArrayList<>(untouched);
     all.add(span);
-    untouched = LostKeys.union(all);
+    untouched = RepairLostKeys.union(all);
   }
 
   /// Returns the deleted ranges to which nothing was written since.

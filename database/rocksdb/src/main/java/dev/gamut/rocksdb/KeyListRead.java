@@ -2,7 +2,7 @@ package dev.gamut.rocksdb;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.io.Clock;
-import dev.gamut.storage.PageBuilder;
+import dev.gamut.storage.ScanPageBuilder;
 import dev.gamut.storage.Store.Page;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -12,11 +12,11 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.Snapshot;
 
 /// Reads a list of keys from a snapshot, on the scan thread.
-final class KeyListRead implements SlicedRead {
+final class KeyListRead implements TimeSlicedPageRead {
   private final ReadOptions options = new ReadOptions();
   private final RocksDB database;
   private final List<Bytes> keys;
-  private final PageBuilder page;
+  private final ScanPageBuilder page;
   private final Clock clock;
   private int next;
 
@@ -24,7 +24,7 @@ final class KeyListRead implements SlicedRead {
     options.setSnapshot(snapshot).setFillCache(false);
     this.database = database;
     this.keys = keys;
-    this.page = new PageBuilder(bytesMax);
+    this.page = new ScanPageBuilder(bytesMax);
     this.clock = clock;
   }
 

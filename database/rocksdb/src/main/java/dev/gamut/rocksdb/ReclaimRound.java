@@ -1,14 +1,14 @@
 package dev.gamut.rocksdb;
 
-import dev.gamut.rocksdb.Deletions.Region;
-import dev.gamut.rocksdb.LostKeys.Span;
+import dev.gamut.rocksdb.RepairLostKeys.Span;
+import dev.gamut.rocksdb.RocksDeletedSpans.Region;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import org.rocksdb.RocksDBException;
 
-/// Selects the spans that one round of the [Reclaimer] compacts.
+/// Selects the spans that one round of the [DiskSpaceReclaimer] compacts.
 ///
 /// A region is due when enough of it is garbage. Its compaction also rewrites live data, of the
 /// region and of the upper levels, and must be worth that cost: see [Budget].
@@ -51,10 +51,14 @@ final class ReclaimRound {
   /// Whether a target depends on [Budget#extraBytes].
   boolean usesExtraBytes;
 
-  private final Garbage garbage;
+  private final CompactionGainEstimate garbage;
   private final Budget budget;
 
-  ReclaimRound(List<Region> regions, Set<Region> settledBefore, Garbage garbage, Budget budget)
+  ReclaimRound(
+      List<Region> regions,
+      Set<Region> settledBefore,
+      CompactionGainEstimate garbage,
+      Budget budget)
       throws RocksDBException {
     this.garbage = garbage;
     this.budget = budget;

@@ -68,7 +68,7 @@ final class RocksProperties {
   }
 
   static StoreMetrics metrics(
-      RocksDB database, long flushes, RocksReader reads, Reclaimer reclaimer) {
+      RocksDB database, long flushes, RocksReader reads, DiskSpaceReclaimer reclaimer) {
     return new StoreMetrics(
         number(database, "rocksdb.total-sst-files-size"),
         number(database, "rocksdb.live-sst-files-size"),

@@ -13,7 +13,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /// Reads the latest state: on the loop if the data is in memory, and otherwise through the
-/// [GetQueue] or the [ScanQueue].
+/// [RocksPointReadQueue] or the [RocksScanQueue].
 ///
 /// The cheapest way to get a key depends on the share of recent lookups that missed memory:
 ///
@@ -37,10 +37,10 @@ final class RocksReader {
   private final RocksDB database;
   private final StoreHealth health;
   private final ReadOptions inMemory;
-  private final GetQueue gets;
-  private final ScanQueue scans;
-  private final PageReader pagesInMemory;
-  private final LongScans longScans = new LongScans();
+  private final RocksPointReadQueue gets;
+  private final RocksScanQueue scans;
+  private final RocksCachedPageReader pagesInMemory;
+  private final LongScanDetector longScans = new LongScanDetector();
   private final byte[] readBuffer = new byte[READ_BUFFER_INITIAL];
   private double missRatio;
   private long getCount;
@@ -48,21 +48,21 @@ final class RocksReader {
   RocksReader(
       StoreContext context,
       RocksTuning tuning,
-      Reclaimer reclaimer,
+      DiskSpaceReclaimer reclaimer,
       RocksStore.Dependencies world) {
     database = context.database();
     health = context.health();
     inMemory = tuning.inMemory;
-    gets = new GetQueue(context, tuning.fromDisk, world);
-    scans = new ScanQueue(context, reclaimer, world);
-    pagesInMemory = new PageReader(database, world.clock());
+    gets = new RocksPointReadQueue(context, tuning.fromDisk, world);
+    scans = new RocksScanQueue(context, reclaimer, world);
+    pagesInMemory = new RocksCachedPageReader(database, world.clock());
   }
 
-  GetQueue gets() {
+  RocksPointReadQueue gets() {
     return gets;
   }
 
-  ScanQueue scans() {
+  RocksScanQueue scans() {
     return scans;
   }
 
@@ -141,7 +141,7 @@ final class RocksReader {
   /// blocks that are read often.
   void scan(Range range, Caller caller, Consumer<Page> answer) {
     long bytesBefore = longScans.begin(range.from());
-    boolean isShort = bytesBefore < LongScans.BYTES_MIN;
+    boolean isShort = bytesBefore < LongScanDetector.BYTES_MIN;
     Consumer<Page> tracked =
         page -> {
           longScans.end(bytesBefore, page);
@@ -155,7 +155,7 @@ final class RocksReader {
       return;
     }
     if (page == null) {
-      scans.add(new ScanQueue.Request(range, null, isShort, caller, tracked));
+      scans.add(new RocksScanQueue.Request(range, null, isShort, caller, tracked));
     } else {
       tracked.accept(page);
     }

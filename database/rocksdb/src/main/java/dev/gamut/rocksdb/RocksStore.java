@@ -6,7 +6,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.io.Clock;
 import dev.gamut.io.Loop;
 import dev.gamut.io.Worker;
-import dev.gamut.rocksdb.BackgroundWriter.BatchWriter;
+import dev.gamut.rocksdb.RocksBackgroundWriter.BatchWriter;
 import dev.gamut.storage.Store;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,8 +28,8 @@ import org.rocksdb.RocksDBException;
 ///     write   is rejected if it would have to wait, and retried after the stall
 ///             ([StalledWrites]); large batches go to the writer thread
 ///
-/// [Flushes] tracks which writes are durable, [StoreHealth] turns errors into the store's
-/// condition, and [Reclaimer] frees the space of deleted keys.
+/// [RocksFlushTracker] tracks which writes are durable, [StoreHealth] turns errors into the store's
+/// condition, and [DiskSpaceReclaimer] frees the space of deleted keys.
 ///
 /// `StoreKeys` describes the keys. See `docs/internals/decisions/0011-rocksdb.md`.
 public final class RocksStore implements Store {
@@ -47,17 +47,21 @@ public final class RocksStore implements Store {
   private final StoreLoop tasks;
   private final StoreHealth health;
   private final StalledWrites stalled;
-  private final WritePressure pressure;
-  private final Flushes flushes;
-  private final NativeAccess access = new NativeAccess();
-  private final Reclaimer reclaimer;
+  private final RocksWritePressure pressure;
+  private final RocksFlushTracker flushes;
+  private final RocksCloseGuard access = new RocksCloseGuard();
+  private final DiskSpaceReclaimer reclaimer;
   private final BatchWriter writer;
-  private final BackgroundWriter beside;
+  private final RocksBackgroundWriter beside;
   private final RocksReader reading;
   private final List<RocksView> views = new ArrayList<>();
 
   RocksStore(
-      Path path, Dependencies world, RocksTuning tuning, RocksDB database, ReservedSpace reserve)
+      Path path,
+      Dependencies world,
+      RocksTuning tuning,
+      RocksDB database,
+      ReservedDiskSpace reserve)
       throws RocksDBException {
     this.tuning = tuning;
     this.database = database;
@@ -65,18 +69,19 @@ public final class RocksStore implements Store {
     health = new StoreHealth(path, database, tuning.write, reserve, world, tasks);
     stalled = new StalledWrites(database, health, tasks);
     pressure =
-        new WritePressure(
+        new RocksWritePressure(
             database,
             tuning.options.writeBufferSize(),
             tuning.options.hardPendingCompactionBytesLimit(),
             world.clock()::monotonicNanos);
-    flushes = new Flushes(database, tuning.flush, health, stalled, tasks);
+    flushes = new RocksFlushTracker(database, tuning.flush, health, stalled, tasks);
     health.onRecovered(this::proceed);
     StoreContext context = new StoreContext(database, access, tasks, health);
-    reclaimer = new Reclaimer(path, context, this, world.clock());
+    reclaimer = new DiskSpaceReclaimer(path, context, this, world.clock());
     writer =
-        new BatchWriter(database, tuning.write, tuning.batch, LostKeys.of(database), reclaimer);
-    beside = new BackgroundWriter(writer, world.writer(), world.loop(), access);
+        new BatchWriter(
+            database, tuning.write, tuning.batch, RepairLostKeys.of(database), reclaimer);
+    beside = new RocksBackgroundWriter(writer, world.writer(), world.loop(), access);
     reading = new RocksReader(context, tuning, reclaimer, world);
   }
 
@@ -87,14 +92,15 @@ public final class RocksStore implements Store {
   /// @throws StoreUnusableException when what is there is not a store of this program, or is in use
   public static RocksStore open(Path path, RocksConfig config, Dependencies world)
       throws IOException {
-    return StoreOpening.open(path, config, world);
+    return RocksStoreOpener.open(path, config, world);
   }
 
   /// Releases the reserved disk space of a closed store, if the store exists and [#open] would
   /// release it.
   public static void releaseReserveIfFull(Path path, RocksConfig config) throws IOException {
     if (Files.isDirectory(path)) {
-      new ReservedSpace(path, config.reserveBytes()).giveUpIfLeftIsBelow(config.writeBufferBytes());
+      new ReservedDiskSpace(path, config.reserveBytes())
+          .giveUpIfLeftIsBelow(config.writeBufferBytes());
     }
   }
 
@@ -161,7 +167,7 @@ public final class RocksStore implements Store {
         });
   }
 
-  private long backgroundWriteFinished(BackgroundWriter.@Nullable Outcome outcome) {
+  private long backgroundWriteFinished(RocksBackgroundWriter.@Nullable Outcome outcome) {
     if (outcome == null) {
       return STALLED;
     }
@@ -186,7 +192,7 @@ public final class RocksStore implements Store {
     stalled.resumeIfWritable();
   }
 
-  Reclaimer reclaimer() {
+  DiskSpaceReclaimer reclaimer() {
     return reclaimer;
   }
 

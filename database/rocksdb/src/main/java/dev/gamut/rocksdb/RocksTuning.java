@@ -27,7 +27,7 @@ import org.rocksdb.WriteOptions;
 /// - Writes never wait. A write that would have to is refused, and RocksDB never slows writes down
 ///   before it stops them: the triggers of both are the same. (A refused write would still be
 ///   charged to its rate limit, so that whoever tries again often enough never gets through.) The
-///   node paces writes instead, according to [WritePressure].
+///   node paces writes instead, according to [RocksWritePressure].
 /// - One writer, so memtables need no atomic insertion.
 /// - Level 0 and the base level are large, so that data passes through fewer levels and is
 ///   rewritten less often. In return a read checks more filters, and a scan merges more files.
@@ -82,7 +82,7 @@ final class RocksTuning implements AutoCloseable {
 
   final Options options;
   final WriteOptions write;
-  final NativeBatch batch;
+  final RocksBatchWriter batch;
   final FlushOptions flush;
 
   /// Reads of the loop, from memory alone.
@@ -98,7 +98,7 @@ final class RocksTuning implements AutoCloseable {
     setUpLevels(config);
     setUpTables(config);
     write = own(new WriteOptions()).setDisableWAL(true).setNoSlowdown(true);
-    batch = own(new NativeBatch());
+    batch = own(new RocksBatchWriter());
     flush = own(new FlushOptions()).setWaitForFlush(false).setAllowWriteStall(true);
     inMemory = own(new ReadOptions());
     readInMemory(inMemory);

@@ -17,7 +17,7 @@ import org.rocksdb.Snapshot;
 /// Closing the view drops its queued pages, and releases the snapshot after the running ones.
 final class RocksView implements View {
   private final RocksDB database;
-  private final ScanQueue scans;
+  private final RocksScanQueue scans;
   private final Consumer<RocksView> onReleased;
   private final Snapshot snapshot;
   private final long sequence;
@@ -26,7 +26,7 @@ final class RocksView implements View {
   /// Accessed on the scan thread, or when the store closes.
   private boolean released;
 
-  RocksView(RocksDB database, ScanQueue scans, Consumer<RocksView> onReleased) {
+  RocksView(RocksDB database, RocksScanQueue scans, Consumer<RocksView> onReleased) {
     this.database = database;
     this.scans = scans;
     this.onReleased = onReleased;
@@ -66,7 +66,7 @@ final class RocksView implements View {
             answer.accept(page);
           }
         };
-    scans.add(new ScanQueue.Request(range, snapshot, false, whileOpen, answerIfOpen, keys));
+    scans.add(new RocksScanQueue.Request(range, snapshot, false, whileOpen, answerIfOpen, keys));
   }
 
   @Override

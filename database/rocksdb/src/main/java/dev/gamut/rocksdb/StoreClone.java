@@ -17,7 +17,7 @@ public final class StoreClone {
   ///
   /// @param target must not exist; after a failure, the caller deletes it
   public static void create(Path source, Path target, RocksConfig config) throws IOException {
-    StoreOpening.prepare(source, config);
+    RocksStoreOpener.prepare(source, config);
     if (!StoreDirectory.isMarked(source)) {
       return;
     }
@@ -25,7 +25,7 @@ public final class StoreClone {
     try (DirectoryStream<Path> files = Files.newDirectoryStream(source, Files::isRegularFile)) {
       for (Path file : files) {
         String name = String.valueOf(file.getFileName());
-        if (!name.equals(ReservedSpace.NAME) && !name.startsWith("LOG")) {
+        if (!name.equals(ReservedDiskSpace.NAME) && !name.startsWith("LOG")) {
           duplicate(file, target.resolve(name));
         }
       }

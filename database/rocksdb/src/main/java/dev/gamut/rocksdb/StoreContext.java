@@ -3,4 +3,5 @@ package dev.gamut.rocksdb;
 import org.rocksdb.RocksDB;
 
 /// The parts of a store that its background tasks share.
-record StoreContext(RocksDB database, NativeAccess access, StoreLoop tasks, StoreHealth health) {}
+record StoreContext(
+    RocksDB database, RocksCloseGuard access, StoreLoop tasks, StoreHealth health) {}

@@ -1,7 +1,7 @@
 package dev.gamut.rocksdb;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.rocksdb.LostKeys.Span;
+import dev.gamut.rocksdb.RepairLostKeys.Span;
 import dev.gamut.storage.Store.Batch;
 import java.io.IOException;
 import java.nio.file.Path;

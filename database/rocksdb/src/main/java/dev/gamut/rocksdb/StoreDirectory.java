@@ -29,7 +29,7 @@ final class StoreDirectory {
   private static final String CONTENT = "A store of Gamut, format 2.\n";
   private static final Pattern MADE_AT_FIRST_START =
       Pattern.compile(
-          ReservedSpace.NAME
+          ReservedDiskSpace.NAME
               + "|LOCK|LOG.*|IDENTITY|CURRENT|MANIFEST-\\d+|OPTIONS-.*|.*\\.dbtmp|GAMUT-STORE\\.new"
               + "|lost\\+found");
   private static final Pattern DATABASE_LOG = Pattern.compile("\\d+\\.log");
@@ -119,7 +119,7 @@ final class StoreDirectory {
       return;
     }
     try {
-      new ReservedSpace(path, 0).giveUp();
+      new ReservedDiskSpace(path, 0).giveUp();
     } catch (IOException e) {
       LOG.warn(LogLine.of("reserve-not-given-up", "store", path, "reason", e));
     }

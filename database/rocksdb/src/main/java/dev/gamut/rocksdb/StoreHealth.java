@@ -26,7 +26,7 @@ final class StoreHealth {
   private final Path path;
   private final RocksDB database;
   private final WriteOptions writeOptions;
-  private final ReservedSpace reserve;
+  private final ReservedDiskSpace reserve;
   private final Loop loop;
   private final Worker worker;
   private final StoreLoop tasks;
@@ -39,7 +39,7 @@ final class StoreHealth {
       Path path,
       RocksDB database,
       WriteOptions writeOptions,
-      ReservedSpace reserve,
+      ReservedDiskSpace reserve,
       RocksStore.Dependencies world,
       StoreLoop tasks) {
     this.path = path;
@@ -103,23 +103,23 @@ final class StoreHealth {
     worker.submit(() -> reserve.makePiece(inMemory), loop, this::spaceChecked);
   }
 
-  private void spaceChecked(Worker.Result<ReservedSpace.State> made) {
+  private void spaceChecked(Worker.Result<ReservedDiskSpace.State> made) {
     if (tasks.isClosed() || isFailed()) {
       return;
     }
     // Null if the worker's queue was full or the directory could not be read.
-    ReservedSpace.State state = made.value();
-    if (state == ReservedSpace.State.GROWING) {
+    ReservedDiskSpace.State state = made.value();
+    if (state == ReservedDiskSpace.State.GROWING) {
       checkSpace();
-    } else if (state == ReservedSpace.State.NO_ROOM) {
+    } else if (state == ReservedDiskSpace.State.NO_ROOM) {
       become(
           new Condition.Full(
               path + ": not enough free space to reserve for operation on a full disk"));
     } else if (state != null && !isStoppedByFullDisk()) {
       become(new Condition.Healthy());
     }
-    if (state != ReservedSpace.State.GROWING
-        && (state != ReservedSpace.State.WHOLE || condition instanceof Condition.Full)) {
+    if (state != ReservedDiskSpace.State.GROWING
+        && (state != ReservedDiskSpace.State.WHOLE || condition instanceof Condition.Full)) {
       tasks.scheduleIn(SPACE_CHECK_NANOS, this::checkSpace);
     }
   }

@@ -4,7 +4,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.LogLine;
 import dev.gamut.base.Text;
 import dev.gamut.iosystem.disk.DurableFile;
-import dev.gamut.rocksdb.LostKeys.Span;
+import dev.gamut.rocksdb.RepairLostKeys.Span;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,10 +26,10 @@ import org.slf4j.LoggerFactory;
 
 /// Makes a whole store of a damaged one. RocksDB can neither drop a damaged table nor compact it
 /// away, and stops for good when it meets one; so everything that can be read is copied into a new
-/// store, which notes the keys that may be lost (see [LostKeys]): the replicas that they belong to
-/// are rebuilt from others. Where not even that goes, because the manifest is damaged or the index
-/// of a young table, the damaged store is set aside and an empty one begun, of which nothing is
-/// known.
+/// store, which notes the keys that may be lost (see [RepairLostKeys]): the replicas that they
+/// belong to are rebuilt from others. Where not even that goes, because the manifest is damaged or
+/// the index of a young table, the damaged store is set aside and an empty one begun, of which
+/// nothing is known.
 ///
 /// Only proven damage is repaired. Any other error ends the repair and leaves the store unchanged.
 /// The damaged store is never deleted, because it may contain the only copy of some data.
@@ -77,7 +77,7 @@ final class StoreRepair {
   /// @param why what was found damaged, for people
   void run(String why) throws IOException {
     LOG.error(LogLine.of("store-damaged", "store", path, "reason", why));
-    new ReservedSpace(path, 0).giveUp();
+    new ReservedDiskSpace(path, 0).giveUp();
     try (Options options = new Options().setParanoidChecks(false).setMaxOpenFiles(64)) {
       RocksDB damaged;
       try {
@@ -125,7 +125,7 @@ final class StoreRepair {
   /// The keys that damaged tables may have held; null when no table is damaged.
   private static @Nullable List<Span> unreadable(RocksDB damaged, Options options)
       throws RocksDBException {
-    List<Span> lost = new ArrayList<>(LostKeys.read(damaged));
+    List<Span> lost = new ArrayList<>(RepairLostKeys.read(damaged));
     boolean found = false;
     for (LiveFileMetaData table : damaged.getLiveFilesMetaData()) {
       String file = table.path() + table.fileName();
@@ -148,7 +148,7 @@ final class StoreRepair {
         }
       }
     }
-    return found ? LostKeys.union(lost) : null;
+    return found ? RepairLostKeys.union(lost) : null;
   }
 
   /// From the last key before the first bad block to the first one behind the last: both too,
@@ -224,7 +224,7 @@ final class StoreRepair {
   private void setAside(RocksDBException why) throws IOException {
     delete(copy);
     if (!RocksErrors.isDamage(why)) {
-      throw StoreOpening.unusable(path, why);
+      throw RocksStoreOpener.unusable(path, why);
     }
     Files.createDirectories(copy);
     try (StoreCopy target = new StoreCopy(copy, config)) {

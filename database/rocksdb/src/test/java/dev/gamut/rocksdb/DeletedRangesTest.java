@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.RandomSource;
-import dev.gamut.rocksdb.LostKeys.Span;
+import dev.gamut.rocksdb.RepairLostKeys.Span;
 import dev.gamut.storage.Store;
 import dev.gamut.storage.Store.Batch;
 import dev.gamut.storage.Store.Page;

@@ -46,7 +46,7 @@ final class ExceededQuotaTest {
       store.write(new Batch().put(key(1), key(1)));
       List<String> flushed = new ArrayList<>();
       store.flush(() -> flushed.add("flushed"));
-      loop.runUntil(() -> !flushed.isEmpty() && Files.exists(file(ReservedSpace.NAME)));
+      loop.runUntil(() -> !flushed.isEmpty() && Files.exists(file(ReservedDiskSpace.NAME)));
     }
   }
 
@@ -54,7 +54,7 @@ final class ExceededQuotaTest {
   void anExceededQuotaIsNoDamageAndTheNextOpeningHasTheRoomOfTheReserve() throws Exception {
     makeStore();
     StoreDirectory.leaveWord(subject.directory(), new RocksDBException(QUOTA), "flush failed");
-    assertFalse(Files.exists(file(ReservedSpace.NAME)));
+    assertFalse(Files.exists(file(ReservedDiskSpace.NAME)));
     assertFalse(Files.exists(file("DAMAGED")));
     try (RocksStore store = subject.open()) {
       List<@Nullable Bytes> answers = new ArrayList<>();
@@ -68,7 +68,7 @@ final class ExceededQuotaTest {
   void anyOtherErrorMakesTheNextOpeningLookForDamage() throws Exception {
     makeStore();
     StoreDirectory.leaveWord(subject.directory(), new RocksDBException(BROKEN), "flush failed");
-    assertTrue(Files.exists(file(ReservedSpace.NAME)));
+    assertTrue(Files.exists(file(ReservedDiskSpace.NAME)));
     assertTrue(Files.exists(file("DAMAGED")));
   }
 }

@@ -4,8 +4,8 @@ import static dev.gamut.rocksdb.RocksSubject.key;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.gamut.base.RandomSource;
-import dev.gamut.rocksdb.Deletions.Region;
-import dev.gamut.rocksdb.LostKeys.Span;
+import dev.gamut.rocksdb.RepairLostKeys.Span;
+import dev.gamut.rocksdb.RocksDeletedSpans.Region;
 import dev.gamut.storage.Store.Batch;
 import dev.gamut.storage.TestLoop;
 import java.nio.file.Path;
@@ -35,7 +35,7 @@ final class ReclaimRoundTest {
           new ReclaimRound(
               List.of(new Region(DELETED, Region.ALL)),
               Set.of(),
-              new Garbage(store.database(), List.of(levelZero), loop),
+              new CompactionGainEstimate(store.database(), List.of(levelZero), loop),
               new ReclaimRound.Budget(true, Long.MAX_VALUE, freeGibibytes << 30));
       assertEquals(targets, round.targets.size());
     }

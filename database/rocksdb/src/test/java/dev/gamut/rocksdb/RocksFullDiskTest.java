@@ -70,7 +70,7 @@ final class RocksFullDiskTest {
     Files.delete(ballast);
     loop.runUntil(() -> heard.size() == 2);
     assertInstanceOf(Condition.Healthy.class, heard.getLast());
-    assertTrue(Files.exists(directory.resolve(ReservedSpace.NAME)));
+    assertTrue(Files.exists(directory.resolve(ReservedDiskSpace.NAME)));
     assertEquals(key(1), get(store, key(1)));
   }
 

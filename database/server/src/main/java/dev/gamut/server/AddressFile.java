@@ -7,7 +7,7 @@ import dev.gamut.model.Member;
 import dev.gamut.server.config.ConfigException;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.config.NodeOptions;
-import dev.gamut.server.config.Setting;
+import dev.gamut.server.config.ServeSetting;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -65,7 +65,9 @@ record AddressFile(String self, List<Member> first) {
         membership != null || (options.discoversIdentity() && config.members().size() > 1);
     // In release 0.4.0, editing the configuration file is all that a move takes.
     boolean isFromFile =
-        !options.discoversIdentity() && !options.has(Setting.HOST) && !options.has(Setting.PORT);
+        !options.discoversIdentity()
+            && !options.has(ServeSetting.HOST)
+            && !options.has(ServeSetting.PORT);
     if (stored != null && knowsCluster && !isFromFile) {
       stored.requireSameOrMoved(config, options);
     }

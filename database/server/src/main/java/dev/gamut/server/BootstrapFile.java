@@ -1,7 +1,7 @@
 package dev.gamut.server;
 
 import dev.gamut.iosystem.disk.DurableFile;
-import dev.gamut.node.environment.Bootstrap;
+import dev.gamut.node.environment.ClusterBootstrapPolicy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,14 +44,14 @@ public final class BootstrapFile {
     DurableFile.write(dataDirectory.resolve(NAME), HEAD + "\n" + why + "\n");
   }
 
-  static Bootstrap read(Path dataDirectory) throws IOException {
+  static ClusterBootstrapPolicy read(Path dataDirectory) throws IOException {
     Path file = dataDirectory.resolve(NAME);
     if (!DurableFile.exists(file)) {
-      return Bootstrap.NEW_DISK;
+      return ClusterBootstrapPolicy.NEW_DISK;
     }
     return Files.readAllLines(file).contains(NEW_CLUSTER)
-        ? Bootstrap.NEW_CLUSTER
-        : Bootstrap.NEW_HOST;
+        ? ClusterBootstrapPolicy.NEW_CLUSTER
+        : ClusterBootstrapPolicy.NEW_HOST;
   }
 
   /// The node has served.

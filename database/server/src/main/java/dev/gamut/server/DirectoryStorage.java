@@ -1,8 +1,8 @@
 package dev.gamut.server;
 
 import dev.gamut.io.Disk;
-import dev.gamut.iosystem.RealConfiguration;
-import dev.gamut.iosystem.RealWorld;
+import dev.gamut.iosystem.MachineResourceConfig;
+import dev.gamut.iosystem.RealNodeIo;
 import dev.gamut.iosystem.disk.DurableFile;
 import dev.gamut.iosystem.loop.FatalHandler;
 import dev.gamut.rocksdb.RocksConfig;
@@ -53,14 +53,15 @@ public record DirectoryStorage(
   }
 
   @Override
-  public RealWorld open(RealConfiguration configuration, FatalHandler fatal) throws IOException {
+  public RealNodeIo open(MachineResourceConfig configuration, FatalHandler fatal)
+      throws IOException {
     NodeIdentityFile.claim(config);
-    RealWorld world = RealWorld.open(configuration, fatal);
+    RealNodeIo world = RealNodeIo.open(configuration, fatal);
     try {
       requireJournalIfAlone(world.disk());
       releaseReservesIfFull();
       NodeIdentityFile.upgrade(config);
-      LoopIncrease.run(config, (source, target) -> StoreClone.create(source, target, rocks));
+      StorePerLoopUpgrade.run(config, (source, target) -> StoreClone.create(source, target, rocks));
     } catch (IOException | RuntimeException e) {
       world.abort();
       throw e;
@@ -95,7 +96,7 @@ public record DirectoryStorage(
   }
 
   @Override
-  public Store openStore(RealWorld world, int loop) throws IOException {
+  public Store openStore(RealNodeIo world, int loop) throws IOException {
     RocksStore.Dependencies dependencies =
         new RocksStore.Dependencies(
             world.loops().get(loop),

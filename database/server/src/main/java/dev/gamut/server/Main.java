@@ -6,8 +6,8 @@ import dev.gamut.base.TestMode;
 import dev.gamut.base.Text;
 import dev.gamut.gateway.http.HttpGateway;
 import dev.gamut.iosystem.disk.DurableFile;
-import dev.gamut.iosystem.network.NameCache;
-import dev.gamut.iosystem.network.SiteLinks;
+import dev.gamut.iosystem.network.JvmDnsCache;
+import dev.gamut.iosystem.network.SiteLinkEmulation;
 import dev.gamut.node.NodeRemovedException;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.config.NodeOptions;
@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A node as a process of its own: `Main` with the arguments of [NodeOptions], and `--links FOLDER`
-/// where the network between sites is only played ([SiteLinksFollower]).
+/// where the network between sites is only played ([SiteLinksFileWatcher]).
 ///
 /// Exit codes: 0 stopped when asked to, or removed from the cluster; 2 the configuration or the
 /// data directory is not usable, or the JVM is in [TestMode]; 70 the node found itself or its disk
@@ -62,7 +62,7 @@ public final class Main {
               + " from the JVM options, including JAVA_TOOL_OPTIONS and JDK_JAVA_OPTIONS");
       System.exit(UNUSABLE);
     }
-    NameCache.shorten();
+    JvmDnsCache.shorten();
     try {
       run(
           NodeOptions.parse(hasLinks ? given.subList(0, given.size() - 2) : given),
@@ -83,8 +83,7 @@ public final class Main {
                 cause.getMessage(), ProcessHandle.current().info().user().orElse("see `id -u`"))
             : cause.getMessage();
     LOG.error(
-        LogLine.of("start-failed", "reason", reason),
-        cause instanceof IOException ? null : cause);
+        LogLine.of("start-failed", "reason", reason), cause instanceof IOException ? null : cause);
     closeLog();
     System.err.println("the node cannot start: " + reason);
     ImmediateExit.with(UNUSABLE);
@@ -104,10 +103,10 @@ public final class Main {
     }
     skipArmeriaProbes(config);
     Thread.ofPlatform().daemon().name("prepare").start(HttpGateway::prepare);
-    SiteLinks links =
+    SiteLinkEmulation links =
         linksFolder == null
-            ? SiteLinks.NONE
-            : SiteLinksFollower.start(linksFolder, config.self().site(), config.members());
+            ? SiteLinkEmulation.NONE
+            : SiteLinksFileWatcher.start(linksFolder, config.self().site(), config.members());
     NodeRunner runner = new NodeRunner(options, links, Main::halt, Main::failStart);
     Runtime.getRuntime()
         .addShutdownHook(

@@ -5,14 +5,14 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
 import dev.gamut.io.Clock;
 import dev.gamut.io.Loop;
-import dev.gamut.iosystem.RealWorld;
+import dev.gamut.iosystem.RealNodeIo;
 import dev.gamut.iosystem.loop.FatalHandler;
 import dev.gamut.iosystem.network.PeerNetwork.PeerEvents;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
 import dev.gamut.node.Node;
 import dev.gamut.node.NodeRemovedException;
-import dev.gamut.node.request.Mode;
+import dev.gamut.node.request.NodeOperatingMode;
 import dev.gamut.server.config.MemberAddress;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.discovery.DiscoveryResult;
@@ -57,7 +57,7 @@ final class MembershipCheck implements PeerEvents {
   private volatile long instance;
   private long storedInstance;
 
-  MembershipCheck(NodeSetup setup, RealWorld world) throws IOException {
+  MembershipCheck(NodeSetup setup, RealNodeIo world) throws IOException {
     config = setup.config();
     directory = setup.storage().directory();
     loop = world.loops().getFirst();
@@ -178,10 +178,10 @@ final class MembershipCheck implements PeerEvents {
   /// its configuration may still be corrected.
   void awaitServing(Node node) {
     String mode = node.mode();
-    if (mode.equals(Mode.DRAINING.label())) {
+    if (mode.equals(NodeOperatingMode.DRAINING.label())) {
       return;
     }
-    if (mode.equals(Mode.RECOVERING.label())) {
+    if (mode.equals(NodeOperatingMode.RECOVERING.label())) {
       loop.schedule(clock.monotonicNanos() + LOOK_NANOS, () -> awaitServing(node));
       return;
     }

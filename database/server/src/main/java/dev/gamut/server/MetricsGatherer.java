@@ -1,6 +1,6 @@
 package dev.gamut.server;
 
-import dev.gamut.iosystem.RealWorld;
+import dev.gamut.iosystem.RealNodeIo;
 import dev.gamut.iosystem.loop.NettyLoop;
 import dev.gamut.iosystem.loop.ThreadWorker;
 import dev.gamut.iosystem.loop.TrafficCounters;
@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 
 /// Collects the [ServerMetrics] of a node from all its loops; from any thread.
 record MetricsGatherer(
-    RealWorld world, Node node, PeerNetwork network, List<Store> stores, JournalConfig journal) {
+    RealNodeIo world, Node node, PeerNetwork network, List<Store> stores, JournalConfig journal) {
   /// The metrics of one loop.
   private record Part(TrafficCounters clients, List<StoreMetrics> store) {}
 

@@ -3,7 +3,7 @@ package dev.gamut.server;
 import dev.gamut.base.Text;
 import dev.gamut.iosystem.disk.DurableFile;
 import dev.gamut.server.config.NodeConfig;
-import dev.gamut.server.config.StoredLoops;
+import dev.gamut.server.config.StoredLoopCount;
 import java.io.IOException;
 import java.nio.charset.MalformedInputException;
 import java.nio.file.Files;
@@ -35,7 +35,7 @@ import java.util.regex.Pattern;
 /// command formats 7 to 9, catalog formats 10 and 11, archived log entries, migration progress in
 /// format 2, and cloned stores.
 final class NodeIdentityFile {
-  private static final String NAME = StoredLoops.FILE;
+  private static final String NAME = StoredLoopCount.FILE;
   private static final String FORMAT_NAME = "gamut data ";
 
   /// The format of releases up to 0.4.0. Later formats only add records, so nothing is converted.
@@ -74,7 +74,7 @@ final class NodeIdentityFile {
       return;
     }
     List<String> found = read(file);
-    int loops = StoredLoops.read(directory).orElse(config.loops());
+    int loops = StoredLoopCount.read(directory).orElse(config.loops());
     List<String> expected = lines(format(directory, found), config, loops, instance(directory));
     if (found.equals(expected)) {
       return;
@@ -99,14 +99,14 @@ final class NodeIdentityFile {
   /// @throws IOException if it cannot be changed to the configured number
   static int storedLoops(NodeConfig config) throws IOException {
     Path directory = config.dataDirectory();
-    int stored = StoredLoops.read(directory).orElse(config.loops());
+    int stored = StoredLoopCount.read(directory).orElse(config.loops());
     if (config.loops() % stored != 0) {
       throw new IOException(
           Text.format(
               "%s has %d event loops and cannot be changed to %d: set loops to %s. For any other"
                   + " number, start this node with %2$d, add a node with `gamut node add --loops"
                   + " %3$d`, and then drain and remove this one",
-              directory, stored, config.loops(), StoredLoops.choices(stored)));
+              directory, stored, config.loops(), StoredLoopCount.choices(stored)));
     }
     return stored;
   }

@@ -5,13 +5,13 @@ import dev.gamut.gateway.http.HttpGateway;
 import dev.gamut.gateway.http.ProbeServer;
 import dev.gamut.gateway.redis.RedisGateway;
 import dev.gamut.iosystem.loop.FatalHandler;
-import dev.gamut.iosystem.network.SiteLinks;
+import dev.gamut.iosystem.network.SiteLinkEmulation;
 import dev.gamut.node.recovery.OlderCopyException;
 import dev.gamut.replication.leaderless.merkle.ConsistencyCheckConfig;
 import dev.gamut.replication.raft.message.RaftConfig;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.jobs.BackupScheduler;
-import dev.gamut.server.jobs.IndexKeeper;
+import dev.gamut.server.jobs.TableJobLauncher;
 import dev.gamut.storage.StoreFailedException;
 import java.io.IOException;
 import java.time.Duration;
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /// The lifecycle of a server process: its node, gateways and background jobs.
 ///
 ///     start     recover and start the node ([ServerNode]), open the Redis port if one is
-///               configured and then the HTTP port, and start the background jobs ([IndexKeeper],
+///               configured and then the HTTP port, and start the background jobs ([TableJobLauncher],
 ///               [BackupScheduler])
 ///     restart   if the store fails, for example on a damaged block, stop everything and start
 ///               again in the same process, as after a crash; the store is salvaged when it opens
@@ -52,7 +52,7 @@ final class NodeProcess {
 
   private final NodeConfig config;
   private final NodeStorage storage;
-  private final SiteLinks links;
+  private final SiteLinkEmulation links;
   private final List<String> seeds;
   private final FatalHandler halt;
   private final AtomicBoolean restarting = new AtomicBoolean();
@@ -68,12 +68,12 @@ final class NodeProcess {
   private volatile @Nullable ServerNode node;
   private @Nullable HttpGateway http;
   private @Nullable RedisGateway redis;
-  private @Nullable DrainWatcher drainWatcher;
-  private @Nullable IndexKeeper indexes;
+  private @Nullable RedisDrainWatcher drainWatcher;
+  private @Nullable TableJobLauncher indexes;
   private @Nullable BackupScheduler backups;
 
   /// @param halt ends the process, and does not return
-  NodeProcess(NodeConfig config, NodeStorage storage, SiteLinks links, FatalHandler halt) {
+  NodeProcess(NodeConfig config, NodeStorage storage, SiteLinkEmulation links, FatalHandler halt) {
     this(config, storage, links, List.of(), halt);
   }
 
@@ -81,7 +81,7 @@ final class NodeProcess {
   NodeProcess(
       NodeConfig config,
       NodeStorage storage,
-      SiteLinks links,
+      SiteLinkEmulation links,
       List<String> seeds,
       FatalHandler halt) {
     this.config = config;
@@ -102,9 +102,9 @@ final class NodeProcess {
       redis = RedisGateway.open(started, config.redis(), started.redisCounters());
       http = HttpGateway.open(started);
       if (redis != null && config.process().shutdownDelay().isPositive()) {
-        drainWatcher = new DrainWatcher(started, redis);
+        drainWatcher = new RedisDrainWatcher(started, redis);
       }
-      indexes = IndexKeeper.start(started);
+      indexes = TableJobLauncher.start(started);
       backups = BackupScheduler.start(started);
     } finally {
       changing.unlock();
@@ -235,7 +235,7 @@ final class NodeProcess {
     }
     forHttp.beginShutdown();
     if (isLeaving && forRedis != null) {
-      // See DrainWatcher: commands would fail during the delay.
+      // See RedisDrainWatcher: commands would fail during the delay.
       forRedis.beginDrain();
     }
     running.announceShutdown();
@@ -264,12 +264,12 @@ final class NodeProcess {
     if (scheduler != null) {
       scheduler.close();
     }
-    IndexKeeper keeper = indexes;
+    TableJobLauncher keeper = indexes;
     indexes = null;
     if (keeper != null) {
       keeper.close();
     }
-    DrainWatcher watcher = drainWatcher;
+    RedisDrainWatcher watcher = drainWatcher;
     drainWatcher = null;
     if (watcher != null) {
       watcher.close();

@@ -3,9 +3,9 @@ package dev.gamut.server;
 import dev.gamut.base.LogLine;
 import dev.gamut.base.Text;
 import dev.gamut.iosystem.loop.FatalHandler;
-import dev.gamut.iosystem.network.SiteLinks;
+import dev.gamut.iosystem.network.SiteLinkEmulation;
 import dev.gamut.node.NodeRemovedException;
-import dev.gamut.node.environment.Bootstrap;
+import dev.gamut.node.environment.ClusterBootstrapPolicy;
 import dev.gamut.server.config.ConfigException;
 import dev.gamut.server.config.FileDescriptorPlan;
 import dev.gamut.server.config.NodeConfig;
@@ -34,7 +34,7 @@ final class NodeRunner {
   private static final Logger LOG = LoggerFactory.getLogger(NodeRunner.class);
 
   private final NodeOptions options;
-  private final SiteLinks links;
+  private final SiteLinkEmulation links;
   private final FatalHandler halt;
   private final Consumer<Throwable> failStart;
   private final CountDownLatch stopped = new CountDownLatch(1);
@@ -43,7 +43,10 @@ final class NodeRunner {
   /// @param halt ends the process after a failure of the running node
   /// @param failStart ends the process if a later start fails
   NodeRunner(
-      NodeOptions options, SiteLinks links, FatalHandler halt, Consumer<Throwable> failStart) {
+      NodeOptions options,
+      SiteLinkEmulation links,
+      FatalHandler halt,
+      Consumer<Throwable> failStart) {
     this.options = options;
     this.links = links;
     this.halt = halt;
@@ -56,10 +59,10 @@ final class NodeRunner {
       establishIdentity();
     }
     NodeConfig config = options.read();
-    StartLog.start(config);
+    StartupLog.start(config);
     ListenAddress.await(config);
-    NodeStorage storage = new GuardedStorage(DirectoryStorage.production(config), options);
-    StartLog.limits(config, FileDescriptorPlan.of(config, storage.journal()));
+    NodeStorage storage = new ValidatedNodeStorage(DirectoryStorage.production(config), options);
+    StartupLog.limits(config, FileDescriptorPlan.of(config, storage.journal()));
     AtomicBoolean isRemoved = new AtomicBoolean();
     FatalHandler fatal =
         (where, cause) -> {
@@ -97,7 +100,7 @@ final class NodeRunner {
     }
     NodeConfig settings = options.read();
     ListenAddress.await(settings);
-    boolean isNewCluster = BootstrapFile.read(data) == Bootstrap.NEW_CLUSTER;
+    boolean isNewCluster = BootstrapFile.read(data) == ClusterBootstrapPolicy.NEW_CLUSTER;
     boolean wasRemoved = RemovedMarker.hasArchive(data);
     if (options.isSingleNode() && wasRemoved && !isNewCluster) {
       throw new ConfigException(

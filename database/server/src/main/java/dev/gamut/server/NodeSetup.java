@@ -1,9 +1,9 @@
 package dev.gamut.server;
 
 import dev.gamut.iosystem.loop.FatalHandler;
-import dev.gamut.iosystem.network.SiteLinks;
+import dev.gamut.iosystem.network.SiteLinkEmulation;
 import dev.gamut.model.Member;
-import dev.gamut.node.environment.Bootstrap;
+import dev.gamut.node.environment.ClusterBootstrapPolicy;
 import dev.gamut.node.environment.NodeSettings;
 import dev.gamut.replication.leaderless.merkle.ConsistencyCheckConfig;
 import dev.gamut.replication.raft.message.RaftConfig;
@@ -25,7 +25,7 @@ public record NodeSetup(
     RaftConfig raft,
     ConsistencyCheckConfig comparing,
     NodeStorage storage,
-    SiteLinks links,
+    SiteLinkEmulation links,
     FatalHandler fatal) {
   /// What the node itself is told.
   NodeSettings settings() throws IOException {
@@ -62,7 +62,7 @@ public record NodeSetup(
         defaults.collecting(),
         defaults.admission(),
         tls == null || tls.acceptPlain(),
-        directory == null ? Bootstrap.NEW_CLUSTER : BootstrapFile.read(directory),
+        directory == null ? ClusterBootstrapPolicy.NEW_CLUSTER : BootstrapFile.read(directory),
         defaults.supported());
   }
 }

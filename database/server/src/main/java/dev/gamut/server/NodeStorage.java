@@ -1,7 +1,7 @@
 package dev.gamut.server;
 
-import dev.gamut.iosystem.RealConfiguration;
-import dev.gamut.iosystem.RealWorld;
+import dev.gamut.iosystem.MachineResourceConfig;
+import dev.gamut.iosystem.RealNodeIo;
 import dev.gamut.iosystem.loop.FatalHandler;
 import dev.gamut.storage.Store;
 import dev.gamut.storage.journal.segment.JournalConfig;
@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
 /// Where a node keeps what it must not forget: its journal and its stores.
 public interface NodeStorage {
   /// The world around it, once it is known that what lies there is this node's.
-  RealWorld open(RealConfiguration configuration, FatalHandler fatal) throws IOException;
+  RealNodeIo open(MachineResourceConfig configuration, FatalHandler fatal) throws IOException;
 
   /// The store of one loop.
-  Store openStore(RealWorld world, int loop) throws IOException;
+  Store openStore(RealNodeIo world, int loop) throws IOException;
 
   /// Where the node keeps its own small files; null if it keeps nothing on a disk.
   default @Nullable Path directory() {

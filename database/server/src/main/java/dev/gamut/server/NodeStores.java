@@ -1,7 +1,7 @@
 package dev.gamut.server;
 
 import dev.gamut.io.Disk;
-import dev.gamut.iosystem.RealWorld;
+import dev.gamut.iosystem.RealNodeIo;
 import dev.gamut.storage.Store;
 import dev.gamut.storage.journal.Journal;
 import java.io.IOException;
@@ -29,7 +29,7 @@ final class NodeStores {
   /// @param journal has no appender yet
   /// @param onFailure receives, for each opened store, the task that closes it if the start fails
   static List<Store> open(
-      NodeSetup setup, RealWorld world, Journal journal, Consumer<Runnable> onFailure)
+      NodeSetup setup, RealNodeIo world, Journal journal, Consumer<Runnable> onFailure)
       throws IOException {
     NodeStores conditions = new NodeStores(journal);
     List<Store> stores = new ArrayList<>();

@@ -4,7 +4,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
 import dev.gamut.io.Connection;
-import dev.gamut.iosystem.RealWorld;
+import dev.gamut.iosystem.RealNodeIo;
 import dev.gamut.server.config.ConfigException;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.wire.frame.Hello;
@@ -17,7 +17,7 @@ final class OriginalNodeCheck {
   private OriginalNodeCheck() {}
 
   /// Call it before this node listens, because both addresses may lead here.
-  static void run(NodeConfig config, RealWorld world) throws IOException {
+  static void run(NodeConfig config, RealNodeIo world) throws IOException {
     String previous = AddressFile.previous(config.dataDirectory());
     if (previous == null || previous.equalsIgnoreCase(config.self().frameAddress())) {
       return;

@@ -12,24 +12,24 @@ import dev.gamut.gateway.RequestMemoryLimiter;
 import dev.gamut.gateway.redis.RedisCounters;
 import dev.gamut.io.Connection;
 import dev.gamut.io.Loop;
-import dev.gamut.iosystem.RealConfiguration;
-import dev.gamut.iosystem.RealWorld;
+import dev.gamut.iosystem.MachineResourceConfig;
+import dev.gamut.iosystem.RealNodeIo;
 import dev.gamut.iosystem.loop.FatalHandler;
 import dev.gamut.iosystem.loop.NettyLoop;
 import dev.gamut.iosystem.network.InternalDialer;
 import dev.gamut.iosystem.network.PeerNetwork;
-import dev.gamut.iosystem.network.SiteLinks;
+import dev.gamut.iosystem.network.SiteLinkEmulation;
 import dev.gamut.iosystem.tls.TlsEndpoint;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
 import dev.gamut.model.internal.TableState;
-import dev.gamut.node.GatewayChannel;
 import dev.gamut.node.Node;
+import dev.gamut.node.RedisPeerChannel;
 import dev.gamut.node.environment.NodeEnvironment;
 import dev.gamut.node.environment.NodeSettings;
 import dev.gamut.node.metrics.HostMetrics;
 import dev.gamut.node.metrics.NodeMetrics;
-import dev.gamut.node.request.Access;
+import dev.gamut.node.request.RequestAuthorizer;
 import dev.gamut.node.strategy.ReplicaStarter;
 import dev.gamut.server.config.FileDescriptorPlan;
 import dev.gamut.server.config.MemberAddress;
@@ -43,7 +43,7 @@ import dev.gamut.storage.journal.Journal;
 import dev.gamut.storage.journal.RecoveredJournal;
 import dev.gamut.storage.journal.segment.JournalConfig;
 import dev.gamut.wire.frame.NodeIdentity;
-import dev.gamut.wire.frame.Versions;
+import dev.gamut.wire.frame.ProtocolVersionRange;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -73,20 +73,20 @@ public final class ServerNode implements GatewayHost, AutoCloseable {
 
   private final NodeConfig config;
   private final GatewayConfig gatewayConfig;
-  private final RealWorld world;
+  private final RealNodeIo world;
   private final List<Store> stores;
   private final RecoveredJournal recovered;
   private final Node node;
   private final PeerNetwork network;
   private final MembershipCheck members;
-  private final AddressBook addresses;
+  private final PeerAddressBook addresses;
   private final JournalConfig journal;
   private final FatalHandler fatal;
-  private final SiteLinks links;
+  private final SiteLinkEmulation links;
   private final RequestMemoryLimiter gatewayMemory;
   private final @Nullable Path directory;
   private final RedisCounters redisCounters = new RedisCounters();
-  private volatile Access access;
+  private volatile RequestAuthorizer access;
   private volatile Catalog catalog;
   private volatile boolean hasTableWork;
   private volatile boolean mayLackUsers;
@@ -95,7 +95,7 @@ public final class ServerNode implements GatewayHost, AutoCloseable {
 
   private ServerNode(
       NodeSetup setup,
-      RealWorld world,
+      RealNodeIo world,
       List<Store> stores,
       RecoveredJournal recovered,
       Node node,
@@ -111,7 +111,7 @@ public final class ServerNode implements GatewayHost, AutoCloseable {
     this.network = network;
     this.members = members;
     this.addresses =
-        new AddressBook(
+        new PeerAddressBook(
             config,
             settings.firstCatalog(),
             network,
@@ -124,7 +124,7 @@ public final class ServerNode implements GatewayHost, AutoCloseable {
     this.directory = setup.storage().directory();
     this.gatewayMemory =
         new RequestMemoryLimiter(MemoryPlan.of(config).doorBytes(), config.redis() != null);
-    this.access = new Access(settings.isOpen(), settings.firstCatalog(), List.of());
+    this.access = new RequestAuthorizer(settings.isOpen(), settings.firstCatalog(), List.of());
     this.catalog = settings.firstCatalog();
     this.tls = tls;
     this.mayLackUsers = tls != null;
@@ -133,8 +133,8 @@ public final class ServerNode implements GatewayHost, AutoCloseable {
   /// Blocks until the node listens; it may still be recovering then. A failed start releases all
   /// threads, files and locks.
   public static ServerNode start(NodeSetup setup) throws IOException {
-    RealConfiguration configuration = realConfiguration(setup);
-    RealWorld world = setup.storage().open(configuration, setup.fatal());
+    MachineResourceConfig configuration = realConfiguration(setup);
+    RealNodeIo world = setup.storage().open(configuration, setup.fatal());
     Deque<Runnable> cleanup = new ArrayDeque<>();
     try {
       return start(setup, world, configuration.tls(), cleanup::push);
@@ -146,7 +146,7 @@ public final class ServerNode implements GatewayHost, AutoCloseable {
   }
 
   private static ServerNode start(
-      NodeSetup setup, RealWorld world, @Nullable TlsEndpoint tls, Consumer<Runnable> onFailure)
+      NodeSetup setup, RealNodeIo world, @Nullable TlsEndpoint tls, Consumer<Runnable> onFailure)
       throws IOException {
     NodeConfig config = setup.config();
     RecoveredJournal recovered =
@@ -214,13 +214,13 @@ public final class ServerNode implements GatewayHost, AutoCloseable {
         });
   }
 
-  private static RealConfiguration realConfiguration(NodeSetup setup) throws IOException {
+  private static MachineResourceConfig realConfiguration(NodeSetup setup) throws IOException {
     NodeConfig config = setup.config();
     FileDescriptorPlan files = FileDescriptorPlan.of(config, setup.storage().journal());
-    RealConfiguration base =
-        RealConfiguration.of(
+    MachineResourceConfig base =
+        MachineResourceConfig.of(
             config.dataDirectory(), config.listenAddress(config.self().framePort()));
-    return new RealConfiguration(
+    return new MachineResourceConfig(
         base.directory(),
         config.loops(),
         base.readers(),
@@ -261,13 +261,13 @@ public final class ServerNode implements GatewayHost, AutoCloseable {
     return null;
   }
 
-  private static PeerNetwork network(NodeConfig config, RealWorld world, MembershipCheck members) {
+  private static PeerNetwork network(NodeConfig config, RealNodeIo world, MembershipCheck members) {
     NodeIdentity identity =
         new NodeIdentity(
             cluster(config),
             config.nodeId(),
             world.newIncarnation(),
-            Versions.OURS,
+            ProtocolVersionRange.OURS,
             NodeIdentity.DEFAULT_PAYLOAD_SIZE_MAX,
             SOFTWARE,
             members::ours,
@@ -339,7 +339,7 @@ public final class ServerNode implements GatewayHost, AutoCloseable {
   }
 
   @Override
-  public Access access() {
+  public RequestAuthorizer access() {
     return access;
   }
 
@@ -367,7 +367,7 @@ public final class ServerNode implements GatewayHost, AutoCloseable {
   }
 
   @Override
-  public GatewayChannel gateways() {
+  public RedisPeerChannel gateways() {
     return node.gateways();
   }
 
@@ -393,7 +393,7 @@ public final class ServerNode implements GatewayHost, AutoCloseable {
   }
 
   @Override
-  public SiteLinks links() {
+  public SiteLinkEmulation links() {
     return links;
   }
 
@@ -474,7 +474,7 @@ public final class ServerNode implements GatewayHost, AutoCloseable {
     return new InternalDialer(dialer, config.localAliases(), network, gateways()::roundTripNanos);
   }
 
-  /// See [AddressBook#search].
+  /// See [PeerAddressBook#search].
   void searchSeeds(List<String> seeds) {
     if (!seeds.isEmpty()) {
       world.loops().getFirst().post(() -> addresses.search(seeds));

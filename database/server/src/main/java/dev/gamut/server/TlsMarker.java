@@ -5,7 +5,7 @@ import dev.gamut.iosystem.disk.DurableFile;
 import dev.gamut.server.config.ConfigException;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.config.NodeOptions;
-import dev.gamut.server.config.Setting;
+import dev.gamut.server.config.ServeSetting;
 import dev.gamut.server.config.TlsConfig;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,7 +34,7 @@ final class TlsMarker {
                   + " in node.json. To give everyone full access to the data instead, delete %s",
               directory, marker));
     }
-    boolean isRequired = options.has(Setting.TLS) && tls != null && !tls.acceptPlain();
+    boolean isRequired = options.has(ServeSetting.TLS) && tls != null && !tls.acceptPlain();
     if (isRequired && !isMarked) {
       DurableFile.write(marker, "");
     } else if (!isRequired && isMarked) {

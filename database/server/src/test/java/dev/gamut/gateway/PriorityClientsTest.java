@@ -70,9 +70,10 @@ final class PriorityClientsTest {
     }
     Value half = Value.text("x".repeat(40_000));
     Call.Entry entry = new Call.Entry(dev.gamut.model.Key.of("a"), half, new Condition.Always());
-    assertFalse(ValueSizes.isLarge(new Call.PutMany("carts", List.of(entry), 1)));
+    assertFalse(CallPayloadSizes.isLarge(new Call.PutMany("carts", List.of(entry), 1)));
     Call both = new Call.PutMany("carts", List.of(entry, entry), 1);
-    assertTrue(ValueSizes.isLarge(new Call.Named(both, new OperationId(1, 1, 1, HybridTime.ZERO))));
+    assertTrue(
+        CallPayloadSizes.isLarge(new Call.Named(both, new OperationId(1, 1, 1, HybridTime.ZERO))));
   }
 
   @Test

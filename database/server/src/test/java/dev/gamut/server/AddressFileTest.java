@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
-import dev.gamut.iosystem.network.SiteLinks;
+import dev.gamut.iosystem.network.SiteLinkEmulation;
 import dev.gamut.model.Member;
 import dev.gamut.replication.leaderless.merkle.ConsistencyCheckConfig;
 import dev.gamut.replication.raft.message.RaftConfig;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.config.NodeOptions;
-import dev.gamut.server.config.Setting;
+import dev.gamut.server.config.ServeSetting;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -34,7 +34,7 @@ final class AddressFileTest {
   @TempDir private Path data = Path.of("replaced");
 
   /// Claims the directory as n1 with a configuration file, and returns the catalog's first members.
-  private List<Member> start(String own, String other, Map<Setting, String> more)
+  private List<Member> start(String own, String other, Map<ServeSetting, String> more)
       throws IOException {
     Path file = data.resolve("config.json");
     Files.writeString(
@@ -46,8 +46,8 @@ final class AddressFileTest {
               {"id": 2, "host": "%s", "framePort": 7400, "httpPort": 7401}]}
             """,
             own, other));
-    Map<Setting, String> flags = new HashMap<>(more);
-    flags.put(Setting.CONFIG, file.toString());
+    Map<ServeSetting, String> flags = new HashMap<>(more);
+    flags.put(ServeSetting.CONFIG, file.toString());
     NodeOptions options = NodeOptions.of(flags, Map.of());
     NodeConfig config = options.read();
     AddressFile.claim(options, config);
@@ -56,7 +56,7 @@ final class AddressFileTest {
             RaftConfig.defaults(),
             ConsistencyCheckConfig.defaults(),
             DirectoryStorage.production(config),
-            SiteLinks.NONE,
+            SiteLinkEmulation.NONE,
             (_, _) -> {})
         .settings()
         .firstCatalog()
@@ -71,7 +71,7 @@ final class AddressFileTest {
 
   private void assertRejected(String reason, String own) {
     IOException rejected =
-        assertThrows(IOException.class, () -> start("a", "b", Map.of(Setting.HOST, own)));
+        assertThrows(IOException.class, () -> start("a", "b", Map.of(ServeSetting.HOST, own)));
     assertTrue(String.valueOf(rejected.getMessage()).contains(reason), rejected.getMessage());
   }
 
@@ -83,9 +83,11 @@ final class AddressFileTest {
 
   @Test
   void theFirstCatalogIgnoresOverridesAndMoves() throws IOException {
-    assertEquals(FIRST, start("a", "b", Map.of(Setting.HOST, "x", Setting.HTTP_PORT, "80")));
+    assertEquals(
+        FIRST, start("a", "b", Map.of(ServeSetting.HOST, "x", ServeSetting.HTTP_PORT, "80")));
     serve();
-    assertEquals(FIRST, start("a", "d", Map.of(Setting.HOST, "c", Setting.MOVED_FROM, "x")));
+    assertEquals(
+        FIRST, start("a", "d", Map.of(ServeSetting.HOST, "c", ServeSetting.MOVED_FROM, "x")));
     assertEquals(FIRST, start("C", "d", Map.of()));
     assertEquals(
         "gamut addresses 1\nself C:7400\nn1 a:7400 a:7401\nn2 b:7400 b:7401\n",
@@ -114,7 +116,8 @@ final class AddressFileTest {
     Files.deleteIfExists(file);
     Files.createSymbolicLink(file, file);
     NodeOptions options =
-        NodeOptions.of(Map.of(Setting.CONFIG, data.resolve("config.json").toString()), Map.of());
+        NodeOptions.of(
+            Map.of(ServeSetting.CONFIG, data.resolve("config.json").toString()), Map.of());
     NodeConfig config = options.read();
     assertThrows(
         FileSystemException.class,

@@ -12,7 +12,7 @@ import dev.gamut.client.ReadOptions;
 import dev.gamut.client.ReadResult;
 import dev.gamut.client.Row;
 import dev.gamut.client.core.Reply;
-import dev.gamut.iosystem.network.SiteLinks;
+import dev.gamut.iosystem.network.SiteLinkEmulation;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Key;
 import dev.gamut.model.PartitionBy;
@@ -94,7 +94,7 @@ final class DamagedStoreTest {
         new NodeProcess(
             config,
             new DirectoryStorage(config, journal, mebibyte),
-            SiteLinks.NONE,
+            SiteLinkEmulation.NONE,
             (where, cause) -> {
               throw new AssertionError(where, cause);
             });

@@ -6,7 +6,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.client.Gamut;
 import dev.gamut.client.ReadOptions;
 import dev.gamut.client.Row;
-import dev.gamut.iosystem.network.SiteLinks;
+import dev.gamut.iosystem.network.SiteLinkEmulation;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableSpec;
@@ -61,7 +61,7 @@ final class EightLoopsTest {
         new NodeProcess(
             config,
             new DirectoryStorage(config, JournalConfig.production(16 * MEBIBYTE), MEBIBYTE),
-            SiteLinks.NONE,
+            SiteLinkEmulation.NONE,
             (where, cause) -> {
               throw new AssertionError(where, cause);
             });

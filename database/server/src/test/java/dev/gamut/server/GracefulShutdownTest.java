@@ -12,7 +12,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
 import dev.gamut.client.Gamut;
 import dev.gamut.model.TableSpec;
-import dev.gamut.server.config.Setting;
+import dev.gamut.server.config.ServeSetting;
 import dev.gamut.wire.CatalogChange;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -45,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class GracefulShutdownTest {
   private static final int WRITERS = 4;
-  private static final Map<Setting, String> SINGLE = Map.of(Setting.SINGLE_NODE, "true");
+  private static final Map<ServeSetting, String> SINGLE = Map.of(ServeSetting.SINGLE_NODE, "true");
 
   @TempDir private Path folder = Path.of("replaced");
 
@@ -56,7 +56,7 @@ final class GracefulShutdownTest {
     threads.shutdownNow();
   }
 
-  private SeededNodes start(Map<Setting, String> settings) throws IOException {
+  private SeededNodes start(Map<ServeSetting, String> settings) throws IOException {
     SeededNodes nodes = new SeededNodes(Files.createTempDirectory(folder, "run"));
     nodes.startAll(1, settings);
     try (Gamut gamut = Gamut.connect(nodes.address(0))) {
@@ -148,7 +148,7 @@ final class GracefulShutdownTest {
   @Test
   void readinessFailsDuringTheDelayWhileRequestsAreServed() throws Exception {
     try (SeededNodes nodes =
-        start(Map.of(Setting.SINGLE_NODE, "true", Setting.SHUTDOWN_DELAY, "4s"))) {
+        start(Map.of(ServeSetting.SINGLE_NODE, "true", ServeSetting.SHUTDOWN_DELAY, "4s"))) {
       Future<?> stopped = threads.submit(() -> nodes.stop(0));
       nodes.awaitMode(0, "draining");
       assertEquals("503 {\"mode\":\"draining\"}", nodes.probe(0, "/health"));
@@ -264,7 +264,8 @@ final class GracefulShutdownTest {
   void aNodeIsDrainedRemovedAndStoppedWithoutClientErrors() throws Exception {
     try (SeededNodes nodes = start(SINGLE);
         Gamut gamut = Gamut.connect(nodes.address(0))) {
-      nodes.start(1, Map.of(Setting.SEEDS, nodes.address(0), Setting.SHUTDOWN_DELAY, "4s"));
+      nodes.start(
+          1, Map.of(ServeSetting.SEEDS, nodes.address(0), ServeSetting.SHUTDOWN_DELAY, "4s"));
       nodes.awaitMode(1, "serving");
       AtomicInteger overHttp = new AtomicInteger();
       AtomicInteger overRedis = new AtomicInteger();

@@ -15,7 +15,7 @@ import dev.gamut.server.discovery.DiscoveryResult;
 import dev.gamut.wire.frame.ClusterMembership;
 import dev.gamut.wire.frame.HandshakeResponse.Welcome;
 import dev.gamut.wire.frame.NodeIdentity;
-import dev.gamut.wire.frame.Versions;
+import dev.gamut.wire.frame.ProtocolVersionRange;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -112,7 +112,7 @@ final class MembershipFileTest {
         new UUID(1, 1),
         self,
         1,
-        Versions.OURS,
+        ProtocolVersionRange.OURS,
         NodeIdentity.DEFAULT_PAYLOAD_SIZE_MAX,
         "",
         () -> known,

@@ -2,7 +2,7 @@ package dev.gamut.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.gamut.server.config.Host;
+import dev.gamut.server.config.HostResources;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -17,7 +17,8 @@ final class MemoryWarningsTest {
   void aNodeWarnsIfItsLimitIsBelowItsMinimumOrAboveItsHost(
       int memory, int loops, long hostMebibytes, boolean isLow, boolean isHigh) {
     String log =
-        StartLog.memoryWarnings(memory, loops, new Host(2, hostMebibytes << 20)).toString();
+        StartupLog.memoryWarnings(memory, loops, new HostResources(2, hostMebibytes << 20))
+            .toString();
     assertEquals(isLow, log.contains("memory-limit-low"), log);
     assertEquals(isHigh, log.contains("memory-limit-high"), log);
   }

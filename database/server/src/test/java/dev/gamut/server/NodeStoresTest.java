@@ -13,9 +13,9 @@ import dev.gamut.io.StepLoop;
 import dev.gamut.server.config.MemberAddress;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.storage.disk.MemoryDisk;
-import dev.gamut.storage.journal.Appender;
-import dev.gamut.storage.journal.DiskSpace;
 import dev.gamut.storage.journal.Journal;
+import dev.gamut.storage.journal.JournalAppender;
+import dev.gamut.storage.journal.JournalDiskSpace;
 import dev.gamut.storage.journal.JournalListener;
 import dev.gamut.storage.journal.segment.JournalConfig;
 import dev.gamut.wire.frame.ClusterMembership;
@@ -88,7 +88,7 @@ final class NodeStoresTest {
   @Test
   void anOnlyNodeDoesNotStartWithOnlyFreeOrZeroedSegments(@TempDir Path data) throws IOException {
     DirectoryStorage storage = onlyNode(data);
-    Appender appender = journal.appender(loop, new SoundJournalListener());
+    JournalAppender appender = journal.appender(loop, new SoundJournalListener());
     appender.state(PartitionId.CATALOG, Bytes.utf8("state"));
     appender.commit(() -> {});
     loop.settle();
@@ -105,7 +105,7 @@ final class NodeStoresTest {
 
   private static final class SoundJournalListener implements JournalListener {
     @Override
-    public void diskSpaceChanged(DiskSpace room) {}
+    public void diskSpaceChanged(JournalDiskSpace room) {}
 
     @Override
     public void failed(Exception cause) {

@@ -15,7 +15,7 @@ import dev.gamut.iosystem.RealClientWorld;
 import dev.gamut.model.Right;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.User;
-import dev.gamut.server.config.Setting;
+import dev.gamut.server.config.ServeSetting;
 import dev.gamut.testing.ClosedPort;
 import dev.gamut.testing.TestCertificates;
 import dev.gamut.wire.CatalogChange;
@@ -57,7 +57,7 @@ final class RelayTest {
     closed = new ClosedPort();
     nodes = new SeededNodes(folder);
     for (int i = 0; i < 3; i++) {
-      nodes.start(i, Map.of(Setting.TLS, shared.toString(), Setting.SITE, "zone-" + i));
+      nodes.start(i, Map.of(ServeSetting.TLS, shared.toString(), ServeSetting.SITE, "zone-" + i));
     }
     nodes.await(
         () -> IntStream.range(0, 3).allMatch(i -> Files.exists(nodes.data(i).resolve("members"))));

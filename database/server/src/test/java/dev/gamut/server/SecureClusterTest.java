@@ -15,7 +15,7 @@ import dev.gamut.client.Table;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.gateway.AllowedOrigins;
-import dev.gamut.iosystem.network.SiteLinks;
+import dev.gamut.iosystem.network.SiteLinkEmulation;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.User;
 import dev.gamut.replication.leaderless.merkle.ConsistencyCheckConfig;
@@ -108,7 +108,7 @@ final class SecureClusterTest {
                 RaftConfig.defaults(),
                 ConsistencyCheckConfig.defaults(),
                 new DirectoryStorage(config, JOURNAL, MEBIBYTE),
-                SiteLinks.NONE,
+                SiteLinkEmulation.NONE,
                 (where, cause) -> {
                   throw new AssertionError(where, cause);
                 }));

@@ -2,12 +2,12 @@ package dev.gamut.server;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import dev.gamut.iosystem.network.SiteLinks;
+import dev.gamut.iosystem.network.SiteLinkEmulation;
 import dev.gamut.server.config.ConfigException;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.config.NodeConfigFile;
 import dev.gamut.server.config.NodeOptions;
-import dev.gamut.server.config.Setting;
+import dev.gamut.server.config.ServeSetting;
 import dev.gamut.testing.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
@@ -39,7 +39,7 @@ final class SeededNodes implements AutoCloseable {
   private final List<Integer> ports = new ArrayList<>();
   private final Map<Integer, Running> running = new TreeMap<>();
   private final Map<Integer, String> listenHosts = new ConcurrentHashMap<>();
-  private final Map<Integer, SiteLinks> links = new TreeMap<>();
+  private final Map<Integer, SiteLinkEmulation> links = new TreeMap<>();
   private final List<Throwable> failures = new CopyOnWriteArrayList<>();
 
   private record Running(NodeRunner runner, Thread starter) {}
@@ -74,21 +74,21 @@ final class SeededNodes implements AutoCloseable {
       sites.put(address(i), address(i));
     }
     for (int i = 0; i < COUNT; i++) {
-      links.put(i, new SiteLinks(address(i), sites));
+      links.put(i, new SiteLinkEmulation(address(i), sites));
     }
   }
 
   /// Drops all messages between one node and the others. Clients still reach every node.
   void isolate(int index) {
-    SiteLinks.Condition cut = new SiteLinks.Condition(0, true);
-    Map<String, SiteLinks.Condition> toAll = new TreeMap<>();
+    SiteLinkEmulation.Condition cut = new SiteLinkEmulation.Condition(0, true);
+    Map<String, SiteLinkEmulation.Condition> toAll = new TreeMap<>();
     links.keySet().forEach(other -> toAll.put(address(other), cut));
     links.forEach((node, own) -> own.become(node == index ? toAll : Map.of(address(index), cut)));
   }
 
   /// Drops all messages between two nodes.
   void cut(int first, int second) {
-    SiteLinks.Condition cut = new SiteLinks.Condition(0, true);
+    SiteLinkEmulation.Condition cut = new SiteLinkEmulation.Condition(0, true);
     Objects.requireNonNull(links.get(first)).become(Map.of(address(second), cut));
     Objects.requireNonNull(links.get(second)).become(Map.of(address(first), cut));
   }
@@ -98,23 +98,23 @@ final class SeededNodes implements AutoCloseable {
   }
 
   /// Starts a node in the background, with the first three as seeds unless it is a single node.
-  void start(int index, Map<Setting, String> more) throws ConfigException {
-    Map<Setting, String> flags = new EnumMap<>(Setting.class);
-    flags.put(Setting.HOST, "127.0.0.1");
-    flags.put(Setting.PORT, ports.get(index * PORTS_EACH).toString());
-    flags.put(Setting.HTTP_PORT, Integer.toString(httpPort(index)));
-    flags.put(Setting.REDIS_PORT, Integer.toString(redisPort(index)));
-    flags.put(Setting.DATA_DIRECTORY, data(index).toString());
-    flags.put(Setting.MEMORY, "400");
-    if (!more.containsKey(Setting.SINGLE_NODE)) {
-      flags.put(Setting.SEEDS, String.join(",", address(0), address(1), address(2)));
+  void start(int index, Map<ServeSetting, String> more) throws ConfigException {
+    Map<ServeSetting, String> flags = new EnumMap<>(ServeSetting.class);
+    flags.put(ServeSetting.HOST, "127.0.0.1");
+    flags.put(ServeSetting.PORT, ports.get(index * PORTS_EACH).toString());
+    flags.put(ServeSetting.HTTP_PORT, Integer.toString(httpPort(index)));
+    flags.put(ServeSetting.REDIS_PORT, Integer.toString(redisPort(index)));
+    flags.put(ServeSetting.DATA_DIRECTORY, data(index).toString());
+    flags.put(ServeSetting.MEMORY, "400");
+    if (!more.containsKey(ServeSetting.SINGLE_NODE)) {
+      flags.put(ServeSetting.SEEDS, String.join(",", address(0), address(1), address(2)));
     }
     flags.putAll(more);
-    listenHosts.put(index, more.getOrDefault(Setting.LISTEN, "127.0.0.1"));
+    listenHosts.put(index, more.getOrDefault(ServeSetting.LISTEN, "127.0.0.1"));
     NodeRunner runner =
         new NodeRunner(
             NodeOptions.of(flags, Map.of()),
-            links.getOrDefault(index, SiteLinks.NONE),
+            links.getOrDefault(index, SiteLinkEmulation.NONE),
             (_, cause) -> failures.add(cause),
             failures::add);
     running.put(index, new Running(runner, Thread.ofPlatform().start(() -> run(index, runner))));
@@ -132,7 +132,7 @@ final class SeededNodes implements AutoCloseable {
   }
 
   /// Starts a node that must not start, and returns the reason.
-  String startRejected(int index, Map<Setting, String> more) throws ConfigException {
+  String startRejected(int index, Map<ServeSetting, String> more) throws ConfigException {
     start(index, more);
     Thread starter = Objects.requireNonNull(running.get(index)).starter();
     while (starter.isAlive()) {
@@ -144,7 +144,7 @@ final class SeededNodes implements AutoCloseable {
   }
 
   /// Starts the first nodes and waits until they are ready.
-  void startAll(int count, Map<Setting, String> more) throws ConfigException {
+  void startAll(int count, Map<ServeSetting, String> more) throws ConfigException {
     for (int i = 0; i < count; i++) {
       start(i, more);
     }

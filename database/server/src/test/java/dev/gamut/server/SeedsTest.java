@@ -18,7 +18,7 @@ import dev.gamut.model.Member;
 import dev.gamut.model.TableSpec;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.config.NodeOptions;
-import dev.gamut.server.config.Setting;
+import dev.gamut.server.config.ServeSetting;
 import dev.gamut.server.discovery.Discovery;
 import dev.gamut.testing.TestCertificates;
 import dev.gamut.wire.CatalogChange;
@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
 @Tag("slow")
 final class SeedsTest {
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
-  private static final Map<Setting, String> SINGLE = Map.of(Setting.SINGLE_NODE, "true");
+  private static final Map<ServeSetting, String> SINGLE = Map.of(ServeSetting.SINGLE_NODE, "true");
 
   @TempDir private Path folder = Path.of("replaced");
 
@@ -137,7 +137,7 @@ final class SeedsTest {
   private static void growToThree(SeededNodes nodes) throws IOException {
     nodes.startAll(1, SINGLE);
     for (int i = 1; i < 3; i++) {
-      nodes.start(i, Map.of(Setting.SEEDS, nodes.address(0)));
+      nodes.start(i, Map.of(ServeSetting.SEEDS, nodes.address(0)));
       nodes.awaitMode(i, "serving");
     }
   }
@@ -167,7 +167,7 @@ final class SeedsTest {
   void nodesThatHaveAllMovedFindEachOtherThroughTheSeeds() throws IOException {
     try (SeededNodes nodes = new SeededNodes(folder)) {
       nodes.startAll(1, SINGLE);
-      nodes.start(1, Map.of(Setting.SEEDS, nodes.address(0)));
+      nodes.start(1, Map.of(ServeSetting.SEEDS, nodes.address(0)));
       nodes.awaitMode(1, "serving");
       nodes.await(() -> nodes.probe(0, "/v1/cluster").contains("\"replicas\":1,\"leads\":0"));
       nodes.stop(0);
@@ -183,19 +183,22 @@ final class SeedsTest {
       nodes.start(
           2,
           Map.of(
-              Setting.SEEDS, nodes.address(3), Setting.DATA_DIRECTORY, nodes.data(0).toString()));
+              ServeSetting.SEEDS,
+              nodes.address(3),
+              ServeSetting.DATA_DIRECTORY,
+              nodes.data(0).toString()));
       nodes.awaitMode(2, "serving");
       awaitAddresses(nodes, 2, 3);
     }
   }
 
-  private static Map<Setting, String> moved(SeededNodes nodes, int data, String from) {
+  private static Map<ServeSetting, String> moved(SeededNodes nodes, int data, String from) {
     return Map.of(
-        Setting.SEEDS,
+        ServeSetting.SEEDS,
         nodes.address(2) + "," + nodes.address(3),
-        Setting.DATA_DIRECTORY,
+        ServeSetting.DATA_DIRECTORY,
         nodes.data(data).toString(),
-        Setting.MOVED_FROM,
+        ServeSetting.MOVED_FROM,
         from);
   }
 
@@ -212,16 +215,17 @@ final class SeedsTest {
   void aDataDirectoryStartsAtAnotherAddressOnlyIfItsPreviousOneIsSpecified() throws IOException {
     try (SeededNodes nodes = new SeededNodes(folder)) {
       nodes.startAll(1, SINGLE);
-      nodes.start(1, Map.of(Setting.SEEDS, nodes.address(0)));
+      nodes.start(1, Map.of(ServeSetting.SEEDS, nodes.address(0)));
       nodes.awaitMode(1, "serving");
-      Map<Setting, String> withoutData = Map.of(Setting.MOVED_FROM, nodes.address(1));
+      Map<ServeSetting, String> withoutData = Map.of(ServeSetting.MOVED_FROM, nodes.address(1));
       assertContains("gamut node replace n2", nodes.startRejected(3, withoutData));
       nodes.stop(1);
       String remedy = "--moved-from " + nodes.address(1);
-      Map<Setting, String> copy = Map.of(Setting.DATA_DIRECTORY, nodes.data(1).toString());
+      Map<ServeSetting, String> copy =
+          Map.of(ServeSetting.DATA_DIRECTORY, nodes.data(1).toString());
       assertContains(remedy, nodes.startRejected(2, copy));
       assertContains(remedy, nodes.startRejected(2, moved(nodes, 1, nodes.address(0))));
-      assertContains(remedy, nodes.startRejected(1, Map.of(Setting.HOST, "localhost")));
+      assertContains(remedy, nodes.startRejected(1, Map.of(ServeSetting.HOST, "localhost")));
 
       nodes.start(2, moved(nodes, 1, nodes.address(1)));
       nodes.awaitMode(2, "serving");
@@ -235,8 +239,8 @@ final class SeedsTest {
 
   @Test
   void aSecureNodeStartsWithoutTlsOnlyAfterItHasAcceptedPlainConnections() throws IOException {
-    Map<Setting, String> secure = new HashMap<>(SINGLE);
-    secure.put(Setting.TLS, new TestCertificates(folder).node(1).toString());
+    Map<ServeSetting, String> secure = new HashMap<>(SINGLE);
+    secure.put(ServeSetting.TLS, new TestCertificates(folder).node(1).toString());
     try (SeededNodes nodes = new SeededNodes(folder)) {
       nodes.startAll(1, SINGLE);
       nodes.stop(0);
@@ -245,7 +249,7 @@ final class SeedsTest {
       assertContains("belongs to a secure cluster", nodes.startRejected(0, SINGLE));
       assertContains("belongs to a secure cluster", nodes.startRejected(0, SINGLE));
 
-      secure.put(Setting.TLS_ACCEPT_PLAIN, "true");
+      secure.put(ServeSetting.TLS_ACCEPT_PLAIN, "true");
       nodes.startAll(1, secure);
       nodes.stop(0);
       nodes.startAll(1, SINGLE);
@@ -278,7 +282,7 @@ final class SeedsTest {
       growToThree(nodes);
       nodes.stop(2);
       String port = nodes.address(2).substring("127.0.0.1:".length());
-      nodes.start(3, Map.of(Setting.PORT, port, Setting.LISTEN, "127.0.0.2"));
+      nodes.start(3, Map.of(ServeSetting.PORT, port, ServeSetting.LISTEN, "127.0.0.2"));
       Path identity = nodes.data(3).resolve(NodeOptions.IDENTITY_FILE);
       nodes.await(() -> isWaiting.get() || Files.exists(identity));
       assertFalse(Files.exists(identity));
@@ -299,11 +303,11 @@ final class SeedsTest {
       nodes.start(
           1,
           Map.of(
-              Setting.SEEDS,
+              ServeSetting.SEEDS,
               nodes.address(0),
-              Setting.HOST,
+              ServeSetting.HOST,
               "127.0.0.2",
-              Setting.LISTEN,
+              ServeSetting.LISTEN,
               "127.0.0.1"));
       nodes.awaitMode(1, "serving");
       nodes.await(() -> nodes.probe(0, "/v1/cluster").contains("2 nodes are serving"));
@@ -319,7 +323,7 @@ final class SeedsTest {
   void neitherACopyNorAnEmptySingleNodeStartsNextToItsCluster() throws IOException {
     try (SeededNodes nodes = new SeededNodes(folder)) {
       nodes.startAll(1, SINGLE);
-      nodes.start(1, Map.of(Setting.SEEDS, nodes.address(0)));
+      nodes.start(1, Map.of(ServeSetting.SEEDS, nodes.address(0)));
       nodes.awaitMode(1, "serving");
       Files.createDirectories(nodes.data(2));
       for (String file : List.of("identity", "addresses", "node.json")) {
@@ -361,13 +365,13 @@ final class SeedsTest {
       nodes.startAll(1, SINGLE);
       assertEquals(cluster, nodes.identity(0).clusterId());
 
-      nodes.start(1, Map.of(Setting.SEEDS, nodes.address(0)));
+      nodes.start(1, Map.of(ServeSetting.SEEDS, nodes.address(0)));
       nodes.awaitMode(1, "serving");
       assertEquals(cluster, nodes.identity(1).clusterId());
 
       // The catalog has no quorum without this node.
       nodes.wipe(1);
-      nodes.start(1, Map.of(Setting.SEEDS, nodes.address(0)));
+      nodes.start(1, Map.of(ServeSetting.SEEDS, nodes.address(0)));
       nodes.await(() -> Files.exists(nodes.data(1).resolve("identity")));
       assertEquals(new NodeId(2), nodes.identity(1).nodeId());
 

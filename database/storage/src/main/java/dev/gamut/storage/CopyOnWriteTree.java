@@ -172,20 +172,21 @@ final class CopyOnWriteTree {
   }
 
   private static Store.Page scan(Node root, Store.Range range) {
-    PageBuilder page = new PageBuilder(range);
+    ScanPageBuilder page = new ScanPageBuilder(range);
     Bytes next = gather(root, range, page);
     return next == null ? page.last() : page.upTo(next);
   }
 
   /// Adds what fits and returns the first key of the range that does not.
-  private static @Nullable Bytes gather(Node node, Store.Range range, PageBuilder page) {
+  private static @Nullable Bytes gather(Node node, Store.Range range, ScanPageBuilder page) {
     return switch (node) {
       case Leaf leaf -> gatherLeaf(leaf, range, page);
       case Inner inner -> gatherChildren(inner, range, page);
     };
   }
 
-  private static @Nullable Bytes gatherChildren(Inner inner, Store.Range range, PageBuilder page) {
+  private static @Nullable Bytes gatherChildren(
+      Inner inner, Store.Range range, ScanPageBuilder page) {
     for (int i = inner.childOf(range.from()); i < inner.count; i++) {
       if (i > 0 && isBehind(inner.keys[i], range)) {
         return null;
@@ -198,7 +199,7 @@ final class CopyOnWriteTree {
     return null;
   }
 
-  private static @Nullable Bytes gatherLeaf(Leaf leaf, Store.Range range, PageBuilder page) {
+  private static @Nullable Bytes gatherLeaf(Leaf leaf, Store.Range range, ScanPageBuilder page) {
     // One search, instead of a comparison at every key.
     Bytes to = range.to();
     int end = to == null ? leaf.count : leaf.lowerBound(to);

@@ -315,7 +315,7 @@ public final class MemoryStore implements Store {
       later(
           () -> {
             if (!closed) {
-              answer.accept(new PageBuilder(bytesMax).of(keys, snapshot::get, null));
+              answer.accept(new ScanPageBuilder(bytesMax).of(keys, snapshot::get, null));
             }
           });
     }

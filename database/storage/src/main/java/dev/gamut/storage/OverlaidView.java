@@ -49,11 +49,11 @@ final class OverlaidView implements Store.View {
 
   @Override
   public void scan(Range range, Caller caller, Consumer<Page> answer) {
-    fill(new PageBuilder(range), range, caller, answer);
+    fill(new ScanPageBuilder(range), range, caller, answer);
   }
 
   /// Continues to fill a page from the start of `rest`, until the page is full or the range ends.
-  private void fill(PageBuilder builder, Range rest, Caller caller, Consumer<Page> answer) {
+  private void fill(ScanPageBuilder builder, Range rest, Caller caller, Consumer<Page> answer) {
     below.scan(
         rest,
         caller,
@@ -80,7 +80,7 @@ final class OverlaidView implements Store.View {
           Map<Bytes, Bytes> stored = new HashMap<>();
           page.entries().forEach(entry -> stored.put(entry.key(), entry.value()));
           answer.accept(
-              new PageBuilder(bytesMax)
+              new ScanPageBuilder(bytesMax)
                   .of(
                       keys,
                       key -> changes.containsKey(key) ? changes.get(key) : stored.get(key),
@@ -95,7 +95,7 @@ final class OverlaidView implements Store.View {
 
   /// Adds to `builder` one page of the underlying view, merged with the buffered changes in the
   /// keys that this page covers. Returns the first key that did not fit, or null if all did.
-  private @Nullable Bytes addTo(PageBuilder builder, Range range, Page page) {
+  private @Nullable Bytes addTo(ScanPageBuilder builder, Range range, Page page) {
     TreeMap<Bytes, Bytes> entries = new TreeMap<>();
     for (Entry entry : page.entries()) {
       entries.put(entry.key(), entry.value());

@@ -47,7 +47,7 @@ final class ReadCache {
   private static final int NOTED_COUNT = 1 << 15;
 
   private final int bytesMax;
-  private final KeyIndex index = new KeyIndex(HEADER_SIZE);
+  private final KeyOffsetHashTable index = new KeyOffsetHashTable(HEADER_SIZE);
   private byte[] ring;
 
   /// The offsets in the ring of the oldest entry (`tail`) and of the next one to be added (`head`).
@@ -85,7 +85,7 @@ final class ReadCache {
       return null;
     }
     if (get(place + USED) == 0) {
-      KeyIndex.set(ring, place + USED, 1);
+      KeyOffsetHashTable.set(ring, place + USED, 1);
     }
     int length = get(place + LENGTH);
     if (length == MISSING) {
@@ -134,7 +134,7 @@ final class ReadCache {
       return;
     }
     if (place >= 0) {
-      KeyIndex.set(ring, place + LENGTH, GONE);
+      KeyOffsetHashTable.set(ring, place + LENGTH, GONE);
       index.remove(slot);
     }
     if (place >= 0 || comesIn) {
@@ -143,7 +143,7 @@ final class ReadCache {
   }
 
   private void setValue(int place, @Nullable Bytes value) {
-    KeyIndex.set(ring, place + LENGTH, value == null ? MISSING : value.length());
+    KeyOffsetHashTable.set(ring, place + LENGTH, value == null ? MISSING : value.length());
     if (value != null) {
       value.copyTo(ring, place + HEADER_SIZE + get(place));
     }
@@ -155,10 +155,10 @@ final class ReadCache {
       return;
     }
     int place = allocate((int) size);
-    KeyIndex.set(ring, place, key.length());
-    KeyIndex.set(ring, place + ROOM, room);
-    KeyIndex.set(ring, place + HASH, key.hashCode());
-    KeyIndex.set(ring, place + USED, 0);
+    KeyOffsetHashTable.set(ring, place, key.length());
+    KeyOffsetHashTable.set(ring, place + ROOM, room);
+    KeyOffsetHashTable.set(ring, place + HASH, key.hashCode());
+    KeyOffsetHashTable.set(ring, place + USED, 0);
     key.copyTo(ring, place + HEADER_SIZE);
     setValue(place, value);
     index.add(index.slotOf(ring, key), key.hashCode(), place);
@@ -205,7 +205,7 @@ final class ReadCache {
       }
     }
     if (stays) {
-      KeyIndex.set(ring, place + USED, 0);
+      KeyOffsetHashTable.set(ring, place + USED, 0);
       System.arraycopy(ring, place, ring, head, size);
       head += size;
     }
@@ -218,7 +218,7 @@ final class ReadCache {
   }
 
   private int get(int at) {
-    return KeyIndex.get(ring, at);
+    return KeyOffsetHashTable.get(ring, at);
   }
 
   /// Removes all entries from the cache.

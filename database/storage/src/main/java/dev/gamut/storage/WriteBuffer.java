@@ -24,7 +24,7 @@ final class WriteBuffer {
   private byte[] bytes = new byte[BYTES_MIN.getInt()];
   private int end;
 
-  private final KeyIndex index = new KeyIndex(HEADER_SIZE);
+  private final KeyOffsetHashTable index = new KeyOffsetHashTable(HEADER_SIZE);
   private long sizeBytes;
 
   /// Removes all changes, and retains the allocated memory.
@@ -54,7 +54,7 @@ final class WriteBuffer {
     }
     int next = append(key, value, length);
     if (place >= 0) {
-      KeyIndex.set(bytes, place + 8, SUPERSEDED);
+      KeyOffsetHashTable.set(bytes, place + 8, SUPERSEDED);
       index.move(slot, next);
     } else {
       index.add(slot, key.hashCode(), next);
@@ -89,7 +89,7 @@ final class WriteBuffer {
   }
 
   private int get(int at) {
-    return KeyIndex.get(bytes, at);
+    return KeyOffsetHashTable.get(bytes, at);
   }
 
   private @Nullable Bytes valueAt(int place) {
@@ -99,7 +99,7 @@ final class WriteBuffer {
   }
 
   private void setValue(int place, @Nullable Bytes value) {
-    KeyIndex.set(bytes, place + 8, value == null ? DELETED : value.length());
+    KeyOffsetHashTable.set(bytes, place + 8, value == null ? DELETED : value.length());
     if (value != null) {
       value.copyTo(bytes, place + HEADER_SIZE + get(place));
     }
@@ -111,8 +111,8 @@ final class WriteBuffer {
     if (end > bytes.length) {
       bytes = Arrays.copyOf(bytes, Math.max(end, bytes.length * 2));
     }
-    KeyIndex.set(bytes, place, key.length());
-    KeyIndex.set(bytes, place + 4, room);
+    KeyOffsetHashTable.set(bytes, place, key.length());
+    KeyOffsetHashTable.set(bytes, place + 4, room);
     key.copyTo(bytes, place + HEADER_SIZE);
     setValue(place, value);
     sizeBytes += key.length() + room;

@@ -142,7 +142,7 @@ public abstract class StoreModelContract extends StoreHarness {
     Bytes to = entropy.chance(0.3) ? null : randomKey();
     Range range = new Range(randomKey(), to, 1 + entropy.below(50), 1 + entropy.below(3000));
     Page page = page(store, range);
-    PageBuilder expected = new PageBuilder(range);
+    ScanPageBuilder expected = new ScanPageBuilder(range);
     Page whole = null;
     for (var entry : model.tailMap(range.from(), true).entrySet()) {
       if (whole != null || (to != null && entry.getKey().compareTo(to) >= 0)) {

@@ -48,7 +48,7 @@ public final class GamutSinkTask extends SinkTask {
   private static final int FENCED_ATTEMPTS_MAX = 100;
 
   private final LongSupplier clockNanos;
-  private final PendingRecords pending = new PendingRecords();
+  private final PendingSinkRecords pending = new PendingSinkRecords();
 
   /// The written records of a batch that is to be redelivered, with the reason if they are invalid.
   /// Without them, a batch that needs longer than the time limit would never end.
@@ -149,7 +149,7 @@ public final class GamutSinkTask extends SinkTask {
 
   private void write(Collection<SinkRecord> records, long endNanos) {
     SinkConfig settings = requireNonNull(config);
-    RecordWrites.Format format = settings.format();
+    SinkRecordConverter.Format format = settings.format();
     Map<String, Batch> batches = new LinkedHashMap<>();
     List<BadRecord> bad = new ArrayList<>();
     for (SinkRecord record : records) {
@@ -157,7 +157,7 @@ public final class GamutSinkTask extends SinkTask {
         continue;
       }
       try {
-        Upserts.Write write = RecordWrites.of(record, format);
+        Upserts.Write write = SinkRecordConverter.of(record, format);
         String fault = write.value().fault();
         if (fault != null) {
           throw new DataException(fault);
@@ -167,7 +167,7 @@ public final class GamutSinkTask extends SinkTask {
                 settings.table(record.topic()),
                 unused -> new Batch(new ArrayList<>(), new ArrayList<>()));
         batch.records().add(record);
-        TopicPartition origin = PendingRecords.origin(record);
+        TopicPartition origin = PendingSinkRecords.origin(record);
         batch
             .writes()
             .add(

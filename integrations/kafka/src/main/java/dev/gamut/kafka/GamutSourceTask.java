@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 public final class GamutSourceTask extends SourceTask {
   private static final Logger LOG = LoggerFactory.getLogger(GamutSourceTask.class);
 
-  private final RecordQueue queue;
+  private final SourceRecordQueue queue;
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private @Nullable Gamut gamut;
   private volatile boolean detectsDiscards;
@@ -31,7 +31,7 @@ public final class GamutSourceTask extends SourceTask {
   }
 
   GamutSourceTask(LongSupplier clockNanos) {
-    queue = new RecordQueue(clockNanos);
+    queue = new SourceRecordQueue(clockNanos);
   }
 
   @Override
@@ -49,8 +49,8 @@ public final class GamutSourceTask extends SourceTask {
     Gamut client = config.connect();
     gamut = client;
     for (String table : config.tables()) {
-      TableFollower follower =
-          new TableFollower(client, config, table, context.offsetStorageReader(), queue);
+      SourceTableFollower follower =
+          new SourceTableFollower(client, config, table, context.offsetStorageReader(), queue);
       threads.execute(() -> queue.reportFailureOf(follower::run));
     }
   }
@@ -65,7 +65,7 @@ public final class GamutSourceTask extends SourceTask {
   /// logged.
   @Override
   public void commitRecord(SourceRecord record, @Nullable RecordMetadata metadata) {
-    if (metadata == null && detectsDiscards && Events.isEvent(record)) {
+    if (metadata == null && detectsDiscards && SourceRecordBuilder.isEvent(record)) {
       String message =
           Text.format(
               "Kafka Connect discarded the event for %s in topic %s, because errors.tolerance is"

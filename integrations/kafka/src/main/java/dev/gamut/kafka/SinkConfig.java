@@ -41,8 +41,8 @@ final class SinkConfig extends ConnectionConfig {
     return getString(TABLE).replace("${topic}", topic);
   }
 
-  RecordWrites.Format format() {
-    return RecordWrites.Format.valueOf(getString(FORMAT).toUpperCase(Locale.ROOT));
+  SinkRecordConverter.Format format() {
+    return SinkRecordConverter.Format.valueOf(getString(FORMAT).toUpperCase(Locale.ROOT));
   }
 
   /// Returns a time well below that after which Kafka reassigns the partitions of a silent task.

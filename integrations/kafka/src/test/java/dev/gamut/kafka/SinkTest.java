@@ -295,7 +295,8 @@ final class SinkTest {
       for (int millis : List.of(0, 1, 500, 501, 1_000)) {
         var time = java.util.Date.from(Instant.ofEpochMilli(millis));
         SinkRecord record = new SinkRecord("topic", 0, null, "a", schema, time, 0);
-        stored.add(RecordWrites.of(record, RecordWrites.Format.AUTO).value().asText());
+        stored.add(
+            SinkRecordConverter.of(record, SinkRecordConverter.Format.AUTO).value().asText());
       }
       assertEquals(stored.stream().sorted().distinct().toList(), stored);
     }

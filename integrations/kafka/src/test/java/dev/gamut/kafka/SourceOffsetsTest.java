@@ -37,7 +37,7 @@ final class SourceOffsetsTest {
         new SourceWorker(
             Map.of("gamut.addresses", cluster.addresses().getFirst(), "tables", "partial"))) {
       worker.restart(1);
-      worker.pollUntil(() -> worker.inPhase(Offset.Phase.CHANGES) == 1);
+      worker.pollUntil(() -> worker.inPhase(KafkaSourceOffset.Phase.CHANGES) == 1);
       worker.commits = record -> worker.published.isEmpty();
       gamut.transaction(
           all -> List.of("a", "b").forEach(key -> all.in(table).put(key, Value.text("v"))));
@@ -60,7 +60,7 @@ final class SourceOffsetsTest {
                 Map.of("gamut.addresses", nodes.addresses().getFirst(), "tables", "t"))) {
       nodes.client().createTable(spec);
       worker.restart(1);
-      worker.pollUntil(() -> worker.inPhase(Offset.Phase.CHANGES) == 1);
+      worker.pollUntil(() -> worker.inPhase(KafkaSourceOffset.Phase.CHANGES) == 1);
       worker.stop();
       nodes.client().dropTable("t");
       nodes.client().createTable(spec);

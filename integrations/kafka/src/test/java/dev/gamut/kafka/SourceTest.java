@@ -136,7 +136,7 @@ final class SourceTest {
         int published = worker.published.size();
         worker.restart(1 + round % 2);
         worker.pollUntil(() -> worker.published.size() > published + 400);
-        assertTrue(worker.inPhase(Offset.Phase.SNAPSHOT) > 0);
+        assertTrue(worker.inPhase(KafkaSourceOffset.Phase.SNAPSHOT) > 0);
         modify(table, round);
       }
       worker.restart(2);
@@ -180,7 +180,7 @@ final class SourceTest {
     Table table = filled(TableSpec.consensus("migrated"), 100);
     try (SourceWorker worker = new SourceWorker(settings("migrated"))) {
       worker.restart(4);
-      worker.pollUntil(() -> worker.inPhase(Offset.Phase.CHANGES) == 3);
+      worker.pollUntil(() -> worker.inPhase(KafkaSourceOffset.Phase.CHANGES) == 3);
       modify(table, 1);
       assertTrue(table.convert(spec -> spec.withPartitions(5), HOUR));
       modify(table, 1);
@@ -204,7 +204,7 @@ final class SourceTest {
         worker.restart(1);
         worker.pollUntil(() -> worker.published.size() > published + 800);
         worker.stop();
-        assertEquals(0, worker.inPhase(Offset.Phase.CHANGES));
+        assertEquals(0, worker.inPhase(KafkaSourceOffset.Phase.CHANGES));
         modify(table, partitions);
         assertTrue(table.convert(spec -> spec.withPartitions(partitions), HOUR));
         modify(table, partitions + 1);
@@ -291,7 +291,8 @@ final class SourceTest {
     try (SourceWorker worker = new SourceWorker(settings)) {
       worker.commits =
           record ->
-              Offset.of(new HashMap<>(record.sourceOffset())).phase() == Offset.Phase.SNAPSHOT
+              KafkaSourceOffset.of(new HashMap<>(record.sourceOffset())).phase()
+                      == KafkaSourceOffset.Phase.SNAPSHOT
                   && !record.topic().startsWith("gamut.");
       worker.restart(1);
       worker.pollUntil(() -> worker.published.size() == 30);
@@ -309,7 +310,7 @@ final class SourceTest {
     settings.put("start.from", "earliest");
     try (SourceWorker worker = new SourceWorker(settings)) {
       worker.restart(2);
-      worker.pollUntil(() -> worker.inPhase(Offset.Phase.CHANGES) == 3);
+      worker.pollUntil(() -> worker.inPhase(KafkaSourceOffset.Phase.CHANGES) == 3);
       assertTrue(table.convert(spec -> spec.withPartitions(2), HOUR));
       modify(table, 1);
       awaitContents(worker, table, true);
@@ -321,7 +322,7 @@ final class SourceTest {
     filled(TableSpec.consensus("recreated"), 10);
     try (SourceWorker worker = new SourceWorker(settings("recreated"))) {
       worker.restart(1);
-      worker.pollUntil(() -> worker.inPhase(Offset.Phase.CHANGES) == 3);
+      worker.pollUntil(() -> worker.inPhase(KafkaSourceOffset.Phase.CHANGES) == 3);
       worker.stop();
       GAMUT.dropTable("recreated");
       filled(TableSpec.consensus("recreated"), 1);
@@ -347,7 +348,7 @@ final class SourceTest {
       first.client().createTable(spec);
       try (SourceWorker worker = new SourceWorker(settings)) {
         worker.restart(1);
-        worker.pollUntil(() -> worker.inPhase(Offset.Phase.CHANGES) == 1);
+        worker.pollUntil(() -> worker.inPhase(KafkaSourceOffset.Phase.CHANGES) == 1);
         first.stop(1);
         String identity = Files.readString(lost.resolve("embedded"));
         Files.writeString(
@@ -368,7 +369,7 @@ final class SourceTest {
     filled(TableSpec.consensus("dropped"), 1);
     try (SourceWorker worker = new SourceWorker(settings("dropped"))) {
       worker.restart(1);
-      worker.pollUntil(() -> worker.inPhase(Offset.Phase.CHANGES) == 3);
+      worker.pollUntil(() -> worker.inPhase(KafkaSourceOffset.Phase.CHANGES) == 3);
       GAMUT.dropTable("dropped");
       assertFails(worker, "dropped or renamed");
     }
@@ -409,7 +410,7 @@ final class SourceTest {
       worker.restart(1);
       Executable publish =
           () -> {
-            worker.pollUntil(() -> worker.inPhase(Offset.Phase.CHANGES) == 3);
+            worker.pollUntil(() -> worker.inPhase(KafkaSourceOffset.Phase.CHANGES) == 3);
             assertTrue(table.put("later", "1").isApplied());
             worker.pollUntil(() -> !worker.published.isEmpty());
           };
@@ -439,7 +440,7 @@ final class SourceTest {
 
   @Test
   void offsetsOfFormat1AreRead() {
-    assertEquals("{partition=orders/3}", Offset.sourcePartition("orders", 3).toString());
+    assertEquals("{partition=orders/3}", KafkaSourceOffset.sourcePartition("orders", 3).toString());
     Map<String, Object> stored =
         Map.of(
             "format",
@@ -459,14 +460,14 @@ final class SourceTest {
             "cursor",
             "610001");
     assertEquals(
-        new Offset(
+        new KafkaSourceOffset(
             new UUID(0, 42),
             new TableId(7),
             8,
-            Offset.Start.SNAPSHOT,
-            Offset.Phase.SNAPSHOT,
+            KafkaSourceOffset.Start.SNAPSHOT,
+            KafkaSourceOffset.Phase.SNAPSHOT,
             "start",
             Key.of("a").encodedKey(PartitionBy.RANGE)),
-        Offset.of(stored));
+        KafkaSourceOffset.of(stored));
   }
 }

@@ -87,7 +87,7 @@ final class SourceWorker implements AutoCloseable, OffsetStorageReader {
     }
   }
 
-  long inPhase(Offset.Phase phase) {
+  long inPhase(KafkaSourceOffset.Phase phase) {
     return offsets.values().stream().filter(each -> phase.name().equals(each.get("phase"))).count();
   }
 

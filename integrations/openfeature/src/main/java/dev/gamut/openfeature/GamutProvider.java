@@ -162,13 +162,13 @@ public final class GamutProvider extends EventProvider {
   @Override
   public ProviderEvaluation<Integer> getIntegerEvaluation(
       String key, Integer otherwise, EvaluationContext context) {
-    return evaluate(key, otherwise, context, JsonValues::integer);
+    return evaluate(key, otherwise, context, OpenFeatureJsonValues::integer);
   }
 
   @Override
   public ProviderEvaluation<Long> getLongEvaluation(
       String key, Long otherwise, EvaluationContext context) {
-    return evaluate(key, otherwise, context, JsonValues::longInteger);
+    return evaluate(key, otherwise, context, OpenFeatureJsonValues::longInteger);
   }
 
   @Override
@@ -184,7 +184,7 @@ public final class GamutProvider extends EventProvider {
   @Override
   public ProviderEvaluation<Value> getObjectEvaluation(
       String key, Value otherwise, EvaluationContext context) {
-    return evaluate(key, otherwise, context, JsonValues::value);
+    return evaluate(key, otherwise, context, OpenFeatureJsonValues::value);
   }
 
   /// @param read makes the wanted type of what JSON has; null when it is another

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// Spark creates an instance for each `load` or `save`, so the snapshot from which a schema was
 /// inferred is also the one that its DataFrame reads.
 public final class GamutSource implements TableProvider, DataSourceRegister {
-  private @Nullable LeasedSnapshot inferredFrom;
+  private @Nullable SparkSnapshotLease inferredFrom;
   private @Nullable UUID cluster;
 
   @Override
@@ -32,7 +32,7 @@ public final class GamutSource implements TableProvider, DataSourceRegister {
   public StructType inferSchema(CaseInsensitiveStringMap given) {
     SourceOptions options = SourceOptions.of(given, null);
     cluster = options.cluster();
-    inferredFrom = LeasedSnapshot.of(options);
+    inferredFrom = SparkSnapshotLease.of(options);
     return SchemaInference.infer(options, inferredFrom.use());
   }
 
@@ -43,6 +43,9 @@ public final class GamutSource implements TableProvider, DataSourceRegister {
     // By the first query, a name may refer to another snapshot.
     boolean isNamed = inferredFrom == null && !options.snapshotName().isEmpty();
     return new SparkTable(
-        options, schema, inferredFrom != null, isNamed ? LeasedSnapshot.of(options) : inferredFrom);
+        options,
+        schema,
+        inferredFrom != null,
+        isNamed ? SparkSnapshotLease.of(options) : inferredFrom);
   }
 }

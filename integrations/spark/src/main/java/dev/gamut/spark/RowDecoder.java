@@ -100,7 +100,7 @@ final class RowDecoder {
     Map<FieldName, Integer> indexes = new HashMap<>();
     List<Decoder> decoders = new ArrayList<>();
     for (StructField field : fields) {
-      FieldOrigin origin = FieldOrigin.of(field, isTopLevel);
+      SparkFieldMetadata origin = SparkFieldMetadata.of(field, isTopLevel);
       Invariant.require(
           !ItemRow.isAdded(origin.name())
               || field.dataType() instanceof StringType

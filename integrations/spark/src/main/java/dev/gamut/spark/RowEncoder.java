@@ -83,7 +83,9 @@ final class RowEncoder {
     // A document can have a field with the name of an added column.
     List<String> names =
         Stream.of(schema.fields())
-            .map(field -> ItemRow.isAdded(FieldOrigin.of(field, true).name()) ? field.name() : "")
+            .map(
+                field ->
+                    ItemRow.isAdded(SparkFieldMetadata.of(field, true).name()) ? field.name() : "")
             .toList();
     String sort =
         options.sortColumn().isEmpty() && names.contains("_sort") ? "_sort" : options.sortColumn();
@@ -118,9 +120,11 @@ final class RowEncoder {
 
   private void requireFlag(String column, List<String> addedNames) {
     int index = List.of(schema.fieldNames()).indexOf(column);
-    String flag = FieldOrigin.flagOf(column);
+    String flag = SparkFieldMetadata.flagOf(column);
     Invariant.require(
-        index < 0 || !FieldOrigin.isFlagged(schema.fields()[index]) || addedNames.contains(flag),
+        index < 0
+            || !SparkFieldMetadata.isFlagged(schema.fields()[index])
+            || addedNames.contains(flag),
         "the column %1$s can contain binary data in Base64, but the DataFrame has no column %2$s;"
             + " select %2$s too, or rename %1$s to write its text",
         column,
@@ -204,8 +208,8 @@ final class RowEncoder {
   /// @param prefix the path of the struct with a final dot; empty at the top level
   private Encoder struct(StructType type, String prefix, boolean isName) {
     StructField[] fields = type.fields();
-    List<FieldOrigin> origins =
-        Stream.of(fields).map(field -> FieldOrigin.of(field, prefix.isEmpty())).toList();
+    List<SparkFieldMetadata> origins =
+        Stream.of(fields).map(field -> SparkFieldMetadata.of(field, prefix.isEmpty())).toList();
     List<Encoder> encoders =
         Stream.of(fields)
             .map(field -> encoder(field.dataType(), prefix + field.name(), isName))

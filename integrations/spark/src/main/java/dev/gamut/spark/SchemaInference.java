@@ -5,8 +5,8 @@ import dev.gamut.client.Row;
 import dev.gamut.client.Snapshot;
 import dev.gamut.client.SnapshotSplit;
 import dev.gamut.model.Item;
+import dev.gamut.schema.DocumentPathStatistics;
 import dev.gamut.schema.ItemRow;
-import dev.gamut.schema.Shape;
 import dev.gamut.schema.SqlIdentifiers;
 import dev.gamut.schema.SqlType;
 import dev.gamut.schema.TableSchema;
@@ -37,24 +37,24 @@ final class SchemaInference {
             .parallelize(splits, Math.max(1, splits.size()))
             .map(split -> serialize(shapeOf(options, split)))
             .collect();
-    Shape rows = new Shape();
+    DocumentPathStatistics rows = new DocumentPathStatistics();
     for (byte[] each : shapes) {
-      rows = Shape.union(List.of(rows, deserialize(each)));
+      rows = DocumentPathStatistics.union(List.of(rows, deserialize(each)));
       rows.limitPaths();
     }
     Invariant.require(
         rows.otherFields() == null,
         "table %s has more than %d top-level field names; select the columns with .schema(…)",
         options.table(),
-        Shape.FIELD_COUNT_MAX);
+        DocumentPathStatistics.FIELD_COUNT_MAX);
     return (StructType)
         sparkType(
             new TableSchema(name -> false, SqlIdentifiers::foldUnicode)
                 .ofItems(rows, ItemRow::isAdded));
   }
 
-  private static Shape shapeOf(SourceOptions options, String split) {
-    Shape shape = new Shape();
+  private static DocumentPathStatistics shapeOf(SourceOptions options, String split) {
+    DocumentPathStatistics shape = new DocumentPathStatistics();
     long bytes = 0;
     for (Row row : options.client().read(SnapshotSplit.parse(split))) {
       for (Item.Sibling sibling : row.siblings()) {
@@ -92,7 +92,7 @@ final class SchemaInference {
                               each.getValue().name(),
                               sparkType(each.getValue().type()),
                               true,
-                              new FieldOrigin(each.getKey(), hasJson(each.getValue().type()))
+                              new SparkFieldMetadata(each.getKey(), hasJson(each.getValue().type()))
                                   .metadata(each.getValue().name())))
                   .toList());
     };
@@ -107,7 +107,7 @@ final class SchemaInference {
     };
   }
 
-  private static byte[] serialize(Shape shape) throws IOException {
+  private static byte[] serialize(DocumentPathStatistics shape) throws IOException {
     var bytes = new ByteArrayOutputStream();
     try (var out = new ObjectOutputStream(bytes)) {
       out.writeObject(shape);
@@ -115,9 +115,9 @@ final class SchemaInference {
     return bytes.toByteArray();
   }
 
-  private static Shape deserialize(byte[] bytes) {
+  private static DocumentPathStatistics deserialize(byte[] bytes) {
     try (var in = new ObjectInputStream(new ByteArrayInputStream(bytes))) {
-      return (Shape) in.readObject();
+      return (DocumentPathStatistics) in.readObject();
     } catch (IOException | ClassNotFoundException e) {
       throw new IllegalStateException("an executor runs another release of the data source", e);
     }

@@ -18,16 +18,16 @@ final class SparkTable implements SupportsRead, SupportsWrite {
   private final SourceOptions options;
   private final StructType schema;
   private final boolean isInferred;
-  private @Nullable LeasedSnapshot snapshot;
+  private @Nullable SparkSnapshotLease snapshot;
 
   /// @param snapshot null to take one for the first query
   SparkTable(
       SourceOptions options,
       StructType schema,
       boolean isInferred,
-      @Nullable LeasedSnapshot snapshot) {
+      @Nullable SparkSnapshotLease snapshot) {
     this.options = options;
-    this.schema = FieldOrigin.markFlagged(schema);
+    this.schema = SparkFieldMetadata.markFlagged(schema);
     this.isInferred = isInferred;
     this.snapshot = snapshot;
   }
@@ -50,8 +50,8 @@ final class SparkTable implements SupportsRead, SupportsWrite {
 
   @Override
   public synchronized ScanBuilder newScanBuilder(CaseInsensitiveStringMap unused) {
-    snapshot = snapshot == null ? LeasedSnapshot.of(options) : snapshot;
-    return new SnapshotScan.Builder(options, schema, snapshot);
+    snapshot = snapshot == null ? SparkSnapshotLease.of(options) : snapshot;
+    return new SparkSnapshotScan.Builder(options, schema, snapshot);
   }
 
   @Override
@@ -65,7 +65,8 @@ final class SparkTable implements SupportsRead, SupportsWrite {
       @Override
       public Write build() {
         // The optimizer drops the metadata of the columns that it replaces, as in dropDuplicates.
-        return new UpsertWrite(options, (StructType) FieldOrigin.merge(info.schema(), schema));
+        return new UpsertWrite(
+            options, (StructType) SparkFieldMetadata.merge(info.schema(), schema));
       }
     };
   }

@@ -2,10 +2,10 @@ package dev.gamut.bench;
 
 import static dev.gamut.base.Invariant.require;
 
-import dev.gamut.bench.mix.Mix;
-import dev.gamut.bench.mix.MixedLoop;
-import dev.gamut.bench.mix.MixedLoop.MixPlan;
-import dev.gamut.bench.mix.MixedLoop.MixReport;
+import dev.gamut.bench.mix.MixedLoadRunner;
+import dev.gamut.bench.mix.MixedLoadRunner.MixPlan;
+import dev.gamut.bench.mix.MixedLoadRunner.MixReport;
+import dev.gamut.bench.mix.OperationMix;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -15,9 +15,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Runs a [LoadPlan]: a [MixedLoop] of one kind of operation.
+/// Runs a [LoadPlan]: a [MixedLoadRunner] of one kind of operation.
 public final class ClosedLoop {
-  public static final Mix ONE_KIND = new Mix(Map.of(Mix.Kind.GET, 1));
+  public static final OperationMix ONE_KIND = new OperationMix(Map.of(OperationMix.Kind.GET, 1));
 
   private ClosedLoop() {}
 
@@ -36,7 +36,7 @@ public final class ClosedLoop {
       throws InterruptedException {
     AtomicReference<@Nullable String> first = new AtomicReference<>();
     MixReport report =
-        MixedLoop.run(
+        MixedLoadRunner.run(
             new MixPlan(plan.clients(), ONE_KIND, plan.keys(), plan.duration(), plan.seed()),
             target(operation, first),
             _ -> {},
@@ -57,7 +57,7 @@ public final class ClosedLoop {
   /// Adapts an operation so that wrong answers count as errors.
   ///
   /// @param first receives the description of the first error
-  public static MixedLoop.Target target(
+  public static MixedLoadRunner.Target target(
       Operation operation, AtomicReference<@Nullable String> first) {
     return (client, _, key) ->
         operation

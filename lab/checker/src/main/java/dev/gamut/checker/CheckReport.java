@@ -5,8 +5,8 @@ import dev.gamut.checker.history.History;
 import dev.gamut.checker.history.HistoryFormat;
 import dev.gamut.checker.linearizability.CheckResult;
 import dev.gamut.checker.linearizability.problem.CheckOptions;
-import dev.gamut.checker.linearizability.problem.KeyResult;
-import dev.gamut.checker.linearizability.problem.KeyResult.Verdict;
+import dev.gamut.checker.linearizability.problem.KeyCheckResult;
+import dev.gamut.checker.linearizability.problem.KeyCheckResult.Verdict;
 import dev.gamut.checker.timeline.HtmlTimeline;
 import dev.gamut.checker.timeline.TextTimeline;
 import java.util.List;
@@ -29,7 +29,7 @@ public record CheckReport(
   }
 
   /// Key by key, in the order in which the history first mentions them.
-  public List<KeyResult> keys() {
+  public List<KeyCheckResult> keys() {
     return result.keys();
   }
 

@@ -1,12 +1,12 @@
 package dev.gamut.checker;
 
-import dev.gamut.checker.anomaly.Judgement;
-import dev.gamut.checker.history.Completion.RecordedOutcome;
+import dev.gamut.checker.anomaly.ConsistencyVerdict;
 import dev.gamut.checker.history.History;
 import dev.gamut.checker.history.HistoryFormat;
 import dev.gamut.checker.history.HistoryFormatException;
 import dev.gamut.checker.history.HistoryReader;
 import dev.gamut.checker.history.Operation;
+import dev.gamut.checker.history.OperationCompletion.RecordedOutcome;
 import dev.gamut.checker.linearizability.LinearizabilityChecker;
 import dev.gamut.checker.linearizability.model.Model;
 import dev.gamut.checker.linearizability.problem.CheckOptions;
@@ -91,7 +91,7 @@ public final class Checks {
   ///
   /// @throws IOException when the file cannot be read
   /// @throws HistoryFormatException when it is no history, or not one that can be judged so
-  public static Judgement judge(Path file, CheckRequest request, SessionLevel level)
+  public static ConsistencyVerdict judge(Path file, CheckRequest request, SessionLevel level)
       throws IOException, HistoryFormatException {
     Understood read = read(text(Files.readAllBytes(file)), request);
     NilReads nil = read.options().nilReads();
@@ -103,7 +103,7 @@ public final class Checks {
   ///
   /// @throws IOException when the file cannot be read
   /// @throws HistoryFormatException when it is no history, or not one that can be judged so
-  public static Judgement judgeStaleness(Path file, CheckRequest request, Duration bound)
+  public static ConsistencyVerdict judgeStaleness(Path file, CheckRequest request, Duration bound)
       throws IOException, HistoryFormatException {
     Understood read = read(text(Files.readAllBytes(file)), request);
     var how = new BoundedStaleness.Options(read.options(), request.limits());
@@ -116,7 +116,7 @@ public final class Checks {
   /// @param format null to tell it from the text
   /// @throws IOException when the file cannot be read
   /// @throws HistoryFormatException when it is no history of such transactions
-  public static Judgement judgeTransactions(
+  public static ConsistencyVerdict judgeTransactions(
       Path file, @Nullable HistoryFormat format, TransactionModel model, Isolation level)
       throws IOException, HistoryFormatException {
     String text = text(Files.readAllBytes(file));
@@ -131,8 +131,8 @@ public final class Checks {
   /// @return empty when the history has no tokens: then it is one of a plain mutex, for [#check]
   /// @throws IOException when the file cannot be read
   /// @throws HistoryFormatException when it is no history of such locks
-  public static Optional<Judgement> judgeLocks(Path file, CheckRequest request, int permits)
-      throws IOException, HistoryFormatException {
+  public static Optional<ConsistencyVerdict> judgeLocks(
+      Path file, CheckRequest request, int permits) throws IOException, HistoryFormatException {
     History history = parse(text(Files.readAllBytes(file)), request).history();
     return LockChecker.hasTokens(history)
         ? Optional.of(LockChecker.check(history, permits))
@@ -142,7 +142,7 @@ public final class Checks {
   /// A history, and how its text was understood.
   private record Understood(
       History history, HistoryFormat format, boolean independent, CheckOptions options) {
-    Judgement noting(Judgement judgement) {
+    ConsistencyVerdict noting(ConsistencyVerdict judgement) {
       return judgement.noting(CheckReport.note(nilReads(history), options));
     }
 

@@ -1,9 +1,9 @@
 package dev.gamut.checker;
 
+import dev.gamut.checker.history.EdnKeyword;
 import dev.gamut.checker.history.History;
 import dev.gamut.checker.history.HistoryFormatException;
 import dev.gamut.checker.history.HistoryReader;
-import dev.gamut.checker.history.Keyword;
 import dev.gamut.checker.history.Operation.Initial;
 import dev.gamut.checker.linearizability.model.Model;
 import java.util.ArrayList;
@@ -56,7 +56,8 @@ final class InitialValues {
         List<Initial> all = new ArrayList<>();
         registers.forEach(
             (name, held) ->
-                all.add(new Initial(key, "txn", List.of(List.of(new Keyword("w"), name, held)))));
+                all.add(
+                    new Initial(key, "txn", List.of(List.of(new EdnKeyword("w"), name, held)))));
         yield all;
       }
     };

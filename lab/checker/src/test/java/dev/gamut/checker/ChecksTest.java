@@ -12,8 +12,8 @@ import dev.gamut.checker.history.Operation;
 import dev.gamut.checker.linearizability.Limits;
 import dev.gamut.checker.linearizability.model.Model;
 import dev.gamut.checker.linearizability.problem.CheckOptions;
-import dev.gamut.checker.linearizability.problem.KeyResult;
-import dev.gamut.checker.linearizability.problem.KeyResult.Verdict;
+import dev.gamut.checker.linearizability.problem.KeyCheckResult;
+import dev.gamut.checker.linearizability.problem.KeyCheckResult.Verdict;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -42,7 +42,7 @@ final class ChecksTest {
 
     assertEquals(Verdict.NOT_LINEARIZABLE, report.verdict());
     assertEquals(HistoryFormat.LOG, report.format());
-    KeyResult key = report.keys().getFirst();
+    KeyCheckResult key = report.keys().getFirst();
     Operation stuck = key.stuck();
     assertTrue(stuck != null && stuck.process() == 3 && stuck.invocation().line() == 6);
     assertEquals(3, key.order().size());
@@ -59,7 +59,8 @@ final class ChecksTest {
         {"process":2,"type":"invoke","f":"read"}
         {"process":2,"type":"ok","f":"read","value":6}
         """;
-    KeyResult key = Checks.check(history, CheckRequest.of(Model.CAS_REGISTER)).keys().getFirst();
+    KeyCheckResult key =
+        Checks.check(history, CheckRequest.of(Model.CAS_REGISTER)).keys().getFirst();
     assertEquals(Verdict.NOT_LINEARIZABLE, key.verdict());
     Operation stuck = key.stuck();
     assertTrue(stuck != null && stuck.process() == 2);
@@ -209,7 +210,7 @@ final class ChecksTest {
     assertEquals(Verdict.NOT_LINEARIZABLE, report.verdict());
     assertEquals(
         List.of("\"a\"", "\"ab\""),
-        report.keys().getFirst().order().stream().map(KeyResult.Placed::state).toList());
+        report.keys().getFirst().order().stream().map(KeyCheckResult.Placed::state).toList());
   }
 
   @Test

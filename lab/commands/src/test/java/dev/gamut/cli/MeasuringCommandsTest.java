@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gamut.cli.data.Tables;
 import dev.gamut.cli.local.PreparedNodes;
 import dev.gamut.cli.local.ScratchCluster;
-import dev.gamut.commands.bench.TableTarget;
+import dev.gamut.commands.bench.BenchmarkTableTarget;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -107,11 +107,11 @@ final class MeasuringCommandsTest {
         TcpClient client = cluster.connect()) {
       run("table", "create", "stock");
       long timeoutNanos = TimeUnit.SECONDS.toNanos(5);
-      TableTarget target =
-          new TableTarget(
+      BenchmarkTableTarget target =
+          new BenchmarkTableTarget(
               client,
               Tables.find(client, "stock", timeoutNanos),
-              new TableTarget.Items(10, 100),
+              new BenchmarkTableTarget.Items(10, 100),
               timeoutNanos);
       target.fill();
       cluster.cluster().kill(cluster.cluster().nodes().getFirst());

@@ -1,9 +1,9 @@
 package dev.gamut.contract;
 
 import dev.gamut.contract.check.ContractChecker;
-import dev.gamut.contract.check.Report;
-import dev.gamut.contract.driver.Target;
-import dev.gamut.contract.generator.Generator;
+import dev.gamut.contract.check.ContractReport;
+import dev.gamut.contract.driver.ContractTarget;
+import dev.gamut.contract.generator.ContractLoadGenerator;
 
 /// Tests a cluster against the guarantees of the manual.
 public final class Contract {
@@ -12,9 +12,9 @@ public final class Contract {
   /// Runs a random load on scratch tables, drops them, and checks what the clients observed.
   ///
   /// @throws IllegalStateException if a table cannot be created
-  public static Report run(Plan plan, Target target) {
-    Generator.Recording recording = new Generator(plan, target).run();
-    return Report.sum(
+  public static ContractReport run(ContractTestPlan plan, ContractTarget target) {
+    ContractLoadGenerator.Recording recording = new ContractLoadGenerator(plan, target).run();
+    return ContractReport.sum(
         recording.tables().stream()
             .map(table -> ContractChecker.check(table, recording.environment()))
             .toList());

@@ -19,7 +19,7 @@ final class MutantTester implements AutoCloseable {
   private final Path directory;
   private final Duration warmUp;
   private final List<ReferenceRun> references;
-  private WorkerProcess worker;
+  private MutationWorkerProcess worker;
 
   /// Creates a tester that ignores the references that failed.
   ///
@@ -34,7 +34,7 @@ final class MutantTester implements AutoCloseable {
             .filter(run -> run.result().passed())
             .sorted(Comparator.comparing(ReferenceRun::cpuTime))
             .toList();
-    this.worker = WorkerProcess.forMutants(main, directory);
+    this.worker = MutationWorkerProcess.forMutants(main, directory);
   }
 
   MutantResult test(Mutant mutant, Consumer<String> progress)
@@ -92,7 +92,7 @@ final class MutantTester implements AutoCloseable {
     if (worker.isAlive()) {
       worker.define(mutant.className(), SourceFile.classFile(mutant.className()));
     } else {
-      worker = WorkerProcess.forMutants(main, directory);
+      worker = MutationWorkerProcess.forMutants(main, directory);
     }
   }
 
@@ -104,7 +104,7 @@ final class MutantTester implements AutoCloseable {
     }
     // A mutant may have corrupted static state.
     worker.close();
-    worker = WorkerProcess.forMutants(main, directory);
+    worker = MutationWorkerProcess.forMutants(main, directory);
     if (!repeat(reference).equals(reference.result())) {
       throw new IOException(
           "seed " + reference.seed() + " is not deterministic; compare two of its traces");

@@ -3,7 +3,7 @@ package dev.gamut.mutation;
 import dev.gamut.base.Json;
 import dev.gamut.base.JsonFields;
 import dev.gamut.base.Text;
-import dev.gamut.simulation.failure.Checkout;
+import dev.gamut.simulation.failure.SourceTree;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -87,7 +87,7 @@ public final class MutateCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  private final Checkout checkout;
+  private final SourceTree checkout;
   private final Class<?> simulator;
   private final Path samples;
   private final Path work;
@@ -95,7 +95,7 @@ public final class MutateCommand implements Callable<Integer> {
   /// @param simulator the main class of the workers
   MutateCommand(Path root, Class<?> simulator) {
     this.simulator = simulator;
-    checkout = new Checkout(root);
+    checkout = new SourceTree(root);
     samples = root.resolve("lab/mutation/samples");
     work = root.resolve("target/gamut/mutation");
   }
@@ -131,7 +131,7 @@ public final class MutateCommand implements Callable<Integer> {
         throw usage("--report cannot be combined with " + option);
       }
     }
-    Sample sample = new Sample(file);
+    MutantSampleFile sample = new MutantSampleFile(file);
     if (!Files.isRegularFile(file) || sample.results().isEmpty()) {
       throw usage(file + " is not a file with results; specify a sample in " + samples);
     }
@@ -149,7 +149,8 @@ public final class MutateCommand implements Callable<Integer> {
     Files.createDirectories(work);
     List<SourceFile> sources = SourceFile.simulated(checkout.root());
     String base = mutants == 0 ? commit : resolve(since);
-    Sample sample = new Sample(samples.resolve(Text.format("%s-%s-%d.tsv", base, commit, seeds)));
+    MutantSampleFile sample =
+        new MutantSampleFile(samples.resolve(Text.format("%s-%s-%d.tsv", base, commit, seeds)));
     int tested = sample.results().size();
     List<Mutant> drawn = draw(sources, base, Math.max(0, mutants - tested), firstSeed);
 
@@ -221,7 +222,7 @@ public final class MutateCommand implements Callable<Integer> {
     for (SourceFile source : sources) {
       generator.add(source, changes.of(source));
     }
-    List<Mutant> drawn = generator.draw(count, Sample.usedIds(samples), seed);
+    List<Mutant> drawn = generator.draw(count, MutantSampleFile.usedIds(samples), seed);
     if (drawn.size() < count) {
       throw usage(
           Text.format(
@@ -234,7 +235,7 @@ public final class MutateCommand implements Callable<Integer> {
   private List<ReferenceRun> runReferences(long firstSeed)
       throws IOException, InterruptedException {
     List<ReferenceRun> runs = new ArrayList<>();
-    try (WorkerProcess worker = WorkerProcess.forCoverage(simulator, work)) {
+    try (MutationWorkerProcess worker = MutationWorkerProcess.forCoverage(simulator, work)) {
       for (int done = 0; done < seeds; done++) {
         if (done % MutantTester.PROGRESS_SEEDS == 0) {
           progress(Text.format("measuring coverage: %,d of %,d seeds", done, seeds));
@@ -252,7 +253,8 @@ public final class MutateCommand implements Callable<Integer> {
     return runs;
   }
 
-  private void test(List<Mutant> drawn, List<ReferenceRun> references, Sample sample, int tested)
+  private void test(
+      List<Mutant> drawn, List<ReferenceRun> references, MutantSampleFile sample, int tested)
       throws IOException, InterruptedException {
     progress("saving results in " + sample.file());
     try (MutantTester tester = new MutantTester(simulator, work, WARM_UP, references)) {

@@ -18,7 +18,7 @@ record ReferenceRun(long seed, SeedResult result, Duration cpuTime, ExecutionDat
   private static final Duration CPU_LIMIT = Duration.ofMinutes(10);
 
   /// Runs a seed, unless its run is saved in the directory, which must belong to this build.
-  static ReferenceRun of(long seed, WorkerProcess worker, Path directory)
+  static ReferenceRun of(long seed, MutationWorkerProcess worker, Path directory)
       throws IOException, InterruptedException {
     Path file = directory.resolve(Long.toString(seed));
     if (!Files.exists(file)) {
@@ -35,7 +35,7 @@ record ReferenceRun(long seed, SeedResult result, Duration cpuTime, ExecutionDat
     }
   }
 
-  private static void run(long seed, WorkerProcess worker, Path file)
+  private static void run(long seed, MutationWorkerProcess worker, Path file)
       throws IOException, InterruptedException {
     Duration start = worker.cpuTime();
     SeedResult result = worker.run(seed, CPU_LIMIT);

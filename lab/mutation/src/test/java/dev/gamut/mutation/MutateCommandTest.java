@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.simulation.failure.Checkout;
+import dev.gamut.simulation.failure.SourceTree;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -47,11 +47,11 @@ final class MutateCommandTest {
   }
 
   private void git(String... arguments) throws InterruptedException {
-    assertNotNull(new Checkout(directory).git(arguments));
+    assertNotNull(new SourceTree(directory).git(arguments));
   }
 
   private Set<String> usedIds() throws IOException {
-    return Sample.usedIds(directory.resolve("lab/mutation/samples"));
+    return MutantSampleFile.usedIds(directory.resolve("lab/mutation/samples"));
   }
 
   @Test

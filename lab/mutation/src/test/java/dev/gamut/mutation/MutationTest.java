@@ -42,7 +42,8 @@ final class MutationTest {
 
   private List<ReferenceRun> references() throws IOException, InterruptedException {
     List<ReferenceRun> runs = new ArrayList<>();
-    try (WorkerProcess worker = WorkerProcess.forCoverage(ToySimulator.class, directory)) {
+    try (MutationWorkerProcess worker =
+        MutationWorkerProcess.forCoverage(ToySimulator.class, directory)) {
       for (long seed = 0; seed < 4; seed++) {
         runs.add(ReferenceRun.of(seed, worker, directory));
       }
@@ -63,7 +64,8 @@ final class MutationTest {
 
   @Test
   void aResultIsAppendedAfterALineWithoutALineBreak() throws IOException {
-    Sample sample = new Sample(Files.writeString(directory.resolve("sample.tsv"), "# reviewed"));
+    MutantSampleFile sample =
+        new MutantSampleFile(Files.writeString(directory.resolve("sample.tsv"), "# reviewed"));
     sample.append(new MutantResult(Verdict.DETECTED, "id", "A.java:1", "", "", "").toLine());
     assertEquals(1, sample.results().size());
   }
@@ -110,7 +112,7 @@ final class MutationTest {
 
   @Test
   void aSavedReferenceRunNeedsNoWorker() throws Exception {
-    WorkerProcess worker = WorkerProcess.forCoverage(ToySimulator.class, directory);
+    MutationWorkerProcess worker = MutationWorkerProcess.forCoverage(ToySimulator.class, directory);
     ReferenceRun first;
     try (worker) {
       first = ReferenceRun.of(2, worker, directory);
@@ -121,7 +123,8 @@ final class MutationTest {
   @Test
   void aRecordWithAnAnnotatedComponentCanBeMutatedAndRestored() throws Exception {
     Mutant mutant = mutant("count + 8", "addition");
-    try (WorkerProcess worker = WorkerProcess.forMutants(ToySimulator.class, directory)) {
+    try (MutationWorkerProcess worker =
+        MutationWorkerProcess.forMutants(ToySimulator.class, directory)) {
       worker.define(mutant.className(), MutantGenerator.classFile(mutant));
       worker.define(mutant.className(), SourceFile.classFile(mutant.className()));
       assertTrue(worker.run(1, Duration.ofMinutes(1)).passed());
@@ -131,16 +134,16 @@ final class MutationTest {
   @Test
   void aRecordedMutantIsNeverDrawnAgain() throws IOException {
     List<Mutant> all = draw(1_000, Set.of());
-    Sample sample = new Sample(directory.resolve("first.tsv"));
+    MutantSampleFile sample = new MutantSampleFile(directory.resolve("first.tsv"));
     for (Mutant mutant : draw(5, Set.of())) {
       sample.append(new MutantResult(mutant, Verdict.DETECTED, "a\ttab").toLine());
     }
-    assertEquals(all.subList(5, all.size()), draw(1_000, Sample.usedIds(directory)));
+    assertEquals(all.subList(5, all.size()), draw(1_000, MutantSampleFile.usedIds(directory)));
   }
 
   @Test
   void onlyReviewedEquivalentMutantsAreExcludedFromTheScore() throws IOException {
-    Sample sample = new Sample(directory.resolve("sample.tsv"));
+    MutantSampleFile sample = new MutantSampleFile(directory.resolve("sample.tsv"));
     sample.append("\uFEFF# comment\n");
     for (Verdict verdict : Verdict.values()) {
       sample.append(new MutantResult(verdict, "id", "A.java:1", "", "", "").toLine());

@@ -76,7 +76,7 @@ public final class GamutBinding extends DB {
         table,
         items -> {
           Optional<Value> document = items.get(key).value();
-          document.ifPresent(found -> Records.decode(found, fields, result));
+          document.ifPresent(found -> YcsbRecordCodec.decode(found, fields, result));
           return document.isPresent() ? Status.OK : Status.NOT_FOUND;
         });
   }
@@ -104,7 +104,7 @@ public final class GamutBinding extends DB {
       Scan.Page<Row> page = next == null ? scan.page(size) : scan.page(size, next);
       for (Row row : page.items()) {
         HashMap<String, ByteIterator> record = new HashMap<>();
-        Records.decode(row.value(), fields, record);
+        YcsbRecordCodec.decode(row.value(), fields, record);
         result.add(record);
       }
       missing -= page.items().size();
@@ -129,7 +129,7 @@ public final class GamutBinding extends DB {
   private static Status change(Table items, String key, Map<String, ByteIterator> values) {
     DocumentChange change = Change.none();
     for (Map.Entry<String, ByteIterator> field : values.entrySet()) {
-      change = change.set(field.getKey(), Records.text(field.getValue()));
+      change = change.set(field.getKey(), YcsbRecordCodec.text(field.getValue()));
     }
     ChangeResult result = items.change(key, change);
     if (result.isDone()) {
@@ -144,16 +144,16 @@ public final class GamutBinding extends DB {
             key,
             document -> {
               Map<String, ByteIterator> record = new HashMap<>();
-              Records.decode(document, null, record);
+              YcsbRecordCodec.decode(document, null, record);
               record.putAll(values);
-              return Records.encode(record);
+              return YcsbRecordCodec.encode(record);
             });
     return written.isPresent() ? Status.OK : Status.NOT_FOUND;
   }
 
   @Override
   public Status insert(String table, String key, Map<String, ByteIterator> values) {
-    return call(table, items -> status(items.put(Key.of(key), Records.encode(values))));
+    return call(table, items -> status(items.put(Key.of(key), YcsbRecordCodec.encode(values))));
   }
 
   @Override

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.gamut.architecture.Sources.Source;
 import dev.gamut.client.GamutException;
 import dev.gamut.model.Limits;
-import dev.gamut.node.request.Mode;
+import dev.gamut.node.request.NodeOperatingMode;
 import dev.gamut.wire.OperationKind;
 import java.io.IOException;
 import java.lang.reflect.Field;
@@ -50,7 +50,7 @@ final class ReferenceRules {
   @Test
   void everyNodeStateHasARow() throws IOException {
     assertSameNames(
-        Arrays.stream(Mode.values()).map(ReferenceRules::label),
+        Arrays.stream(NodeOperatingMode.values()).map(ReferenceRules::label),
         rowNames(section("metrics.md", "### Node states").replace("| `state`", "")));
   }
 

@@ -47,15 +47,17 @@ public final class JsonTarget implements FuzzTarget {
     }
     assertTrue(JsonSyntax.isReadable(input), "readable");
     Bytes rewritten = Bytes.utf8(" " + reference.compact());
-    assertTrue(JsonForm.isSame(input, rewritten), "equal to its compact form");
-    assertTrue(JsonForm.isSame(input, Bytes.utf8(Json.oneLine(input.toUtf8()))), "one line");
+    assertTrue(JsonEquivalence.isSame(input, rewritten), "equal to its compact form");
+    assertTrue(JsonEquivalence.isSame(input, Bytes.utf8(Json.oneLine(input.toUtf8()))), "one line");
     for (String path : List.of("a", "a.b")) {
-      assertEquals(FieldReader.read(rewritten, path), FieldReader.read(input, path), path);
+      assertEquals(
+          DocumentFieldReader.read(rewritten, path), DocumentFieldReader.read(input, path), path);
     }
     for (DocumentChange change : CHANGES) {
       Bytes edited = edit(input, change);
       assertTrue(JsonSyntax.isReadable(edited), "an edited document is JSON");
-      assertTrue(JsonForm.isSame(edited, edit(rewritten, change)), "edit of the compact form");
+      assertTrue(
+          JsonEquivalence.isSame(edited, edit(rewritten, change)), "edit of the compact form");
     }
     return isValid;
   }

@@ -6,16 +6,16 @@ import dev.gamut.model.ModelSamples;
 import dev.gamut.model.Receipt;
 import dev.gamut.node.statemachine.Command;
 import dev.gamut.wire.frame.ClusterMembership;
-import dev.gamut.wire.frame.Goodbye;
+import dev.gamut.wire.frame.GoodbyeFrame;
 import dev.gamut.wire.frame.HandshakeResponse;
 import dev.gamut.wire.frame.Hello;
-import dev.gamut.wire.frame.Versions;
+import dev.gamut.wire.frame.ProtocolVersionRange;
 import java.util.List;
 import java.util.UUID;
 
 /// The messages between clients and nodes, and the log entries that contain their operations.
 public final class WireCodecs {
-  private static final Versions VERSIONS = new Versions(1, 2);
+  private static final ProtocolVersionRange VERSIONS = new ProtocolVersionRange(1, 2);
   private static final UUID CLUSTER = new UUID(1, 2);
 
   private WireCodecs() {}
@@ -38,7 +38,8 @@ public final class WireCodecs {
             WireCodecs::refused,
             HandshakeResponse.Refused::encode,
             HandshakeResponse.Refused::decode),
-        new Codec<>('G', _ -> new Goodbye("stopping"), Goodbye::encode, Goodbye::decode));
+        new Codec<>(
+            'G', _ -> new GoodbyeFrame("stopping"), GoodbyeFrame::encode, GoodbyeFrame::decode));
   }
 
   private static Request request(RandomSource random) {

@@ -3,11 +3,11 @@ package dev.gamut.integration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.admin.ChangeConsumerReport;
 import dev.gamut.admin.ClusterHealth;
 import dev.gamut.admin.ConsumerLag;
 import dev.gamut.admin.ConsumerLag.State;
 import dev.gamut.admin.ConsumerLagReader;
-import dev.gamut.admin.Consumers;
 import dev.gamut.admin.ObservedCluster;
 import dev.gamut.admin.ObservedCluster.NodeReach;
 import dev.gamut.client.ChangeEvent;
@@ -69,7 +69,7 @@ final class ConsumerLagTest {
   }
 
   /// Takes the current time from the timestamp of a write.
-  private static Consumers measure(long laterMillis) {
+  private static ChangeConsumerReport measure(long laterMillis) {
     WriteResult.Applied tick = (WriteResult.Applied) gamut.table("clock").put("now", "");
     long nowMillis = tick.version().time().millis();
     return ConsumerLagReader.read(

@@ -20,7 +20,7 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Right;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.User;
-import dev.gamut.model.internal.InstanceFlag;
+import dev.gamut.model.internal.LegacyClusterIdFlag;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.BindException;
@@ -184,7 +184,8 @@ final class StoredDataTest {
     try (EmbeddedCluster cluster = Gamut.embedded(EmbeddedConfig.onDisk(folder).withNodes(2))) {
       Gamut gamut = cluster.client();
       assertEquals("2", gamut.table("stock").get("tv").text().orElseThrow());
-      assertEquals(identity.getLast(), "instance " + InstanceFlag.instanceOf(gamut.catalog()));
+      assertEquals(
+          identity.getLast(), "instance " + LegacyClusterIdFlag.instanceOf(gamut.catalog()));
       cluster.stop(2);
       assertEquals(2, gamut.table("likes").counter("post").get());
     }

@@ -1,6 +1,6 @@
 package dev.gamut.cli;
 
-import dev.gamut.iosystem.loop.Transport;
+import dev.gamut.iosystem.loop.NettyTransport;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.LoggerFactory;
 import org.slf4j.helpers.SubstituteLoggerFactory;
@@ -23,7 +23,7 @@ final class ClientPreloader {
   private static void load() {
     // While another thread initializes SLF4J, Netty's debug messages would cause a warning.
     if (!(LoggerFactory.getILoggerFactory() instanceof SubstituteLoggerFactory)) {
-      var _ = Transport.preferred();
+      var _ = NettyTransport.preferred();
     }
   }
 

@@ -3,7 +3,7 @@ package dev.gamut.cli;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.Text;
-import dev.gamut.iosystem.program.Programs;
+import dev.gamut.iosystem.program.ExternalPrograms;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.util.ArrayList;
@@ -65,7 +65,7 @@ final class CompletionCommand implements Callable<Integer> {
   static final class CompletionScript {
     /// In zsh this runs after `bashcompinit`.
     private static final String TEMPLATE =
-        Programs.resource(CompletionScript.class, "completion.sh");
+        ExternalPrograms.resource(CompletionScript.class, "completion.sh");
 
     /// Subcommands that [CommandResolver] handles instead of the parser.
     private static final Map<String, List<String>> VERBS =

@@ -1,13 +1,13 @@
 package dev.gamut.cli;
 
-import dev.gamut.admin.ClusterOption;
+import dev.gamut.admin.SuggestedCommandSuffix;
 import dev.gamut.base.NameSuggestions;
 import dev.gamut.cli.local.LocalCluster;
 import dev.gamut.cli.local.LocalNode;
 import dev.gamut.client.core.ClientConfig;
 import dev.gamut.client.snapshot.ClusterClient;
 import dev.gamut.io.Credentials;
-import dev.gamut.iosystem.network.SiteLinks;
+import dev.gamut.iosystem.network.SiteLinkEmulation;
 import dev.gamut.model.Member;
 import dev.gamut.model.Priority;
 import dev.gamut.wire.frame.Hello;
@@ -115,10 +115,10 @@ public final class ConnectionOptions {
     if (isLocal()) {
       return data.asArgument();
     }
-    return ClusterOption.ofServers(String.join(",", servers))
+    return SuggestedCommandSuffix.ofServers(String.join(",", servers))
         + (credentials == null
             ? ""
-            : " --credentials " + ClusterOption.quoted(credentials.toString()));
+            : " --credentials " + SuggestedCommandSuffix.quoted(credentials.toString()));
   }
 
   public long timeoutNanos() {
@@ -175,7 +175,7 @@ public final class ConnectionOptions {
       return inSite(
           site,
           TcpClient.of(
-              config.withSite(site), Hello.ANY_CLUSTER, SiteLinks.NONE, credentials(null)));
+              config.withSite(site), Hello.ANY_CLUSTER, SiteLinkEmulation.NONE, credentials(null)));
     }
     LocalCluster cluster = LocalCluster.open(data.directory());
     boolean running = false;

@@ -1,6 +1,6 @@
 package dev.gamut.cli;
 
-import dev.gamut.iosystem.network.NameCache;
+import dev.gamut.iosystem.network.JvmDnsCache;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -74,7 +74,7 @@ public final class Main implements Runnable {
   }
 
   public static void main(String[] decoded) throws IOException {
-    NameCache.shorten();
+    JvmDnsCache.shorten();
     PrintWriter out = OutputWriter.ofStandardOutput();
     PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
     System.exit(execute(out, err, decoded));

@@ -8,7 +8,7 @@ import dev.gamut.cli.certificate.NodeSockets;
 import dev.gamut.client.EmbeddedCluster;
 import dev.gamut.client.EmbeddedConfig;
 import dev.gamut.client.Gamut;
-import dev.gamut.iosystem.program.Programs.Folders;
+import dev.gamut.iosystem.program.ExternalPrograms.Folders;
 import dev.gamut.server.BootstrapFile;
 import java.io.IOException;
 import java.io.InputStream;

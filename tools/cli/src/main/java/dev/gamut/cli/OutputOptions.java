@@ -1,6 +1,6 @@
 package dev.gamut.cli;
 
-import dev.gamut.backup.ProgressListener;
+import dev.gamut.backup.BackupProgressListener;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Json;
 import dev.gamut.base.NodeId;
@@ -18,7 +18,7 @@ import picocli.CommandLine.Spec;
 
 /// `--output`: every command that says something says it as text for people or as one JSON value a
 /// line for programs. Progress and errors go to the error stream in both.
-public final class OutputOptions implements ProgressListener {
+public final class OutputOptions implements BackupProgressListener {
   /// How an answer is written.
   public enum Format {
     text,

@@ -1,7 +1,7 @@
 package dev.gamut.cli;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import dev.gamut.backup.ClusterConnection;
+import dev.gamut.backup.BackupClusterConnection;
 import dev.gamut.base.NodeId;
 import dev.gamut.cli.data.Replies;
 import dev.gamut.client.ClientOptions;
@@ -17,7 +17,7 @@ import dev.gamut.client.snapshot.ClusterClient;
 import dev.gamut.io.Credentials;
 import dev.gamut.iosystem.RealClientWorld;
 import dev.gamut.iosystem.network.NettyDialer;
-import dev.gamut.iosystem.network.SiteLinks;
+import dev.gamut.iosystem.network.SiteLinkEmulation;
 import dev.gamut.model.Catalog;
 import dev.gamut.rpc.RoundTripEstimate;
 import dev.gamut.wire.CatalogChange;
@@ -46,14 +46,17 @@ public final class TcpClient implements AutoCloseable {
   private volatile Consumer<List<NodeId>> unreachable = _ -> {};
 
   private TcpClient(
-      ClientConfig config, UUID cluster, SiteLinks links, @Nullable Credentials credentials) {
+      ClientConfig config,
+      UUID cluster,
+      SiteLinkEmulation links,
+      @Nullable Credentials credentials) {
     ClientPreloader.await();
     world = open(cluster, links, credentials);
     gamut = Gamut.connect(ClientOptions.of(config, ClientApi.COMMAND_LINE), world);
   }
 
   private static ClientWorld open(
-      UUID cluster, SiteLinks links, @Nullable Credentials credentials) {
+      UUID cluster, SiteLinkEmulation links, @Nullable Credentials credentials) {
     try {
       return RealClientWorld.open(cluster, links, credentials);
     } catch (IllegalArgumentException wrong) {
@@ -69,13 +72,16 @@ public final class TcpClient implements AutoCloseable {
   /// @param seeds addresses, `host:port`, of some nodes
   /// @param cluster the one that is meant, or `Hello.ANY_CLUSTER`
   public static TcpClient of(List<String> seeds, UUID cluster) {
-    return of(ClientConfig.of(seeds), cluster, SiteLinks.NONE, null);
+    return of(ClientConfig.of(seeds), cluster, SiteLinkEmulation.NONE, null);
   }
 
   /// @param links what the ways from the client's site are made to be like
   /// @param credentials null for connections that are not encrypted
   public static TcpClient of(
-      ClientConfig config, UUID cluster, SiteLinks links, @Nullable Credentials credentials) {
+      ClientConfig config,
+      UUID cluster,
+      SiteLinkEmulation links,
+      @Nullable Credentials credentials) {
     return new TcpClient(config, cluster, links, credentials);
   }
 
@@ -181,8 +187,9 @@ public final class TcpClient implements AutoCloseable {
 
   /// Returns this connection for libraries, which do not know [CommandException]. Closing the
   /// result closes this client.
-  ClusterClient asClusterClient(LongSupplier timeoutNanos, ClusterConnection.Opener allSites) {
-    return new ClusterConnection(gamut, this::ask, timeoutNanos, allSites);
+  ClusterClient asClusterClient(
+      LongSupplier timeoutNanos, BackupClusterConnection.Opener allSites) {
+    return new BackupClusterConnection(gamut, this::ask, timeoutNanos, allSites);
   }
 
   @Override

@@ -1,7 +1,7 @@
 package dev.gamut.cli;
 
 import dev.gamut.base.Text;
-import dev.gamut.iosystem.program.Programs.Folders;
+import dev.gamut.iosystem.program.ExternalPrograms.Folders;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;

@@ -1,12 +1,12 @@
 package dev.gamut.importing;
 
 import dev.gamut.backup.item.ExportedItem;
-import dev.gamut.backup.item.KeptValue;
+import dev.gamut.backup.item.ValueWithExpiry;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
-import dev.gamut.importing.records.FileEntry;
+import dev.gamut.importing.records.ImportRecord;
 import dev.gamut.importing.records.JsonDocuments;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
@@ -66,7 +66,7 @@ public final class ImportRun {
   private final Set<Key> keysUnderWay = new HashSet<>();
   private Map<Key, Line> batch = new LinkedHashMap<>();
   private long batchBytes;
-  private final RepeatedKeys repeated = new RepeatedKeys();
+  private final DuplicateKeyDetector repeated = new DuplicateKeyDetector();
   private long lines;
   private long undated;
   private long skipped;
@@ -87,13 +87,13 @@ public final class ImportRun {
     Deferral NONE = (_, _) -> false;
 
     /// Returns whether it has taken over the item.
-    boolean defer(FileEntry entry, Wanted item) throws IOException;
+    boolean defer(ImportRecord entry, Wanted item) throws IOException;
   }
 
   /// What a key is to hold.
   ///
   /// @param values several are to be concurrent
-  public record Wanted(Key key, List<KeptValue> values) {}
+  public record Wanted(Key key, List<ValueWithExpiry> values) {}
 
   /// What is a key, and for how long to go on when nothing gets in.
   ///
@@ -107,7 +107,7 @@ public final class ImportRun {
       boolean ifAbsent) {}
 
   /// @param records how many there were of this key in a row: only the last is written
-  private record Line(Wanted wanted, FileEntry entry, int records) {}
+  private record Line(Wanted wanted, ImportRecord entry, int records) {}
 
   /// @param share what part of the file was read by then
   private record UnderWay(List<Line> lines, double share, CompletableFuture<List<Reply>> answer) {}
@@ -122,17 +122,17 @@ public final class ImportRun {
   /// Takes the next record.
   ///
   /// @param read what part of the file has been read; negative if nobody knows
-  public void add(FileEntry entry, double read) throws IOException, InterruptedException {
+  public void add(ImportRecord entry, double read) throws IOException, InterruptedException {
     add(entry, read, Deferral.NONE);
   }
 
-  public void add(FileEntry entry, double read, Deferral deferral)
+  public void add(ImportRecord entry, double read, Deferral deferral)
       throws IOException, InterruptedException {
     lines = entry.line();
     ExportedItem item = entry.error().isEmpty() ? ExportedItem.parse(entry.text()) : null;
     if (item != null) {
-      undated += item.values().stream().allMatch(KeptValue::isDated) ? 0 : 1;
-      List<KeptValue> values = item.values().stream().map(this::kept).toList();
+      undated += item.values().stream().allMatch(ValueWithExpiry::isDated) ? 0 : 1;
+      List<ValueWithExpiry> values = item.values().stream().map(this::kept).toList();
       Wanted wanted = new Wanted(item.key(), values);
       if (!deferral.defer(entry, wanted)) {
         add(entry, wanted, read);
@@ -149,18 +149,22 @@ public final class ImportRun {
     String sort = keyed.sort();
     Key key = new Key(Bytes.utf8(name), sort == null ? Bytes.EMPTY : Bytes.utf8(sort));
     Value value = new Value(Value.Kind.DOCUMENT, entry.text());
-    add(entry, new Wanted(key, List.of(KeptValue.fresh(value.withTtl(plan.ttlMillis())))), read);
+    add(
+        entry,
+        new Wanted(key, List.of(ValueWithExpiry.fresh(value.withTtl(plan.ttlMillis())))),
+        read);
   }
 
-  private KeptValue kept(KeptValue value) {
+  private ValueWithExpiry kept(ValueWithExpiry value) {
     if (!value.isDated() && plan.ifAbsent() && plan.ttlMillis() == 0) {
       // The item was permanent, and a second import could not remove the table's TTL from it.
       return value.until(Long.MAX_VALUE);
     }
-    return value.isDated() ? value : KeptValue.fresh(value.value().withTtl(plan.ttlMillis()));
+    return value.isDated() ? value : ValueWithExpiry.fresh(value.value().withTtl(plan.ttlMillis()));
   }
 
-  void add(FileEntry entry, Wanted wanted, double read) throws IOException, InterruptedException {
+  void add(ImportRecord entry, Wanted wanted, double read)
+      throws IOException, InterruptedException {
     String error = error(wanted);
     if (!error.isEmpty()) {
       reject(entry, error);
@@ -188,7 +192,7 @@ public final class ImportRun {
       return tooLong("key", wanted.key().size(), Limits.KEY_SIZE_MAX);
     }
     int total = 0;
-    for (KeptValue kept : wanted.values()) {
+    for (ValueWithExpiry kept : wanted.values()) {
       int size = kept.value().bytes().length();
       total += size;
       if (size > Limits.VALUE_SIZE_MAX) {
@@ -203,7 +207,7 @@ public final class ImportRun {
   private static String tooLong(String what, int size, int sizeMax) {
     return Text.format(
         "the %s has %,d bytes%s, but the limit is %,d",
-        what, size, size >= FileEntry.SIZE_MAX ? " or more" : "", sizeMax);
+        what, size, size >= ImportRecord.SIZE_MAX ? " or more" : "", sizeMax);
   }
 
   private void send(double read) throws IOException, InterruptedException {
@@ -288,7 +292,7 @@ public final class ImportRun {
         && failure.reason() == Failure.Reason.LIMIT;
   }
 
-  void reject(FileEntry entry, String reason) throws IOException {
+  void reject(ImportRecord entry, String reason) throws IOException {
     rejects.add(entry);
     if (rejects.count() <= SAID_MAX) {
       say.accept("line " + entry.line() + ": " + reason);
@@ -311,7 +315,7 @@ public final class ImportRun {
   }
 
   /// Records that replaced others of this file.
-  public RepeatedKeys repeated() {
+  public DuplicateKeyDetector repeated() {
     return repeated;
   }
 
@@ -355,7 +359,7 @@ public final class ImportRun {
   public static final class Rejects implements AutoCloseable {
     private final Path file;
     private final Bytes head;
-    private final Function<FileEntry, Bytes> form;
+    private final Function<ImportRecord, Bytes> form;
     private final Function<IOException, RuntimeException> writeFailure;
     private @Nullable OutputStream out;
     private long count;
@@ -366,7 +370,7 @@ public final class ImportRun {
     public Rejects(
         Path file,
         Bytes head,
-        Function<FileEntry, Bytes> form,
+        Function<ImportRecord, Bytes> form,
         Function<IOException, RuntimeException> writeFailure)
         throws IOException {
       this.writeFailure = writeFailure;
@@ -376,7 +380,7 @@ public final class ImportRun {
       Files.deleteIfExists(file);
     }
 
-    synchronized void add(FileEntry rejected) throws IOException {
+    synchronized void add(ImportRecord rejected) throws IOException {
       OutputStream to = out;
       if (to == null) {
         to = new BufferedOutputStream(Files.newOutputStream(file));

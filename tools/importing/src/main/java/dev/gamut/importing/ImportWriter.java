@@ -1,6 +1,6 @@
 package dev.gamut.importing;
 
-import dev.gamut.backup.item.KeptValue;
+import dev.gamut.backup.item.ValueWithExpiry;
 import dev.gamut.base.Version;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ReadTerms;
@@ -20,7 +20,7 @@ import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.internal.GuaranteedCopies;
-import dev.gamut.wire.Intent;
+import dev.gamut.wire.RequestIntent;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -64,7 +64,7 @@ final class ImportWriter implements ImportRun.Target {
     }
     List<Key> keys = wanted.stream().map(Wanted::key).toList();
     int quorum = readQuorum(table);
-    boolean seesAll = !MergedReads.areNeededFor(table);
+    boolean seesAll = !ImportMergedReader.areNeededFor(table);
     return read(keys, quorum, quorum == 0 ? timeoutNanos : timeoutNanos / PATIENCE_PARTS)
         .thenCompose(
             found ->
@@ -97,7 +97,8 @@ final class ImportWriter implements ImportRun.Target {
     ReadTerms terms =
         table.quorums().conditionalOnly()
             ? ReadTerms.allAcknowledged(nanos)
-            : new ReadTerms(Level.OF_TABLE, false, readers, nanos).withIntent(Intent.INTERNAL);
+            : new ReadTerms(Level.OF_TABLE, false, readers, nanos)
+                .withIntent(RequestIntent.INTERNAL);
     return client
         .submit(new TableBoundCall(id, new Call.GetMany(table.name(), keys, terms)))
         .thenApply(reply -> each(reply, keys.size()));
@@ -115,7 +116,7 @@ final class ImportWriter implements ImportRun.Target {
     if (entries.isEmpty()) {
       return CompletableFuture.completedFuture(List.of());
     }
-    WriteTerms terms = WriteTerms.within(timeoutNanos).withIntent(Intent.INTERNAL);
+    WriteTerms terms = WriteTerms.within(timeoutNanos).withIntent(RequestIntent.INTERNAL);
     return client
         .submit(new TableBoundCall(id, new Call.PutMany(table.name(), entries, terms)))
         .thenApply(reply -> each(reply, entries.size()));
@@ -159,7 +160,7 @@ final class ImportWriter implements ImportRun.Target {
   }
 
   private boolean holds(@Nullable Item item, Wanted wanted, long nowMillis) {
-    List<KeptValue> values = wanted.values();
+    List<ValueWithExpiry> values = wanted.values();
     long ttl = table.ttlMillis();
     return item != null
         && item.siblings().size() == values.size()

@@ -10,7 +10,7 @@ import dev.gamut.base.Version;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
 import dev.gamut.importing.ImportRun.Rejects;
-import dev.gamut.importing.records.FileEntry;
+import dev.gamut.importing.records.ImportRecord;
 import dev.gamut.model.Key;
 import dev.gamut.model.Outcome;
 import java.io.IOException;
@@ -63,12 +63,15 @@ final class ImportRunTest {
       throws IOException, InterruptedException {
     try (Rejects rejects =
         new Rejects(
-            folder.resolve("rejects"), Bytes.EMPTY, FileEntry::text, UncheckedIOException::new)) {
+            folder.resolve("rejects"),
+            Bytes.EMPTY,
+            ImportRecord::text,
+            UncheckedIOException::new)) {
       ImportRun run =
           new ImportRun(
               target, new ImportRun.Plan("id", null, patienceNanos, 0, false), rejects, _ -> {});
       for (int i = 0; i < documents.length; i++) {
-        run.add(new FileEntry(i + 1, Bytes.utf8(documents[i]), ""), -1);
+        run.add(new ImportRecord(i + 1, Bytes.utf8(documents[i]), ""), -1);
       }
       run.finish(-1);
       assertEquals(0, rejects.count());
@@ -103,7 +106,7 @@ final class ImportRunTest {
 
   @Test
   void recordsThatReplaceOthersOfTheirFileAreCounted() {
-    RepeatedKeys repeated = new RepeatedKeys();
+    DuplicateKeyDetector repeated = new DuplicateKeyDetector();
     for (int i = 1; i <= 5_000; i++) {
       repeated.add(Key.of("k" + i, "s"), i);
     }

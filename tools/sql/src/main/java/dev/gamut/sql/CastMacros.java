@@ -1,6 +1,6 @@
 package dev.gamut.sql;
 
-import dev.gamut.schema.NumberRange;
+import dev.gamut.schema.DecimalPrecision;
 import dev.gamut.schema.SqlType;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +23,7 @@ final class CastMacros {
   private static final List<String> HELPERS =
       List.of(
           "gamut_text(x) as " + TEXT,
-          "gamut_is_number(t) as regexp_full_match(t, '" + NumberRange.SYNTAX + "')",
+          "gamut_is_number(t) as regexp_full_match(t, '" + DecimalPrecision.SYNTAX + "')",
           "gamut_key(x) as create_sort_key(x, 'asc nulls last')",
           "gamut_number(t) as if(gamut_is_number(t), gamut_key((0, try_cast(t as double),"
               + " try_cast(t as decimal(38, 18)), try_cast(t as hugeint))), null)",
@@ -58,7 +58,7 @@ final class CastMacros {
 
   /// Returns the statements that define the macro `numeric` for these numbers. If no type holds
   /// them exactly, it returns its argument, so that the query fails.
-  static List<String> numeric(NumberRange numbers) {
+  static List<String> numeric(DecimalPrecision numbers) {
     SqlType.Scalar type = numbers.type(Integer.MAX_VALUE);
     // Fields are matched by name, so the argument can come from elsewhere, such as from a file.
     String cast =

@@ -1,6 +1,6 @@
 package dev.gamut.sql;
 
-import dev.gamut.schema.Content;
+import dev.gamut.schema.ColumnContentKind;
 import dev.gamut.schema.JsonValue.FieldName;
 import dev.gamut.schema.SqlType;
 import dev.gamut.schema.SqlType.Field;
@@ -22,7 +22,7 @@ final class DuckDbTypes {
       return new ListOf(parse(type.substring(0, type.lastIndexOf('['))));
     }
     if (!type.startsWith("MAP(") && !type.startsWith("STRUCT(")) {
-      return new Scalar(type, Content.PLAIN);
+      return new Scalar(type, ColumnContentKind.PLAIN);
     }
     var parts = SqlText.split(type.substring(type.indexOf('(') + 1, type.length() - 1), ",");
     if (type.startsWith("MAP(")) {
@@ -34,7 +34,7 @@ final class DuckDbTypes {
       String rest = part.substring(name.end());
       if (!rest.startsWith(" ") || rest.startsWith(" WITH TIME ZONE")) {
         // A tuple has no field names, and no syntax in which to cast to its type.
-        return new Scalar(type, Content.PLAIN);
+        return new Scalar(type, ColumnContentKind.PLAIN);
       }
       fields.put(new FieldName(name.text(), 0), new Field(name.text(), parse(rest)));
     }

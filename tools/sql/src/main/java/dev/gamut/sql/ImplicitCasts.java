@@ -2,7 +2,7 @@ package dev.gamut.sql;
 
 import static java.util.Objects.requireNonNullElse;
 
-import dev.gamut.schema.Content;
+import dev.gamut.schema.ColumnContentKind;
 import dev.gamut.schema.SqlIdentifiers;
 import dev.gamut.sql.SqlText.Token;
 import java.util.LinkedHashMap;
@@ -92,10 +92,10 @@ final class ImplicitCasts {
     TEXT
   }
 
-  private final Map<String, Content> fields;
+  private final Map<String, ColumnContentKind> fields;
   private boolean isChanged;
 
-  private ImplicitCasts(Map<String, Content> fields) {
+  private ImplicitCasts(Map<String, ColumnContentKind> fields) {
     this.fields = fields;
   }
 
@@ -103,7 +103,7 @@ final class ImplicitCasts {
   ///
   /// @param fields the content of the queried tables' fields at any depth, by folded name. The
   ///   query's aliases are added
-  static boolean addTo(JsonNode tree, Map<String, Content> fields) {
+  static boolean addTo(JsonNode tree, Map<String, ColumnContentKind> fields) {
     ImplicitCasts casts = new ImplicitCasts(fields);
     casts.collectAliases(tree);
     casts.visit(tree, Use.OUTPUT);
@@ -112,7 +112,7 @@ final class ImplicitCasts {
 
   /// Adds casts to a query that has no syntax tree, as `pivot` has none: only in calls of the form
   /// `sum(field)`.
-  static String addTo(String query, Map<String, Content> fields) {
+  static String addTo(String query, Map<String, ColumnContentKind> fields) {
     StringBuilder cast = new StringBuilder(query);
     List<Token> tokens = SqlText.tokens(query);
     for (int i = tokens.size() - 2; i >= 2; i--) {
@@ -121,15 +121,16 @@ final class ImplicitCasts {
       if (tokens.get(i - 1).is("(")
           && tokens.get(i + 1).is(")")
           && (NUMERIC.contains(function) || AVERAGES.contains(function))
-          && isMixed(fields.getOrDefault(SqlIdentifiers.fold(field.text()), Content.PLAIN))) {
+          && isMixed(
+              fields.getOrDefault(SqlIdentifiers.fold(field.text()), ColumnContentKind.PLAIN))) {
         cast.insert(field.end(), ")").insert(field.start(), CastMacros.PREFIX + "numeric(");
       }
     }
     return cast.toString();
   }
 
-  private static boolean isMixed(Content content) {
-    return content == Content.MIXED || content == Content.MIXED_FRACTIONS;
+  private static boolean isMixed(ColumnContentKind content) {
+    return content == ColumnContentKind.MIXED || content == ColumnContentKind.MIXED_FRACTIONS;
   }
 
   private static Set<String> words(String list) {
@@ -141,20 +142,20 @@ final class ImplicitCasts {
     node.forEach(this::collectAliases);
     for (JsonNode item : node.path("select_list")) {
       String alias = SqlIdentifiers.fold(item.path("alias").asString(""));
-      Content content = contentOf(item);
+      ColumnContentKind content = contentOf(item);
       if (content != null && !alias.isEmpty()) {
-        fields.merge(alias, content, Content::join);
+        fields.merge(alias, content, ColumnContentKind::join);
       }
     }
   }
 
   /// Returns the content of the field whose values an expression yields, or null.
-  private @Nullable Content contentOf(JsonNode expression) {
+  private @Nullable ColumnContentKind contentOf(JsonNode expression) {
     if (is(expression, "COLUMN_REF")) {
       // In `attributes.weight`, the last name can be a key of a map or of a JSON value.
-      Content content = null;
+      ColumnContentKind content = null;
       for (JsonNode name : expression.path("column_names")) {
-        Content parent = content != null && content.isJson() ? content : null;
+        ColumnContentKind parent = content != null && content.isJson() ? content : null;
         content = fields.getOrDefault(SqlIdentifiers.fold(name.asString("")), parent);
       }
       return content;
@@ -191,7 +192,7 @@ final class ImplicitCasts {
       ((ObjectNode) node).put("function_name", "arg_" + functionOf(node));
       visitChildren(node, use);
     } else {
-      OrderBy.moveOutOfSetOperation(node, key -> macroFor(key, Use.ORDER) != null);
+      OrderByRewriter.moveOutOfSetOperation(node, key -> macroFor(key, Use.ORDER) != null);
       visitChildren(node, use);
     }
   }
@@ -225,7 +226,7 @@ final class ImplicitCasts {
     if (!EXTREMES.contains(functionOf(node)) || node.path("children").size() != 1) {
       return false;
     }
-    Content content = requireNonNullElse(contentOf(node), Content.PLAIN);
+    ColumnContentKind content = requireNonNullElse(contentOf(node), ColumnContentKind.PLAIN);
     return content.isJson()
         ? !isComputed(use)
         : use == Use.OUTPUT && content.temporalType() != null;
@@ -241,13 +242,13 @@ final class ImplicitCasts {
     boolean isJson = false;
     boolean areNumbers = true;
     boolean areTimestamps = true;
-    Content all = Content.NULLS;
+    ColumnContentKind all = ColumnContentKind.NULLS;
     for (JsonNode operand : operandsOf(comparison)) {
-      Content content = requireNonNullElse(contentOf(operand), Content.PLAIN);
+      ColumnContentKind content = requireNonNullElse(contentOf(operand), ColumnContentKind.PLAIN);
       JsonNode constant = operand.at("/value/value");
       isJson |= content.isJson();
       areNumbers &= content.isJson() || constant.isNumber() || constant.has("upper");
-      content = constant.isString() ? Content.of(constant.asString()) : content;
+      content = constant.isString() ? ColumnContentKind.of(constant.asString()) : content;
       areTimestamps &= content.hasDate() && !isKey(operand);
       all = all.join(content);
     }
@@ -272,9 +273,10 @@ final class ImplicitCasts {
     if (!query.has("select_list")) {
       return;
     }
-    OrderBy.expandAll(modifier, query.path("select_list"));
+    OrderByRewriter.expandAll(modifier, query.path("select_list"));
     for (JsonNode order : modifier.path("orders")) {
-      JsonNode item = OrderBy.selectedBy(order.path("expression"), query.path("select_list"));
+      JsonNode item =
+          OrderByRewriter.selectedBy(order.path("expression"), query.path("select_list"));
       if (item != null && macroFor(item, Use.ORDER) == null) {
         continue;
       }
@@ -380,7 +382,7 @@ final class ImplicitCasts {
   }
 
   private @Nullable String macroFor(JsonNode expression, Use use) {
-    Content content = requireNonNullElse(contentOf(expression), Content.PLAIN);
+    ColumnContentKind content = requireNonNullElse(contentOf(expression), ColumnContentKind.PLAIN);
     if (use == Use.TEXT) {
       return content.isJson() ? "text" : null;
     }
@@ -389,7 +391,8 @@ final class ImplicitCasts {
     }
     boolean isCompared = use == Use.COMPARISON || use == Use.ORDER;
     // Keys that differ as text identify different items, even if they are the same instant.
-    if (use == Use.OUTPUT || (isCompared && isKey(expression) && content != Content.DATES)) {
+    if (use == Use.OUTPUT
+        || (isCompared && isKey(expression) && content != ColumnContentKind.DATES)) {
       return null;
     }
     if (use == Use.ORDER && (content.isJson() || content.hasNanoseconds())) {
@@ -413,7 +416,7 @@ final class ImplicitCasts {
     };
   }
 
-  private static String orderKey(Content content) {
+  private static String orderKey(ColumnContentKind content) {
     return content.isJson() ? "value" : content.hasOffset() ? "nano_instant" : "nano_timestamp";
   }
 
@@ -422,7 +425,7 @@ final class ImplicitCasts {
   }
 
   private boolean isJson(JsonNode expression) {
-    return requireNonNullElse(contentOf(expression), Content.PLAIN).isJson();
+    return requireNonNullElse(contentOf(expression), ColumnContentKind.PLAIN).isJson();
   }
 
   private static boolean isField(JsonNode node) {

@@ -25,27 +25,27 @@ final class InlinedDefinitions {
   }
 
   /// Records a statement that has succeeded.
-  void record(Statement statement) {
+  void record(SqlStatement statement) {
     String sql = statement.sql();
     List<Token> tokens = SqlText.tokens(sql);
     if (tokens.getFirst().is("drop") || tokens.getFirst().is("alter")) {
       tokens.forEach(token -> views.remove(SqlIdentifiers.fold(token.text())));
     }
     String name = statement.created();
-    int as = Statement.find(tokens, 0, "as");
-    int kind = Statement.findFirst(tokens, 0, "view", "macro", "function");
+    int as = SqlStatement.find(tokens, 0, "as");
+    int kind = SqlStatement.findFirst(tokens, 0, "view", "macro", "function");
     if (name == null || kind > as || as + 1 >= tokens.size()) {
       views.remove(name);
       return;
     }
     Map<String, Definition> all = tokens.get(kind).is("view") ? views : macros;
-    int open = Statement.find(tokens, 0, "(");
+    int open = SqlStatement.find(tokens, 0, "(");
     int body = !tokens.get(kind).is("view") && tokens.get(as + 1).is("table") ? as + 2 : as + 1;
     if (!tokens.get(kind + 1).is("if") || !all.containsKey(name)) {
       all.put(
           name,
           new Definition(
-              open < as ? Parameters.list(sql, tokens, open) : List.of(),
+              open < as ? SqlParameterSubstitution.list(sql, tokens, open) : List.of(),
               sql.substring(tokens.get(body).start())));
     }
   }
@@ -74,7 +74,7 @@ final class InlinedDefinitions {
     }
     return "with "
         + String.join(", ", tables.values())
-        + (Statement.startsQuery(tokens.getFirst()) ? " from (" + result + ")" : " " + result);
+        + (SqlStatement.startsQuery(tokens.getFirst()) ? " from (" + result + ")" : " " + result);
   }
 
   private static int startOfName(List<Token> tokens, int index) {
@@ -105,13 +105,14 @@ final class InlinedDefinitions {
         continue;
       }
       List<String> arguments =
-          Parameters.list(sql, tokens, i + 1).stream()
+          SqlParameterSubstitution.list(sql, tokens, i + 1).stream()
               .map(each -> expandMacros(each, enclosing))
               .toList();
       String body = expandMacros(macro.body(), with(enclosing, name));
       result.append(sql, copied, tokens.get(i).start());
-      result.append("(" + Parameters.bindMacro(body, macro.parameters(), arguments) + ")");
-      copied = tokens.get(Math.min(tokens.size() - 1, Statement.find(tokens, i + 2, ")"))).end();
+      result.append(
+          "(" + SqlParameterSubstitution.bindMacro(body, macro.parameters(), arguments) + ")");
+      copied = tokens.get(Math.min(tokens.size() - 1, SqlStatement.find(tokens, i + 2, ")"))).end();
     }
     return result.append(sql, copied, sql.length()).toString();
   }

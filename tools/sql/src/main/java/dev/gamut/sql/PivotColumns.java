@@ -28,12 +28,13 @@ final class PivotColumns {
     StringBuilder result = new StringBuilder();
     int copied = 0;
     for (int on : clauses.stream().sorted().toList()) {
-      int end = Statement.findFirst(tokens, on, "using", "group", "order", "limit", "union", ")");
+      int end =
+          SqlStatement.findFirst(tokens, on, "using", "group", "order", "limit", "union", ")");
       for (int from = on + 1; from < end && !types.isEmpty(); ) {
-        int next = Math.min(end, Statement.find(tokens, from, ","));
-        int in = Math.min(next, Statement.find(tokens, from, "in"));
+        int next = Math.min(end, SqlStatement.find(tokens, from, ","));
+        int in = Math.min(next, SqlStatement.find(tokens, from, "in"));
         boolean isDynamic =
-            in == next || (in + 2 < next && Statement.startsQuery(tokens.get(in + 2)));
+            in == next || (in + 2 < next && SqlStatement.startsQuery(tokens.get(in + 2)));
         if (isDynamic && tokens.get(from).start() >= copied) {
           result.append(query, copied, tokens.get(in - 1).end());
           result.append(" in ").append(SqlIdentifiers.quote(types.removeFirst()));
@@ -47,7 +48,7 @@ final class PivotColumns {
 
   /// Skips the `ON` clauses of joins. Returns the given index if no `ON` follows it.
   private static int lastOn(List<Token> tokens, int index) {
-    int next = Statement.findFirst(tokens, index + 1, "on", ")", "union");
+    int next = SqlStatement.findFirst(tokens, index + 1, "on", ")", "union");
     return next < tokens.size() && tokens.get(next).is("on") ? lastOn(tokens, next) : index;
   }
 

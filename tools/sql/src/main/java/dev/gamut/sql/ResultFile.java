@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// The file that `--to` names: CSV, JSON Lines or Parquet, by its extension.
 ///
 /// @param isForSpreadsheet whether CSV cells are protected from conversion and evaluation
-public record ResultFile(Path path, Result.Encoding encoding, boolean isForSpreadsheet) {
+public record ResultFile(Path path, SqlQueryResult.Encoding encoding, boolean isForSpreadsheet) {
   private static final Pattern NEEDS_QUOTES = Pattern.compile("^$|[,\"#\r\n]");
 
   /// Spreadsheets in many locales also split cells at these.
@@ -36,11 +36,11 @@ public record ResultFile(Path path, Result.Encoding encoding, boolean isForSprea
 
   public static ResultFile of(Path path, boolean isForSpreadsheet) {
     String name = path.toString().toLowerCase(Locale.ROOT);
-    Result.Encoding encoding =
+    SqlQueryResult.Encoding encoding =
         switch (name.substring(Math.max(0, name.lastIndexOf('.')))) {
-          case ".csv" -> Result.Encoding.TEXT;
-          case ".json" -> Result.Encoding.JSON;
-          case ".parquet" -> Result.Encoding.PARQUET;
+          case ".csv" -> SqlQueryResult.Encoding.TEXT;
+          case ".json" -> SqlQueryResult.Encoding.JSON;
+          case ".parquet" -> SqlQueryResult.Encoding.PARQUET;
           default ->
               throw QueryException.usage(
                   "the extension of " + path + " is not a supported format",
@@ -49,15 +49,15 @@ public record ResultFile(Path path, Result.Encoding encoding, boolean isForSprea
     return new ResultFile(path, encoding, isForSpreadsheet);
   }
 
-  public void write(Result result) throws IOException {
-    if (encoding == Result.Encoding.PARQUET) {
+  public void write(SqlQueryResult result) throws IOException {
+    if (encoding == SqlQueryResult.Encoding.PARQUET) {
       try (OutputStream out = Files.newOutputStream(path)) {
         Files.copy(result.file(), out);
       }
       return;
     }
     try (Writer out = Files.newBufferedWriter(path, StandardCharsets.UTF_8)) {
-      if (encoding == Result.Encoding.JSON) {
+      if (encoding == SqlQueryResult.Encoding.JSON) {
         result.forEachObject(row -> out.append(row).append('\n'));
       } else {
         writeCsv(result, out);
@@ -65,7 +65,7 @@ public record ResultFile(Path path, Result.Encoding encoding, boolean isForSprea
     }
   }
 
-  private void writeCsv(Result result, Writer out) throws IOException {
+  private void writeCsv(SqlQueryResult result, Writer out) throws IOException {
     if (isForSpreadsheet) {
       out.append(BYTE_ORDER_MARK);
     }

@@ -31,10 +31,10 @@ final class RoundingCheck {
 
   private final DuckDb database;
   private final SqlParser parser;
-  private final EvaluatedQueries evaluated = new EvaluatedQueries();
+  private final SqlExpressionExtractor evaluated = new SqlExpressionExtractor();
   private final InlinedDefinitions definitions = new InlinedDefinitions();
 
-  /// The columns of each temporary table that derive from [LoadedTables#floatFields].
+  /// The columns of each temporary table that derive from [DuckDbTableViews#floatFields].
   private final Map<String, Set<String>> storedFloats = new HashMap<>();
 
   private boolean hasStoredFractions;
@@ -51,7 +51,7 @@ final class RoundingCheck {
   /// Returns why the result of a statement can be rounded, or null if it is exact.
   ///
   /// @throws SQLException if it is a plain query of decimal fields that would be rounded
-  @Nullable String check(Statement statement, LoadedTables loaded) throws SQLException {
+  @Nullable String check(SqlStatement statement, DuckDbTableViews loaded) throws SQLException {
     boolean hasExactCasts = !hasFractions(statement, loaded) || checkPlainQuery(statement, loaded);
     String sql = evaluated.of(statement);
     if (sql.isEmpty()) {
@@ -67,7 +67,7 @@ final class RoundingCheck {
   }
 
   /// Records a statement that has succeeded.
-  void record(Statement statement, LoadedTables loaded) {
+  void record(SqlStatement statement, DuckDbTableViews loaded) {
     if (statement.isQuery()) {
       return;
     }
@@ -82,14 +82,14 @@ final class RoundingCheck {
     hasStoredCasts |= statement.sql().matches("(?is)create.*(view|macro|function).*(::|cast).*");
   }
 
-  private boolean hasFractions(Statement statement, LoadedTables loaded) {
+  private boolean hasFractions(SqlStatement statement, DuckDbTableViews loaded) {
     return hasStoredFractions
         || loaded.hasDecimals()
         || loaded.hasJsonFractions()
         || FRACTIONS.matcher(statement.sql()).find();
   }
 
-  private FloatArithmetic floatArithmetic(String sql, LoadedTables loaded) {
+  private FloatArithmetic floatArithmetic(String sql, DuckDbTableViews loaded) {
     Set<String> floats = new HashSet<>(loaded.floatFields());
     List<Token> tokens = SqlText.tokens(sql);
     for (Token token : tokens) {
@@ -102,7 +102,8 @@ final class RoundingCheck {
   /// Rejects the queries that release 0.5.0 rejects. All others return their result.
   ///
   /// @return whether the statement was checked
-  private boolean checkPlainQuery(Statement statement, LoadedTables loaded) throws SQLException {
+  private boolean checkPlainQuery(SqlStatement statement, DuckDbTableViews loaded)
+      throws SQLException {
     boolean isPlain = !hasStoredCasts && (loaded.hasDecimals() || loaded.hasJsonFractions());
     JsonNode tree = parser.parseQuery(isPlain ? statement.query() : "");
     if (tree.isMissingNode()) {
@@ -114,14 +115,15 @@ final class RoundingCheck {
   }
 
   /// Checks the first form of a statement for which DuckDB returns a plan.
-  private @Nullable String checkCasts(List<String> forms, LoadedTables loaded) throws SQLException {
-    if (PipedInput.isReadBy(forms.getFirst())) {
-      return PipedInput.isExact(parser.parseQuery(forms.getFirst())) ? null : UNCHECKED;
+  private @Nullable String checkCasts(List<String> forms, DuckDbTableViews loaded)
+      throws SQLException {
+    if (PipedQueryAnalysis.isReadBy(forms.getFirst())) {
+      return PipedQueryAnalysis.isExact(parser.parseQuery(forms.getFirst())) ? null : UNCHECKED;
     }
     for (String form : forms) {
       JsonNode casts;
       JsonNode plan;
-      try (EmptyFiles files = new EmptyFiles(database)) {
+      try (SqlFilePlaceholders files = new SqlFilePlaceholders(database)) {
         String sql = files.substitute(PivotColumns.resolve(database, form));
         casts = parser.explicitCasts(sql);
         plan = SqlParser.read(loaded.planOf(sql));

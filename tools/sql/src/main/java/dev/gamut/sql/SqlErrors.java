@@ -28,7 +28,7 @@ final class SqlErrors {
     return matcher.find() ? matcher.group(1) : null;
   }
 
-  /// Corrects the line number in an error of [Result#of].
+  /// Corrects the line number in an error of [SqlQueryResult#of].
   static SQLException ofSubquery(SQLException error) {
     String message =
         LINE.matcher(message(error))
@@ -75,7 +75,7 @@ final class SqlErrors {
     if (message.contains(LossyCasts.ROUNDS_JSON) || message.contains("(JSON")) {
       return "Cast the field explicitly, as in try_cast(rating as decimal(38, 4)).";
     }
-    if (LoadedTables.isDecimalOverflow(message)) {
+    if (DuckDbTableViews.isDecimalOverflow(message)) {
       return "A DECIMAL has at most 38 digits. Cast an operand to a smaller scale or to DOUBLE.";
     }
     if (message.matches("(?s).*(No function matches|Cannot compare|Cannot mix).*VARCHAR.*")) {

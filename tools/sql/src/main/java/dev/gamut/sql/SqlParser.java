@@ -53,10 +53,10 @@ record SqlParser(DuckDb database) {
     for (int i = 0; i + 2 < tokens.size(); i++) {
       Token token = tokens.get(i);
       if (token.is("cast") || token.is("try_cast")) {
-        casts.add(parseInPlace("select", sql, tokens, i, Statement.find(tokens, i + 2, ")")));
+        casts.add(parseInPlace("select", sql, tokens, i, SqlStatement.find(tokens, i + 2, ")")));
       } else if (token.is(":") && tokens.get(i + 1).is(":")) {
         boolean hasScale = i + 3 < tokens.size() && tokens.get(i + 3).is("(");
-        int last = hasScale ? Statement.find(tokens, i + 4, ")") : i + 2;
+        int last = hasScale ? SqlStatement.find(tokens, i + 4, ")") : i + 2;
         casts.add(parseInPlace("select x", sql, tokens, i, last));
       }
     }

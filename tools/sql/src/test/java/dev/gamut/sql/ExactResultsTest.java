@@ -27,15 +27,15 @@ final class ExactResultsTest {
   private final List<String> documents = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
 
-  private final Source source =
-      new Source() {
+  private final SqlTableSource source =
+      new SqlTableSource() {
         @Override
         public List<String> tables() {
           return List.of("t");
         }
 
         @Override
-        public List<String> read(Map<String, TableFile> files) throws IOException {
+        public List<String> read(Map<String, DuckDbTableFile> files) throws IOException {
           for (int i = 0; i < documents.size(); i++) {
             Value document = Value.document(documents.get(i).replace('\'', '"'));
             requireNonNull(files.get("t")).add(Key.of(Character.toString('a' + i)), document);
@@ -47,7 +47,7 @@ final class ExactResultsTest {
         public void close() {}
       };
 
-  private final Queries queries = new Queries(source, warnings::add, Long.MAX_VALUE);
+  private final SqlQueryRunner queries = new SqlQueryRunner(source, warnings::add, Long.MAX_VALUE);
 
   ExactResultsTest() throws IOException {}
 
@@ -66,7 +66,7 @@ final class ExactResultsTest {
     List<String> cells = new ArrayList<>();
     queries.run(
         query,
-        Result.Encoding.TEXT,
+        SqlQueryResult.Encoding.TEXT,
         result -> result.forEachRow(row -> cells.add(String.valueOf(row.getFirst()))));
     return String.join(" ", cells);
   }

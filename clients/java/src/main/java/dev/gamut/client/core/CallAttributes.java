@@ -1,6 +1,6 @@
 package dev.gamut.client.core;
 
-import dev.gamut.wire.Intent;
+import dev.gamut.wire.RequestIntent;
 import org.jspecify.annotations.Nullable;
 
 /// Carries the settings of a call for which the records [ReadTerms] and [WriteTerms] have no
@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param session of the call; null for none
 /// @param expiresAtMillis see [WriteTerms#expiresAtMillis]
-record CallAttributes(@Nullable SessionView session, Intent intent, long expiresAtMillis)
+record CallAttributes(@Nullable SessionView session, RequestIntent intent, long expiresAtMillis)
     implements DelegatingSessionView {
-  private static final CallAttributes NONE = new CallAttributes(null, Intent.EXPLICIT, 0);
+  private static final CallAttributes NONE = new CallAttributes(null, RequestIntent.EXPLICIT, 0);
 
   /// Extracts the attributes from the `session` component of a `ReadTerms` or `WriteTerms`. A plain
   /// session or null yields the default attributes.
@@ -21,21 +21,21 @@ record CallAttributes(@Nullable SessionView session, Intent intent, long expires
     return switch (component) {
       case null -> NONE;
       case CallAttributes attributes -> attributes;
-      default -> new CallAttributes(component, Intent.EXPLICIT, 0);
+      default -> new CallAttributes(component, RequestIntent.EXPLICIT, 0);
     };
   }
 
   /// Returns the value to store in the `session` component of a `ReadTerms` or `WriteTerms`: the
   /// plain session if all attributes have their defaults, and otherwise this object.
   @Nullable SessionView component() {
-    return intent == Intent.EXPLICIT && expiresAtMillis == 0 ? session : this;
+    return intent == RequestIntent.EXPLICIT && expiresAtMillis == 0 ? session : this;
   }
 
   CallAttributes in(SessionView other) {
     return new CallAttributes(other, intent, expiresAtMillis);
   }
 
-  CallAttributes with(Intent other) {
+  CallAttributes with(RequestIntent other) {
     return new CallAttributes(session, other, expiresAtMillis);
   }
 

@@ -6,7 +6,7 @@ import dev.gamut.model.Level;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.internal.GuaranteedCopies;
-import dev.gamut.wire.Intent;
+import dev.gamut.wire.RequestIntent;
 import org.jspecify.annotations.Nullable;
 
 /// The parameters of a read, such as its consistency level and timeout.
@@ -55,11 +55,11 @@ public record ReadTerms(
 
   /// Returns whether the application chose this read's consistency level and quorum, or the client
   /// derives them from the table's settings, and for which purpose.
-  public Intent intent() {
+  public RequestIntent intent() {
     return CallAttributes.of(session).intent();
   }
 
-  public ReadTerms withIntent(Intent intent) {
+  public ReadTerms withIntent(RequestIntent intent) {
     Invariant.requireGiven(intent, "intent");
     return with(CallAttributes.of(session).with(intent));
   }
@@ -75,7 +75,7 @@ public record ReadTerms(
   /// @param isSingleKey false for a scan or query, which Paxos does not serve
   public ReadTerms resolvedFor(TableSpec table, boolean isSingleKey) {
     Invariant.requireGiven(table, "table");
-    if (intent() != Intent.ALL_ACKNOWLEDGED) {
+    if (intent() != RequestIntent.ALL_ACKNOWLEDGED) {
       return this;
     }
     boolean isDecided = table.quorums().conditionalOnly();
@@ -96,7 +96,7 @@ public record ReadTerms(
   /// Returns terms for a read that observes every acknowledged write, under any strategy and
   /// whatever the table's default level and read quorum.
   public static ReadTerms allAcknowledged(long timeoutNanos) {
-    return within(timeoutNanos).withIntent(Intent.ALL_ACKNOWLEDGED);
+    return within(timeoutNanos).withIntent(RequestIntent.ALL_ACKNOWLEDGED);
   }
 
   public static ReadTerms within(long timeoutNanos) {

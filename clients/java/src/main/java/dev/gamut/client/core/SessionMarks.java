@@ -45,7 +45,7 @@ public final class SessionMarks implements SessionView {
   private ApproximateOriginSet holders = ApproximateOriginSet.EMPTY;
   private CausalPast past = CausalPast.EMPTY;
   private Frontier gaps = Frontier.EMPTY;
-  private final RecentPuts puts = new RecentPuts();
+  private final SessionRecentPuts puts = new SessionRecentPuts();
   private boolean isCut;
   private boolean hasTransacted;
   private HybridTime stamp;
@@ -67,7 +67,7 @@ public final class SessionMarks implements SessionView {
       puts.load(ofCatalog);
       past =
           CausalPastCodec.decode(
-              ofCatalog.filter(dot -> dot.origin() < RecentPuts.FIRST_ORIGIN),
+              ofCatalog.filter(dot -> dot.origin() < SessionRecentPuts.FIRST_ORIGIN),
               marks,
               token.isCut());
       visited(new PartitionId(ofCatalog.sequenceOf(CATALOG_ORIGIN)));

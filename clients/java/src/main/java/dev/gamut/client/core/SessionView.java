@@ -73,7 +73,7 @@ public interface SessionView {
   default void sawGaps(Receipt receipt, Frontier unseen) {}
 
   /// Returns the operation IDs of the puts of a key that the session has recently made or read (see
-  /// [RecentPuts]), encoded as [dev.gamut.model.internal.NameDots].
+  /// [SessionRecentPuts]), encoded as [dev.gamut.model.internal.OperationIdDots].
   default Frontier putsOf(TableId table, Bytes encodedKey) {
     return Frontier.EMPTY;
   }

@@ -8,7 +8,7 @@ import dev.gamut.model.ChangePosition;
 import dev.gamut.model.ChangeWitness;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
-import dev.gamut.model.internal.PartialRecord;
+import dev.gamut.model.internal.PartialChangeRecord;
 import org.jspecify.annotations.Nullable;
 
 /// A change to one key, as delivered by a table's change feed.
@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 ///   this change; `position()` combines it with `next`
 /// @param partition the key's partition
 /// @param next the partition's position after this change. If the change is not the last of its
-///   record (the changes that were stored together), this is a [PartialRecord], or in a leaderless
-///   or multi-leader table the position before the record
+///   record (the changes that were stored together), this is a [PartialChangeRecord], or in a
+///   leaderless or multi-leader table the position before the record
 public record TableChange(
     Key key,
     HybridTime time,
@@ -34,10 +34,10 @@ public record TableChange(
     Bytes next) {
   /// Returns the position from which a reader resumes after this change.
   public ChangePosition position() {
-    PartialRecord part = PartialRecord.decode(next);
+    PartialChangeRecord part = PartialChangeRecord.decode(next);
     Bytes reached = part == null ? next : read.partitions().getOrDefault(partition, Bytes.EMPTY);
     boolean isBeforeAll = reached.equals(read.partitions().get(partition));
-    return PartialRecord.set(
+    return PartialChangeRecord.set(
         isBeforeAll ? read : read.with(partition, reached, ChangeWitness.of(reached, time)),
         partition,
         part);
@@ -45,7 +45,7 @@ public record TableChange(
 
   /// Returns whether this is the last of the changes that were stored together.
   public boolean endsRecord() {
-    return PartialRecord.decode(next) == null
+    return PartialChangeRecord.decode(next) == null
         && !next.equals(read.partitions().getOrDefault(partition, Bytes.EMPTY));
   }
 }

@@ -3,7 +3,7 @@ package dev.gamut.client.core;
 import dev.gamut.base.Invariant;
 import dev.gamut.model.Level;
 import dev.gamut.model.Quorums;
-import dev.gamut.wire.Intent;
+import dev.gamut.wire.RequestIntent;
 import org.jspecify.annotations.Nullable;
 
 /// The parameters of a write, such as its quorum and timeout.
@@ -43,11 +43,11 @@ public record WriteTerms(
 
   /// Returns whether the application chose this write's quorum and condition, or the client derives
   /// them from the table's settings, and for which purpose.
-  public Intent intent() {
+  public RequestIntent intent() {
     return CallAttributes.of(session).intent();
   }
 
-  public WriteTerms withIntent(Intent intent) {
+  public WriteTerms withIntent(RequestIntent intent) {
     Invariant.requireGiven(intent, "intent");
     return with(CallAttributes.of(session).with(intent));
   }

@@ -51,14 +51,14 @@ public final class ClusterSnapshot implements AutoCloseable {
   private final boolean isBackup;
   private final long timeoutNanos;
   private final long begun;
-  private final Omissions omissions = new Omissions();
+  private final SnapshotOmissions omissions = new SnapshotOmissions();
   private final ScheduledExecutorService touching =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofVirtual().name("gamut-snapshot-lease").factory());
   private List<Reply.PartitionView> views = List.of();
   private @Nullable Catalog catalog;
 
-  private @Nullable ReplicaScans replicas;
+  private @Nullable MergedReplicaScans replicas;
 
   /// A part cannot be read to its end, because its nodes restarted, or its leaderless table was
   /// migrated. A new [ClusterSnapshot] can read it.
@@ -136,10 +136,10 @@ public final class ClusterSnapshot implements AutoCloseable {
       }
     }
     // An incremental backup does not ask a node again that was down at the start.
-    if (isBackup && ReplicaScans.needsOthers(selected(opened.catalog(), names), members)) {
+    if (isBackup && MergedReplicaScans.needsOthers(selected(opened.catalog(), names), members)) {
       members = client.members();
     }
-    replicas = new ReplicaScans(client, members, omissions);
+    replicas = new MergedReplicaScans(client, members, omissions);
     var unused =
         touching.scheduleWithFixedDelay(
             this::touch, TOUCH_SECONDS, TOUCH_SECONDS, TimeUnit.SECONDS);
@@ -179,7 +179,7 @@ public final class ClusterSnapshot implements AutoCloseable {
   }
 
   /// Returns the reader of leaderless and multi-leader tables.
-  public ReplicaScans replicas() {
+  public MergedReplicaScans replicas() {
     return requireNonNull(replicas, "not opened");
   }
 
@@ -229,7 +229,7 @@ public final class ClusterSnapshot implements AutoCloseable {
     if (table.spec().strategy().ordersWrites()) {
       return viewsOf(table).stream().<Part>map(ViewPart::new).toList();
     }
-    ReplicaScans scans = replicas();
+    MergedReplicaScans scans = replicas();
     return table.partitions().stream()
         .<Part>map(
             partition -> each -> scans.pages(table, partition, partition.from()).forEach(each))
@@ -256,7 +256,8 @@ public final class ClusterSnapshot implements AutoCloseable {
     @Override
     public void read(Consumer<Reply.Row> each) throws IOException, InterruptedException {
       Table table = view.table();
-      new ViewPages(client, omissions, table.name(), table.id(), ViewAddress.of(view), Bytes.EMPTY)
+      new SnapshotViewPager(
+              client, omissions, table.name(), table.id(), ViewAddress.of(view), Bytes.EMPTY)
           .forEach(each);
     }
   }

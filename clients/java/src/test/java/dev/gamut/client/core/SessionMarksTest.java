@@ -22,7 +22,7 @@ import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.WriteName;
-import dev.gamut.model.internal.NameDots;
+import dev.gamut.model.internal.OperationIdDots;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -182,7 +182,7 @@ final class SessionMarksTest {
     assertEquals(
         new Dot(0x6000_0000_0000_0009L, 0xcb8),
         token.marks().lastEntry().getValue().dots().getLast());
-    assertEquals(NameDots.of(name), resumed.putsOf(table, key));
+    assertEquals(OperationIdDots.of(name), resumed.putsOf(table, key));
     assertTrue(resumed.putsOf(table, Bytes.utf8("other")).isEmpty());
     assertTrue(resumed.causalPast().isEmpty());
   }

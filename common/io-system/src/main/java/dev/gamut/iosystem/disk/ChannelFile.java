@@ -27,14 +27,14 @@ final class ChannelFile implements Disk.File {
   private final Path path;
   private final FileChannel channel;
   private final FileStore store;
-  private final DirectWriter direct;
+  private final DirectIoWriter direct;
   private boolean syncFailed;
 
   ChannelFile(Path path, FileChannel channel, FileStore store) {
     this.path = path;
     this.channel = channel;
     this.store = store;
-    this.direct = new DirectWriter(path, store);
+    this.direct = new DirectIoWriter(path, store);
   }
 
   @Override

@@ -41,7 +41,7 @@ public final class NettyLoop implements Loop, AutoCloseable {
   private static final long CLOSE_SECONDS_MAX = 10;
 
   private final String name;
-  private final Transport transport;
+  private final NettyTransport transport;
   private final Clock clock;
   private final FatalHandler fatalHandler;
   private final SingleThreadIoEventLoop eventLoop;
@@ -66,13 +66,13 @@ public final class NettyLoop implements Loop, AutoCloseable {
   private long armedNanos;
   private boolean dead;
 
-  public NettyLoop(String name, Transport transport, Clock clock, FatalHandler fatalHandler) {
+  public NettyLoop(String name, NettyTransport transport, Clock clock, FatalHandler fatalHandler) {
     this(name, transport, clock, fatalHandler, task -> new FastThreadLocalThread(task, name));
   }
 
   private NettyLoop(
       String name,
-      Transport transport,
+      NettyTransport transport,
       Clock clock,
       FatalHandler fatalHandler,
       ThreadFactory threadFactory) {
@@ -92,7 +92,7 @@ public final class NettyLoop implements Loop, AutoCloseable {
       FatalHandler fatalHandler) {
     this.name = name;
     this.eventLoop = (SingleThreadIoEventLoop) eventLoop;
-    this.transport = Transport.of(this.eventLoop);
+    this.transport = NettyTransport.of(this.eventLoop);
     this.ownsThread = ownsThread;
     this.clock = clock;
     this.fatalHandler = fatalHandler;
@@ -113,7 +113,7 @@ public final class NettyLoop implements Loop, AutoCloseable {
           thread.setDaemon(true);
           return thread;
         };
-    return new NettyLoop(name, Transport.preferred(), clock, fatalHandler, threads);
+    return new NettyLoop(name, NettyTransport.preferred(), clock, fatalHandler, threads);
   }
 
   public String name() {
@@ -125,7 +125,7 @@ public final class NettyLoop implements Loop, AutoCloseable {
     return traffic;
   }
 
-  public Transport transport() {
+  public NettyTransport transport() {
     return transport;
   }
 

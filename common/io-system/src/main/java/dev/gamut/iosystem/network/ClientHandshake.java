@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The owner of a socket that a client or a relay has dialed, until the node responds.
-final class ClientHandshake implements SocketOwner {
+final class ClientHandshake implements FrameSocketHandler {
   private final Supplier<Hello> hello;
   private final long timeoutNanos;
   private final Listener listener;

@@ -7,7 +7,7 @@ import dev.gamut.wire.frame.HandshakeResponse.Welcome;
 import dev.gamut.wire.frame.Hello;
 import dev.gamut.wire.frame.Hello.ConnectionRole;
 import dev.gamut.wire.frame.NodeIdentity;
-import dev.gamut.wire.frame.Versions;
+import dev.gamut.wire.frame.ProtocolVersionRange;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param outputBytesMax of requests that the node has not read: beyond it the connection is closed
 public record ClientIdentity(
     UUID cluster,
-    Versions versions,
+    ProtocolVersionRange versions,
     int payloadSizeMax,
     long outputBytesMax,
     long handshakeNanosMax,
@@ -35,7 +35,7 @@ public record ClientIdentity(
   public static ClientIdentity of(UUID cluster, String software) {
     return new ClientIdentity(
         cluster,
-        Versions.OURS,
+        ProtocolVersionRange.OURS,
         NodeIdentity.NODE_PAYLOAD_SIZE_MAX,
         OUTPUT_BYTES_MAX,
         Hello.HANDSHAKE_NANOS_MAX,

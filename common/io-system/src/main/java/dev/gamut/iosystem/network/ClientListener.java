@@ -114,7 +114,7 @@ public final class ClientListener {
   /// client does not read, so the target paces its responses as on a direct connection. Pausing for
   /// the target's own backlog would deadlock, because the target pauses in the same way.
   void acceptRelay(
-      Relay.Client client,
+      ConnectionRelay.Client client,
       Connection.Handler ofClient,
       FrameSocket target,
       Welcome welcome,
@@ -174,7 +174,7 @@ public final class ClientListener {
   }
 
   /// The connection of one client after the handshake.
-  private final class Line implements SocketOwner {
+  private final class Line implements FrameSocketHandler {
     private final String address;
     private final Connection.Handler handler;
 

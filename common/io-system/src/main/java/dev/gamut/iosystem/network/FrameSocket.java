@@ -13,7 +13,7 @@ import dev.gamut.iosystem.tls.TlsEndpoint;
 import dev.gamut.wire.frame.FrameDecoder;
 import dev.gamut.wire.frame.FrameEncoder;
 import dev.gamut.wire.frame.FrameKind;
-import dev.gamut.wire.frame.Goodbye;
+import dev.gamut.wire.frame.GoodbyeFrame;
 import dev.gamut.wire.frame.HandshakeResponse.Welcome;
 import dev.gamut.wire.frame.Hello;
 import dev.gamut.wire.frame.NodeIdentity;
@@ -54,7 +54,7 @@ final class FrameSocket extends ChannelInboundHandlerAdapter implements Connecti
   private final FrameDecoder decoder = new FrameDecoder(Hello.HANDSHAKE_SIZE_MAX);
   private final Runnable flush = this::flush;
   private NettyLoop loop;
-  private SocketOwner owner;
+  private FrameSocketHandler owner;
   private TrafficCounters traffic;
   private @Nullable Channel channel;
   private String remote;
@@ -72,7 +72,7 @@ final class FrameSocket extends ChannelInboundHandlerAdapter implements Connecti
   private boolean ended;
   private int exemptBytes;
 
-  FrameSocket(NettyLoop loop, SocketOwner owner, String remote) {
+  FrameSocket(NettyLoop loop, FrameSocketHandler owner, String remote) {
     this.loop = loop;
     this.traffic = loop.traffic();
     this.owner = owner;
@@ -90,11 +90,11 @@ final class FrameSocket extends ChannelInboundHandlerAdapter implements Connecti
     this.traffic = traffic;
   }
 
-  SocketOwner owner() {
+  FrameSocketHandler owner() {
     return owner;
   }
 
-  void owner(SocketOwner owner) {
+  void owner(FrameSocketHandler owner) {
     this.owner = owner;
   }
 
@@ -320,7 +320,7 @@ final class FrameSocket extends ChannelInboundHandlerAdapter implements Connecti
 
   /// Tells the other end why before closing, if it still listens.
   void goodbye(String reason) {
-    closeAfter(FrameKind.GOODBYE, new Goodbye(reason).encode(), reason);
+    closeAfter(FrameKind.GOODBYE, new GoodbyeFrame(reason).encode(), reason);
   }
 
   /// Sends one last frame and closes when it has left, or after two seconds.
@@ -426,7 +426,7 @@ final class FrameSocket extends ChannelInboundHandlerAdapter implements Connecti
           }
         }
         case GOODBYE ->
-            awaitEnd("closed by the remote end: " + Goodbye.decode(decoder.payload()).text());
+            awaitEnd("closed by the remote end: " + GoodbyeFrame.decode(decoder.payload()).text());
         case HELLO -> greeted(in);
         case WELCOME, REFUSED, DATA -> owner.receive(this, decoder.kind(), decoder.payload());
       }

@@ -34,18 +34,18 @@ public final class NettyDialer implements Connection.Dialer {
   private final @Nullable TlsEndpoint tls;
   private final SocketOpener opener;
 
-  private final SiteLinks links;
+  private final SiteLinkEmulation links;
   private final CompletableFuture<Boolean> firstAttempt = new CompletableFuture<>();
   private volatile long clusterRoundTripNanos;
 
   public NettyDialer(NettyLoop loop, ClientIdentity self) {
-    this(loop, self, SiteLinks.NONE, null);
+    this(loop, self, SiteLinkEmulation.NONE, null);
   }
 
   /// @param links what the way to each node is like
   /// @param tls null for connections that are not encrypted
   public NettyDialer(
-      NettyLoop loop, ClientIdentity self, SiteLinks links, @Nullable TlsEndpoint tls) {
+      NettyLoop loop, ClientIdentity self, SiteLinkEmulation links, @Nullable TlsEndpoint tls) {
     this.loop = loop;
     this.self = self;
     this.tls = tls;
@@ -210,7 +210,7 @@ public final class NettyDialer implements Connection.Dialer {
   }
 
   /// The owner of a connection after its handshake.
-  private final class Line implements SocketOwner {
+  private final class Line implements FrameSocketHandler {
     private final Connection.Handler handler;
     private final String token;
     private boolean isReloading;

@@ -3,13 +3,13 @@ package dev.gamut.iosystem.network;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.LogLine;
+import dev.gamut.base.LogRateLimiter;
 import dev.gamut.base.MalformedException;
-import dev.gamut.base.RepeatFilter;
 import dev.gamut.io.Caller;
 import dev.gamut.io.Loop;
 import dev.gamut.iosystem.loop.NettyLoop;
-import dev.gamut.iosystem.loop.Transport;
-import dev.gamut.iosystem.network.CallerCheck.Finding;
+import dev.gamut.iosystem.loop.NettyTransport;
+import dev.gamut.iosystem.network.ConnectionAuthenticator.Finding;
 import dev.gamut.iosystem.tls.TlsEndpoint;
 import dev.gamut.wire.frame.FrameKind;
 import dev.gamut.wire.frame.HandshakeResponse;
@@ -59,10 +59,10 @@ public final class NodeListener {
   private final ClientListener clients;
   private final @Nullable TlsEndpoint tls;
   private final LongSupplier roundTripNanos;
-  private final CallerCheck callers;
+  private final ConnectionAuthenticator callers;
   private final ConnectionLimiter halfOpen;
   private final DuplicateLogFilter refusals = new DuplicateLogFilter();
-  private final RepeatFilter signIns = new RepeatFilter();
+  private final LogRateLimiter signIns = new LogRateLimiter();
   private @Nullable Channel channel;
 
   /// Limits for strangers, before they have said who they are.
@@ -108,7 +108,7 @@ public final class NodeListener {
     this.clients = clients;
     this.roundTripNanos = roundTripNanos;
     this.tls = tls;
-    callers = new CallerCheck(tls);
+    callers = new ConnectionAuthenticator(tls);
     halfOpen = new ConnectionLimiter(limits.halfOpenMax(), limits.halfOpenPerAddressMax());
   }
 
@@ -129,9 +129,9 @@ public final class NodeListener {
       InetSocketAddress address,
       PeerLimits peerLimits,
       @Nullable TlsEndpoint tls,
-      Supplier<SocketOwner> owners)
+      Supplier<FrameSocketHandler> owners)
       throws IOException {
-    Transport transport = loop.transport();
+    NettyTransport transport = loop.transport();
     ServerBootstrap bootstrap =
         new ServerBootstrap()
             .group(loop.eventLoop(), loop.eventLoop())
@@ -184,11 +184,11 @@ public final class NodeListener {
   }
 
   /// A connection before its handshake.
-  private final class Stranger implements SocketOwner {
+  private final class Stranger implements FrameSocketHandler {
     private String address = "";
     private boolean hasPlace;
     private Loop.@Nullable Timer deadline;
-    private @Nullable Relay relay;
+    private @Nullable ConnectionRelay relay;
 
     @Override
     public void connected(FrameSocket socket) {
@@ -273,7 +273,10 @@ public final class NodeListener {
       Consumer<Refused> onRefusal =
           refused -> socket.closeAfter(FrameKind.REFUSED, refused.encode(), refused.text());
       relay =
-          new Relay(self, clients, new Relay.Client(socket, hello, address, onWelcome, onRefusal));
+          new ConnectionRelay(
+              self,
+              clients,
+              new ConnectionRelay.Client(socket, hello, address, onWelcome, onRefusal));
       relay.start(peers, proven);
     }
 

@@ -186,7 +186,7 @@ final class PeerLink {
   }
 
   /// A connection of ours that is not open yet.
-  private final class Dialling implements SocketOwner {
+  private final class Dialling implements FrameSocketHandler {
     private final Loop.Timer deadline =
         context
             .loop()
@@ -384,7 +384,7 @@ final class PeerLink {
   }
 
   /// A connection that is open, in either direction.
-  private final class Line implements SocketOwner {
+  private final class Line implements FrameSocketHandler {
     @Override
     public void receive(FrameSocket socket, FrameKind kind, Bytes payload)
         throws MalformedException {

@@ -158,7 +158,7 @@ public final class PeerNetwork implements Network {
   /// Starts to connect a socket to a peer's port, for a relay; on the first loop.
   ///
   /// @return null if the peer is not connected, in which case an attempt would only take time
-  @Nullable FrameSocket dial(NodeId peer, SocketOwner owner) {
+  @Nullable FrameSocket dial(NodeId peer, FrameSocketHandler owner) {
     String address = observedAddress(peer);
     if (address == null) {
       return null;

@@ -16,11 +16,11 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Makes a connection that this end dialled behave as one to another site ([SiteLinks]). What is
-/// sent and received takes its time and keeps its order. While the sites are cut off, connecting
-/// gets no answer, and what is on the way is lost without a word: as with a real cut, the
-/// connection is given up once its kernel would have waited long enough for an acknowledgement. One
-/// that has lost something is of no use when the cut ends, and is reset then.
+/// Makes a connection that this end dialled behave as one to another site ([SiteLinkEmulation]).
+/// What is sent and received takes its time and keeps its order. While the sites are cut off,
+/// connecting gets no answer, and what is on the way is lost without a word: as with a real cut,
+/// the connection is given up once its kernel would have waited long enough for an acknowledgement.
+/// One that has lost something is of no use when the cut ends, and is reset then.
 final class SiteLinkHandler extends ChannelDuplexHandler {
   /// How late the end of a cut may be noticed.
   private static final long PROBE_MILLIS = 100;
@@ -36,7 +36,7 @@ final class SiteLinkHandler extends ChannelDuplexHandler {
     CONNECTED
   }
 
-  private final SiteLinks.SiteLink link;
+  private final SiteLinkEmulation.SiteLink link;
   private final int unacknowledgedMillisMax;
   private final Queue<Transit> leaving = new ArrayDeque<>();
   private final Queue<Transit> arriving = new ArrayDeque<>();
@@ -55,7 +55,7 @@ final class SiteLinkHandler extends ChannelDuplexHandler {
   private record Transit(Object message, @Nullable ChannelPromise promise) {}
 
   /// @param unacknowledgedMillisMax as in [SocketOpener]
-  SiteLinkHandler(SiteLinks.SiteLink link, int unacknowledgedMillisMax) {
+  SiteLinkHandler(SiteLinkEmulation.SiteLink link, int unacknowledgedMillisMax) {
     this.link = link;
     this.unacknowledgedMillisMax = unacknowledgedMillisMax;
   }

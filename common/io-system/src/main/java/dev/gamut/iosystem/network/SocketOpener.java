@@ -3,7 +3,7 @@ package dev.gamut.iosystem.network;
 import dev.gamut.base.LogLine;
 import dev.gamut.base.NodeId;
 import dev.gamut.iosystem.loop.NettyLoop;
-import dev.gamut.iosystem.loop.Transport;
+import dev.gamut.iosystem.loop.NettyTransport;
 import dev.gamut.iosystem.tls.TlsEndpoint;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
@@ -61,7 +61,7 @@ public final class SocketOpener {
 
   private final DuplicateLogFilter notEncrypted = new DuplicateLogFilter();
   private final int unacknowledgedMillisMax;
-  private final SiteLinks links;
+  private final SiteLinkEmulation links;
   private final @Nullable TlsEndpoint tls;
 
   /// @param unacknowledgedMillisMax after how long without an acknowledgement of what was sent the
@@ -70,7 +70,10 @@ public final class SocketOpener {
   /// @param links what the way to each node is like
   /// @param tls null for connections that are not encrypted
   public SocketOpener(
-      NettyLoop loop, int unacknowledgedMillisMax, SiteLinks links, @Nullable TlsEndpoint tls) {
+      NettyLoop loop,
+      int unacknowledgedMillisMax,
+      SiteLinkEmulation links,
+      @Nullable TlsEndpoint tls) {
     this.loop = loop;
     this.unacknowledgedMillisMax = unacknowledgedMillisMax;
     this.links = links;
@@ -80,7 +83,7 @@ public final class SocketOpener {
   /// Sets the options of a socket, connected or accepted.
   @SuppressWarnings("unchecked") // The map pairs every option with a value of its type.
   static void setOptions(
-      Transport transport,
+      NettyTransport transport,
       int unacknowledgedMillisMax,
       BiConsumer<ChannelOption<Object>, Object> socket) {
     Map<ChannelOption<?>, Object> options = new LinkedHashMap<>();
@@ -91,7 +94,7 @@ public final class SocketOpener {
     options.put(
         ChannelOption.WRITE_BUFFER_WATER_MARK,
         new WriteBufferWaterMark(WRITABLE_BELOW, UNWRITABLE_ABOVE));
-    if (transport == Transport.EPOLL) {
+    if (transport == NettyTransport.EPOLL) {
       options.put(EpollChannelOption.TCP_KEEPIDLE, KEEPALIVE_IDLE_SECONDS);
       options.put(EpollChannelOption.TCP_KEEPINTVL, KEEPALIVE_INTERVAL_SECONDS);
       options.put(EpollChannelOption.TCP_KEEPCNT, KEEPALIVE_PROBES);
@@ -160,7 +163,7 @@ public final class SocketOpener {
       socket.failed("closed");
       return;
     }
-    Transport transport = loop.transport();
+    NettyTransport transport = loop.transport();
     Bootstrap bootstrap =
         new Bootstrap()
             .group(loop.eventLoop())
@@ -175,7 +178,7 @@ public final class SocketOpener {
   /// A socket that is not connected yet has the address that was dialled as its other end.
   private ChannelHandler handler(
       Target target, FrameSocket socket, @Nullable TlsEndpoint encrypting) {
-    SiteLinks.SiteLink link = links.to(socket.remote());
+    SiteLinkEmulation.SiteLink link = links.to(socket.remote());
     if (link == null && encrypting == null) {
       return socket;
     }
@@ -203,7 +206,8 @@ public final class SocketOpener {
     Consumer<String> failed = reason -> notEncrypted(target, socket, encrypting, reason);
     channel
         .pipeline()
-        .addLast(handler, new TlsOpening(loop, encrypting, target.node(), socket, failed));
+        .addLast(
+            handler, new OutboundTlsHandshake(loop, encrypting, target.node(), socket, failed));
   }
 
   private void notEncrypted(

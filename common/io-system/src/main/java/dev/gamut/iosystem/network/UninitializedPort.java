@@ -10,7 +10,7 @@ import dev.gamut.wire.frame.FrameKind;
 import dev.gamut.wire.frame.HandshakeResponse.Refused;
 import dev.gamut.wire.frame.HandshakeResponse.Welcome;
 import dev.gamut.wire.frame.Hello;
-import dev.gamut.wire.frame.Versions;
+import dev.gamut.wire.frame.ProtocolVersionRange;
 import io.netty.channel.Channel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -30,7 +30,7 @@ public final class UninitializedPort implements AutoCloseable {
 
   private final NettyLoop loop;
   private final SocketOpener opener;
-  private final CallerCheck callers;
+  private final ConnectionAuthenticator callers;
   private final Function<Hello, String> status;
   private final Channel port;
 
@@ -67,8 +67,8 @@ public final class UninitializedPort implements AutoCloseable {
       throws IOException {
     this.status = status;
     loop = NettyLoop.inBackground("discovery", new RealClock(0), fatal);
-    opener = new SocketOpener(loop, 0, SiteLinks.NONE, tls);
-    callers = new CallerCheck(tls);
+    opener = new SocketOpener(loop, 0, SiteLinkEmulation.NONE, tls);
+    callers = new ConnectionAuthenticator(tls);
     try {
       port = NodeListener.listen(loop, address, PeerLimits.DEFAULT, tls, Refuser::new);
     } catch (IOException e) {
@@ -116,7 +116,7 @@ public final class UninitializedPort implements AutoCloseable {
     loop.close();
   }
 
-  private final class Refuser implements SocketOwner {
+  private final class Refuser implements FrameSocketHandler {
     @Override
     public void connected(FrameSocket socket) {
       long deadline = loop.clock().monotonicNanos() + self.handshakeNanosMax();
@@ -134,9 +134,9 @@ public final class UninitializedPort implements AutoCloseable {
       Refused.Reason state = isOwn ? Refused.Reason.IDENTITY_IN_USE : Refused.Reason.UNINITIALIZED;
       Refused refused =
           callers.judge(socket.session(), hello, socket.remote())
-                  instanceof CallerCheck.Finding.Refused(String reason)
-              ? new Refused(Refused.Reason.OTHER, Versions.OURS, reason)
-              : new Refused(state, Versions.OURS, status.apply(hello));
+                  instanceof ConnectionAuthenticator.Finding.Refused(String reason)
+              ? new Refused(Refused.Reason.OTHER, ProtocolVersionRange.OURS, reason)
+              : new Refused(state, ProtocolVersionRange.OURS, status.apply(hello));
       socket.closeAfter(FrameKind.REFUSED, refused.encode(), refused.text());
     }
 

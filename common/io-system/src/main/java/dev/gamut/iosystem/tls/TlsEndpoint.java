@@ -44,19 +44,20 @@ public final class TlsEndpoint {
   private static final int GOODBYE_MILLIS_MAX = 500;
   private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
 
-  private final CredentialsFolder folder;
+  private final TlsCredentialsDirectory folder;
   private final String token;
   private final boolean acceptsPlain;
-  private final TrustCheck trust;
+  private final ReloadingTrustManager trust;
   private final SslContext dialling;
   private final SslContext accepting;
 
-  TlsEndpoint(CredentialsFolder folder, String token, boolean acceptsPlain, SslProvider provider)
+  TlsEndpoint(
+      TlsCredentialsDirectory folder, String token, boolean acceptsPlain, SslProvider provider)
       throws IOException {
     this.folder = folder;
     this.token = token;
     this.acceptsPlain = acceptsPlain;
-    trust = new TrustCheck(folder);
+    trust = new ReloadingTrustManager(folder);
     dialling =
         SslContextBuilder.forClient()
             .sslProvider(provider)
@@ -72,7 +73,7 @@ public final class TlsEndpoint {
   public static TlsEndpoint ofClient(Credentials credentials) throws IOException {
     Path folder = Path.of(credentials.folder());
     return new TlsEndpoint(
-        new CredentialsFolder(folder, System::nanoTime, null),
+        new TlsCredentialsDirectory(folder, System::nanoTime, null),
         credentials.token(),
         false,
         SslContext.defaultClientProvider());
@@ -83,8 +84,8 @@ public final class TlsEndpoint {
   /// @throws IOException that says which file is wrong, and what to do
   public static TlsEndpoint ofNode(NodeId node, String host, Path folder, boolean acceptsPlain)
       throws IOException {
-    CredentialsFolder found = readNodeFolder(folder, node, host);
-    CertificateHolder holder = found.current().holder();
+    TlsCredentialsDirectory found = readNodeFolder(folder, node, host);
+    CertificateIdentity holder = found.current().holder();
     if (!holder.covers(node)) {
       throw new CredentialsException(
           folder.resolve(Credentials.CERTIFICATE)
@@ -106,9 +107,10 @@ public final class TlsEndpoint {
         readNodeFolder(folder, null, null), "", acceptsPlain, SslContext.defaultServerProvider());
   }
 
-  private static CredentialsFolder readNodeFolder(
+  private static TlsCredentialsDirectory readNodeFolder(
       Path folder, @Nullable NodeId node, @Nullable String host) throws IOException {
-    CredentialsFolder found = new CredentialsFolder(folder, System::nanoTime, node, host);
+    TlsCredentialsDirectory found =
+        new TlsCredentialsDirectory(folder, System::nanoTime, node, host);
     if (found.current().chain().isEmpty()) {
       throw new CredentialsException(
           folder.resolve(Credentials.CERTIFICATE)
@@ -119,7 +121,7 @@ public final class TlsEndpoint {
   }
 
   /// Returns the identity in this end's current certificate.
-  public CertificateHolder holder() {
+  public CertificateIdentity holder() {
     return folder.current().holder();
   }
 
@@ -176,7 +178,7 @@ public final class TlsEndpoint {
 
   /// The own certificate, for a server that another library opens.
   public KeyManagerFactory keys() {
-    return new KeyManagerFactoryWrapper(new CurrentKey(folder));
+    return new KeyManagerFactoryWrapper(new ReloadingKeyManager(folder));
   }
 
   /// Sets up a server for such connections, also one that another library opens.
@@ -221,7 +223,7 @@ public final class TlsEndpoint {
     } catch (UntrustedException e) {
       return e.getMessage();
     }
-    CertificateHolder other = holder(chain);
+    CertificateIdentity other = holder(chain);
     if (!folder.current().holder().isNode()) {
       return null;
     }
@@ -234,7 +236,7 @@ public final class TlsEndpoint {
   /// The caller that has dialled this end, by the certificate that was shown, if any.
   ///
   /// @throws UntrustedException when the certificate is not to be believed
-  public CertificateHolder callerOf(SSLSession session) throws UntrustedException {
+  public CertificateIdentity callerOf(SSLSession session) throws UntrustedException {
     X509Certificate[] chain = certificates(session);
     if (chain.length > 0) {
       trust.checkCaller(chain);
@@ -261,8 +263,8 @@ public final class TlsEndpoint {
         });
   }
 
-  private static CertificateHolder holder(X509Certificate[] chain) {
-    return chain.length == 0 ? CertificateHolder.NOBODY : CertificateHolder.of(chain[0]);
+  private static CertificateIdentity holder(X509Certificate[] chain) {
+    return chain.length == 0 ? CertificateIdentity.NOBODY : CertificateIdentity.of(chain[0]);
   }
 
   private static X509Certificate[] certificates(SSLSession session) {
@@ -279,9 +281,9 @@ public final class TlsEndpoint {
   /// handshake proves only that it has the key of its certificate, and [TlsEndpoint#callerOf]
   /// checks the rest.
   private static final class HandshakeTrust extends X509ExtendedTrustManager {
-    private final TrustCheck trust;
+    private final ReloadingTrustManager trust;
 
-    HandshakeTrust(TrustCheck trust) {
+    HandshakeTrust(ReloadingTrustManager trust) {
       this.trust = trust;
     }
 

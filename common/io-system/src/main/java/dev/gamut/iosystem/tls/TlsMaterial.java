@@ -120,16 +120,16 @@ record TlsMaterial(
       return "identifies " + holder() + ", but this node is " + self;
     }
     try {
-      trust.checkServerTrusted(shown, TrustCheck.UNKNOWN);
-      trust.checkClientTrusted(shown, TrustCheck.UNKNOWN);
+      trust.checkServerTrusted(shown, ReloadingTrustManager.UNKNOWN);
+      trust.checkClientTrusted(shown, ReloadingTrustManager.UNKNOWN);
       return null;
     } catch (CertificateException e) {
       return "will be rejected by other nodes: " + e.getMessage();
     }
   }
 
-  CertificateHolder holder() {
-    return chain.isEmpty() ? CertificateHolder.NOBODY : CertificateHolder.of(chain.getFirst());
+  CertificateIdentity holder() {
+    return chain.isEmpty() ? CertificateIdentity.NOBODY : CertificateIdentity.of(chain.getFirst());
   }
 
   private static PrivateKey key(Path file, @Nullable Bytes pem, X509Certificate owner)

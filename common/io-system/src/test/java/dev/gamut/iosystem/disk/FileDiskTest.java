@@ -116,7 +116,7 @@ final class FileDiskTest extends DiskContract {
     int block = Math.toIntExact(Files.getFileStore(path).getBlockSize());
     byte[] bytes = new byte[3 * block];
     Arrays.fill(bytes, (byte) 7);
-    try (DirectWriter writer = new DirectWriter(path, Files.getFileStore(path))) {
+    try (DirectIoWriter writer = new DirectIoWriter(path, Files.getFileStore(path))) {
       Assumptions.assumeTrue(
           writer.write(0, bytes, 0, 2 * block), "a file system without direct writes");
       assertFalse(writer.write(1, bytes, 0, block));
@@ -131,7 +131,7 @@ final class FileDiskTest extends DiskContract {
   void whatTakesNoDirectWriteAtAllIsWrittenTheOrdinaryWay() throws IOException {
     Path full = Path.of("/dev/full");
     Assumptions.assumeTrue(Files.isWritable(full), "no device that is always full");
-    try (DirectWriter writer = new DirectWriter(full, Files.getFileStore(directory))) {
+    try (DirectIoWriter writer = new DirectIoWriter(full, Files.getFileStore(directory))) {
       assertFalse(writer.write(0, new byte[64 << 10], 0, 64 << 10));
       assertFalse(writer.write(0, new byte[64 << 10], 0, 64 << 10));
     }

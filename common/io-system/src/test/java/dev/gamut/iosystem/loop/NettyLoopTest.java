@@ -20,13 +20,13 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
 @ParameterizedClass
-@EnumSource(Transport.class)
+@EnumSource(NettyTransport.class)
 final class NettyLoopTest {
   private final FatalRecorder fatal = new FatalRecorder();
   private final RealClock clock = new RealClock(0);
   private final NettyLoop loop;
 
-  NettyLoopTest(Transport transport) {
+  NettyLoopTest(NettyTransport transport) {
     loop = new NettyLoop("loop", transport, clock, fatal);
   }
 

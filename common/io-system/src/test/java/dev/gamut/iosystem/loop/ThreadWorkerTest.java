@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 final class ThreadWorkerTest {
   private final FatalRecorder fatal = new FatalRecorder();
   private final NettyLoop loop =
-      new NettyLoop("loop", Transport.preferred(), new RealClock(0), fatal);
+      new NettyLoop("loop", NettyTransport.preferred(), new RealClock(0), fatal);
   private final ThreadWorker worker = new ThreadWorker("worker", 100, fatal);
 
   @AfterEach

@@ -2,7 +2,7 @@ package dev.gamut.iosystem.network;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.gamut.iosystem.loop.Transport;
+import dev.gamut.iosystem.loop.NettyTransport;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -19,8 +19,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 final class AcceptBacklogTest {
   @ParameterizedTest
-  @EnumSource(Transport.class)
-  void oneTurnAcceptsABatchOfWaitingConnections(Transport transport) throws Exception {
+  @EnumSource(NettyTransport.class)
+  void oneTurnAcceptsABatchOfWaitingConnections(NettyTransport transport) throws Exception {
     EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, transport.ioHandlerFactory());
     ServerSocketChannel server = transport.newServerSocket();
     FirstTurn turn = new FirstTurn();

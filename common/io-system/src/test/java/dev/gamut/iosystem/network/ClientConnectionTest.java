@@ -9,11 +9,11 @@ import dev.gamut.base.Invariant;
 import dev.gamut.io.Connection;
 import dev.gamut.iosystem.RealClock;
 import dev.gamut.iosystem.loop.NettyLoop;
-import dev.gamut.iosystem.loop.Transport;
+import dev.gamut.iosystem.loop.NettyTransport;
 import dev.gamut.wire.frame.FrameKind;
 import dev.gamut.wire.frame.Hello;
 import dev.gamut.wire.frame.NodeIdentity;
-import dev.gamut.wire.frame.Versions;
+import dev.gamut.wire.frame.ProtocolVersionRange;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -33,16 +33,16 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
 @ParameterizedClass
-@EnumSource(Transport.class)
+@EnumSource(NettyTransport.class)
 final class ClientConnectionTest {
   @TempDir Path directory;
   private final FatalRecorder fatal = new FatalRecorder();
-  private final Transport transport;
+  private final NettyTransport transport;
   private final NettyLoop loop;
   private final NettyDialer dialer;
   private @Nullable TestNode node;
 
-  ClientConnectionTest(Transport transport) {
+  ClientConnectionTest(NettyTransport transport) {
     this.transport = transport;
     loop = new NettyLoop("client", transport, new RealClock(0), fatal);
     dialer = new NettyDialer(loop, identity(Hello.ANY_CLUSTER));
@@ -59,7 +59,12 @@ final class ClientConnectionTest {
 
   private static ClientIdentity identity(UUID cluster) {
     return new ClientIdentity(
-        cluster, Versions.OURS, 1 << 20, 64 << 20, TimeUnit.SECONDS.toNanos(10), "test");
+        cluster,
+        ProtocolVersionRange.OURS,
+        1 << 20,
+        64 << 20,
+        TimeUnit.SECONDS.toNanos(10),
+        "test");
   }
 
   private TestNode start(TestNode.Setup setup) throws IOException {

@@ -5,17 +5,17 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.io.Connection;
 import dev.gamut.io.Credentials;
+import dev.gamut.iosystem.MachineResourceConfig;
 import dev.gamut.iosystem.RealClock;
-import dev.gamut.iosystem.RealConfiguration;
-import dev.gamut.iosystem.RealWorld;
+import dev.gamut.iosystem.RealNodeIo;
 import dev.gamut.iosystem.loop.FatalHandler;
 import dev.gamut.iosystem.loop.NettyLoop;
-import dev.gamut.iosystem.loop.Transport;
+import dev.gamut.iosystem.loop.NettyTransport;
 import dev.gamut.iosystem.tls.TlsEndpoint;
 import dev.gamut.testing.TestCertificates;
 import dev.gamut.wire.frame.Hello;
 import dev.gamut.wire.frame.NodeIdentity;
-import dev.gamut.wire.frame.Versions;
+import dev.gamut.wire.frame.ProtocolVersionRange;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -89,7 +89,7 @@ final class EchoBenchmark {
   }
 
   public static void main(String[] arguments) throws Exception {
-    Transport transport = Transport.valueOf(arguments[0]);
+    NettyTransport transport = NettyTransport.valueOf(arguments[0]);
     int inFlight = Integer.parseInt(arguments[1]);
     int size = Integer.parseInt(arguments[2]);
     int seconds = Integer.parseInt(arguments[3]);
@@ -104,10 +104,11 @@ final class EchoBenchmark {
             : null;
     TlsEndpoint clientTls =
         isEncrypted ? TlsEndpoint.ofClient(Credentials.in(authority.none().toString())) : null;
-    RealConfiguration defaults =
-        RealConfiguration.of(directory, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-    RealConfiguration configuration =
-        new RealConfiguration(
+    MachineResourceConfig defaults =
+        MachineResourceConfig.of(
+            directory, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+    MachineResourceConfig configuration =
+        new MachineResourceConfig(
             directory,
             1,
             1,
@@ -120,18 +121,23 @@ final class EchoBenchmark {
             defaults.clients(),
             defaults.links(),
             tls);
-    try (RealWorld world = RealWorld.open(configuration, fatal);
+    try (RealNodeIo world = RealNodeIo.open(configuration, fatal);
         NettyLoop loop = new NettyLoop("client", transport, new RealClock(0), fatal)) {
       UUID cluster = new UUID(1, 1);
       NodeIdentity identity =
-          new NodeIdentity(cluster, new NodeId(1), 1, Versions.OURS, 4 << 20, "echo");
+          new NodeIdentity(cluster, new NodeId(1), 1, ProtocolVersionRange.OURS, 4 << 20, "echo");
       world.network(identity, new PeerRecorder());
       InetSocketAddress address = world.listen((unused, unused2) -> {}, unused -> new Mirror());
       ClientIdentity self =
           new ClientIdentity(
-              Hello.ANY_CLUSTER, Versions.OURS, 4 << 20, 64 << 20, 10_000_000_000L, "echo");
+              Hello.ANY_CLUSTER,
+              ProtocolVersionRange.OURS,
+              4 << 20,
+              64 << 20,
+              10_000_000_000L,
+              "echo");
       Echoer echoer = new Echoer(inFlight, size);
-      new NettyDialer(loop, self, SiteLinks.NONE, clientTls)
+      new NettyDialer(loop, self, SiteLinkEmulation.NONE, clientTls)
           .dial("127.0.0.1:" + address.getPort(), echoer);
       echoer.opened.await();
       for (int round = 0; round < rounds; round++) {
@@ -140,7 +146,7 @@ final class EchoBenchmark {
     }
   }
 
-  private static void measure(Echoer echoer, Transport transport, int seconds)
+  private static void measure(Echoer echoer, NettyTransport transport, int seconds)
       throws InterruptedException {
     OperatingSystemMXBean system =
         (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();

@@ -9,7 +9,7 @@ import dev.gamut.io.Connection;
 import dev.gamut.io.Credentials;
 import dev.gamut.iosystem.RealClock;
 import dev.gamut.iosystem.loop.NettyLoop;
-import dev.gamut.iosystem.loop.Transport;
+import dev.gamut.iosystem.loop.NettyTransport;
 import dev.gamut.iosystem.tls.TlsEndpoint;
 import dev.gamut.iosystem.tls.TlsEndpoints;
 import dev.gamut.testing.TestCertificates;
@@ -48,7 +48,7 @@ final class EncryptedConnectionTest {
 
   @TempDir Path directory;
   private final SslProvider provider;
-  private final Transport transport;
+  private final NettyTransport transport;
   private final FatalRecorder fatal = new FatalRecorder();
   private final NettyLoop loop;
   private final LinkedBlockingQueue<Caller> callers = new LinkedBlockingQueue<>();
@@ -63,7 +63,7 @@ final class EncryptedConnectionTest {
 
   EncryptedConnectionTest(SslProvider provider) {
     this.provider = provider;
-    transport = provider == SslProvider.JDK ? Transport.NIO : Transport.preferred();
+    transport = provider == SslProvider.JDK ? NettyTransport.NIO : NettyTransport.preferred();
     loop = new NettyLoop("client", transport, new RealClock(0), fatal);
   }
 
@@ -117,7 +117,7 @@ final class EncryptedConnectionTest {
   private ClientRecorder dial(String address, @Nullable TlsEndpoint tls) {
     ClientRecorder recorder = new ClientRecorder();
     ClientIdentity self = ClientIdentity.of(Hello.ANY_CLUSTER, "test");
-    new NettyDialer(loop, self, SiteLinks.NONE, tls).dial(address, recorder);
+    new NettyDialer(loop, self, SiteLinkEmulation.NONE, tls).dial(address, recorder);
     return recorder;
   }
 

@@ -8,7 +8,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.io.Connection;
 import dev.gamut.io.Credentials;
 import dev.gamut.iosystem.loop.NettyLoop;
-import dev.gamut.iosystem.loop.Transport;
+import dev.gamut.iosystem.loop.NettyTransport;
 import dev.gamut.iosystem.tls.TlsEndpoint;
 import dev.gamut.testing.TestCertificates;
 import dev.gamut.wire.frame.FrameKind;
@@ -50,7 +50,7 @@ final class EncryptedPeersTest {
   }
 
   private TestNode start(int number, @Nullable TlsEndpoint tls) throws IOException {
-    return open(number, TestNode.Setup.of(Transport.NIO).tls(tls));
+    return open(number, TestNode.Setup.of(NettyTransport.NIO).tls(tls));
   }
 
   private TestNode open(int number, TestNode.Setup setup) throws IOException {
@@ -84,10 +84,10 @@ final class EncryptedPeersTest {
   @Tag("slow")
   void aRelayConnectsAClientToADistantNode() throws Exception {
     TestNode target = start(2, tls(2, false));
-    SiteLinks links = new SiteLinks("east", Map.of(target.address(), "west"));
-    TestNode relay = open(1, TestNode.Setup.of(Transport.NIO).tls(tls(1, false)).links(links));
+    SiteLinkEmulation links = new SiteLinkEmulation("east", Map.of(target.address(), "west"));
+    TestNode relay = open(1, TestNode.Setup.of(NettyTransport.NIO).tls(tls(1, false)).links(links));
     assertSpeak(relay, target);
-    links.become(Map.of("west", new SiteLinks.Condition(1_200_000_000L, false)));
+    links.become(Map.of("west", new SiteLinkEmulation.Condition(1_200_000_000L, false)));
     ClientRecorder client = new ClientRecorder();
     dialer(relay)
         .dial(
@@ -116,7 +116,7 @@ final class EncryptedPeersTest {
     return new NettyDialer(
         host.world.loops().getFirst(),
         ClientIdentity.of(TestNode.CLUSTER, "test"),
-        SiteLinks.NONE,
+        SiteLinkEmulation.NONE,
         TlsEndpoint.ofClient(Credentials.in(authority.none().toString())));
   }
 
@@ -162,8 +162,8 @@ final class EncryptedPeersTest {
   private static String refusal(TestNode from, TestNode to, NodeId meant) throws Exception {
     NettyLoop loop = from.world.loops().getFirst();
     CompletableFuture<String> ended = new CompletableFuture<>();
-    SocketOwner owner =
-        new SocketOwner() {
+    FrameSocketHandler owner =
+        new FrameSocketHandler() {
           @Override
           public void connected(FrameSocket socket) {
             socket.close("connected");
@@ -177,7 +177,7 @@ final class EncryptedPeersTest {
             ended.complete(reason);
           }
         };
-    SocketOpener opener = new SocketOpener(loop, 0, SiteLinks.NONE, tls(1, false));
+    SocketOpener opener = new SocketOpener(loop, 0, SiteLinkEmulation.NONE, tls(1, false));
     loop.post(() -> opener.open(to.address(), meant, new FrameSocket(loop, owner, to.address())));
     return ended.get(20, TimeUnit.SECONDS);
   }
@@ -200,9 +200,9 @@ final class EncryptedPeersTest {
   @Test
   void nodesOfDistantSitesSpeak() throws Exception {
     TestNode here = start(1, tls(1, false));
-    SiteLinks links = new SiteLinks("there", Map.of(here.address(), "here"));
-    links.become(Map.of("here", new SiteLinks.Condition(20_000_000, false)));
-    TestNode.Setup there = TestNode.Setup.of(Transport.NIO).tls(tls(2, false)).links(links);
+    SiteLinkEmulation links = new SiteLinkEmulation("there", Map.of(here.address(), "here"));
+    links.become(Map.of("here", new SiteLinkEmulation.Condition(20_000_000, false)));
+    TestNode.Setup there = TestNode.Setup.of(NettyTransport.NIO).tls(tls(2, false)).links(links);
     assertSpeak(here, open(2, there));
   }
 

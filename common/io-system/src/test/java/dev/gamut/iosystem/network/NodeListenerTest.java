@@ -5,14 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.RandomSource;
-import dev.gamut.iosystem.loop.Transport;
+import dev.gamut.iosystem.loop.NettyTransport;
 import dev.gamut.iosystem.network.NodeListener.HandshakeLimits;
 import dev.gamut.wire.frame.FrameKind;
 import dev.gamut.wire.frame.HandshakeResponse.Refused;
 import dev.gamut.wire.frame.HandshakeResponse.Welcome;
 import dev.gamut.wire.frame.Hello;
 import dev.gamut.wire.frame.Hello.ConnectionRole;
-import dev.gamut.wire.frame.Versions;
+import dev.gamut.wire.frame.ProtocolVersionRange;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -27,13 +27,13 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
 @ParameterizedClass
-@EnumSource(Transport.class)
+@EnumSource(NettyTransport.class)
 final class NodeListenerTest {
   @TempDir Path directory;
-  private final Transport transport;
+  private final NettyTransport transport;
   private TestNode node;
 
-  NodeListenerTest(Transport transport) {
+  NodeListenerTest(NettyTransport transport) {
     this.transport = transport;
   }
 
@@ -155,7 +155,7 @@ final class NodeListenerTest {
   void anotherVersionIsRefusedWithBothVersions() throws Exception {
     Hello later =
         new Hello(
-            new Versions(7, 9),
+            new ProtocolVersionRange(7, 9),
             ConnectionRole.CLIENT,
             Hello.ANY_CLUSTER,
             0,
@@ -165,17 +165,32 @@ final class NodeListenerTest {
             "later");
     Refused refused = refused(later);
     assertEquals(Refused.Reason.WRONG_VERSION, refused.reason());
-    assertEquals(Versions.OURS, refused.versions());
+    assertEquals(ProtocolVersionRange.OURS, refused.versions());
   }
 
   @Test
   void aClientOfAnotherClusterOrForAnotherNodeIsRefused() throws Exception {
     Hello otherCluster =
-        new Hello(Versions.OURS, ConnectionRole.CLIENT, new UUID(9, 9), 0, 0, 0, 1 << 20, "lost");
+        new Hello(
+            ProtocolVersionRange.OURS,
+            ConnectionRole.CLIENT,
+            new UUID(9, 9),
+            0,
+            0,
+            0,
+            1 << 20,
+            "lost");
     assertEquals(Refused.Reason.WRONG_CLUSTER, refused(otherCluster).reason());
     Hello otherNode =
         new Hello(
-            Versions.OURS, ConnectionRole.CLIENT, Hello.ANY_CLUSTER, 0, 0, 5, 1 << 20, "lost");
+            ProtocolVersionRange.OURS,
+            ConnectionRole.CLIENT,
+            Hello.ANY_CLUSTER,
+            0,
+            0,
+            5,
+            1 << 20,
+            "lost");
     assertEquals(Refused.Reason.WRONG_NODE, refused(otherNode).reason());
   }
 

@@ -6,7 +6,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.io.Connection;
 import dev.gamut.iosystem.RealClock;
 import dev.gamut.iosystem.loop.NettyLoop;
-import dev.gamut.iosystem.loop.Transport;
+import dev.gamut.iosystem.loop.NettyTransport;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,8 +20,8 @@ final class OversizedFrameTest {
   @TempDir Path directory;
 
   @ParameterizedTest
-  @EnumSource(Transport.class)
-  void peersAndClientsReceiveIt(Transport transport) throws Exception {
+  @EnumSource(NettyTransport.class)
+  void peersAndClientsReceiveIt(NettyTransport transport) throws Exception {
     ClientRecorder server = new ClientRecorder();
     TestNode.Setup setup = TestNode.Setup.of(transport).handlers(List.of(server)::get);
     try (TestNode one = new TestNode(1, directory, setup);

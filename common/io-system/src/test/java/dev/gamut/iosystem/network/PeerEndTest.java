@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.gamut.base.NodeId;
-import dev.gamut.iosystem.loop.Transport;
+import dev.gamut.iosystem.loop.NettyTransport;
 import dev.gamut.testing.ClosedPort;
 import java.nio.file.Path;
 import java.util.Map;
@@ -16,12 +16,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// What a node learns of a peer's end by the refusal of its machine.
 @ParameterizedClass
-@EnumSource(Transport.class)
+@EnumSource(NettyTransport.class)
 final class PeerEndTest {
   @TempDir Path directory;
-  private final Transport transport;
+  private final NettyTransport transport;
 
-  PeerEndTest(Transport transport) {
+  PeerEndTest(NettyTransport transport) {
     this.transport = transport;
   }
 

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
-import dev.gamut.iosystem.loop.Transport;
+import dev.gamut.iosystem.loop.NettyTransport;
 import dev.gamut.wire.frame.FrameKind;
 import dev.gamut.wire.frame.HandshakeResponse;
 import dev.gamut.wire.frame.HandshakeResponse.Refused;
@@ -30,13 +30,13 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
 @ParameterizedClass
-@EnumSource(Transport.class)
+@EnumSource(NettyTransport.class)
 final class PeerNetworkTest {
   @TempDir Path directory;
-  private final Transport transport;
+  private final NettyTransport transport;
   private final List<TestNode> nodes = new ArrayList<>();
 
-  PeerNetworkTest(Transport transport) {
+  PeerNetworkTest(NettyTransport transport) {
     this.transport = transport;
   }
 

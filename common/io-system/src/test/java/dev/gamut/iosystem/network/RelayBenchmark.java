@@ -6,14 +6,14 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.io.Connection;
+import dev.gamut.iosystem.MachineResourceConfig;
 import dev.gamut.iosystem.RealClock;
-import dev.gamut.iosystem.RealConfiguration;
-import dev.gamut.iosystem.RealWorld;
+import dev.gamut.iosystem.RealNodeIo;
 import dev.gamut.iosystem.loop.NettyLoop;
-import dev.gamut.iosystem.loop.Transport;
+import dev.gamut.iosystem.loop.NettyTransport;
 import dev.gamut.wire.frame.Hello;
 import dev.gamut.wire.frame.NodeIdentity;
-import dev.gamut.wire.frame.Versions;
+import dev.gamut.wire.frame.ProtocolVersionRange;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -41,7 +41,7 @@ final class RelayBenchmark {
 
   public static void main(String[] arguments) throws Exception {
     if (arguments[0].equals("node")) {
-      new Node(Transport.valueOf(arguments[1]), Integer.parseInt(arguments[2])).run();
+      new Node(NettyTransport.valueOf(arguments[1]), Integer.parseInt(arguments[2])).run();
       return;
     }
     List<Process> nodes = new ArrayList<>();
@@ -85,7 +85,7 @@ final class RelayBenchmark {
   /// Relays clients' frames if it is the first, else answers the first.
   private static final class Node implements Connection.Handler {
     private final int number;
-    private final RealWorld world;
+    private final RealNodeIo world;
     private final PeerNetwork network;
     private final ByteWriter gathered = new ByteWriter(4096);
     private final TreeMap<Long, List<Answer>> waiting = new TreeMap<>();
@@ -94,16 +94,16 @@ final class RelayBenchmark {
 
     private record Answer(Connection to, Bytes frame) {}
 
-    Node(Transport transport, int number) throws IOException {
+    Node(NettyTransport transport, int number) throws IOException {
       this.number = number;
       Path directory = Files.createTempDirectory("relay");
-      RealConfiguration defaults =
-          RealConfiguration.of(
+      MachineResourceConfig defaults =
+          MachineResourceConfig.of(
               directory,
               new InetSocketAddress(InetAddress.getLoopbackAddress(), FIRST_PORT + number));
       world =
-          RealWorld.open(
-              new RealConfiguration(
+          RealNodeIo.open(
+              new MachineResourceConfig(
                   directory,
                   1,
                   1,
@@ -123,7 +123,7 @@ final class RelayBenchmark {
                   new UUID(1, 1),
                   new NodeId(number),
                   world.newIncarnation(),
-                  Versions.OURS,
+                  ProtocolVersionRange.OURS,
                   4 << 20,
                   "relay"),
               new PeerRecorder());
@@ -204,10 +204,18 @@ final class RelayBenchmark {
     void run(List<Process> nodes) throws InterruptedException {
       try (NettyLoop loop =
           new NettyLoop(
-              "client", Transport.valueOf(transport), new RealClock(0), RelayBenchmark::fail)) {
+              "client",
+              NettyTransport.valueOf(transport),
+              new RealClock(0),
+              RelayBenchmark::fail)) {
         ClientIdentity self =
             new ClientIdentity(
-                Hello.ANY_CLUSTER, Versions.OURS, 4 << 20, 64 << 20, 10_000_000_000L, "relay");
+                Hello.ANY_CLUSTER,
+                ProtocolVersionRange.OURS,
+                4 << 20,
+                64 << 20,
+                10_000_000_000L,
+                "relay");
         // Time for the nodes to find each other; frames sent before would be lost.
         Thread.sleep(2_000);
         new NettyDialer(loop, self).dial("127.0.0.1:" + (FIRST_PORT + 1), this);

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.iosystem.network.SiteLinks.Condition;
+import dev.gamut.iosystem.network.SiteLinkEmulation.Condition;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -30,7 +30,8 @@ final class SiteLinkHandlerTest {
   private static final InetSocketAddress NODE =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
 
-  private final SiteLinks links = new SiteLinks("eu", Map.of(ADDRESS, "us", "eu1:7400", "eu"));
+  private final SiteLinkEmulation links =
+      new SiteLinkEmulation("eu", Map.of(ADDRESS, "us", "eu1:7400", "eu"));
   private final List<String> heard = new ArrayList<>();
 
   private void become(long roundTripMillis, boolean isCut) {
@@ -39,7 +40,7 @@ final class SiteLinkHandlerTest {
 
   /// A connection as its owner sees it, which closes it when something is wrong with it.
   private EmbeddedChannel connection() {
-    SiteLinks.SiteLink link = links.to(ADDRESS);
+    SiteLinkEmulation.SiteLink link = links.to(ADDRESS);
     assertTrue(link != null);
     ChannelInboundHandlerAdapter owner =
         new ChannelInboundHandlerAdapter() {
@@ -103,7 +104,7 @@ final class SiteLinkHandlerTest {
   void onlyConnectionsToOtherSitesAreTouched() {
     assertNull(links.to("eu1:7400"));
     assertNull(links.to("elsewhere:7400"));
-    assertNull(SiteLinks.NONE.to(ADDRESS));
+    assertNull(SiteLinkEmulation.NONE.to(ADDRESS));
   }
 
   @Test

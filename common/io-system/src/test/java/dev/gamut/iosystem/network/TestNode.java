@@ -7,15 +7,15 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.io.Connection;
 import dev.gamut.io.Network;
-import dev.gamut.iosystem.RealConfiguration;
-import dev.gamut.iosystem.RealWorld;
-import dev.gamut.iosystem.loop.Transport;
+import dev.gamut.iosystem.MachineResourceConfig;
+import dev.gamut.iosystem.RealNodeIo;
+import dev.gamut.iosystem.loop.NettyTransport;
 import dev.gamut.iosystem.network.NodeListener.HandshakeLimits;
 import dev.gamut.iosystem.tls.TlsEndpoint;
 import dev.gamut.wire.frame.Hello;
 import dev.gamut.wire.frame.Hello.ConnectionRole;
 import dev.gamut.wire.frame.NodeIdentity;
-import dev.gamut.wire.frame.Versions;
+import dev.gamut.wire.frame.ProtocolVersionRange;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -36,14 +36,14 @@ public final class TestNode implements AutoCloseable {
   public final PeerRecorder events = new PeerRecorder();
   public final LinkedBlockingQueue<String> frames = new LinkedBlockingQueue<>();
   final LinkedBlockingQueue<String> ended = new LinkedBlockingQueue<>();
-  public final RealWorld world;
+  public final RealNodeIo world;
   public final NodeIdentity identity;
   public final PeerNetwork network;
   public final int port;
 
   /// What of a node differs between tests.
   public record Setup(
-      Transport transport,
+      NettyTransport transport,
       int port,
       int loops,
       UUID cluster,
@@ -51,9 +51,9 @@ public final class TestNode implements AutoCloseable {
       PeerLimits peers,
       ClientLimits clients,
       IntFunction<Connection.Handler> handlers,
-      SiteLinks links,
+      SiteLinkEmulation links,
       @Nullable TlsEndpoint tls) {
-    public static Setup of(Transport transport) {
+    public static Setup of(NettyTransport transport) {
       return new Setup(
           transport,
           0,
@@ -63,7 +63,7 @@ public final class TestNode implements AutoCloseable {
           PeerLimits.DEFAULT,
           ClientLimits.DEFAULT,
           unused -> new Mirror(),
-          SiteLinks.NONE,
+          SiteLinkEmulation.NONE,
           null);
     }
 
@@ -97,7 +97,7 @@ public final class TestNode implements AutoCloseable {
           transport, port, loops, cluster, handshake, peers, value, handlers, links, tls);
     }
 
-    Setup links(SiteLinks value) {
+    Setup links(SiteLinkEmulation value) {
       return new Setup(
           transport, port, loops, cluster, handshake, peers, clients, handlers, value, tls);
     }
@@ -128,8 +128,8 @@ public final class TestNode implements AutoCloseable {
   }
 
   public TestNode(int number, Path directory, Setup setup) throws IOException {
-    RealConfiguration configuration =
-        new RealConfiguration(
+    MachineResourceConfig configuration =
+        new MachineResourceConfig(
             directory.resolve("n" + number),
             setup.loops(),
             1,
@@ -142,13 +142,13 @@ public final class TestNode implements AutoCloseable {
             setup.clients(),
             setup.links(),
             setup.tls());
-    world = RealWorld.open(configuration, fatal);
+    world = RealNodeIo.open(configuration, fatal);
     identity =
         new NodeIdentity(
             setup.cluster(),
             new NodeId(number),
             world.newIncarnation(),
-            Versions.OURS,
+            ProtocolVersionRange.OURS,
             NodeIdentity.DEFAULT_PAYLOAD_SIZE_MAX,
             "test");
     network = world.network(identity, events);
@@ -215,7 +215,7 @@ public final class TestNode implements AutoCloseable {
   /// What another process says that claims to be a peer of this node.
   public Hello helloFrom(int number, long incarnation) {
     return new Hello(
-        Versions.OURS,
+        ProtocolVersionRange.OURS,
         ConnectionRole.PEER,
         identity.cluster(),
         number,
@@ -227,7 +227,14 @@ public final class TestNode implements AutoCloseable {
 
   public static Hello clientHello() {
     return new Hello(
-        Versions.OURS, ConnectionRole.CLIENT, Hello.ANY_CLUSTER, 0, 0, 0, 4 << 20, "raw");
+        ProtocolVersionRange.OURS,
+        ConnectionRole.CLIENT,
+        Hello.ANY_CLUSTER,
+        0,
+        0,
+        0,
+        4 << 20,
+        "raw");
   }
 
   @Override

@@ -57,6 +57,6 @@ final class CertificateFormatsTest {
     Path made = new TestCertificates(folder, issuer).make(subject, "dns:db1");
     assertEquals(
         holder,
-        CertificateHolder.of(Pem.certificates(made.resolve("tls.crt")).getFirst()).toString());
+        CertificateIdentity.of(Pem.certificates(made.resolve("tls.crt")).getFirst()).toString());
   }
 }

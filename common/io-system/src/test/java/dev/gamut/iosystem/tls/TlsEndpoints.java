@@ -19,7 +19,8 @@ public final class TlsEndpoints {
   public static TlsEndpoint of(
       SslProvider provider, Credentials credentials, boolean acceptsPlain, LongSupplier nanoTime)
       throws IOException {
-    CredentialsFolder folder = new CredentialsFolder(Path.of(credentials.folder()), nanoTime, null);
+    TlsCredentialsDirectory folder =
+        new TlsCredentialsDirectory(Path.of(credentials.folder()), nanoTime, null);
     return new TlsEndpoint(folder, credentials.token(), acceptsPlain, provider);
   }
 }

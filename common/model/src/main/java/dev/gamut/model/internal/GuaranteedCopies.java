@@ -125,8 +125,9 @@ public record GuaranteedCopies(
   public static Table afterAlteration(Table before, Table after, long version) {
     int old = before.spec().quorums().write();
     int write = after.spec().quorums().write();
-    int quorum = NameSafety.servingQuorum(before.spec());
-    if ((old == write && quorum >= NameSafety.servingQuorum(after.spec())) || !after.isCut()) {
+    int quorum = NameChangePrerequisites.servingQuorum(before.spec());
+    if ((old == write && quorum >= NameChangePrerequisites.servingQuorum(after.spec()))
+        || !after.isCut()) {
       return after;
     }
     GuaranteedCopies state = of(before.spec()).covering(before, version);
@@ -207,7 +208,7 @@ public record GuaranteedCopies(
         false,
         ids.getMin(),
         "0".repeat((int) (ids.getMax() - ids.getMin() + 1)),
-        NameSafety.servingQuorum(table.spec()));
+        NameChangePrerequisites.servingQuorum(table.spec()));
   }
 
   private GuaranteedCopies with(PartitionId partition, int copies) {

@@ -62,9 +62,9 @@ public sealed interface Marker {
       return new HybridTime(past.last(TIME_ORIGIN));
     }
 
-    /// Returns the [NameDots] in a session's past.
+    /// Returns the [OperationIdDots] in a session's past.
     public static Frontier names(Frontier past) {
-      return NameDots.among(past.minus(until(time(past))));
+      return OperationIdDots.among(past.minus(until(time(past))));
     }
 
     boolean supersedes(Item.Sibling sibling) {
@@ -86,7 +86,7 @@ public sealed interface Marker {
 
   /// Supersedes every attempt of some puts, in a few bytes per put.
   ///
-  /// @param names their [NameDots]
+  /// @param names their [OperationIdDots]
   record Replaced(Frontier names) implements Marker {
     @Override
     public boolean lists(Frontier puts) {
@@ -130,14 +130,14 @@ public sealed interface Marker {
     }
   }
 
-  /// Returns whether this marker supersedes the puts with the given [NameDots] by their IDs.
+  /// Returns whether this marker supersedes the puts with the given [OperationIdDots] by their IDs.
   default boolean lists(Frontier puts) {
     return false;
   }
 
   /// Returns whether this marker supersedes a put by its ID.
   default boolean lists(WriteName put) {
-    Frontier dot = NameDots.of(put);
+    Frontier dot = OperationIdDots.of(put);
     return !dot.isEmpty() && lists(dot);
   }
 

@@ -79,7 +79,7 @@ public final class Markers {
             each ->
                 Marker.isMarker(each)
                     && each.version().time().millis() >= millis
-                    && decoded(each).lists(Frontier.of(NameDots.OMITTED)));
+                    && decoded(each).lists(Frontier.of(OperationIdDots.OMITTED)));
   }
 
   /// Returns the latest write of an item, with all of the item's markers.
@@ -116,7 +116,7 @@ public final class Markers {
       } else if (marker instanceof Marker.Attempt attempt
           && attempt.isSupersededIn(item)
           && item.live().stream().noneMatch(value -> value.name().equals(attempt.name()))) {
-        parts.add(NameDots.of(attempt.name()));
+        parts.add(OperationIdDots.of(attempt.name()));
       }
     }
     return !COMBINED_COUNT.isReachedBy(parts.size())
@@ -182,7 +182,7 @@ public final class Markers {
     Item folded = removeAll(item);
     for (Marker marker : of(item)) {
       if (marker instanceof Marker.SessionPast past && past.spared().isNone()) {
-        folded = folded.fill(past.dots().minus(NameDots.among(past.dots())));
+        folded = folded.fill(past.dots().minus(OperationIdDots.among(past.dots())));
       }
     }
     return folded;
@@ -201,12 +201,12 @@ public final class Markers {
     return retained.size() == item.siblings().size() ? item : new Item(retained, item.context());
   }
 
-  /// Returns whether a sibling is a marker that an item's sum or its [RepeatedValues] need.
+  /// Returns whether a sibling is a marker that an item's sum or its [RetriedPutValueSharing] need.
   public static boolean isInUse(Item.Sibling sibling, Item item) {
     Marker marker = Marker.isMarker(sibling) ? decoded(sibling) : null;
     return marker instanceof Marker.Reset reset
         ? item.live().stream().anyMatch(total -> CounterTotal.continues(total, reset))
-        : marker instanceof Marker.Attempt attempt && RepeatedValues.needs(item, attempt);
+        : marker instanceof Marker.Attempt attempt && RetriedPutValueSharing.needs(item, attempt);
   }
 
   static Marker decoded(Item.Sibling sibling) {

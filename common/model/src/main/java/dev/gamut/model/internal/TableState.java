@@ -223,7 +223,7 @@ public record TableState(TableSpec encoded) {
   /// Returns when the undoing of a restore last gave the table its name back, in milliseconds since
   /// 1970; 0 if that never happened.
   public long restoreUndoneMillis() {
-    return UndoMark.millis(encoded);
+    return RestoreUndoMark.millis(encoded);
   }
 
   // Renames.

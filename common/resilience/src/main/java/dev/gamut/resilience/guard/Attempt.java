@@ -9,12 +9,12 @@ public final class Attempt {
   /// Clients round timeouts to milliseconds, so they may give up a little before the deadline.
   private static final long ROUNDING = 2_000_000;
 
-  private final Timers timers;
+  private final GuardTimers timers;
   private final int previous;
   private final long begunNanos;
   private final long deadlineNanos;
 
-  Attempt(Timers timers, int previous, long deadlineNanos) {
+  Attempt(GuardTimers timers, int previous, long deadlineNanos) {
     this.timers = timers;
     this.previous = previous;
     this.begunNanos = timers.nanoTime();

@@ -1,9 +1,9 @@
 package dev.gamut.resilience.guard;
 
-import dev.gamut.resilience.guard.Ending.Health;
-import dev.gamut.resilience.guard.Ending.Returned;
-import dev.gamut.resilience.guard.Ending.Thrown;
 import dev.gamut.resilience.guard.Guard.CallKind;
+import dev.gamut.resilience.guard.GuardAttemptOutcome.Health;
+import dev.gamut.resilience.guard.GuardAttemptOutcome.Returned;
+import dev.gamut.resilience.guard.GuardAttemptOutcome.Thrown;
 import dev.gamut.resilience.guard.GuardException.InterruptedCallException;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +34,7 @@ final class BlockingCall<T extends @Nullable Object, X extends Exception> {
     try {
       return switch (attempts()) {
         case Returned<T>(var result) -> result;
-        case Thrown<T>(var failure) -> throw Unchecked.<X>rethrow(failure);
+        case Thrown<T>(var failure) -> throw UncheckedExceptions.<X>rethrow(failure);
       };
     } finally {
       calledOff.run();
@@ -43,11 +43,11 @@ final class BlockingCall<T extends @Nullable Object, X extends Exception> {
     }
   }
 
-  private Ending<T> attempts() {
+  private GuardAttemptOutcome<T> attempts() {
     int attempts = 0;
     while (true) {
       Attempt attempt = new Attempt(core.timers(), attempts++, deadlineNanos);
-      Ending<T> ending = run(attempt);
+      GuardAttemptOutcome<T> ending = run(attempt);
       health = core.ended(attempt, ending);
       if (health != Health.FAILED) {
         return ending;
@@ -67,7 +67,7 @@ final class BlockingCall<T extends @Nullable Object, X extends Exception> {
     }
   }
 
-  private Ending<T> run(Attempt attempt) {
+  private GuardAttemptOutcome<T> run(Attempt attempt) {
     try {
       return new Returned<>(call.run(attempt));
     } catch (Exception failure) {
@@ -75,7 +75,7 @@ final class BlockingCall<T extends @Nullable Object, X extends Exception> {
     }
   }
 
-  private Ending<T> thrown(Attempt attempt, Exception failure) {
+  private GuardAttemptOutcome<T> thrown(Attempt attempt, Exception failure) {
     if (failure instanceof InterruptedException && !attempt.isLate()) {
       Thread.currentThread().interrupt();
       return new Thrown<>(new InterruptedCallException(core.service(), failure));

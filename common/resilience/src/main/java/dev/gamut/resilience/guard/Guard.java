@@ -56,10 +56,10 @@ public final class Guard {
   /// Creates a guard with the given options. Several guards can share the same options.
   public static Guard of(String service, GuardOptions options) {
     RandomSource random = () -> ThreadLocalRandom.current().nextLong();
-    return of(service, options, new RealTimers(), random);
+    return of(service, options, new SystemGuardTimers(), random);
   }
 
-  static Guard of(String service, GuardOptions options, Timers timers, RandomSource random) {
+  static Guard of(String service, GuardOptions options, GuardTimers timers, RandomSource random) {
     requireGiven(service, "service");
     requireGiven(options, "options");
     CallKind kind = new CallKind(options.deadlineNanos(), false, false);
@@ -107,7 +107,7 @@ public final class Guard {
   /// Executes an asynchronous call. It fails like [#call], but always through the returned future.
   /// Canceling that future or reaching the deadline cancels the future that the call returned.
   public <T extends @Nullable Object> CompletableFuture<T> callAsync(AsyncCall<T> call) {
-    return new FutureCall<>(core, kind, requireGiven(call, "call")).start();
+    return new AsyncGuardCall<>(core, kind, requireGiven(call, "call")).start();
   }
 
   /// Returns the state of the circuit breaker and the counters of all calls so far.

@@ -5,10 +5,10 @@ import dev.gamut.resilience.Backoff;
 import dev.gamut.resilience.CircuitBreaker.State;
 import dev.gamut.resilience.LatencyEstimate;
 import dev.gamut.resilience.RetryBudget;
-import dev.gamut.resilience.guard.Ending.Health;
-import dev.gamut.resilience.guard.Ending.Returned;
-import dev.gamut.resilience.guard.Ending.Thrown;
 import dev.gamut.resilience.guard.Guard.CallKind;
+import dev.gamut.resilience.guard.GuardAttemptOutcome.Health;
+import dev.gamut.resilience.guard.GuardAttemptOutcome.Returned;
+import dev.gamut.resilience.guard.GuardAttemptOutcome.Thrown;
 import dev.gamut.resilience.guard.GuardException.DeadlineExceededException;
 import dev.gamut.resilience.guard.GuardException.InterruptedCallException;
 import dev.gamut.resilience.guard.GuardException.NotPermittedException;
@@ -27,13 +27,13 @@ final class GuardCore {
 
   private final String service;
   private final GuardOptions options;
-  private final Timers timers;
+  private final GuardTimers timers;
   private final Bulkhead bulkhead;
-  private final StateChanges changes;
+  private final BreakerStateNotifier changes;
 
   // All that follows only under the lock.
   private final ReentrantLock lock = new ReentrantLock();
-  private final ExplainedBreaker breaker;
+  private final GuardCircuitBreaker breaker;
   private final Backoff backoff;
   private final RetryBudget budget;
   private final LatencyEstimate latency = new LatencyEstimate(HEDGED_QUANTILE);
@@ -44,13 +44,13 @@ final class GuardCore {
   private long retries;
   private long hedges;
 
-  GuardCore(String service, GuardOptions options, Timers timers, RandomSource random) {
+  GuardCore(String service, GuardOptions options, GuardTimers timers, RandomSource random) {
     this.service = service;
     this.options = options;
     this.timers = timers;
     bulkhead = new Bulkhead(options.concurrencyMax());
-    changes = new StateChanges(options.listener());
-    breaker = new ExplainedBreaker(service, options, random, changes);
+    changes = new BreakerStateNotifier(options.listener());
+    breaker = new GuardCircuitBreaker(service, options, random, changes);
     backoff = new Backoff(options.pauseNanos(), options.pauseNanosMax(), random);
     budget = new RetryBudget(options.budget(), timers.nanoTime());
   }
@@ -63,7 +63,7 @@ final class GuardCore {
     return options;
   }
 
-  Timers timers() {
+  GuardTimers timers() {
     return timers;
   }
 
@@ -142,23 +142,24 @@ final class GuardCore {
 
   /// What an attempt throws when the time is up comes of the interrupt, the cancelling, or the
   /// timeout that its code has set: in whatever guise, it is the deadline.
-  <T extends @Nullable Object> Ending<T> inTime(Attempt attempt, CallKind kind, Ending<T> ending) {
+  <T extends @Nullable Object> GuardAttemptOutcome<T> inTime(
+      Attempt attempt, CallKind kind, GuardAttemptOutcome<T> ending) {
     return ending instanceof Thrown<T>(Exception failure) && attempt.isLate()
         ? new Thrown<>(new DeadlineExceededException(service, kind.deadlineNanos(), failure))
         : ending;
   }
 
   /// Counts how an attempt ended.
-  Health ended(Attempt attempt, Ending<?> ending) {
+  Health ended(Attempt attempt, GuardAttemptOutcome<?> ending) {
     Health health = health(ending);
     return locked(
         now -> {
-          breaker.ended(health, ending, new ExplainedBreaker.Span(attempt.begunNanos(), now));
+          breaker.ended(health, ending, new GuardCircuitBreaker.Span(attempt.begunNanos(), now));
           return health;
         });
   }
 
-  private Health health(Ending<?> ending) {
+  private Health health(GuardAttemptOutcome<?> ending) {
     if (ending instanceof Thrown<?>(var thrown)
         && (thrown instanceof InterruptedCallException
             || thrown instanceof CancellationException
@@ -176,7 +177,7 @@ final class GuardCore {
   /// How long to wait before a failed call is attempted again, or [#NO_RETRY].
   ///
   /// @param attempt the last of those that were made
-  long retryPauseNanos(CallKind kind, Attempt attempt, Ending<?> ending) {
+  long retryPauseNanos(CallKind kind, Attempt attempt, GuardAttemptOutcome<?> ending) {
     int attempts = attempt.previousAttempts() + 1;
     if (!kind.idempotent() || attempts >= options.attemptsMax()) {
       return NO_RETRY;

@@ -30,7 +30,7 @@ public final class GuardOptions {
   private long pauseNanosMax = 1_000_000_000;
   private RetryBudget.Config budget = RetryBudget.Config.defaults();
   private CircuitBreaker.Config breaker = CircuitBreaker.Config.defaults();
-  private FailureRules failures = FailureRules.defaults();
+  private GuardFailureClassifier failures = GuardFailureClassifier.defaults();
   private Consumer<? super StateChange> listener = unused -> {};
 
   private GuardOptions() {}
@@ -233,7 +233,7 @@ public final class GuardOptions {
     return breaker.withSlowNanos(slowNanos);
   }
 
-  FailureRules failures() {
+  GuardFailureClassifier failures() {
     return failures;
   }
 

@@ -20,12 +20,12 @@ final class HedgedCall<T extends @Nullable Object, X extends Exception> {
   }
 
   T run() throws X {
-    CompletableFuture<T> result = new FutureCall<T>(core, kind, this::inThread).start();
+    CompletableFuture<T> result = new AsyncGuardCall<T>(core, kind, this::inThread).start();
     try {
       return result.get();
     } catch (ExecutionException failure) {
       Throwable cause = failure.getCause();
-      throw Unchecked.<X>rethrow(cause == null ? failure : cause);
+      throw UncheckedExceptions.<X>rethrow(cause == null ? failure : cause);
     } catch (InterruptedException interrupted) {
       result.cancel(true);
       Thread.currentThread().interrupt();

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// Time that passes when a test says so. What is due runs in the thread that lets it pass.
-final class TestTimers implements Timers {
+final class TestTimers implements GuardTimers {
   private record Timer(long at, Runnable task) {}
 
   private final List<Timer> timers = new ArrayList<>();

@@ -12,7 +12,7 @@ public enum FrameKind {
   REFUSED(3),
   /// Messages of the layer above, such as requests and responses.
   DATA(4),
-  /// The last frame from the side that closes the connection: a [Goodbye].
+  /// The last frame from the side that closes the connection: a [GoodbyeFrame].
   GOODBYE(5),
   /// Requests a [#PONG], to check that the peer is alive. It has no payload.
   PING(6),

@@ -4,7 +4,7 @@ import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
-import dev.gamut.wire.SendTime;
+import dev.gamut.wire.FrameSendTime;
 
 /// The optional fields of a hello or welcome, each encoded as `code u8 · bytes`. Unknown codes are
 /// skipped.
@@ -32,7 +32,7 @@ record HandshakeOptions(
 
   Bytes encode() {
     ByteWriter out = new ByteWriter(32);
-    if (clockNanos != SendTime.UNKNOWN) {
+    if (clockNanos != FrameSendTime.UNKNOWN) {
       out.u8(CLOCK).bytes(new ByteWriter(8).i64(clockNanos).take());
     }
     if (membership.isKnown()) {
@@ -56,7 +56,7 @@ record HandshakeOptions(
 
   static HandshakeOptions decode(Bytes encoded) throws MalformedException {
     ByteReader in = new ByteReader(encoded);
-    long clockNanos = SendTime.UNKNOWN;
+    long clockNanos = FrameSendTime.UNKNOWN;
     ClusterMembership membership = ClusterMembership.UNKNOWN;
     String token = "";
     long instance = 0;

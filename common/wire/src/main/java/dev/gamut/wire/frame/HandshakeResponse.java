@@ -5,7 +5,7 @@ import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.MalformedException;
-import dev.gamut.wire.SendTime;
+import dev.gamut.wire.FrameSendTime;
 import java.util.UUID;
 
 /// A node's response to a [Hello].
@@ -16,7 +16,8 @@ public sealed interface HandshakeResponse {
   ///            1   versionMin  u16   what the refusing end speaks
   ///            3   versionMax  u16
   ///            5   text        text  what happened and what to do, for people
-  record Refused(Reason reason, Versions versions, String text) implements HandshakeResponse {
+  record Refused(Reason reason, ProtocolVersionRange versions, String text)
+      implements HandshakeResponse {
     /// Why the connection was rejected. The ordinals are part of the format.
     public enum Reason {
       /// A reason that this release does not know. The text describes it.
@@ -53,7 +54,7 @@ public sealed interface HandshakeResponse {
       ByteReader in = new ByteReader(payload);
       int code = in.u8();
       Reason reason = code < Reason.values().length ? Reason.values()[code] : Reason.OTHER;
-      Versions versions = Versions.read(in);
+      ProtocolVersionRange versions = ProtocolVersionRange.read(in);
       Refused refused = new Refused(reason, versions, in.text());
       in.finish();
       return refused;
@@ -72,7 +73,7 @@ public sealed interface HandshakeResponse {
   ///
   /// @param version the newest protocol version that both sides support
   /// @param payloadSizeMax the largest payload that the node accepts
-  /// @param clockNanos see [SendTime]; [SendTime#UNKNOWN] if the node does not report it
+  /// @param clockNanos see [FrameSendTime]; [FrameSendTime#UNKNOWN] if the node does not report it
   /// @param roundTripNanos the round trip to the node's most distant peer; 0 if negligible or
   ///     unknown
   record Welcome(
@@ -105,7 +106,7 @@ public sealed interface HandshakeResponse {
         long incarnation,
         int payloadSizeMax,
         String software) {
-      this(version, cluster, node, incarnation, payloadSizeMax, software, SendTime.UNKNOWN, 0);
+      this(version, cluster, node, incarnation, payloadSizeMax, software, FrameSendTime.UNKNOWN, 0);
     }
 
     /// Returns a copy with the node's clock reading at the time of sending.

@@ -6,7 +6,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.Text;
-import dev.gamut.wire.SendTime;
+import dev.gamut.wire.FrameSendTime;
 import java.util.UUID;
 
 /// The first frame of a connection, which identifies the dialer and the node that it intends to
@@ -35,7 +35,7 @@ import java.util.UUID;
 ///     connections
 /// @param instance the instance id of the intended cluster; 0 if the dialer does not know it
 public record Hello(
-    Versions versions,
+    ProtocolVersionRange versions,
     ConnectionRole role,
     UUID cluster,
     int node,
@@ -67,7 +67,7 @@ public record Hello(
 
   /// Creates the hello of a client, or of a node that does not report the cluster's members.
   public Hello(
-      Versions versions,
+      ProtocolVersionRange versions,
       ConnectionRole role,
       UUID cluster,
       int node,
@@ -116,7 +116,7 @@ public record Hello(
 
   public Bytes encode() {
     HandshakeOptions options =
-        new HandshakeOptions(SendTime.UNKNOWN, membership, token, instance, 0);
+        new HandshakeOptions(FrameSendTime.UNKNOWN, membership, token, instance, 0);
     ByteWriter out = new ByteWriter(128).i64(MAGIC);
     versions.write(out);
     out.u8(role.code());
@@ -130,7 +130,7 @@ public record Hello(
     if (in.i64() != MAGIC) {
       throw new MalformedException("not a Gamut client or node: wrong magic number");
     }
-    Versions versions = Versions.read(in);
+    ProtocolVersionRange versions = ProtocolVersionRange.read(in);
     ConnectionRole role = ConnectionRole.of(in.u8());
     UUID cluster = readCluster(in);
     int node = in.i32();

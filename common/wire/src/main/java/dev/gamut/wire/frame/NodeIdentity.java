@@ -23,7 +23,7 @@ public record NodeIdentity(
     UUID cluster,
     NodeId node,
     long incarnation,
-    Versions versions,
+    ProtocolVersionRange versions,
     int payloadSizeMax,
     String software,
     Supplier<ClusterMembership> membership,
@@ -47,7 +47,7 @@ public record NodeIdentity(
       UUID cluster,
       NodeId node,
       long incarnation,
-      Versions versions,
+      ProtocolVersionRange versions,
       int payloadSizeMax,
       String software) {
     this(

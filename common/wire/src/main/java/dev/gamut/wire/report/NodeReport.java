@@ -4,13 +4,13 @@ import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.TableId;
-import dev.gamut.wire.LoadFigures;
-import dev.gamut.wire.LongLock;
 import dev.gamut.wire.LossRange;
+import dev.gamut.wire.NodeLoadMetrics;
 import dev.gamut.wire.NodeStatus;
-import dev.gamut.wire.SlowDetails;
 import dev.gamut.wire.SlowRequest;
-import dev.gamut.wire.SlowTable;
+import dev.gamut.wire.SlowRequestDetails;
+import dev.gamut.wire.SlowRequestTable;
+import dev.gamut.wire.StuckTransactionLock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +33,10 @@ public record NodeReport(NodeStatus status) {
   /// @param table null if the node's release does not report it
   /// @param details null if the node does not report them, or in a form of a later release
   public record Slow(
-      SlowRequest request, long micros, @Nullable SlowTable table, @Nullable SlowDetails details) {}
+      SlowRequest request,
+      long micros,
+      @Nullable SlowRequestTable table,
+      @Nullable SlowRequestDetails details) {}
 
   /// The bulk transfers that the node is receiving.
   ///
@@ -95,28 +98,28 @@ public record NodeReport(NodeStatus status) {
 
   /// Returns the rate of answered requests to all tables.
   public long requestsPerSecond() {
-    return LoadFigures.perSecond(status);
+    return NodeLoadMetrics.perSecond(status);
   }
 
   /// Returns the rate of answered requests to a table.
   public long requestsPerSecond(TableId table) {
-    return LoadFigures.perSecond(status, table);
+    return NodeLoadMetrics.perSecond(status, table);
   }
 
   /// Returns the rate of answered requests to a partition.
   public long requestsPerSecond(PartitionId partition) {
-    return LoadFigures.perSecond(status, partition);
+    return NodeLoadMetrics.perSecond(status, partition);
   }
 
   /// Returns the slowest recent requests, in the order of their figures' names.
   public List<Slow> slowRequests() {
-    Map<String, SlowDetails> details = SlowDetails.of(status);
-    Map<PartitionId, SlowTable> tables = SlowTable.of(status);
+    Map<String, SlowRequestDetails> details = SlowRequestDetails.of(status);
+    Map<PartitionId, SlowRequestTable> tables = SlowRequestTable.of(status);
     List<Slow> found = new ArrayList<>();
     for (Map.Entry<String, Long> figure : status.figures().entrySet()) {
       SlowRequest request = SlowRequest.of(figure.getKey());
       if (request != null) {
-        SlowTable table = tables.get(request.partition());
+        SlowRequestTable table = tables.get(request.partition());
         found.add(new Slow(request, figure.getValue(), table, details.get(figure.getKey())));
       }
     }
@@ -124,8 +127,8 @@ public record NodeReport(NodeStatus status) {
   }
 
   /// Returns the locks that transactions have held for a long time.
-  public List<LongLock> longLocks() {
-    return LongLock.of(status);
+  public List<StuckTransactionLock> longLocks() {
+    return StuckTransactionLock.of(status);
   }
 
   // Storage.
@@ -235,7 +238,7 @@ public record NodeReport(NodeStatus status) {
             status.uptimeMillis(),
             status.catalogVersion(),
             status.replicas().stream().filter(each -> isShown.test(each.partition())).toList(),
-            LongLock.only(isShown, status.figures()))
+            StuckTransactionLock.only(isShown, status.figures()))
         .withKeysOf(isShown);
   }
 

@@ -25,10 +25,18 @@ import org.junit.jupiter.api.Test;
 final class HandshakeTest {
   private static final UUID CLUSTER = new UUID(0x0123456789abcdefL, 0xfedcba9876543210L);
   private static final Hello PEER =
-      new Hello(new Versions(1, 3), ConnectionRole.PEER, CLUSTER, 2, 77, 3, 4 << 20, "gamut 0.1.0");
+      new Hello(
+          new ProtocolVersionRange(1, 3),
+          ConnectionRole.PEER,
+          CLUSTER,
+          2,
+          77,
+          3,
+          4 << 20,
+          "gamut 0.1.0");
   private static final Hello MEMBER =
       new Hello(
-          Versions.OURS,
+          ProtocolVersionRange.OURS,
           ConnectionRole.PEER,
           CLUSTER,
           2,
@@ -41,12 +49,21 @@ final class HandshakeTest {
           "",
           0);
   private static final Hello CLIENT =
-      new Hello(Versions.OURS, ConnectionRole.CLIENT, Hello.ANY_CLUSTER, 0, 0, 0, 1 << 20, "");
+      new Hello(
+          ProtocolVersionRange.OURS,
+          ConnectionRole.CLIENT,
+          Hello.ANY_CLUSTER,
+          0,
+          0,
+          0,
+          1 << 20,
+          "");
   private static final Hello USER = CLIENT.withToken("gamut_secret");
   private static final Welcome WELCOME = new Welcome(1, CLUSTER, 3, 99, 4 << 20, "gamut 0.1.0");
   private static final Refused REFUSED =
-      new Refused(Refused.Reason.WRONG_CLUSTER, new Versions(1, 2), "this is cluster x");
-  private static final Goodbye GOODBYE = new Goodbye("stopping");
+      new Refused(
+          Refused.Reason.WRONG_CLUSTER, new ProtocolVersionRange(1, 2), "this is cluster x");
+  private static final GoodbyeFrame GOODBYE = new GoodbyeFrame("stopping");
 
   /// One of the handshake's decoders.
   private interface Decoder<T> {
@@ -63,7 +80,7 @@ final class HandshakeTest {
     assertEquals(WELCOME.at(-5), Welcome.decode(WELCOME.at(-5).encode()));
     assertEquals(7, Welcome.decode(WELCOME.withRoundTrip(7).at(5).encode()).roundTripNanos());
     assertEquals(REFUSED, Refused.decode(REFUSED.encode()));
-    assertEquals(GOODBYE, Goodbye.decode(GOODBYE.encode()));
+    assertEquals(GOODBYE, GoodbyeFrame.decode(GOODBYE.encode()));
   }
 
   @Test
@@ -75,7 +92,7 @@ final class HandshakeTest {
     refusesCuts(WELCOME.at(5).encode(), Welcome::decode);
     refusesCuts(WELCOME.encode(), Welcome::decode);
     refusesCuts(REFUSED.encode(), Refused::decode);
-    refusesCuts(GOODBYE.encode(), Goodbye::decode);
+    refusesCuts(GOODBYE.encode(), GoodbyeFrame::decode);
   }
 
   @Test
@@ -111,16 +128,24 @@ final class HandshakeTest {
 
   @Test
   void theNewestCommonVersionIsChosen() {
-    assertEquals(3, new Versions(1, 3).newestCommon(new Versions(2, 5)));
-    assertEquals(2, new Versions(2, 2).newestCommon(new Versions(1, 9)));
-    assertEquals(0, new Versions(1, 3).newestCommon(new Versions(4, 5)));
-    assertEquals(0, new Versions(4, 5).newestCommon(new Versions(1, 3)));
+    assertEquals(3, new ProtocolVersionRange(1, 3).newestCommon(new ProtocolVersionRange(2, 5)));
+    assertEquals(2, new ProtocolVersionRange(2, 2).newestCommon(new ProtocolVersionRange(1, 9)));
+    assertEquals(0, new ProtocolVersionRange(1, 3).newestCommon(new ProtocolVersionRange(4, 5)));
+    assertEquals(0, new ProtocolVersionRange(4, 5).newestCommon(new ProtocolVersionRange(1, 3)));
   }
 
   @Test
   void longNamesOfSoftwareDoNotBreakTheHandshake() throws MalformedException {
     Hello hello =
-        new Hello(Versions.OURS, ConnectionRole.CLIENT, CLUSTER, 0, 0, 0, 1, "x".repeat(5_000));
+        new Hello(
+            ProtocolVersionRange.OURS,
+            ConnectionRole.CLIENT,
+            CLUSTER,
+            0,
+            0,
+            0,
+            1,
+            "x".repeat(5_000));
     assertTrue(hello.encode().length() < Hello.HANDSHAKE_SIZE_MAX);
     assertEquals("(name too long)", Hello.decode(hello.encode()).software());
   }

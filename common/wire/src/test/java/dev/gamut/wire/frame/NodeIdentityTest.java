@@ -19,11 +19,11 @@ import org.junit.jupiter.api.Test;
 final class NodeIdentityTest {
   private static final UUID CLUSTER = new UUID(1, 2);
   private static final UUID OTHER_CLUSTER = new UUID(3, 4);
-  private static final NodeIdentity SELF = identity(CLUSTER, 1, new Versions(2, 4));
+  private static final NodeIdentity SELF = identity(CLUSTER, 1, new ProtocolVersionRange(2, 4));
 
   @Test
   void aPeerOfTheSameClusterIsWelcome() {
-    NodeIdentity peer = identity(CLUSTER, 2, new Versions(3, 9));
+    NodeIdentity peer = identity(CLUSTER, 2, new ProtocolVersionRange(3, 9));
     Welcome welcome = assertInstanceOf(Welcome.class, SELF.answer(peer.hello(SELF.node())));
     assertEquals(4, welcome.version());
     assertNull(peer.objection(SELF.node(), welcome));
@@ -33,8 +33,8 @@ final class NodeIdentityTest {
   void aPeerMustMeanThisClusterThisNodeAndAKnownVersion() {
     refused(Refused.Reason.WRONG_CLUSTER, identity(OTHER_CLUSTER, 2, SELF.versions()), 1);
     refused(Refused.Reason.WRONG_NODE, identity(CLUSTER, 2, SELF.versions()), 3);
-    refused(Refused.Reason.WRONG_VERSION, identity(CLUSTER, 2, new Versions(5, 6)), 1);
-    refused(Refused.Reason.WRONG_VERSION, identity(CLUSTER, 2, new Versions(1, 1)), 1);
+    refused(Refused.Reason.WRONG_VERSION, identity(CLUSTER, 2, new ProtocolVersionRange(5, 6)), 1);
+    refused(Refused.Reason.WRONG_VERSION, identity(CLUSTER, 2, new ProtocolVersionRange(1, 1)), 1);
     refused(Refused.Reason.IDENTITY_IN_USE, identity(CLUSTER, 1, SELF.versions()), 1);
   }
 
@@ -167,7 +167,7 @@ final class NodeIdentityTest {
     assertEquals(reason, refused.reason());
   }
 
-  private static NodeIdentity identity(UUID cluster, int node, Versions versions) {
+  private static NodeIdentity identity(UUID cluster, int node, ProtocolVersionRange versions) {
     return new NodeIdentity(cluster, new NodeId(node), 7, versions, 4 << 20, "test");
   }
 

@@ -10,13 +10,13 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.Level;
 import dev.gamut.model.PartitionBy;
-import dev.gamut.wire.LongLock;
 import dev.gamut.wire.LossRange;
 import dev.gamut.wire.NodeStatus;
 import dev.gamut.wire.OperationKind;
-import dev.gamut.wire.SlowDetails;
 import dev.gamut.wire.SlowRequest;
-import dev.gamut.wire.SlowTable;
+import dev.gamut.wire.SlowRequestDetails;
+import dev.gamut.wire.SlowRequestTable;
+import dev.gamut.wire.StuckTransactionLock;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -29,8 +29,9 @@ class NodeReportTest {
   @Test
   void joinsTheFiguresOfASlowRequestAndIgnoresUnknownOnes() {
     var request = new SlowRequest(OperationKind.PUT, PARTITION, Bytes.utf8("k"));
-    var details = new SlowDetails(Level.LINEARIZABLE, null, SlowDetails.Wait.LOG, 800);
-    var table = new SlowTable("orders", PartitionBy.HASH);
+    var details =
+        new SlowRequestDetails(Level.LINEARIZABLE, null, SlowRequestDetails.Wait.LOG, 800);
+    var table = new SlowRequestTable("orders", PartitionBy.HASH);
     Map<String, Long> figures =
         new TreeMap<>(Map.of(request.figure(), 900L, "slow/future/12/aw", 1L, "slow/put/x/!", 1L));
     details.putInto(request, figures);
@@ -45,7 +46,9 @@ class NodeReportTest {
     NodeReport report =
         report(Map.of("locked_p12_by_p3_millis", 2_000L, "may_be_lost_p12_n2_50", 70L));
 
-    assertEquals(List.of(new LongLock(PARTITION, new PartitionId(3), 2_000)), report.longLocks());
+    assertEquals(
+        List.of(new StuckTransactionLock(PARTITION, new PartitionId(3), 2_000)),
+        report.longLocks());
     assertEquals(List.of(new LossRange(PARTITION, PEER, false, 50, 70)), report.possibleLosses());
     assertEquals(List.of(), NodeReport.of(report.restrictedTo(unused -> false)).longLocks());
   }

@@ -3,24 +3,24 @@ package dev.gamut.backup.archive;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.backup.BackupException;
-import dev.gamut.backup.read.Captured;
+import dev.gamut.backup.read.BackupSnapshotDescriber;
 import dev.gamut.backup.read.ChangeCapture;
-import dev.gamut.backup.read.Snapshots;
-import dev.gamut.backup.read.TableFences;
-import dev.gamut.backup.repository.ChangeWriter;
-import dev.gamut.backup.repository.Lineage;
+import dev.gamut.backup.read.ChangeCaptureResult;
+import dev.gamut.backup.read.FencingTokenPager;
+import dev.gamut.backup.repository.BackupChangeTracking;
+import dev.gamut.backup.repository.ChangeChunkWriter;
+import dev.gamut.backup.repository.ClusterLineage;
 import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.repository.Manifest.TableBackup;
 import dev.gamut.backup.repository.RestorePoint;
-import dev.gamut.backup.repository.Tracking;
 import dev.gamut.backup.storage.BackupStorage;
-import dev.gamut.backup.storage.Layout;
+import dev.gamut.backup.storage.RepositoryLayout;
 import dev.gamut.base.Bytes;
 import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.snapshot.ClusterClient;
-import dev.gamut.client.snapshot.ReplicaScans;
+import dev.gamut.client.snapshot.MergedReplicaScans;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.FencingTokens;
 import dev.gamut.model.Table;
@@ -131,16 +131,19 @@ public final class Archiver {
     Set<Integer> lacking = new TreeSet<>();
     Manifest manifest;
     try {
-      Snapshots.requireNoRestore(snapshot.catalog());
-      if (!Lineage.of(snapshot.catalog()).archive().equals(archive)) {
+      BackupSnapshotDescriber.requireNoRestore(snapshot.catalog());
+      if (!ClusterLineage.of(snapshot.catalog()).archive().equals(archive)) {
         throw BackupException.refused(
             "the instance id of the cluster has changed",
             "Do not change the flags gamut.instance.*.");
       }
-      String prefix = Layout.archived(archive, started);
+      String prefix = RepositoryLayout.archived(archive, started);
       manifest =
           capture(
-              snapshot, new ChangeWriter(bytes -> write(storage, prefix, bytes)), since, lacking);
+              snapshot,
+              new ChangeChunkWriter(bytes -> write(storage, prefix, bytes)),
+              since,
+              lacking);
     } finally {
       Reply _ = calls.ask(new BackupCall.CloseViews(snapshot.views(), calls.timeoutNanos()));
     }
@@ -161,7 +164,10 @@ public final class Archiver {
   /// @param since receives [RestorePoint#since]
   /// @param lacking receives the tables that are not tracked
   private Manifest capture(
-      Reply.Views snapshot, ChangeWriter writer, Map<Integer, Long> since, Set<Integer> lacking)
+      Reply.Views snapshot,
+      ChangeChunkWriter writer,
+      Map<Integer, Long> since,
+      Set<Integer> lacking)
       throws IOException, InterruptedException {
     Catalog catalog = snapshot.catalog();
     List<Table> tables = catalog.userTables();
@@ -178,21 +184,22 @@ public final class Archiver {
         };
     ChangeCapture capture =
         new ChangeCapture(
-            calls, snapshot.views(), ReplicaScans.down(members), pageCount, writer::add);
+            calls, snapshot.views(), MergedReplicaScans.down(members), pageCount, writer::add);
     Map<Boolean, List<Table>> byOrder =
         tables.stream()
             .collect(Collectors.partitioningBy(table -> table.spec().strategy().ordersWrites()));
-    Map<TableId, Captured> captured =
+    Map<TableId, ChangeCaptureResult> captured =
         new HashMap<>(capture.read(byOrder.getOrDefault(false, List.of()), positions));
     Manifest stamped =
-        Snapshots.manifest(calls, catalog, this::millis, true, List.of(), otherGaps(snapshot));
+        BackupSnapshotDescriber.manifest(
+            calls, catalog, this::millis, true, List.of(), otherGaps(snapshot));
     captured.putAll(capture.read(byOrder.getOrDefault(true, List.of()), positions));
     writer.flush();
 
     List<TableBackup> saved = new ArrayList<>();
     for (Table table : tables) {
       int id = table.id().value();
-      Captured result = requireNonNull(captured.get(table.id()));
+      ChangeCaptureResult result = requireNonNull(captured.get(table.id()));
       TableBackup known = earlier.get(id);
       since.put(
           id,
@@ -205,17 +212,19 @@ public final class Archiver {
       saved.add(
           describe(table, snapshot, result)
               .with(
-                  List.of(), List.of(), new Tracking(id, result.positions(), 0, writer.of(table))));
+                  List.of(),
+                  List.of(),
+                  new BackupChangeTracking(id, result.positions(), 0, writer.of(table))));
     }
     return stamped.with(saved);
   }
 
-  private TableBackup describe(Table table, Reply.Views snapshot, Captured result)
+  private TableBackup describe(Table table, Reply.Views snapshot, ChangeCaptureResult result)
       throws InterruptedException {
     Catalog catalog = snapshot.catalog();
     List<String> reasons = new ArrayList<>(reasons(table, snapshot, result));
-    FencingTokens fences = TableFences.read(calls, catalog, table, snapshot.views(), reasons);
-    return Snapshots.table(catalog.withGlobalIndexes(table), reasons, fences);
+    FencingTokens fences = FencingTokenPager.read(calls, catalog, table, snapshot.views(), reasons);
+    return BackupSnapshotDescriber.table(catalog.withGlobalIndexes(table), reasons, fences);
   }
 
   private List<Reply.MemberStatus> members(List<Table> tables) throws InterruptedException {
@@ -225,7 +234,8 @@ public final class Archiver {
         : List.of();
   }
 
-  private static List<String> reasons(Table table, Reply.Views snapshot, Captured captured) {
+  private static List<String> reasons(
+      Table table, Reply.Views snapshot, ChangeCaptureResult captured) {
     List<String> reasons =
         new ArrayList<>(
             snapshot.gaps().stream()

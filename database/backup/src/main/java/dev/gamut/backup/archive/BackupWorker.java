@@ -1,10 +1,10 @@
 package dev.gamut.backup.archive;
 
 import dev.gamut.backup.read.BackupJob;
-import dev.gamut.backup.repository.Backups;
+import dev.gamut.backup.repository.BackupManifestStore;
+import dev.gamut.backup.repository.BackupRetentionPolicy;
 import dev.gamut.backup.repository.ChunkWriter;
 import dev.gamut.backup.repository.PruneRun;
-import dev.gamut.backup.repository.Retention;
 import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.base.LogLine;
 import dev.gamut.client.snapshot.ClusterClient;
@@ -20,25 +20,26 @@ import org.jspecify.annotations.Nullable;
 /// Takes the backups of a schedule and deletes the expired ones, on a thread of its own so that
 /// restore points continue. Its methods are called from one thread.
 final class BackupWorker implements AutoCloseable {
-  private final ScheduleHost host;
+  private final BackupScheduleHost host;
   private final BackupSchedule schedule;
-  private final ScheduleMemory memory;
+  private final BackupMemoryEstimate memory;
   private final ExecutorService thread;
-  private final Attempts backups;
-  private final Attempts prunes;
+  private final ScheduledWorkRetry backups;
+  private final ScheduledWorkRetry prunes;
   private @Nullable Future<?> running;
 
   /// Whether the last backup failed, rather than completed with or without omissions.
   private volatile boolean hasThrown;
 
   /// @param error to report until the first backup has ended
-  BackupWorker(ScheduleHost host, BackupSchedule schedule, ScheduleMemory memory, String error) {
+  BackupWorker(
+      BackupScheduleHost host, BackupSchedule schedule, BackupMemoryEstimate memory, String error) {
     this.memory = memory;
     this.host = host;
     this.schedule = schedule;
     this.thread = host.platform().newThreads("backup-worker", 1);
-    this.backups = new Attempts(host.platform()::nanoTime, error);
-    this.prunes = new Attempts(host.platform()::nanoTime, "");
+    this.backups = new ScheduledWorkRetry(host.platform()::nanoTime, error);
+    this.prunes = new ScheduledWorkRetry(host.platform()::nanoTime, "");
   }
 
   boolean isBusy() {
@@ -84,7 +85,7 @@ final class BackupWorker implements AutoCloseable {
   }
 
   /// Returns whether a prune was started.
-  boolean prune(Retention.Policy policy) {
+  boolean prune(BackupRetentionPolicy.Policy policy) {
     if (running != null || !prunes.mayStart()) {
       return false;
     }
@@ -93,7 +94,7 @@ final class BackupWorker implements AutoCloseable {
   }
 
   /// Prunes on the calling thread, and logs a failure.
-  void pruneNow(Retention.Policy policy) {
+  void pruneNow(BackupRetentionPolicy.Policy policy) {
     prunes.ended(logged(runPrune(policy)));
   }
 
@@ -113,7 +114,8 @@ final class BackupWorker implements AutoCloseable {
     var hasReread = new AtomicBoolean();
     String omissions;
     try (ClusterClient client = host.connect(Priority.BATCH);
-        Backups repository = host.openRepository(schedule, BackupStorage.Access.BACKUP, true)) {
+        BackupManifestStore repository =
+            host.openRepository(schedule, BackupStorage.Access.BACKUP, true)) {
       memory.requireForBackup(repository.storage());
       BackupJob.Done done =
           new BackupJob(client, host.platform(), repository, options, _ -> hasReread.set(true))
@@ -149,16 +151,17 @@ final class BackupWorker implements AutoCloseable {
   /// A backup with too many new chunks has read much of the cluster and leaves its chunks, so it is
   /// not repeated soon. If it read tables twice, it counted their chunks twice and may well fit.
   void backupFailed(Throwable cause, boolean hasReread) {
-    String error = logged("the backup failed: " + ScheduleRun.describe(cause));
-    if (cause instanceof ScheduleMemory.TooManyChunksException && !hasReread) {
+    String error = logged("the backup failed: " + BackupScheduleRun.describe(cause));
+    if (cause instanceof BackupMemoryEstimate.TooManyChunksException && !hasReread) {
       backups.postpone(error, schedule.everyMillis());
     } else {
       backups.ended(error);
     }
   }
 
-  private String runPrune(Retention.Policy policy) {
-    try (Backups repository = host.openRepository(schedule, BackupStorage.Access.PRUNE, true)) {
+  private String runPrune(BackupRetentionPolicy.Policy policy) {
+    try (BackupManifestStore repository =
+        host.openRepository(schedule, BackupStorage.Access.PRUNE, true)) {
       memory.requireForPrune(repository.storage());
       PruneRun.Plan plan = new PruneRun(repository, policy, _ -> {}).run(host.platform());
       host.info(
@@ -171,7 +174,7 @@ final class BackupWorker implements AutoCloseable {
       List<String> damaged = plan.decision().damaged();
       return damaged.isEmpty() ? "" : damaged.getFirst() + " is missing or damaged";
     } catch (IOException | RuntimeException | OutOfMemoryError e) {
-      return "cannot delete expired backups: " + ScheduleRun.describe(e);
+      return "cannot delete expired backups: " + BackupScheduleRun.describe(e);
     }
   }
 

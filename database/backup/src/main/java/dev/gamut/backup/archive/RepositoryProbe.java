@@ -1,14 +1,14 @@
 package dev.gamut.backup.archive;
 
 import dev.gamut.backup.BackupException;
-import dev.gamut.backup.repository.Backups;
+import dev.gamut.backup.repository.BackupManifestStore;
 import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.backup.storage.BackupStorage.Access;
+import dev.gamut.backup.storage.DirectoryBackupStorage;
 import dev.gamut.backup.storage.EncryptedStorage;
-import dev.gamut.backup.storage.FolderStorage;
-import dev.gamut.backup.storage.KeyRing;
-import dev.gamut.backup.storage.Layout;
-import dev.gamut.backup.storage.Secret;
+import dev.gamut.backup.storage.RepositoryKeyRing;
+import dev.gamut.backup.storage.RepositoryLayout;
+import dev.gamut.backup.storage.RepositorySecret;
 import dev.gamut.model.BackupSchedule;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// Checks whether this node can open the existing repository of a schedule. It neither writes nor
 /// locks anything, so it cannot disturb a backup or a prune. Used by one thread.
 public final class RepositoryProbe {
-  private @Nullable Secret verifiedSecret;
+  private @Nullable RepositorySecret verifiedSecret;
   private List<String> verifiedKeyFiles = List.of();
 
   /// Why the repository cannot be opened.
@@ -33,30 +33,31 @@ public final class RepositoryProbe {
   /// @param hasBackups whether the schedule has stored a backup
   public @Nullable Failure check(BackupSchedule schedule, boolean hasBackups) {
     try (BackupStorage storage = open(schedule.location())) {
-      if (hasBackups && storage.list(Layout.MANIFESTS).isEmpty()) {
+      if (hasBackups && storage.list(RepositoryLayout.MANIFESTS).isEmpty()) {
         return new Failure(false, schedule.location() + " does not contain the scheduled backups");
       }
       return unlock(storage, schedule.keyFile());
     } catch (IOException | RuntimeException | LinkageError e) {
-      return new Failure(false, ScheduleRun.describe(e));
+      return new Failure(false, BackupScheduleRun.describe(e));
     }
   }
 
   private static BackupStorage open(String location) throws IOException {
-    if (!Backups.isS3(location)) {
-      FolderStorage.requireRepository(Path.of(location));
-      if (!Files.isWritable(Path.of(location, Layout.MANIFESTS))) {
+    if (!BackupManifestStore.isS3(location)) {
+      DirectoryBackupStorage.requireRepository(Path.of(location));
+      if (!Files.isWritable(Path.of(location, RepositoryLayout.MANIFESTS))) {
         throw new IOException(location + " is not writable");
       }
     }
-    return Backups.openStorage(location, Access.ARCHIVE, _ -> {});
+    return BackupManifestStore.openStorage(location, Access.ARCHIVE, _ -> {});
   }
 
   /// Key derivation is expensive, so a successful one is repeated only after a change.
   private @Nullable Failure unlock(BackupStorage storage, String keyFile) throws IOException {
     try {
-      Secret secret = keyFile.isEmpty() ? null : Secret.ofFile(Path.of(keyFile));
-      List<String> keyFiles = KeyRing.files(storage);
+      RepositorySecret secret =
+          keyFile.isEmpty() ? null : RepositorySecret.ofFile(Path.of(keyFile));
+      List<String> keyFiles = RepositoryKeyRing.files(storage);
       if (secret == null
           || !secret.hasValueOf(verifiedSecret)
           || !keyFiles.equals(verifiedKeyFiles)) {
@@ -66,7 +67,7 @@ public final class RepositoryProbe {
       }
       return null;
     } catch (BackupException e) {
-      return new Failure(true, ScheduleRun.describe(e));
+      return new Failure(true, BackupScheduleRun.describe(e));
     }
   }
 }

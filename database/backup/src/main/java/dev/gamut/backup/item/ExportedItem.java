@@ -27,7 +27,7 @@ import tools.jackson.core.json.JsonFactory;
 ///
 /// @param values several where writes were concurrent
 /// @param versions of the values, in the same order
-public record ExportedItem(Key key, List<KeptValue> values, List<Version> versions) {
+public record ExportedItem(Key key, List<ValueWithExpiry> values, List<Version> versions) {
   /// Where items of the table expire and this one does not.
   public static final String NEVER = "never";
 
@@ -54,7 +54,7 @@ public record ExportedItem(Key key, List<KeptValue> values, List<Version> versio
   }
 
   /// Returns the values in the order in which they were written.
-  public List<KeptValue> oldestFirst() {
+  public List<ValueWithExpiry> oldestFirst() {
     return versions.size() != values.size()
         ? values
         : IntStream.range(0, values.size())
@@ -101,7 +101,7 @@ public record ExportedItem(Key key, List<KeptValue> values, List<Version> versio
   /// The fields of an item, or of one of its concurrent values.
   private static final class Fields {
     private final byte[] json;
-    private final List<KeptValue> values = new ArrayList<>();
+    private final List<ValueWithExpiry> values = new ArrayList<>();
     private final List<Version> versions = new ArrayList<>();
     private Bytes key = Bytes.EMPTY;
     private Bytes sort = Bytes.EMPTY;
@@ -121,16 +121,16 @@ public record ExportedItem(Key key, List<KeptValue> values, List<Version> versio
           case "sort" -> sort = sort.isEmpty() ? Bytes.utf8(parser.getString()) : sort;
           case "keyBase64" -> key = base64(parser);
           case "sortBase64" -> sort = base64(parser);
-          case "document" -> values.add(KeptValue.fresh(document(parser)));
+          case "document" -> values.add(ValueWithExpiry.fresh(document(parser)));
           case EXACT -> values.add(exact(lastValue(), base64(parser)));
           case "value", "text" -> {
             // The same stands under both names; earlier releases wrote `value` alone.
             if (!hasText) {
-              values.add(KeptValue.fresh(Value.bytes(Bytes.utf8(parser.getString()))));
+              values.add(ValueWithExpiry.fresh(Value.bytes(Bytes.utf8(parser.getString()))));
             }
             hasText = true;
           }
-          case "base64" -> values.add(KeptValue.fresh(Value.bytes(base64(parser))));
+          case "base64" -> values.add(ValueWithExpiry.fresh(Value.bytes(base64(parser))));
           case "siblings" -> {
             while (parser.nextToken() == JsonToken.START_OBJECT) {
               if (!read(parser)) {
@@ -150,7 +150,7 @@ public record ExportedItem(Key key, List<KeptValue> values, List<Version> versio
     }
 
     /// That whose fields are being read.
-    private KeptValue lastValue() throws MalformedException {
+    private ValueWithExpiry lastValue() throws MalformedException {
       if (values.isEmpty()) {
         throw new MalformedException("a field is not part of any value");
       }
@@ -158,13 +158,13 @@ public record ExportedItem(Key key, List<KeptValue> values, List<Version> versio
     }
 
     /// A document that was edited in the file takes precedence over the bytes that it had.
-    private static KeptValue exact(KeptValue shown, Bytes bytes) {
+    private static ValueWithExpiry exact(ValueWithExpiry shown, Bytes bytes) {
       Value stored = new Value(Value.Kind.DOCUMENT, bytes);
       boolean isUnedited =
           stored.fault() == null
               && (Json.oneLine(stored.asText()).strip().equals(shown.value().asText())
                   || stored.isSameAs(shown.value()));
-      return isUnedited ? new KeptValue(stored, shown.deadlineMillis()) : shown;
+      return isUnedited ? new ValueWithExpiry(stored, shown.deadlineMillis()) : shown;
     }
 
     private static long moment(String expires) {

@@ -20,7 +20,7 @@ import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.model.internal.TableState;
-import dev.gamut.wire.Intent;
+import dev.gamut.wire.RequestIntent;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +61,7 @@ public record LostWrite(Ledger ledger, Reply.Conflict loss, boolean areDeletesKn
                 table.quorums().read(),
                 timeoutNanos,
                 new SessionMarks(SessionToken.EMPTY))
-            .withIntent(Intent.INTERNAL);
+            .withIntent(RequestIntent.INTERNAL);
   }
 
   /// Returns whether an absent key was deleted after the loss, not by the write that won.
@@ -203,7 +203,7 @@ public record LostWrite(Ledger ledger, Reply.Conflict loss, boolean areDeletesKn
   public Restoration restoration(@Nullable Item found, boolean isOverwriting, long nowMillis) {
     Item.Sibling lost = loss.lost();
     Item.Sibling current = found == null ? null : found.latest().single();
-    KeptValue kept = KeptValue.of(lost);
+    ValueWithExpiry kept = ValueWithExpiry.of(lost);
     if (isSame(lost, current, nowMillis)) {
       return new Restoration.Needless();
     }
@@ -243,11 +243,12 @@ public record LostWrite(Ledger ledger, Reply.Conflict loss, boolean areDeletesKn
 
   /// Whether the table is as the lost write left it: that was restored, or done once more.
   static boolean isSame(Item.Sibling lost, Item.@Nullable Sibling current, long nowMillis) {
-    KeptValue kept = KeptValue.of(lost);
+    ValueWithExpiry kept = ValueWithExpiry.of(lost);
     if (current == null) {
       return lost.value().isTombstone() || kept.isGoneAt(nowMillis);
     }
-    KeptValue again = KeptValue.of(new Item.Sibling(current.version(), lost.value(), lost.name()));
+    ValueWithExpiry again =
+        ValueWithExpiry.of(new Item.Sibling(current.version(), lost.value(), lost.name()));
     return isLater(current, lost)
         && (kept.isRestoredAs(current) || again.isIn(current, 0, nowMillis));
   }

@@ -3,13 +3,13 @@ package dev.gamut.backup.read;
 import static java.util.Objects.requireNonNullElse;
 
 import dev.gamut.backup.BackupException;
-import dev.gamut.backup.Platform;
+import dev.gamut.backup.BackupPlatform;
+import dev.gamut.backup.repository.BackupManifestStore;
 import dev.gamut.backup.repository.BackupWriter;
-import dev.gamut.backup.repository.Backups;
 import dev.gamut.backup.repository.ChunkWriter;
-import dev.gamut.backup.repository.Lease;
-import dev.gamut.backup.repository.Lineage;
+import dev.gamut.backup.repository.ClusterLineage;
 import dev.gamut.backup.repository.Manifest;
+import dev.gamut.backup.repository.RepositoryLease;
 import dev.gamut.base.Json;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// cluster, reads the tables, commits the manifest, and records the backup in the cluster.
 public final class BackupJob {
   private final ClusterClient client;
-  private final Platform platform;
-  private final Backups backups;
+  private final BackupPlatform platform;
+  private final BackupManifestStore backups;
   private final Options options;
   private final Consumer<String> progress;
   private volatile @Nullable BackupRun run;
@@ -75,8 +75,8 @@ public final class BackupJob {
 
   public BackupJob(
       ClusterClient client,
-      Platform platform,
-      Backups backups,
+      BackupPlatform platform,
+      BackupManifestStore backups,
       Options options,
       Consumer<String> progress) {
     this.client = client;
@@ -95,9 +95,9 @@ public final class BackupJob {
   /// Verifies that the repository is writable and that the cluster may use it.
   public void admit() throws IOException, InterruptedException {
     Catalog catalog = client.catalog();
-    Snapshots.requireNoRestore(catalog);
+    BackupSnapshotDescriber.requireNoRestore(catalog);
     var _ = history(catalog);
-    Lease.forBackup(backups.storage(), platform).close();
+    RepositoryLease.forBackup(backups.storage(), platform).close();
     identify(catalog);
   }
 
@@ -118,7 +118,7 @@ public final class BackupJob {
         chunks.partitions().clear();
       }
       var incremental =
-          new IncrementalReads(
+          new IncrementalTableBackup(
               chunks,
               options.isFull() ? List.of() : history,
               requireNonNullElse(verify, ChunkWriter.Verify.size));
@@ -140,7 +140,7 @@ public final class BackupJob {
   }
 
   private List<Manifest> history(Catalog catalog) throws IOException {
-    Lineage lineage = Lineage.of(catalog);
+    ClusterLineage lineage = ClusterLineage.of(catalog);
     List<Manifest> history = BackupWriter.history(backups, lineage, options.isNewLineageAllowed());
     // Backups of 0.4.0 have no instance, but a complete one leaves a flag in its cluster.
     boolean hasNoPast =
@@ -159,15 +159,17 @@ public final class BackupJob {
 
   /// Gives the cluster an instance id before cluster version 1, if the user may do that.
   private void identify(Catalog catalog) throws InterruptedException {
-    if (Lineage.of(catalog).instance().isEmpty()) {
-      Reply _ = setFlag(Lineage.newInstanceFlag(platform.randomLong()));
+    if (ClusterLineage.of(catalog).instance().isEmpty()) {
+      Reply _ = setFlag(ClusterLineage.newInstanceFlag(platform.randomLong()));
     }
   }
 
   /// Lets the status and metrics of the cluster show the backup.
   private void record() throws InterruptedException {
     Reply reply =
-        setFlag(LastBackup.flag(Json.write(Backups.absolute(backups.storage().location()))));
+        setFlag(
+            LastBackup.flag(
+                Json.write(BackupManifestStore.absolute(backups.storage().location()))));
     if (!(reply instanceof Reply.Changed)) {
       progress.accept(
           "cannot record the backup for `gamut status`: " + BackupException.of(reply).text());

@@ -3,17 +3,17 @@ package dev.gamut.backup.read;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.backup.BackupException;
-import dev.gamut.backup.Platform;
-import dev.gamut.backup.item.ItemLines;
+import dev.gamut.backup.BackupPlatform;
+import dev.gamut.backup.item.ExportLineWriter;
+import dev.gamut.backup.repository.BackedUpPartitions.Known;
+import dev.gamut.backup.repository.BackupChangeTracking;
+import dev.gamut.backup.repository.BackupRegionSplitter;
 import dev.gamut.backup.repository.ChunkWriter;
-import dev.gamut.backup.repository.KnownPartitions.Known;
 import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.repository.Manifest.Region;
 import dev.gamut.backup.repository.Manifest.SavedPartition;
 import dev.gamut.backup.repository.Manifest.TableBackup;
 import dev.gamut.backup.repository.Manifest.Validity;
-import dev.gamut.backup.repository.RegionCutter;
-import dev.gamut.backup.repository.Tracking;
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.NameSuggestions;
@@ -50,9 +50,9 @@ import org.jspecify.annotations.Nullable;
 ///     open       open one snapshot of the consensus, single-leader and local tables; other tables
 ///                are merged from their replicas ([ClusterSnapshot])
 ///     save       read a few partitions at a time, and split their items into chunks at keys chosen
-///                by hash, so that boundaries are stable between backups ([RegionCutter])
-///     track      for a large table whose changes are tracked, read only those ([IncrementalReads])
-///     skip       reuse the chunks of a partition that has not changed ([KnownPartitions])
+///                by hash, so that boundaries are stable between backups ([BackupRegionSplitter])
+///     track      for a large table whose changes are tracked, read only those ([IncrementalTableBackup])
+///     skip       reuse the chunks of a partition that has not changed ([BackedUpPartitions])
 ///     retry      read a table again if part of it was lost to a node restart, a replica move or an
 ///                online migration
 ///     describe   build the manifest, which [BackupWriter] writes after all chunks
@@ -73,10 +73,10 @@ public final class BackupRun {
   private static final RarePath UNKNOWN_PARTITION = new RarePath("backup.unknown-partition");
 
   private final ClusterClient client;
-  private final Platform platform;
+  private final BackupPlatform platform;
   private final ChunkWriter chunks;
   private final AtomicLong items = new AtomicLong();
-  private final IncrementalReads incremental;
+  private final IncrementalTableBackup incremental;
   private final LongSupplier clock;
 
   /// When each table's last item was determined, by its id.
@@ -101,7 +101,7 @@ public final class BackupRun {
       List<SavedPartition> partitions,
       List<String> reasons,
       FencingTokens fences,
-      Tracking tracking) {}
+      BackupChangeTracking tracking) {}
 
   /// @param loss why the part was not read to its end; null if it was
   /// @param validity null if no later backup can reuse the regions
@@ -111,9 +111,9 @@ public final class BackupRun {
   /// @param clock for [#readUntil]
   public BackupRun(
       ClusterClient client,
-      Platform platform,
+      BackupPlatform platform,
       ChunkWriter chunks,
-      IncrementalReads incremental,
+      IncrementalTableBackup incremental,
       LongSupplier clock) {
     this.incremental = incremental;
     this.clock = clock;
@@ -137,7 +137,7 @@ public final class BackupRun {
   public Manifest run(List<String> names, Consumer<String> progress)
       throws IOException, InterruptedException {
     Catalog first = client.catalog();
-    Snapshots.requireNoRestore(first);
+    BackupSnapshotDescriber.requireNoRestore(first);
     List<Table> all = ClusterSnapshot.all(first);
     List<String> wanted = names.isEmpty() ? null : List.copyOf(new LinkedHashSet<>(names));
     List<String> known = all.stream().map(Table::name).toList();
@@ -152,7 +152,7 @@ public final class BackupRun {
     for (int attempt = 1; ; attempt++) {
       try (ClusterSnapshot reader = ClusterSnapshot.forBackup(client)) {
         reader.openNamed(wanted);
-        Snapshots.requireNoRestore(reader.catalog());
+        BackupSnapshotDescriber.requireNoRestore(reader.catalog());
         List<Table> tables = ClusterSnapshot.selected(reader.catalog(), wanted);
         tables.forEach(table -> selected.put(table.name(), table));
         String loss = read(reader, unsaved(reader, tables), ATTEMPTS_MAX.isReachedBy(attempt));
@@ -207,11 +207,12 @@ public final class BackupRun {
         platform.newThreads(
             "backup-reader", platform.fittingHeap(READER_BYTES, AT_A_TIME.getInt()));
     Map<Table, List<Future<SavedPart>>> parts = new LinkedHashMap<>();
-    Map<Table, Tracking> trackings = new HashMap<>();
+    Map<Table, BackupChangeTracking> trackings = new HashMap<>();
     long openedMillis = clock.getAsLong();
     try {
       for (Table table : tables) {
-        IncrementalReads.Outcome tracked = incremental.read(reader, table, items::incrementAndGet);
+        IncrementalTableBackup.Outcome tracked =
+            incremental.read(reader, table, items::incrementAndGet);
         TableBackup base = tracked.base();
         if (base != null) {
           List<String> reasons = new ArrayList<>();
@@ -243,7 +244,7 @@ public final class BackupRun {
   private @Nullable String collect(
       ClusterSnapshot reader,
       Map<Table, List<Future<SavedPart>>> parts,
-      Map<Table, Tracking> trackings,
+      Map<Table, BackupChangeTracking> trackings,
       boolean isLast,
       long openedMillis)
       throws IOException, InterruptedException {
@@ -284,7 +285,7 @@ public final class BackupRun {
 
   private FencingTokens fences(ClusterSnapshot reader, Table table, List<String> reasons)
       throws InterruptedException {
-    return TableFences.read(client, reader.catalog(), table, reader.viewsOf(table), reasons);
+    return FencingTokenPager.read(client, reader.catalog(), table, reader.viewsOf(table), reasons);
   }
 
   /// A table without a snapshot may contain any write made while it was read.
@@ -302,7 +303,7 @@ public final class BackupRun {
     if (known != null && chunks.areIntact(known.regions()) && !UNKNOWN_PARTITION.isTaken()) {
       return new SavedPart(known.regions(), null, known.validity());
     }
-    RegionCutter cutter = new RegionCutter(chunks, table.name());
+    BackupRegionSplitter cutter = new BackupRegionSplitter(chunks, table.name());
     boolean expires = table.spec().ttlMillis() > 0;
     long[] firstDeadline = {Long.MAX_VALUE};
     try {
@@ -315,7 +316,7 @@ public final class BackupRun {
               throw new CancellationException();
             }
             try {
-              cutter.add(row.key(), ItemLines.ofBackup(row, expires));
+              cutter.add(row.key(), ExportLineWriter.ofBackup(row, expires));
             } catch (IOException e) {
               throw new UncheckedIOException(e);
             }
@@ -351,7 +352,7 @@ public final class BackupRun {
             backup(
                 earlier,
                 new TableContents(
-                    List.of(), List.of(), reasons, FencingTokens.NONE, Tracking.NONE)));
+                    List.of(), List.of(), reasons, FencingTokens.NONE, BackupChangeTracking.NONE)));
       }
     }
     List<String> missing = new ArrayList<>();
@@ -360,11 +361,12 @@ public final class BackupRun {
         reader.missing(name).forEach(reason -> missing.add("table " + name + ": " + reason));
       }
     }
-    return Snapshots.manifest(client, catalog, () -> snapshotMillis, isOfCluster, backups, missing);
+    return BackupSnapshotDescriber.manifest(
+        client, catalog, () -> snapshotMillis, isOfCluster, backups, missing);
   }
 
   private static TableBackup backup(Table table, TableContents contents) {
-    return Snapshots.table(table, contents.reasons(), contents.fences())
+    return BackupSnapshotDescriber.table(table, contents.reasons(), contents.fences())
         .with(contents.regions(), contents.partitions(), contents.tracking());
   }
 

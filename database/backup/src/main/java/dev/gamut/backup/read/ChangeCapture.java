@@ -7,7 +7,7 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.snapshot.ClusterClient;
-import dev.gamut.client.snapshot.RowPages;
+import dev.gamut.client.snapshot.PartitionRowPager;
 import dev.gamut.model.Item;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
@@ -41,11 +41,11 @@ public record ChangeCapture(
 
   /// The size of the responses that are requested together.
   private static final Limit ROUND_BYTES =
-      new Limit("backup.capture-round-bytes", 8 * RowPages.PAGE_BYTES, 1, 2_000);
+      new Limit("backup.capture-round-bytes", 8 * PartitionRowPager.PAGE_BYTES, 1, 2_000);
 
   /// Most partitions have few changes, so small first pages let one round cover many partitions.
   static final Limit FIRST_PAGE_BYTES =
-      new Limit("backup.capture-page-bytes", RowPages.PAGE_BYTES / 8, 1, 500);
+      new Limit("backup.capture-page-bytes", PartitionRowPager.PAGE_BYTES / 8, 1, 500);
 
   /// Receives changed items. A later item of the same key replaces an earlier one.
   public interface Sink {
@@ -58,7 +58,7 @@ public record ChangeCapture(
   /// Reads tables.
   ///
   /// @param positions returns the earlier positions of a table; none to obtain the current ones
-  public Map<TableId, Captured> read(
+  public Map<TableId, ChangeCaptureResult> read(
       List<Table> tables, Function<Table, Map<String, Bytes>> positions)
       throws IOException, InterruptedException {
     // The sink gets each page while the nodes read the next ones.
@@ -87,11 +87,12 @@ public record ChangeCapture(
               .toList());
     }
     run(captures.values().stream().flatMap(List::stream).iterator(), () -> deliver(received));
-    Map<TableId, Captured> results = new LinkedHashMap<>();
+    Map<TableId, ChangeCaptureResult> results = new LinkedHashMap<>();
     captures.forEach(
         (table, parts) ->
             results.put(
-                table, Captured.merge(parts.stream().map(PartitionCapture::result).toList())));
+                table,
+                ChangeCaptureResult.merge(parts.stream().map(PartitionCapture::result).toList())));
     return results;
   }
 

@@ -17,5 +17,5 @@ interface PartitionCapture {
   void accept(List<Reply> replies) throws IOException;
 
   /// Returns the result, once there are no more calls.
-  Captured result();
+  ChangeCaptureResult result();
 }

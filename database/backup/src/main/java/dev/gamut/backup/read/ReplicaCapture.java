@@ -5,10 +5,10 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Call;
-import dev.gamut.client.core.ReplicaCoverage;
+import dev.gamut.client.core.ReadQuorumCoverage;
 import dev.gamut.client.core.Reply;
-import dev.gamut.client.snapshot.Omissions;
-import dev.gamut.client.snapshot.RowPages;
+import dev.gamut.client.snapshot.PartitionRowPager;
+import dev.gamut.client.snapshot.SnapshotOmissions;
 import dev.gamut.model.Item;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
@@ -47,7 +47,7 @@ final class ReplicaCapture implements PartitionCapture {
   private final ChangeCapture capture;
   private final Table table;
   private final PartitionDescriptor partition;
-  private final ReplicaCoverage coverage;
+  private final ReadQuorumCoverage coverage;
   private final Map<NodeId, Bytes> start = new TreeMap<>();
 
   /// The nodes that are being read, with their next positions.
@@ -76,7 +76,7 @@ final class ReplicaCapture implements PartitionCapture {
     this.capture = capture;
     this.table = table;
     this.partition = partition;
-    this.coverage = new ReplicaCoverage(table.spec(), partition);
+    this.coverage = new ReadQuorumCoverage(table.spec(), partition);
     for (NodeId node : partition.replicas()) {
       Bytes position = positions.get(name(node));
       if (position != null) {
@@ -124,7 +124,7 @@ final class ReplicaCapture implements PartitionCapture {
   }
 
   private int keyPageBytes() {
-    return hasBacklog ? RowPages.PAGE_BYTES : ChangeCapture.FIRST_PAGE_BYTES.getInt();
+    return hasBacklog ? PartitionRowPager.PAGE_BYTES : ChangeCapture.FIRST_PAGE_BYTES.getInt();
   }
 
   /// The pages of all replicas are in memory until the slowest has answered.
@@ -132,7 +132,7 @@ final class ReplicaCapture implements PartitionCapture {
   public int requestedBytes() {
     return askedKeys.isEmpty()
         ? reading.size() * keyPageBytes()
-        : partition.replicas().size() * RowPages.PAGE_BYTES;
+        : partition.replicas().size() * PartitionRowPager.PAGE_BYTES;
   }
 
   private void enterPhase() {
@@ -165,7 +165,7 @@ final class ReplicaCapture implements PartitionCapture {
         List.copyOf(unread),
         partition.replicas(),
         batch.size(),
-        RowPages.PAGE_BYTES,
+        PartitionRowPager.PAGE_BYTES,
         capture.calls().timeoutNanos(),
         batch);
   }
@@ -253,7 +253,7 @@ final class ReplicaCapture implements PartitionCapture {
   }
 
   @Override
-  public Captured result() {
+  public ChangeCaptureResult result() {
     Map<NodeId, Bytes> positions = new TreeMap<>(isBroken() ? gone : start);
     // A replica advances only if its items were read as well as its keys.
     ended.forEach(
@@ -264,7 +264,7 @@ final class ReplicaCapture implements PartitionCapture {
         });
     List<String> reasons =
         isComplete() || isBroken() ? List.of() : List.of(partition.id() + ": " + reason());
-    return Captured.of(named(start), named(positions), reasons, isBroken());
+    return ChangeCaptureResult.of(named(start), named(positions), reasons, isBroken());
   }
 
   private Map<String, Bytes> named(Map<NodeId, Bytes> positions) {
@@ -276,12 +276,12 @@ final class ReplicaCapture implements PartitionCapture {
   private String reason() {
     Set<NodeId> missing = missing();
     if (coverage.isComplete(missing, settled)) {
-      return Omissions.UNCONFIRMED_MOVE;
+      return SnapshotOmissions.UNCONFIRMED_MOVE;
     }
     return missing.isEmpty()
         ? "its conditional writes could not be completed in time"
         : "acknowledged writes may be stored only on "
-            + Omissions.names(missing)
+            + SnapshotOmissions.names(missing)
             + ", which could not be read";
   }
 }

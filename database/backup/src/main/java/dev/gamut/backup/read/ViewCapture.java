@@ -9,7 +9,7 @@ import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.snapshot.ClusterSnapshot;
-import dev.gamut.client.snapshot.RowPages;
+import dev.gamut.client.snapshot.PartitionRowPager;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.TrackedChanges;
 import java.io.IOException;
@@ -25,7 +25,7 @@ final class ViewCapture implements PartitionCapture {
   private final Map<String, Bytes> before;
   private Bytes after;
   private Bytes from = Bytes.EMPTY;
-  private @Nullable Captured result;
+  private @Nullable ChangeCaptureResult result;
   private boolean isFirst = true;
 
   /// @param view null if the snapshot has none, which it reports as a gap
@@ -64,7 +64,7 @@ final class ViewCapture implements PartitionCapture {
 
   @Override
   public int requestedBytes() {
-    return isFirst ? ChangeCapture.FIRST_PAGE_BYTES.getInt() : RowPages.PAGE_BYTES;
+    return isFirst ? ChangeCapture.FIRST_PAGE_BYTES.getInt() : PartitionRowPager.PAGE_BYTES;
   }
 
   @Override
@@ -84,17 +84,17 @@ final class ViewCapture implements PartitionCapture {
     after = changes.position();
     if (changes.state() != TrackedChanges.State.MORE) {
       result =
-          Captured.of(
+          ChangeCaptureResult.of(
               before, positions(after), List.of(), changes.state() != TrackedChanges.State.END);
     }
   }
 
   private void fail(String why) {
-    result = Captured.of(before, before, List.of(partition + ": " + why), false);
+    result = ChangeCaptureResult.of(before, before, List.of(partition + ": " + why), false);
   }
 
   @Override
-  public Captured result() {
+  public ChangeCaptureResult result() {
     return requireNonNull(result);
   }
 }

@@ -5,11 +5,11 @@ import static java.util.Objects.requireNonNullElse;
 import static java.util.Objects.requireNonNullElseGet;
 
 import dev.gamut.backup.BackupException;
-import dev.gamut.backup.repository.Backups.Saved;
+import dev.gamut.backup.repository.BackupManifestStore.Saved;
 import dev.gamut.backup.repository.Manifest.TableBackup;
 import dev.gamut.backup.storage.BackupStorage;
-import dev.gamut.backup.storage.Concurrently;
-import dev.gamut.backup.storage.Layout;
+import dev.gamut.backup.storage.ParallelStorageRequests;
+import dev.gamut.backup.storage.RepositoryLayout;
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Defect;
 import java.io.IOException;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 /// no change of the table may have been lost in between.
 ///
 /// @param bases the oldest first; outlines are sufficient
-public record Archive(Backups backups, Lineage lineage, List<Saved> bases) {
+public record Archive(BackupManifestStore backups, ClusterLineage lineage, List<Saved> bases) {
   private static final Limit POINTS_READ_AHEAD = new Limit("restore.read-ahead-points", 256, 1, 3);
   private static final int DAMAGED_POINTS_MAX = 3;
 
@@ -44,7 +44,7 @@ public record Archive(Backups backups, Lineage lineage, List<Saved> bases) {
   private static final Limit RECENT_MILLIS = new Limit("restore.recent-millis", 600_000, 1, 5_000);
 
   /// Returns the archives on which the given backups build, the most recently used last.
-  public static List<Archive> of(Backups backups, List<Saved> all) {
+  public static List<Archive> of(BackupManifestStore backups, List<Saved> all) {
     Map<String, List<Saved>> byArchive = new LinkedHashMap<>();
     for (Saved each : all) {
       if (each.manifest().link() != null) {
@@ -70,9 +70,12 @@ public record Archive(Backups backups, Lineage lineage, List<Saved> bases) {
 
   /// Visits the files from one time up to, but excluding, another, in any order.
   void scan(long fromMillis, long toMillis, BackupStorage.Visitor visitor) throws IOException {
-    String from = Layout.archived(name(), Math.max(0, fromMillis));
-    String to = toMillis == Long.MAX_VALUE ? BackupStorage.LAST : Layout.archived(name(), toMillis);
-    backups.storage().scan(Layout.archive(name()), from, to, visitor);
+    String from = RepositoryLayout.archived(name(), Math.max(0, fromMillis));
+    String to =
+        toMillis == Long.MAX_VALUE
+            ? BackupStorage.LAST
+            : RepositoryLayout.archived(name(), toMillis);
+    backups.storage().scan(RepositoryLayout.archive(name()), from, to, visitor);
   }
 
   /// Returns the files from one time up to, but excluding, another, in order.
@@ -84,8 +87,8 @@ public record Archive(Backups backups, Lineage lineage, List<Saved> bases) {
   }
 
   /// Summarizes the files from one time up to, but excluding, another, in constant memory.
-  ArchiveExtent extent(long fromMillis, long toMillis) throws IOException {
-    ArchiveExtent extent = new ArchiveExtent();
+  ArchiveFileTotals extent(long fromMillis, long toMillis) throws IOException {
+    ArchiveFileTotals extent = new ArchiveFileTotals();
     scan(fromMillis, toMillis, extent::add);
     return extent;
   }
@@ -93,13 +96,13 @@ public record Archive(Backups backups, Lineage lineage, List<Saved> bases) {
   /// Returns the ids of the points from one time up to, but excluding, another, in order.
   public List<String> ids(long fromMillis, long toMillis) throws IOException {
     return files(fromMillis, toMillis).stream()
-        .map(file -> Layout.pointId(file.name()))
+        .map(file -> RepositoryLayout.pointId(file.name()))
         .filter(Objects::nonNull)
         .toList();
   }
 
   public boolean has(String id) throws IOException {
-    long millis = Layout.millis(id);
+    long millis = RepositoryLayout.millis(id);
     return ids(millis, millis + 1).contains(id);
   }
 
@@ -108,7 +111,7 @@ public record Archive(Backups backups, Lineage lineage, List<Saved> bases) {
     long recent = Math.min(toMillis, backups.storage().platform().millis()) - RECENT_MILLIS.get();
     String last = bases.isEmpty() ? "" : extent(recent, toMillis).lastPoint();
     for (int i = bases.size() - 1; i >= 0 && last.isEmpty(); i--) {
-      long from = Layout.millis(follows(bases.get(i)));
+      long from = RepositoryLayout.millis(follows(bases.get(i)));
       last = from < toMillis ? extent(from, toMillis).lastPoint() : last;
     }
     return last.isEmpty() ? null : last;
@@ -125,7 +128,7 @@ public record Archive(Backups backups, Lineage lineage, List<Saved> bases) {
       return RestorePoint.read(backups.storage(), name(), id);
     } catch (NoSuchFileException _) {
       throw BackupException.refused(
-          Layout.point(name(), id) + " is missing from " + backups.storage().location(),
+          RepositoryLayout.point(name(), id) + " is missing from " + backups.storage().location(),
           "The restore points from there to the next backup cannot be used. Choose another time.");
     }
   }
@@ -137,7 +140,7 @@ public record Archive(Backups backups, Lineage lineage, List<Saved> bases) {
       try {
         return read(id);
       } catch (BackupException _) {
-        id = lastBefore(Layout.millis(id));
+        id = lastBefore(RepositoryLayout.millis(id));
       }
     }
     return null;
@@ -149,7 +152,7 @@ public record Archive(Backups backups, Lineage lineage, List<Saved> bases) {
     try {
       return id.isEmpty() ? lastIntactBefore(point.span().fromMillis()) : read(id);
     } catch (BackupException _) {
-      return lastIntactBefore(Layout.millis(id));
+      return lastIntactBefore(RepositoryLayout.millis(id));
     }
   }
 
@@ -158,7 +161,7 @@ public record Archive(Backups backups, Lineage lineage, List<Saved> bases) {
     return bases.stream()
         .filter(
             base ->
-                Layout.millis(follows(base)) >= point.since(table)
+                RepositoryLayout.millis(follows(base)) >= point.since(table)
                     && in(base.manifest(), table) != null)
         .toList();
   }
@@ -243,7 +246,7 @@ public record Archive(Backups backups, Lineage lineage, List<Saved> bases) {
       if (replay == null || base == null) {
         tables.add(
             table
-                .with(List.of(), List.of(), Tracking.NONE)
+                .with(List.of(), List.of(), BackupChangeTracking.NONE)
                 .withReasons(List.of("no backup of it had finished")));
         continue;
       }
@@ -264,7 +267,7 @@ public record Archive(Backups backups, Lineage lineage, List<Saved> bases) {
   private static final class Replay {
     final TableBackup table;
     final List<Saved> candidates;
-    final ArrayDeque<Tracking.Changes> changes = new ArrayDeque<>();
+    final ArrayDeque<BackupChangeTracking.Changes> changes = new ArrayDeque<>();
     @Nullable Saved base;
 
     Replay(TableBackup table, List<Saved> candidates) {
@@ -281,7 +284,8 @@ public record Archive(Backups backups, Lineage lineage, List<Saved> bases) {
                 .findFirst()
                 .orElse(null);
       }
-      return base == null && Layout.millis(id) > Layout.millis(follows(candidates.getFirst()));
+      return base == null
+          && RepositoryLayout.millis(id) > RepositoryLayout.millis(follows(candidates.getFirst()));
     }
   }
 
@@ -290,7 +294,7 @@ public record Archive(Backups backups, Lineage lineage, List<Saved> bases) {
   private void walk(RestorePoint from, Map<Integer, Replay> replays) throws IOException {
     long oldest =
         replays.values().stream()
-            .mapToLong(replay -> Layout.millis(follows(replay.candidates.getLast())))
+            .mapToLong(replay -> RepositoryLayout.millis(follows(replay.candidates.getLast())))
             .min()
             .orElse(from.millis());
     NavigableSet<String> listed =
@@ -325,7 +329,7 @@ public record Archive(Backups backups, Lineage lineage, List<Saved> bases) {
   /// Omits the points that cannot be read: they may not be needed.
   private Map<String, RestorePoint> readAhead(List<String> ids) throws IOException {
     Map<String, RestorePoint> points = new HashMap<>();
-    Concurrently.map(
+    ParallelStorageRequests.map(
             backups.storage(),
             ids,
             id -> {

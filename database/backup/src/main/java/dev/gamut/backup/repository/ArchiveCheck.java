@@ -1,8 +1,8 @@
 package dev.gamut.backup.repository;
 
 import dev.gamut.backup.BackupException;
-import dev.gamut.backup.storage.Concurrently;
-import dev.gamut.backup.storage.Layout;
+import dev.gamut.backup.storage.ParallelStorageRequests;
+import dev.gamut.backup.storage.RepositoryLayout;
 import dev.gamut.base.Buggify.Limit;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -22,18 +22,18 @@ public final class ArchiveCheck {
   /// Verifies the points after a base backup.
   ///
   /// @param progress receives the number of points that have been verified
-  public static Result after(Archive archive, Backups.Saved base, IntConsumer progress)
+  public static Result after(Archive archive, BackupManifestStore.Saved base, IntConsumer progress)
       throws IOException {
-    long from = Layout.millis(Archive.follows(base));
+    long from = RepositoryLayout.millis(Archive.follows(base));
     List<String> ids = archive.ids(from + 1, Long.MAX_VALUE);
     Set<String> existing = Set.copyOf(ids);
     List<String> faults = new ArrayList<>();
     if (!archive.has(Archive.follows(base))) {
-      faults.add(Layout.point(archive.name(), Archive.follows(base)) + " is missing");
+      faults.add(RepositoryLayout.point(archive.name(), Archive.follows(base)) + " is missing");
     }
     for (int start = 0; start < ids.size(); start += BATCH.getInt()) {
       progress.accept(start);
-      Concurrently.map(
+      ParallelStorageRequests.map(
               archive.backups().storage(),
               ids.subList(start, start + BATCH.cap(ids.size() - start)),
               id -> faults(archive, id, from, existing))
@@ -47,10 +47,11 @@ public final class ArchiveCheck {
     List<String> faults = new ArrayList<>();
     try {
       RestorePoint point = archive.read(id);
-      if (Layout.millis(point.previous()) > fromMillis && !existing.contains(point.previous())) {
-        faults.add(Layout.point(archive.name(), point.previous()) + " is missing");
+      if (RepositoryLayout.millis(point.previous()) > fromMillis
+          && !existing.contains(point.previous())) {
+        faults.add(RepositoryLayout.point(archive.name(), point.previous()) + " is missing");
       }
-      Chunks chunks = new Chunks(archive.backups().storage());
+      BackupChunkReader chunks = new BackupChunkReader(archive.backups().storage());
       for (Manifest.Chunk chunk : point.manifest().chunks()) {
         if (!chunks.isIntact(chunk)) {
           faults.add(chunk.file() + " is missing or damaged");

@@ -1,8 +1,8 @@
 package dev.gamut.backup.repository;
 
 import dev.gamut.backup.BackupException;
-import dev.gamut.backup.repository.Backups.Saved;
-import dev.gamut.backup.storage.Layout;
+import dev.gamut.backup.repository.BackupManifestStore.Saved;
+import dev.gamut.backup.storage.RepositoryLayout;
 import dev.gamut.base.NameSuggestions;
 import dev.gamut.base.Text;
 import java.io.IOException;
@@ -55,26 +55,29 @@ public final class BackupSelector {
     }
   }
 
-  private final Backups backups;
+  private final BackupManifestStore backups;
   private final @Nullable String id;
   private final @Nullable ZonedDateTime at;
   private final Incomplete incomplete;
   private final @Nullable String source;
 
   /// @param id the beginning of a backup's id; null to choose one
-  public BackupSelector(Backups backups, @Nullable String id, Incomplete incomplete) {
+  public BackupSelector(BackupManifestStore backups, @Nullable String id, Incomplete incomplete) {
     this(backups, id, null, incomplete);
   }
 
   /// @param id the beginning of a backup's id, or the id of a restore point; null to choose one
   /// @param at the time to recover; null for the newest state
   public BackupSelector(
-      Backups backups, @Nullable String id, @Nullable ZonedDateTime at, Incomplete incomplete) {
+      BackupManifestStore backups,
+      @Nullable String id,
+      @Nullable ZonedDateTime at,
+      Incomplete incomplete) {
     this(backups, id, at, incomplete, null);
   }
 
   private BackupSelector(
-      Backups backups,
+      BackupManifestStore backups,
       @Nullable String id,
       @Nullable ZonedDateTime at,
       Incomplete incomplete,
@@ -93,7 +96,8 @@ public final class BackupSelector {
   /// Returns a selector that reads only the history of one cluster: its own backups and restore
   /// points, and those of its ancestors up to the state that was restored.
   ///
-  /// @param cluster the instance or UUID of a cluster; null to infer it, see [Histories#head]
+  /// @param cluster the instance or UUID of a cluster; null to infer it, see
+  ///   [BackupClusterSelector#head]
   public BackupSelector withSource(@Nullable String cluster) {
     return new BackupSelector(backups, id, at, incomplete, cluster);
   }
@@ -106,17 +110,19 @@ public final class BackupSelector {
   /// Returns what [#forCluster] chooses, or, where it asks for an id, the newest state of each
   /// cluster. The result is empty if there is no backup of a whole cluster.
   public List<Selection> forEachCluster() throws IOException {
-    Backups.Inventory inventory = inventory();
+    BackupManifestStore.Inventory inventory = inventory();
     List<Saved> candidates = ofCluster(inventory);
     if (candidates.isEmpty()) {
       return List.of();
     }
     List<Archive> archives = Archive.of(backups, inventory.readable());
-    Lineage head = new Histories(inventory.readable(), archives).head(candidates, null);
-    PointSelector points = new PointSelector(archives, null, head, incomplete == Incomplete.ALLOW);
+    ClusterLineage head =
+        new BackupClusterSelector(inventory.readable(), archives).head(candidates, null);
+    RestorePointSelector points =
+        new RestorePointSelector(archives, null, head, incomplete == Incomplete.ALLOW);
     List<Selection> all = new ArrayList<>();
     for (List<Saved> history :
-        head == null ? Histories.byCluster(candidates) : List.of(candidates)) {
+        head == null ? BackupClusterSelector.byCluster(candidates) : List.of(candidates)) {
       all.add(choose(inventory, history, Manifest::missing, points));
     }
     return all;
@@ -124,14 +130,14 @@ public final class BackupSelector {
 
   /// Chooses a backup that contains all the named tables.
   ///
-  /// @param reader the cluster that the command is connected to, see [Histories#head]
-  public Selection forTables(Collection<String> tables, @Nullable Lineage reader)
+  /// @param reader the cluster that the command is connected to, see [BackupClusterSelector#head]
+  public Selection forTables(Collection<String> tables, @Nullable ClusterLineage reader)
       throws IOException {
     return select(tables, reader);
   }
 
   /// Returns whether an id is that of a backup or a restore point.
-  public static boolean exists(Backups backups, String id) throws IOException {
+  public static boolean exists(BackupManifestStore backups, String id) throws IOException {
     return backups.ids().contains(id) || archiveWith(backups, id) != null;
   }
 
@@ -143,8 +149,9 @@ public final class BackupSelector {
             .anyMatch(archive -> archive.name().equals(name));
   }
 
-  private static @Nullable Archive archiveWith(Backups backups, String point) throws IOException {
-    if (Layout.millis(point) == 0 || backups.ids().contains(point)) {
+  private static @Nullable Archive archiveWith(BackupManifestStore backups, String point)
+      throws IOException {
+    if (RepositoryLayout.millis(point) == 0 || backups.ids().contains(point)) {
       return null;
     }
     for (Archive archive : Archive.of(backups, backups.outlines().readable())) {
@@ -155,12 +162,12 @@ public final class BackupSelector {
     return null;
   }
 
-  private Selection select(@Nullable Collection<String> tables, @Nullable Lineage reader)
+  private Selection select(@Nullable Collection<String> tables, @Nullable ClusterLineage reader)
       throws IOException {
     if (source == null) {
       return select(tables, reader, null);
     }
-    Lineage cluster = Histories.named(source, backups);
+    ClusterLineage cluster = BackupClusterSelector.named(source, backups);
     if (id == null) {
       return select(tables, reader, cluster);
     }
@@ -179,14 +186,17 @@ public final class BackupSelector {
 
   /// @param specified the cluster whose history is read; null to infer it
   private Selection select(
-      @Nullable Collection<String> tables, @Nullable Lineage reader, @Nullable Lineage specified)
+      @Nullable Collection<String> tables,
+      @Nullable ClusterLineage reader,
+      @Nullable ClusterLineage specified)
       throws IOException {
     Archive named = id == null ? null : archiveWith(backups, id);
     if (id != null && named != null) {
-      return new PointSelector(List.of(named), tables, reader, incomplete != Incomplete.REJECT)
+      return new RestorePointSelector(
+              List.of(named), tables, reader, incomplete != Incomplete.REJECT)
           .withId(named, id);
     }
-    Backups.Inventory inventory = inventory();
+    BackupManifestStore.Inventory inventory = inventory();
     List<Archive> archives = id == null ? Archive.of(backups, inventory.readable()) : List.of();
     List<Saved> candidates =
         tables == null
@@ -197,13 +207,13 @@ public final class BackupSelector {
     // A restore point can have tables under names that no backup has.
     List<Saved> considered =
         at != null || candidates.isEmpty() ? withTables(inventory.readable()) : candidates;
-    Lineage head =
+    ClusterLineage head =
         specified != null
             ? specified
-            : new Histories(inventory.readable(), archives)
+            : new BackupClusterSelector(inventory.readable(), archives)
                 .head(considered, id == null ? reader : null);
-    PointSelector points =
-        new PointSelector(archives, tables, head, incomplete == Incomplete.ALLOW);
+    RestorePointSelector points =
+        new RestorePointSelector(archives, tables, head, incomplete == Incomplete.ALLOW);
     if (at != null) {
       return points.at(at, backups);
     }
@@ -226,14 +236,14 @@ public final class BackupSelector {
     if (history.isEmpty()) {
       throw ambiguous(
           head,
-          Histories.byCluster(candidates),
+          BackupClusterSelector.byCluster(candidates),
           missing,
-          new PointSelector(archives, tables, null, incomplete == Incomplete.ALLOW));
+          new RestorePointSelector(archives, tables, null, incomplete == Incomplete.ALLOW));
     }
     return choose(inventory, history, missing, points);
   }
 
-  private List<Saved> ofCluster(Backups.Inventory inventory) {
+  private List<Saved> ofCluster(BackupManifestStore.Inventory inventory) {
     return withTables(
         inventory.readable().stream()
             .filter(each -> id != null || each.manifest().isOfCluster())
@@ -253,7 +263,7 @@ public final class BackupSelector {
     if (id != null && named != null) {
       return new TreeSet<>(named.read(id).manifest().tableNames());
     }
-    Backups.Inventory inventory = inventory();
+    BackupManifestStore.Inventory inventory = inventory();
     Set<String> names = tableNames(inventory);
     // A table may have been renamed since the last backup.
     for (Archive archive :
@@ -267,27 +277,27 @@ public final class BackupSelector {
     return names;
   }
 
-  private static Set<String> tableNames(Backups.Inventory inventory) {
+  private static Set<String> tableNames(BackupManifestStore.Inventory inventory) {
     Set<String> names = new TreeSet<>();
     inventory.readable().forEach(each -> names.addAll(each.manifest().tableNames()));
     return names;
   }
 
-  private Backups.Inventory inventory() throws IOException {
+  private BackupManifestStore.Inventory inventory() throws IOException {
     if (id == null) {
       return backups.outlines();
     }
     String only = backups.resolve(id);
-    return new Backups.Inventory(
+    return new BackupManifestStore.Inventory(
         List.of(only), List.of(new Saved(only, backups.read(only))), Map.of());
   }
 
   /// Returns the newest suitable backup of one history, or a later restore point.
   private Selection choose(
-      Backups.Inventory inventory,
+      BackupManifestStore.Inventory inventory,
       List<Saved> history,
       Function<Manifest, List<String>> missing,
-      PointSelector points)
+      RestorePointSelector points)
       throws IOException {
     Saved backup = newest(history, missing);
     requireReadable(inventory, backup.id());
@@ -317,7 +327,7 @@ public final class BackupSelector {
         String why =
             history.contains(each)
                 ? "it is incomplete: " + String.join("; ", missing.apply(each.manifest()))
-                : Histories.writer(each).continues(Histories.writer(backup))
+                : BackupClusterSelector.writer(each).continues(BackupClusterSelector.writer(backup))
                     ? "it does not contain the requested tables"
                     : "it belongs to cluster " + each.manifest().lineage().label();
         isOutdated |= history.contains(each);
@@ -340,10 +350,10 @@ public final class BackupSelector {
   }
 
   private BackupException ambiguous(
-      @Nullable Lineage head,
+      @Nullable ClusterLineage head,
       List<List<Saved>> clusters,
       Function<Manifest, List<String>> missing,
-      PointSelector points)
+      RestorePointSelector points)
       throws IOException {
     StringBuilder remedy =
         new StringBuilder(
@@ -382,7 +392,7 @@ public final class BackupSelector {
   }
 
   /// Fails if a backup after the given one cannot be read: it might have been the right choice.
-  private void requireReadable(Backups.Inventory inventory, String after) {
+  private void requireReadable(BackupManifestStore.Inventory inventory, String after) {
     for (String each : inventory.ids().reversed()) {
       BackupException unreadable = inventory.unreadable().get(each);
       if (unreadable != null && each.compareTo(after) > 0) {
@@ -392,7 +402,7 @@ public final class BackupSelector {
   }
 
   private BackupException notFound(
-      @Nullable Collection<String> tables, Backups.Inventory inventory) {
+      @Nullable Collection<String> tables, BackupManifestStore.Inventory inventory) {
     if (tables == null) {
       return BackupException.refused(
           "there is no backup of all tables in " + backups.storage().location(),

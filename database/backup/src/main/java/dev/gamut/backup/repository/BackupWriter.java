@@ -3,7 +3,7 @@ package dev.gamut.backup.repository;
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.repository.Manifest.Chunk;
 import dev.gamut.backup.storage.BackupStorage;
-import dev.gamut.backup.storage.Layout;
+import dev.gamut.backup.storage.RepositoryLayout;
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Text;
 import java.io.IOException;
@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Adds one backup to a repository, under a [Lease]: first its chunks, then its manifest.
+/// Adds one backup to a repository, under a [RepositoryLease]: first its chunks, then its manifest.
 public final class BackupWriter implements AutoCloseable {
   /// Earlier backups that are searched for regions to reuse.
   private static final Limit HISTORY_MAX = new Limit("backup.history", 30, 1, 4);
@@ -25,13 +25,14 @@ public final class BackupWriter implements AutoCloseable {
   private static final Long ABSENT = Long.MIN_VALUE;
 
   private final BackupStorage storage;
-  private final Lease lease;
+  private final RepositoryLease lease;
   private final ChunkWriter chunks;
 
   /// The latest time in the ids of the backups that existed when this one started.
   private final long latestMillis;
 
-  private BackupWriter(BackupStorage storage, Lease lease, ChunkWriter chunks, long latestMillis) {
+  private BackupWriter(
+      BackupStorage storage, RepositoryLease lease, ChunkWriter chunks, long latestMillis) {
     this.latestMillis = latestMillis;
     this.storage = storage;
     this.lease = lease;
@@ -43,8 +44,9 @@ public final class BackupWriter implements AutoCloseable {
       BackupStorage storage, List<Manifest> earlier, ChunkWriter.Verify verify, InstantSource clock)
       throws IOException {
     long latestMillis =
-        new Backups(storage).ids().stream().mapToLong(Layout::millis).max().orElse(0);
-    Lease lease = Lease.forBackup(storage, clock);
+        new BackupManifestStore(storage)
+            .ids().stream().mapToLong(RepositoryLayout::millis).max().orElse(0);
+    RepositoryLease lease = RepositoryLease.forBackup(storage, clock);
     try {
       return new BackupWriter(
           storage,
@@ -63,7 +65,8 @@ public final class BackupWriter implements AutoCloseable {
   ///
   /// @param isNewLineageAllowed whether the repository may contain only other clusters' backups
   public static List<Manifest> history(
-      Backups backups, Lineage lineage, boolean isNewLineageAllowed) throws IOException {
+      BackupManifestStore backups, ClusterLineage lineage, boolean isNewLineageAllowed)
+      throws IOException {
     List<Manifest> own = new ArrayList<>();
     Map<TableIdentity, Boolean> hasCompleteCopy = new HashMap<>();
     String otherCluster = null;
@@ -109,13 +112,14 @@ public final class BackupWriter implements AutoCloseable {
         hasCompleteCopy.put(identity, table.isComplete());
         tables.add(table);
       } else {
-        tables.add(table.with(List.of(), List.of(), Tracking.NONE));
+        tables.add(table.with(List.of(), List.of(), BackupChangeTracking.NONE));
       }
     }
     return manifest.with(tables);
   }
 
-  public static BackupException unrelated(String location, String otherCluster, Lineage lineage) {
+  public static BackupException unrelated(
+      String location, String otherCluster, ClusterLineage lineage) {
     return BackupException.refused(
         Text.format(
             "%s contains backups of cluster %s, and this cluster%s was not restored from them",
@@ -137,21 +141,21 @@ public final class BackupWriter implements AutoCloseable {
 
   /// Writes the manifest once all its chunks are durable, and returns the id of the backup.
   public String commit(Manifest manifest) throws IOException {
-    storage.sync(Layout.CHUNKS);
+    storage.sync(RepositoryLayout.CHUNKS);
     requireChunks(manifest);
     byte[] encoded = ManifestCodec.encode(manifest);
     // If a clock was wrong, the newest backup must still not be taken for an old one and pruned.
     String id = ManifestCodec.id(Math.max(manifest.timeMillis(), latestMillis + 1), encoded);
-    lease.condemn(List.of(Layout.manifest(id)));
-    storage.write(Layout.manifest(id), encoded);
+    lease.condemn(List.of(RepositoryLayout.manifest(id)));
+    storage.write(RepositoryLayout.manifest(id), encoded);
     try {
       requireChunks(manifest);
     } catch (BackupException lost) {
-      storage.delete(Layout.manifest(id));
+      storage.delete(RepositoryLayout.manifest(id));
       lease.condemnNothing();
       throw lost;
     }
-    storage.sync(Layout.MANIFESTS);
+    storage.sync(RepositoryLayout.MANIFESTS);
     lease.condemnNothing();
     return id;
   }
@@ -163,7 +167,10 @@ public final class BackupWriter implements AutoCloseable {
     Map<String, Long> sizes = new HashMap<>();
     needed.forEach(chunk -> sizes.put(chunk.file(), ABSENT));
     storage.scan(
-        Layout.CHUNKS, "", BackupStorage.LAST, file -> sizes.replace(file.name(), file.bytes()));
+        RepositoryLayout.CHUNKS,
+        "",
+        BackupStorage.LAST,
+        file -> sizes.replace(file.name(), file.bytes()));
     for (Chunk chunk : needed) {
       if (condemned.contains(chunk.file()) || !chunk.matchesSize(sizes.get(chunk.file()))) {
         throw BackupException.unavailable(

@@ -4,8 +4,8 @@ import dev.gamut.backup.BackupException;
 import dev.gamut.backup.repository.Manifest.Chunk;
 import dev.gamut.backup.repository.Manifest.Region;
 import dev.gamut.backup.storage.BackupStorage;
-import dev.gamut.backup.storage.Concurrently;
-import dev.gamut.backup.storage.Layout;
+import dev.gamut.backup.storage.ParallelStorageRequests;
+import dev.gamut.backup.storage.RepositoryLayout;
 import dev.gamut.base.Buggify.Limit;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -20,8 +20,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// Stores the regions of one backup as [Chunks]. An existing chunk is reused only after it has been
-/// verified; otherwise the region is written again from the items just read. Thread-safe.
+/// Stores the regions of one backup as [BackupChunkReader]. An existing chunk is reused only after
+/// it has been verified; otherwise the region is written again from the items just read.
+/// Thread-safe.
 public final class ChunkWriter {
   /// A region is rewritten once its changes reach this fraction of its size.
   private static final Limit CHANGED_PARTS_MAX = new Limit("backup.region-divisor", 3, 1, 1);
@@ -32,7 +33,7 @@ public final class ChunkWriter {
   private static final int GZIP_TIME_OFFSET = 4;
 
   /// Verifying a chunk takes its size twice: encrypted and decrypted.
-  private static final long VERIFIER_BYTES = 2 * RegionCutter.BYTES_MAX;
+  private static final long VERIFIER_BYTES = 2 * BackupRegionSplitter.BYTES_MAX;
 
   /// How an existing chunk is verified.
   public enum Verify {
@@ -49,19 +50,19 @@ public final class ChunkWriter {
   }
 
   private final BackupStorage storage;
-  private final Chunks reader;
+  private final BackupChunkReader reader;
   private final Verify verify;
   private final Set<String> condemned;
   private final Map<String, Long> sizes = new ConcurrentHashMap<>();
   private final Map<String, Map<String, Region>> regionsByTable = new HashMap<>();
-  private final KnownPartitions partitions;
+  private final BackedUpPartitions partitions;
   private final Set<String> intact = ConcurrentHashMap.newKeySet();
   private final Set<String> damaged = ConcurrentHashMap.newKeySet();
   private final AtomicLong storedBytes = new AtomicLong();
   private final AtomicLong newChunks = new AtomicLong();
   private volatile Check newChunkCheck = _ -> {};
 
-  /// @param condemned files that a `prune` may delete at any time; see [Lease]
+  /// @param condemned files that a `prune` may delete at any time; see [RepositoryLease]
   /// @param earlier backups whose regions can be reused, the newest first
   public ChunkWriter(
       BackupStorage storage, Verify verify, Set<String> condemned, List<Manifest> earlier)
@@ -73,13 +74,16 @@ public final class ChunkWriter {
         table.regions().forEach(region -> regions.putIfAbsent(region.first(), region));
       }
     }
-    this.partitions = new KnownPartitions(earlier);
+    this.partitions = new BackedUpPartitions(earlier);
     this.storage = storage;
-    this.reader = new Chunks(storage);
+    this.reader = new BackupChunkReader(storage);
     this.verify = verify;
     this.condemned = condemned;
     storage.scan(
-        Layout.CHUNKS, "", BackupStorage.LAST, file -> sizes.put(file.name(), file.bytes()));
+        RepositoryLayout.CHUNKS,
+        "",
+        BackupStorage.LAST,
+        file -> sizes.put(file.name(), file.bytes()));
   }
 
   /// Sets a check that runs before each chunk that no earlier backup has is added to this one.
@@ -102,7 +106,7 @@ public final class ChunkWriter {
     return regionsByTable.getOrDefault(table, Map.of());
   }
 
-  public KnownPartitions partitions() {
+  public BackedUpPartitions partitions() {
     return partitions;
   }
 
@@ -121,10 +125,12 @@ public final class ChunkWriter {
     List<Chunk> chunks = new ArrayList<>();
     table.regions().forEach(region -> chunks.addAll(region.chunks()));
     table.tracking().changes().forEach(changes -> chunks.add(changes.chunk()));
-    int verifiers = storage.platform().fittingHeap(VERIFIER_BYTES, Concurrently.REQUESTS);
+    int verifiers =
+        storage.platform().fittingHeap(VERIFIER_BYTES, ParallelStorageRequests.REQUESTS);
     return areListed(chunks)
         && (how == Verify.size
-            || !Concurrently.map(storage, chunks, verifiers, this::isIntact).contains(false));
+            || !ParallelStorageRequests.map(storage, chunks, verifiers, this::isIntact)
+                .contains(false));
   }
 
   /// Stores consecutive lines.
@@ -132,7 +138,7 @@ public final class ChunkWriter {
   /// @param first their first key, as in [Region#first]
   /// @param before the result of [#earlierRegions]
   Region store(String first, List<String> lines, Map<String, Region> before) throws IOException {
-    byte[] text = Chunks.join(lines);
+    byte[] text = BackupChunkReader.join(lines);
     String content = BackupStorage.sha256(text);
     Region known = before.get(first);
     List<Chunk> chunks = null;
@@ -148,12 +154,12 @@ public final class ChunkWriter {
   /// Reproduces a damaged chunk of release 0.4.0 if possible, so that writing it repairs it.
   private byte[] compress(byte[] text, @Nullable Region known) throws IOException {
     if (known != null && damaged.contains(known.chunks().getFirst().file())) {
-      byte[] original = Compression.ofFirstRelease(text);
+      byte[] original = ChunkCompression.ofFirstRelease(text);
       if (BackupStorage.sha256(original).equals(known.chunks().getFirst().digest())) {
         return original;
       }
     }
-    return Compression.fast(text);
+    return ChunkCompression.fast(text);
   }
 
   private boolean areListed(List<Chunk> chunks) {
@@ -186,7 +192,7 @@ public final class ChunkWriter {
       throws IOException {
     // Release 0.4.0 wrote regions that are too large to read in a small node. The first chunk
     // keeps that size when its region shrinks.
-    long bytesMax = bytes + RegionCutter.BYTES_MAX / 2;
+    long bytesMax = bytes + BackupRegionSplitter.BYTES_MAX / 2;
     if (CHUNKS_MAX.isReachedBy(known.chunks().size()) || known.bytes() > bytesMax) {
       return null;
     }
@@ -198,10 +204,10 @@ public final class ChunkWriter {
       return null;
     }
     known.chunks().forEach(chunk -> intact.add(chunk.file()));
-    byte[] changes = Chunks.join(Chunks.changes(before, lines));
+    byte[] changes = BackupChunkReader.join(BackupChunkReader.changes(before, lines));
     List<Chunk> chunks = changes.length < bytes / CHANGED_PARTS_MAX.get() ? reuse(known) : null;
     if (chunks != null) {
-      chunks.add(write(Compression.fast(changes)));
+      chunks.add(write(ChunkCompression.fast(changes)));
     }
     return chunks;
   }

@@ -1,6 +1,6 @@
 package dev.gamut.backup.repository;
 
-import dev.gamut.backup.storage.Layout;
+import dev.gamut.backup.storage.RepositoryLayout;
 import dev.gamut.base.Invariant;
 import dev.gamut.model.LastBackup;
 import dev.gamut.model.TableRestore;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// @param flags, users as in the catalog; empty in a backup of named tables
 /// @param link null unless restore points build on this backup
 public record Manifest(
-    Lineage lineage,
+    ClusterLineage lineage,
     String release,
     long timeMillis,
     boolean isOfCluster,
@@ -43,7 +43,7 @@ public record Manifest(
 
   /// Flags that describe one cluster, and would be false in a cluster restored from it.
   private static final Set<String> UNSAVED_FLAGS =
-      Set.of(LastBackup.FLAG, Lineage.FLAG, RESTORE_FLAG);
+      Set.of(LastBackup.FLAG, ClusterLineage.FLAG, RESTORE_FLAG);
 
   public Manifest {
     otherMissing = List.copyOf(otherMissing);
@@ -51,14 +51,14 @@ public record Manifest(
     flags =
         flags.stream()
             .filter(flag -> !UNSAVED_FLAGS.contains(flag.name()))
-            .filter(flag -> !flag.name().startsWith(Lineage.INSTANCE_PREFIX))
+            .filter(flag -> !flag.name().startsWith(ClusterLineage.INSTANCE_PREFIX))
             .toList();
     users = List.copyOf(users);
   }
 
   /// Creates a manifest on which no restore point builds.
   public Manifest(
-      Lineage lineage,
+      ClusterLineage lineage,
       String release,
       long timeMillis,
       boolean isOfCluster,
@@ -154,7 +154,7 @@ public record Manifest(
       List<String> reasons,
       @Nullable Migration migration,
       SavedFences fences,
-      Tracking tracking) {
+      BackupChangeTracking tracking) {
     public TableBackup {
       for (SavedPartition each : partitions) {
         Invariant.require(
@@ -175,11 +175,13 @@ public record Manifest(
         List<String> reasons,
         @Nullable Migration migration,
         SavedFences fences) {
-      this(spec, indexes, regions, List.of(), reasons, migration, fences, Tracking.NONE);
+      this(
+          spec, indexes, regions, List.of(), reasons, migration, fences, BackupChangeTracking.NONE);
     }
 
     /// Returns this table with other items.
-    public TableBackup with(List<Region> items, List<SavedPartition> reusable, Tracking changes) {
+    public TableBackup with(
+        List<Region> items, List<SavedPartition> reusable, BackupChangeTracking changes) {
       return new TableBackup(spec, indexes, items, reusable, reasons, migration, fences, changes);
     }
 
@@ -213,7 +215,7 @@ public record Manifest(
 
     private TableBackup outline(
         Function<List<Region>, List<Chunk>> chunks,
-        Function<Tracking, List<Tracking.Changes>> changes) {
+        Function<BackupChangeTracking, List<BackupChangeTracking.Changes>> changes) {
       List<Region> total =
           regions.isEmpty()
               ? regions
@@ -229,7 +231,7 @@ public record Manifest(
           tracking.outline(changes.apply(tracking)));
     }
 
-    /// Returns the number of items before the [Tracking#changes].
+    /// Returns the number of items before the [BackupChangeTracking#changes].
     public long items() {
       return regions.stream().mapToLong(Region::items).sum();
     }
@@ -298,15 +300,18 @@ public record Manifest(
   ///
   /// @param digest the SHA-256 of the file, in hexadecimal
   /// @param bytes the size of the file, or [#UNKNOWN_SIZE]
-  /// @param archived for a chunk of a restore point, see [Layout#archived]; otherwise empty
+  /// @param archived for a chunk of a restore point, see [RepositoryLayout#archived]; otherwise
+  ///   empty
   public record Chunk(String digest, long bytes, String archived) {
     /// Format 1 does not record sizes.
     static final long UNKNOWN_SIZE = -1;
 
     public Chunk {
-      Invariant.require(Layout.isDigest(digest), "'%s' is not a valid chunk name", digest);
       Invariant.require(
-          archived.isEmpty() || Layout.isOwnFile(Layout.archivedChanges(archived, digest)),
+          RepositoryLayout.isDigest(digest), "'%s' is not a valid chunk name", digest);
+      Invariant.require(
+          archived.isEmpty()
+              || RepositoryLayout.isOwnFile(RepositoryLayout.archivedChanges(archived, digest)),
           "'%s' is not in an archive",
           archived);
     }
@@ -316,7 +321,9 @@ public record Manifest(
     }
 
     public String file() {
-      return archived.isEmpty() ? Layout.chunk(digest) : Layout.archivedChanges(archived, digest);
+      return archived.isEmpty()
+          ? RepositoryLayout.chunk(digest)
+          : RepositoryLayout.archivedChanges(archived, digest);
     }
 
     /// Returns whether a file of the given size can be this chunk; null stands for no file.
@@ -328,14 +335,15 @@ public record Manifest(
   /// Returns a small copy for listing and choosing backups. It has the same tables, statuses and
   /// totals, but no fences, flags or users, and its regions and changes cannot be read.
   public Manifest outline() {
-    return outline(regions -> List.of(regions.getFirst().chunks().getFirst()), Tracking::total);
+    return outline(
+        regions -> List.of(regions.getFirst().chunks().getFirst()), BackupChangeTracking::total);
   }
 
   /// @param chunks returns the chunks to retain of a table's regions
   /// @param changes returns the changes to retain
   Manifest outline(
       Function<List<Region>, List<Chunk>> chunks,
-      Function<Tracking, List<Tracking.Changes>> changes) {
+      Function<BackupChangeTracking, List<BackupChangeTracking.Changes>> changes) {
     List<TableBackup> outlines =
         tables.stream().map(table -> table.outline(chunks, changes)).toList();
     return new Manifest(

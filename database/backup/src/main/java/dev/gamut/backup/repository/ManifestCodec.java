@@ -1,7 +1,7 @@
 package dev.gamut.backup.repository;
 
 import dev.gamut.backup.BackupException;
-import dev.gamut.backup.item.ItemFields;
+import dev.gamut.backup.item.ExportedItemFields;
 import dev.gamut.backup.repository.Manifest.Chunk;
 import dev.gamut.backup.repository.Manifest.Migration;
 import dev.gamut.backup.repository.Manifest.Region;
@@ -12,7 +12,7 @@ import dev.gamut.backup.repository.Manifest.SavedPartition;
 import dev.gamut.backup.repository.Manifest.SavedUser;
 import dev.gamut.backup.repository.Manifest.TableBackup;
 import dev.gamut.backup.storage.BackupStorage;
-import dev.gamut.backup.storage.Layout;
+import dev.gamut.backup.storage.RepositoryLayout;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
@@ -49,7 +49,7 @@ public final class ManifestCodec {
 
   /// Returns an id such as `2026-12-23T02-55-12.345Z-1f2e3d4c5b6a`. Ids sort by time.
   public static String id(long millis, byte[] encoded) {
-    return Layout.time(millis) + checksum(encoded);
+    return RepositoryLayout.time(millis) + checksum(encoded);
   }
 
   public static boolean matchesChecksum(String id, byte[] encoded) {
@@ -77,7 +77,7 @@ public final class ManifestCodec {
         "instance",
         manifest.lineage().instance(),
         "lineage",
-        Lineage.encode(manifest.lineage().ancestors()),
+        ClusterLineage.encode(manifest.lineage().ancestors()),
         "cut",
         Instant.ofEpochMilli(manifest.timeMillis()).toString(),
         "all",
@@ -125,13 +125,15 @@ public final class ManifestCodec {
         "partitions",
         table.partitions().stream().map(ManifestCodec::partitionFields).toList(),
         "tracking",
-        table.tracking().equals(Tracking.NONE) ? JsonFields.NONE : table.tracking().fields());
+        table.tracking().equals(BackupChangeTracking.NONE)
+            ? JsonFields.NONE
+            : table.tracking().fields());
   }
 
   private static Map<String, Object> options(TableSpec spec) {
     Map<String, Object> options = JsonFields.of("name", spec.name(), "table", spec.name());
     options.putAll(TableOptions.fields(spec));
-    options.put("splitAt", spec.splitAt().stream().map(ItemFields::text).toList());
+    options.put("splitAt", spec.splitAt().stream().map(ExportedItemFields::text).toList());
     return options;
   }
 
@@ -176,14 +178,14 @@ public final class ManifestCodec {
 
   /// @throws BackupException if the bytes do not match the id, or are not a known format
   public static Manifest decode(String id, byte[] encoded) {
-    String file = Layout.manifest(id);
+    String file = RepositoryLayout.manifest(id);
     if (!matchesChecksum(id, encoded)) {
-      throw Backups.damaged(file, "SHA-256 checksum mismatch");
+      throw BackupManifestStore.damaged(file, "SHA-256 checksum mismatch");
     }
     try {
       return decode(file, JsonMapper.shared().readTree(encoded));
     } catch (JacksonException e) {
-      throw Backups.damaged(file, String.valueOf(e.getMessage()));
+      throw BackupManifestStore.damaged(file, String.valueOf(e.getMessage()));
     }
   }
 
@@ -199,13 +201,13 @@ public final class ManifestCodec {
             "Use the release that wrote it: " + text(root, "release"));
       }
       Manifest manifest = manifest(root);
-      return format == 1 ? Format1.migrate(manifest, flags(root)) : manifest;
+      return format == 1 ? ManifestFormat1.migrate(manifest, flags(root)) : manifest;
     } catch (JacksonException
         | MalformedException
         | IllegalArgumentException
         | DateTimeException
         | ArithmeticException e) {
-      throw Backups.damaged(file, String.valueOf(e.getMessage()));
+      throw BackupManifestStore.damaged(file, String.valueOf(e.getMessage()));
     }
   }
 
@@ -216,7 +218,7 @@ public final class ManifestCodec {
     }
     JsonNode numbers = root.path("numbers");
     return new Manifest(
-        Lineage.decode(
+        ClusterLineage.decode(
             text(root, "cluster"), root.path("instance").asString(""), root.path("lineage")),
         text(root, "release"),
         millis(root, "cut"),
@@ -264,7 +266,7 @@ public final class ManifestCodec {
         list(table, "reasons", JsonNode::asString),
         migration(table.path("converted")),
         fences(table.path("fences")),
-        Tracking.read(table.path("tracking")));
+        BackupChangeTracking.read(table.path("tracking")));
   }
 
   private static SavedPartition partition(JsonNode partition) {

@@ -3,12 +3,12 @@ package dev.gamut.backup.repository;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.backup.BackupException;
-import dev.gamut.backup.repository.Backups.Saved;
+import dev.gamut.backup.repository.BackupManifestStore.Saved;
 import dev.gamut.backup.repository.Manifest.Chunk;
 import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.backup.storage.BackupStorage.Stored;
-import dev.gamut.backup.storage.Concurrently;
-import dev.gamut.backup.storage.Layout;
+import dev.gamut.backup.storage.ParallelStorageRequests;
+import dev.gamut.backup.storage.RepositoryLayout;
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Text;
 import java.io.IOException;
@@ -22,7 +22,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/// Deletes the backups that [Retention] selects, and then the files that no remaining backup needs.
+/// Deletes the backups that [BackupRetentionPolicy] selects, and then the files that no remaining
+/// backup needs.
 ///
 ///     lease       announce the run, and stop if another backup or prune holds a live lease
 ///     plan        read all manifests, and select the backups and files to delete
@@ -33,7 +34,7 @@ import java.util.function.Consumer;
 ///
 /// Manifests are deleted before their chunks, so an interrupted run leaves every remaining backup
 /// intact. If any manifest is unreadable, nothing is deleted, because the chunks that it needs are
-/// unknown. [Lease] explains why pruning is safe while other commands run.
+/// unknown. [RepositoryLease] explains why pruning is safe while other commands run.
 ///
 /// See `docs/internals/formats/backup.md`.
 public final class PruneRun {
@@ -41,19 +42,19 @@ public final class PruneRun {
   private static final Limit BATCH = new Limit("backup.prune-batch", 500, 1, 10);
 
   private final int batchSize = BATCH.getInt();
-  private final Backups backups;
+  private final BackupManifestStore backups;
   private final BackupStorage storage;
-  private final Retention.Policy policy;
+  private final BackupRetentionPolicy.Policy policy;
   private final Consumer<String> progress;
 
   /// @param garbage the files that no remaining backup needs
   /// @param floors for each archive that loses base backups, the time before which it is deleted
   /// @param archived the totals of the archive files that are deleted
   public record Plan(
-      Retention.Decision decision,
+      BackupRetentionPolicy.Decision decision,
       List<Stored> garbage,
       List<Floor> floors,
-      ArchiveExtent archived) {
+      ArchiveFileTotals archived) {
     public long freedBytes() {
       return garbage.stream().mapToLong(Stored::bytes).sum() + archived.bytes();
     }
@@ -62,7 +63,8 @@ public final class PruneRun {
   /// The time from which the files of an archive are kept.
   public record Floor(Archive archive, long millis) {}
 
-  public PruneRun(Backups backups, Retention.Policy policy, Consumer<String> progress) {
+  public PruneRun(
+      BackupManifestStore backups, BackupRetentionPolicy.Policy policy, Consumer<String> progress) {
     this.backups = backups;
     this.storage = backups.storage();
     this.policy = policy;
@@ -76,11 +78,11 @@ public final class PruneRun {
 
   /// Returns what was deleted.
   public Plan run(InstantSource clock) throws IOException {
-    try (Lease lease = Lease.forPrune(storage, clock)) {
+    try (RepositoryLease lease = RepositoryLease.forPrune(storage, clock)) {
       lease.requireExclusive();
       // In this order: whoever can delete a file of a backup condemned it before the backup
       // existed.
-      Backups.Inventory inventory = backups.inventory();
+      BackupManifestStore.Inventory inventory = backups.inventory();
       Plan plan = plan(inventory, lease.condemnedByOthers());
       lease.requireExclusive();
       try {
@@ -94,7 +96,8 @@ public final class PruneRun {
     }
   }
 
-  private Plan plan(Backups.Inventory inventory, Set<String> condemnedByOthers) throws IOException {
+  private Plan plan(BackupManifestStore.Inventory inventory, Set<String> condemnedByOthers)
+      throws IOException {
     for (String id : inventory.ids()) {
       BackupException unreadable = inventory.unreadable().get(id);
       if (unreadable != null) {
@@ -103,20 +106,20 @@ public final class PruneRun {
             "Nothing was deleted. If that backup is lost, delete this one file and prune again.");
       }
     }
-    List<Stored> files = new ArrayList<>(storage.list(Layout.CHUNKS));
+    List<Stored> files = new ArrayList<>(storage.list(RepositoryLayout.CHUNKS));
     Map<String, Long> sizes = new HashMap<>();
     files.forEach(each -> sizes.put(each.name(), each.bytes()));
     sizes.keySet().removeAll(condemnedByOthers);
     // Listed again, because a manifest is no longer condemned once it has been withdrawn.
     Set<String> committed = new HashSet<>(backups.ids());
-    committed.removeIf(id -> condemnedByOthers.contains(Layout.manifest(id)));
+    committed.removeIf(id -> condemnedByOthers.contains(RepositoryLayout.manifest(id)));
     List<Archive> archives = Archive.of(backups, inventory.readable());
     Map<String, Long> archiveEnds = new HashMap<>();
     for (Archive archive : archives) {
-      archiveEnds.put(archive.name(), Layout.millis(archive.end()));
+      archiveEnds.put(archive.name(), RepositoryLayout.millis(archive.end()));
     }
-    Retention.Decision decision =
-        new Retention(new Chunks(storage), sizes, archiveEnds, policy)
+    BackupRetentionPolicy.Decision decision =
+        new BackupRetentionPolicy(new BackupChunkReader(storage), sizes, archiveEnds, policy)
             .decide(inventory.readable(), committed);
 
     Set<String> needed = new HashSet<>();
@@ -124,19 +127,19 @@ public final class PruneRun {
       for (Chunk chunk : backup.manifest().chunks()) {
         needed.add(chunk.file());
         if (!sizes.containsKey(chunk.file())) {
-          needed.add(Layout.quarantined(chunk.digest()));
+          needed.add(RepositoryLayout.quarantined(chunk.digest()));
         }
       }
     }
-    files.addAll(storage.list(Layout.QUARANTINE));
-    for (String directory : List.of(Layout.MANIFESTS, Layout.LEASES)) {
+    files.addAll(storage.list(RepositoryLayout.QUARANTINE));
+    for (String directory : List.of(RepositoryLayout.MANIFESTS, RepositoryLayout.LEASES)) {
       storage.list(directory).stream()
-          .filter(each -> Layout.isTemporary(each.name()))
+          .filter(each -> RepositoryLayout.isTemporary(each.name()))
           .forEach(files::add);
     }
     files.removeIf(each -> needed.contains(each.name()));
     List<Floor> floors = new ArrayList<>();
-    ArchiveExtent archived = new ArchiveExtent();
+    ArchiveFileTotals archived = new ArchiveFileTotals();
     for (Archive archive : archives) {
       if (archive.bases().stream().anyMatch(base -> decision.removed().contains(base.id()))) {
         long millis = floor(archive, requireNonNull(archiveEnds.get(archive.name())), decision);
@@ -149,22 +152,23 @@ public final class PruneRun {
 
   /// Returns the time that precedes all remaining base backups of an archive. The points after a
   /// deleted base stay if an older one does: they build on that, and an archive has no holes.
-  private static long floor(Archive archive, long endMillis, Retention.Decision decision) {
+  private static long floor(
+      Archive archive, long endMillis, BackupRetentionPolicy.Decision decision) {
     return archive.bases().stream()
         .filter(base -> !decision.removed().contains(base.id()))
-        .mapToLong(base -> Layout.millis(Archive.follows(base)))
+        .mapToLong(base -> RepositoryLayout.millis(Archive.follows(base)))
         .min()
-        .orElse(Math.max(endMillis + 1, Layout.millis(decision.kept().getLast().id())));
+        .orElse(Math.max(endMillis + 1, RepositoryLayout.millis(decision.kept().getLast().id())));
   }
 
-  private void deleteArchived(Floor floor, Lease lease) throws IOException {
+  private void deleteArchived(Floor floor, RepositoryLease lease) throws IOException {
     Archive archive = floor.archive();
     Set<String> days = new TreeSet<>();
     List<String> batch = new ArrayList<>();
     // A base whose first point is missing is not listed as recoverable, so those go first.
     for (Saved base : archive.bases()) {
-      if (Layout.millis(Archive.follows(base)) < floor.millis()) {
-        batch.add(Layout.point(archive.name(), Archive.follows(base)));
+      if (RepositoryLayout.millis(Archive.follows(base)) < floor.millis()) {
+        batch.add(RepositoryLayout.point(archive.name(), Archive.follows(base)));
       }
     }
     deleteAndClear(batch, days, lease);
@@ -184,12 +188,12 @@ public final class PruneRun {
   }
 
   /// @param days receives the directories of the files
-  private void deleteAndClear(List<String> files, Set<String> days, Lease lease)
+  private void deleteAndClear(List<String> files, Set<String> days, RepositoryLease lease)
       throws IOException {
     for (int from = 0; from < files.size(); from += batchSize) {
       lease.requireHeld();
       var _ =
-          Concurrently.map(
+          ParallelStorageRequests.map(
               storage,
               files.subList(from, Math.min(from + batchSize, files.size())),
               name -> {
@@ -201,16 +205,16 @@ public final class PruneRun {
     files.clear();
   }
 
-  private void delete(Plan plan, Lease lease) throws IOException {
+  private void delete(Plan plan, RepositoryLease lease) throws IOException {
     for (Floor floor : plan.floors()) {
       deleteArchived(floor, lease);
     }
     for (String id : plan.decision().removed()) {
       lease.requireHeld();
-      storage.delete(Layout.manifest(id));
+      storage.delete(RepositoryLayout.manifest(id));
     }
     // A manifest that came back after a power failure would lack its chunks.
-    storage.sync(Layout.MANIFESTS);
+    storage.sync(RepositoryLayout.MANIFESTS);
     Set<String> kept = new HashSet<>();
     plan.decision().kept().forEach(each -> kept.add(each.id()));
     List<String> garbage = plan.garbage().stream().map(Stored::name).toList();
@@ -224,7 +228,8 @@ public final class PruneRun {
     lease.removeExpired();
   }
 
-  private void deleteBatch(List<String> files, Set<String> kept, Lease lease) throws IOException {
+  private void deleteBatch(List<String> files, Set<String> kept, RepositoryLease lease)
+      throws IOException {
     try {
       lease.condemn(files);
     } catch (IOException e) {

@@ -2,7 +2,7 @@ package dev.gamut.backup.repository;
 
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.storage.BackupStorage;
-import dev.gamut.backup.storage.Layout;
+import dev.gamut.backup.storage.RepositoryLayout;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.Json;
 import dev.gamut.base.JsonFields;
@@ -80,12 +80,12 @@ public record RestorePoint(
             JsonFields.of("from", span.fromMillis(), "previous", span.previous()),
             "manifest",
             ManifestCodec.fields(manifest));
-    byte[] encoded = Compression.fast(Json.write(fields).getBytes(StandardCharsets.UTF_8));
+    byte[] encoded = ChunkCompression.fast(Json.write(fields).getBytes(StandardCharsets.UTF_8));
     String id = ManifestCodec.id(manifest.timeMillis(), encoded);
     String archive = manifest.lineage().archive();
-    storage.sync(Layout.archiveDay(archive, startedMillis));
-    storage.write(Layout.point(archive, id), encoded);
-    storage.sync(Layout.archiveDay(archive, manifest.timeMillis()));
+    storage.sync(RepositoryLayout.archiveDay(archive, startedMillis));
+    storage.write(RepositoryLayout.point(archive, id), encoded);
+    storage.sync(RepositoryLayout.archiveDay(archive, manifest.timeMillis()));
     return new RestorePoint(id, manifest, startedMillis, previousId, since, span);
   }
 
@@ -110,19 +110,20 @@ public record RestorePoint(
   /// @throws BackupException if it is damaged or of an unknown format
   public static RestorePoint read(BackupStorage storage, String archive, String id)
       throws IOException {
-    String file = Layout.point(archive, id);
+    String file = RepositoryLayout.point(archive, id);
     return decode(
         file,
         id,
-        Backups.readChecked(storage, file, bytes -> ManifestCodec.matchesChecksum(id, bytes)));
+        BackupManifestStore.readChecked(
+            storage, file, bytes -> ManifestCodec.matchesChecksum(id, bytes)));
   }
 
   static RestorePoint decode(String file, String id, byte[] encoded) {
     if (!ManifestCodec.matchesChecksum(id, encoded)) {
-      throw Backups.damaged(file, "SHA-256 checksum mismatch");
+      throw BackupManifestStore.damaged(file, "SHA-256 checksum mismatch");
     }
     try {
-      JsonNode root = JsonMapper.shared().readTree(Chunks.decompress(file, encoded));
+      JsonNode root = JsonMapper.shared().readTree(BackupChunkReader.decompress(file, encoded));
       if (root.path("format").asInt() != FORMAT) {
         throw BackupException.refused(
             file + " has a format that this release cannot read", "Use the release that wrote it.");
@@ -143,13 +144,13 @@ public record RestorePoint(
               since,
               span);
       Invariant.require(
-          point.millis() == Layout.millis(id)
-              && Layout.millis(point.previous()) < point.millis()
-              && Layout.millis(span.previous()) < point.millis(),
+          point.millis() == RepositoryLayout.millis(id)
+              && RepositoryLayout.millis(point.previous()) < point.millis()
+              && RepositoryLayout.millis(span.previous()) < point.millis(),
           "its times are out of order");
       return point;
     } catch (JacksonException | IllegalArgumentException e) {
-      throw Backups.damaged(file, String.valueOf(e.getMessage()));
+      throw BackupManifestStore.damaged(file, String.valueOf(e.getMessage()));
     }
   }
 }

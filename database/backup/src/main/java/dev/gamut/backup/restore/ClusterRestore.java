@@ -1,7 +1,7 @@
 package dev.gamut.backup.restore;
 
 import dev.gamut.backup.BackupException;
-import dev.gamut.backup.repository.Lineage;
+import dev.gamut.backup.repository.ClusterLineage;
 import dev.gamut.backup.repository.Manifest;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Json;
@@ -48,7 +48,7 @@ public final class ClusterRestore {
     this.run = run;
     this.manifest = manifest;
     this.marker = new Flag(TableRestore.CLUSTER_FLAG, Flag.ALL, Json.write(backup), 0);
-    this.lineage = Lineage.flagAfterRestoring(backup, manifest);
+    this.lineage = ClusterLineage.flagAfterRestoring(backup, manifest);
   }
 
   /// Fails if the cluster has tables, unless an earlier run of this restore has published its own.
@@ -167,7 +167,7 @@ public final class ClusterRestore {
   void avoidTableIds(Catalog catalog) throws InterruptedException {
     int unused = manifest.numbers().table() + TABLES_SINCE_MAX;
     if (catalog.counters().table() >= unused
-        || Lineage.of(catalog).continues(manifest.lineage())
+        || ClusterLineage.of(catalog).continues(manifest.lineage())
         || manifest.tables().stream().allMatch(table -> table.spec().changesMillis() == 0)) {
       return;
     }

@@ -1,7 +1,7 @@
 package dev.gamut.backup.restore;
 
 import dev.gamut.backup.BackupException;
-import dev.gamut.backup.read.Snapshots;
+import dev.gamut.backup.read.BackupSnapshotDescriber;
 import dev.gamut.backup.repository.BackupSelector.Selection;
 import dev.gamut.backup.repository.Manifest.TableBackup;
 import dev.gamut.model.Catalog;
@@ -52,7 +52,7 @@ public record NamedRestore(
 
   private FencingTokens currentFences(String name) throws InterruptedException {
     try {
-      FencingTokens current = Snapshots.fences(calls.client(), name);
+      FencingTokens current = BackupSnapshotDescriber.fences(calls.client(), name);
       return skipsFences ? RestoredFences.withoutForeign(current) : current;
     } catch (BackupException failure) {
       if (!skipsFences) {

@@ -1,7 +1,7 @@
 package dev.gamut.backup.restore;
 
 import dev.gamut.backup.BackupException;
-import dev.gamut.backup.Platform;
+import dev.gamut.backup.BackupPlatform;
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.NodeId;
@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 
 /// Sends the calls of a restore. All of them are idempotent, so each is retried after a transient
 /// failure or an unknown outcome.
-public record RestoreCalls(ClusterClient client, Platform platform) {
+public record RestoreCalls(ClusterClient client, BackupPlatform platform) {
   /// A call is retried for this many timeouts.
   private static final Limit TIMEOUTS_MAX = new Limit("restore.timeouts", 6, 1, 2);
 
@@ -32,7 +32,7 @@ public record RestoreCalls(ClusterClient client, Platform platform) {
 
   /// Uses the clocks and threads of the JDK.
   public RestoreCalls(ClusterClient client) {
-    this(client, Platform.SYSTEM);
+    this(client, BackupPlatform.SYSTEM);
   }
 
   public long timeoutNanos() {

@@ -1,9 +1,9 @@
 package dev.gamut.backup.restore;
 
 import dev.gamut.backup.BackupException;
-import dev.gamut.backup.ProgressListener;
-import dev.gamut.backup.read.TableFences;
-import dev.gamut.backup.repository.Chunks;
+import dev.gamut.backup.BackupProgressListener;
+import dev.gamut.backup.read.FencingTokenPager;
+import dev.gamut.backup.repository.BackupChunkReader;
 import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.repository.Manifest.SavedIndex;
 import dev.gamut.backup.repository.Manifest.TableBackup;
@@ -29,7 +29,7 @@ import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
-import dev.gamut.model.internal.TableSwap;
+import dev.gamut.model.internal.RestoredTableSwap;
 import dev.gamut.wire.RestoreStep;
 import dev.gamut.wire.report.NodeReport;
 import java.io.IOException;
@@ -66,10 +66,10 @@ public final class RestoreRun {
   private static final long INDEX_STALL_NANOS = TimeUnit.MINUTES.toNanos(2);
 
   private final RestoreCalls calls;
-  private final Chunks chunks;
+  private final BackupChunkReader chunks;
   private final String backup;
   private final Map<String, TableBackup> targets;
-  private final ProgressListener output;
+  private final BackupProgressListener output;
   private final Map<String, TableId> ids = new LinkedHashMap<>();
   private final List<String> notes = new ArrayList<>();
   private long items;
@@ -78,10 +78,10 @@ public final class RestoreRun {
   /// @param targets what to restore, by the name that it will have
   public RestoreRun(
       RestoreCalls calls,
-      Chunks chunks,
+      BackupChunkReader chunks,
       String backup,
       Map<String, TableBackup> targets,
-      ProgressListener output) {
+      BackupProgressListener output) {
     this.calls = calls;
     this.chunks = chunks;
     this.backup = backup;
@@ -130,7 +130,7 @@ public final class RestoreRun {
   }
 
   /// Returns whether this restore would load the same data under the same name as an earlier one.
-  public boolean repeats(TableSwap swap) {
+  public boolean repeats(RestoredTableSwap swap) {
     TableBackup saved = targets.get(swap.name());
     return saved != null
         && backupOf(swap.source()).equals(backup)
@@ -316,7 +316,7 @@ public final class RestoreRun {
   private void load(Table table, TableBackup saved) throws IOException, InterruptedException {
     addIndexes(table, saved, IndexSpec.Scope.LOCAL);
     StagedTable staged = staged(withoutStoppedNodes(table));
-    long loaded = new TableLoader(calls, chunks, saved, staged, output).load();
+    long loaded = new RestoreTableLoader(calls, chunks, saved, staged, output).load();
     addIndexes(table, saved, IndexSpec.Scope.GLOBAL);
     items += loaded;
   }
@@ -331,7 +331,7 @@ public final class RestoreRun {
       return table;
     }
     // A replica that first starts after an exclusion takes itself for damaged.
-    var _ = TableLoader.isOpened(calls, staged(table), stopped);
+    var _ = RestoreTableLoader.isOpened(calls, staged(table), stopped);
     String name = TableRestore.target(table.spec());
     for (NodeId node : stopped) {
       try {
@@ -414,7 +414,7 @@ public final class RestoreRun {
     whileStaged(
         name,
         table -> {
-          if (TableFences.arePaged(calls.catalog())) {
+          if (FencingTokenPager.arePaged(calls.catalog())) {
             RestoredFences.write(calls, table, tokens);
           } else {
             var _ = calls.askAll(staged(table).fence(tokens));

@@ -1,10 +1,10 @@
 package dev.gamut.backup.restore;
 
 import dev.gamut.backup.BackupException;
-import dev.gamut.backup.read.Snapshots;
-import dev.gamut.backup.read.TableFences;
+import dev.gamut.backup.read.BackupSnapshotDescriber;
+import dev.gamut.backup.read.FencingTokenPager;
 import dev.gamut.backup.repository.BackupSelector.Selection;
-import dev.gamut.backup.repository.Lineage;
+import dev.gamut.backup.repository.ClusterLineage;
 import dev.gamut.backup.repository.Manifest.SavedFences;
 import dev.gamut.backup.repository.Manifest.TableBackup;
 import dev.gamut.base.Text;
@@ -127,14 +127,14 @@ public final class RestoredFences {
   /// Makes a published table reject the tokens that another table rejects.
   static void transfer(RestoreCalls calls, String from, Table to) throws InterruptedException {
     if (to.isCut()) {
-      write(calls, to, Snapshots.fences(calls.client(), from));
+      write(calls, to, BackupSnapshotDescriber.fences(calls.client(), from));
     }
   }
 
   /// Adds tokens to every partition of a table. Requires cluster version 1.
   static void write(RestoreCalls calls, Table table, FencingTokens tokens)
       throws InterruptedException {
-    for (List<Call> page : TableFences.write(calls.client(), table, tokens)) {
+    for (List<Call> page : FencingTokenPager.write(calls.client(), table, tokens)) {
       var _ = calls.askAll(page);
     }
   }
@@ -146,7 +146,7 @@ public final class RestoredFences {
       throws InterruptedException {
     Catalog catalog = calls.catalog();
     long highest = highest(tables);
-    if (highest == 0 || Lineage.of(catalog).descendsFrom(backup.id(), backup.manifest())) {
+    if (highest == 0 || ClusterLineage.of(catalog).descendsFrom(backup.id(), backup.manifest())) {
       return true;
     }
     Table locks = catalog.table(LocksTable.NAME);

@@ -1,7 +1,7 @@
 package dev.gamut.backup.storage;
 
 import dev.gamut.backup.BackupException;
-import dev.gamut.backup.Platform;
+import dev.gamut.backup.BackupPlatform;
 import java.io.IOException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 
-/// The files of a backup repository, by the names of [Layout]. Thread-safe.
+/// The files of a backup repository, by the names of [RepositoryLayout]. Thread-safe.
 ///
 /// Leases rely on two properties: a write is atomic, and a read or listing sees every write and
 /// deletion that has completed.
@@ -44,8 +44,8 @@ public interface BackupStorage extends AutoCloseable {
   /// Returns the location as the user specified it.
   String location();
 
-  default Platform platform() {
-    return Platform.SYSTEM;
+  default BackupPlatform platform() {
+    return BackupPlatform.SYSTEM;
   }
 
   /// Returns the contents of a file, or no bytes if it is larger than any valid file of its kind.

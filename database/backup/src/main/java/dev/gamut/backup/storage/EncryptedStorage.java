@@ -21,14 +21,14 @@ public final class EncryptedStorage implements BackupStorage {
   private static final String HMAC = "HmacSHA256";
 
   private final BackupStorage plain;
-  private final Secret secret;
-  private volatile KeyRing ring;
+  private final RepositorySecret secret;
+  private volatile RepositoryKeyRing ring;
 
   /// The key files that existed when the ring was read.
   private List<String> keyFiles;
 
   private EncryptedStorage(
-      BackupStorage plain, Secret secret, KeyRing ring, List<String> keyFiles) {
+      BackupStorage plain, RepositorySecret secret, RepositoryKeyRing ring, List<String> keyFiles) {
     this.plain = plain;
     this.secret = secret;
     this.ring = ring;
@@ -39,9 +39,9 @@ public final class EncryptedStorage implements BackupStorage {
   ///
   /// @param secret null for a repository without encryption
   /// @throws BackupException if the secret is missing, wrong or superfluous
-  public static BackupStorage open(BackupStorage plain, Access access, @Nullable Secret secret)
-      throws IOException {
-    List<String> keyFiles = KeyRing.files(plain);
+  public static BackupStorage open(
+      BackupStorage plain, Access access, @Nullable RepositorySecret secret) throws IOException {
+    List<String> keyFiles = RepositoryKeyRing.files(plain);
     if (secret == null) {
       if (!keyFiles.isEmpty()) {
         throw BackupException.refused(
@@ -51,20 +51,23 @@ public final class EncryptedStorage implements BackupStorage {
       return plain;
     }
     if (!keyFiles.isEmpty()) {
-      return new EncryptedStorage(plain, secret, KeyRing.unlock(plain, secret), keyFiles);
+      return new EncryptedStorage(plain, secret, RepositoryKeyRing.unlock(plain, secret), keyFiles);
     }
-    if (!plain.list(Layout.MANIFESTS).isEmpty() || !plain.list(Layout.CHUNKS).isEmpty()) {
+    if (!plain.list(RepositoryLayout.MANIFESTS).isEmpty()
+        || !plain.list(RepositoryLayout.CHUNKS).isEmpty()) {
       throw notEncrypted(plain);
     }
     if (!access.creates()) {
       throw BackupStorage.noBackups(plain.location());
     }
-    return new EncryptedStorage(plain, secret, KeyRing.create(plain, secret), List.of());
+    return new EncryptedStorage(plain, secret, RepositoryKeyRing.create(plain, secret), List.of());
   }
 
   static BackupException notEncrypted(BackupStorage storage) {
     return BackupException.refused(
-        storage.location() + " is not encrypted, or has lost its directory " + Layout.KEYS,
+        storage.location()
+            + " is not encrypted, or has lost its directory "
+            + RepositoryLayout.KEYS,
         "If it was encrypted, restore that directory from a copy. Otherwise omit the key:"
             + " encrypted backups need a new, empty location.");
   }
@@ -79,19 +82,21 @@ public final class EncryptedStorage implements BackupStorage {
     byte[] sealed = plain.read(name);
     byte[] opened = null;
     if (sealed.length >= HEADER_BYTES && sealed[0] == FORMAT) {
-      KeyRing.DataKey key = find(ByteBuffer.wrap(sealed).getLong(1));
+      RepositoryKeyRing.DataKey key = find(ByteBuffer.wrap(sealed).getLong(1));
       opened =
-          key == null ? null : Gcm.open(key.encryption().toByteArray(), name, sealed, HEADER_BYTES);
+          key == null
+              ? null
+              : AesGcmCipher.open(key.encryption().toByteArray(), name, sealed, HEADER_BYTES);
     }
     return opened == null ? new byte[0] : opened;
   }
 
   /// An unknown key may have been added since the ring was read.
-  private synchronized KeyRing.@Nullable DataKey find(long id) throws IOException {
+  private synchronized RepositoryKeyRing.@Nullable DataKey find(long id) throws IOException {
     if (ring.keys().stream().noneMatch(key -> key.id() == id)) {
-      List<String> now = KeyRing.files(plain);
+      List<String> now = RepositoryKeyRing.files(plain);
       if (!now.equals(keyFiles)) {
-        ring = KeyRing.unlock(plain, secret);
+        ring = RepositoryKeyRing.unlock(plain, secret);
         keyFiles = now;
       }
     }
@@ -100,9 +105,9 @@ public final class EncryptedStorage implements BackupStorage {
 
   @Override
   public void write(String name, byte[] bytes) throws IOException {
-    KeyRing.DataKey key = ring.current();
+    RepositoryKeyRing.DataKey key = ring.current();
     byte[] header = ByteBuffer.allocate(HEADER_BYTES).put(FORMAT).putLong(key.id()).array();
-    plain.write(name, Gcm.seal(header, key.encryption().toByteArray(), name, bytes));
+    plain.write(name, AesGcmCipher.seal(header, key.encryption().toByteArray(), name, bytes));
   }
 
   @Override
@@ -112,7 +117,7 @@ public final class EncryptedStorage implements BackupStorage {
         from,
         to,
         file -> {
-          long bytes = Math.max(0, file.bytes() - HEADER_BYTES - Gcm.OVERHEAD);
+          long bytes = Math.max(0, file.bytes() - HEADER_BYTES - AesGcmCipher.OVERHEAD);
           visitor.visit(new Stored(file.name(), bytes, file.millis()));
         });
   }
@@ -127,7 +132,7 @@ public final class EncryptedStorage implements BackupStorage {
   @Override
   public boolean hasDigest(byte[] bytes, String digest) {
     return ring.keys().stream()
-        .map(KeyRing.DataKey::naming)
+        .map(RepositoryKeyRing.DataKey::naming)
         .distinct()
         .anyMatch(key -> hmac(key, bytes).equals(digest));
   }

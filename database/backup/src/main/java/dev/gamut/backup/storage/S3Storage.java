@@ -67,7 +67,7 @@ public final class S3Storage implements BackupStorage {
             parts.group(1),
             parts.group(2));
     try {
-      if (!access.creates() && storage.list(Layout.MANIFESTS).isEmpty()) {
+      if (!access.creates() && storage.list(RepositoryLayout.MANIFESTS).isEmpty()) {
         throw BackupStorage.noBackups(location);
       }
       return storage;
@@ -84,7 +84,7 @@ public final class S3Storage implements BackupStorage {
 
   @Override
   public byte[] read(String name) throws IOException {
-    int limit = FileLimits.readableBytesMax(name);
+    int limit = RepositoryFileLimits.readableBytesMax(name);
     Download object =
         requests.send(
             "read " + name,
@@ -93,7 +93,7 @@ public final class S3Storage implements BackupStorage {
                     get -> get.bucket(bucket).key(prefix + name),
                     (response, body) -> download(body, response.contentLength(), limit)));
     return object.size() > limit
-        ? FileLimits.oversized(location, name, object.size())
+        ? RepositoryFileLimits.oversized(location, name, object.size())
         : object.content().array();
   }
 
@@ -118,7 +118,7 @@ public final class S3Storage implements BackupStorage {
   /// Sends `Content-MD5`, which every store verifies and buckets with Object Lock require.
   @Override
   public void write(String name, byte[] bytes) throws IOException {
-    FileLimits.requireValid(name, bytes.length);
+    RepositoryFileLimits.requireValid(name, bytes.length);
     String md5 = md5(bytes);
     var _ =
         requests.send(
@@ -159,7 +159,9 @@ public final class S3Storage implements BackupStorage {
         String name = each.key().substring(prefix.length());
         isSorted &= name.compareTo(last) >= 0;
         last = name;
-        if (Layout.isOwnFile(name) && name.compareTo(from) >= 0 && name.compareTo(to) < 0) {
+        if (RepositoryLayout.isOwnFile(name)
+            && name.compareTo(from) >= 0
+            && name.compareTo(to) < 0) {
           visitor.visit(new Stored(name, each.size(), each.lastModified().toEpochMilli()));
         }
       }

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.backup.read.BackupJob;
-import dev.gamut.backup.storage.Layout;
+import dev.gamut.backup.storage.RepositoryLayout;
 import dev.gamut.client.snapshot.ClusterClient;
 import dev.gamut.model.BackupSchedule;
 import dev.gamut.model.Priority;
@@ -18,10 +18,10 @@ import org.junit.jupiter.api.io.TempDir;
 final class BackupWorkerTest {
   @TempDir private Path repository;
 
-  private final ScheduleMemory memory = new ScheduleMemory(95);
+  private final BackupMemoryEstimate memory = new BackupMemoryEstimate(95);
 
   private BackupWorker workerWithoutMemory() throws IOException {
-    Files.createDirectory(repository.resolve(Layout.MANIFESTS));
+    Files.createDirectory(repository.resolve(RepositoryLayout.MANIFESTS));
     memory.requireForReading(10, 0);
     var schedule = new BackupSchedule(1, repository.toString(), 10_000, 0, true, "");
     return new BackupWorker(new UnconnectedHost(), schedule, memory, "");
@@ -71,7 +71,7 @@ final class BackupWorkerTest {
     }
   }
 
-  private static final class UnconnectedHost implements ScheduleHost {
+  private static final class UnconnectedHost implements BackupScheduleHost {
     @Override
     public String name() {
       return "n1";

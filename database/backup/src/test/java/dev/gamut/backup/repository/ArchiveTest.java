@@ -9,7 +9,7 @@ import dev.gamut.backup.BackupException;
 import dev.gamut.backup.repository.BackupSelector.Incomplete;
 import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.backup.storage.BackupStorage.Stored;
-import dev.gamut.backup.storage.Layout;
+import dev.gamut.backup.storage.RepositoryLayout;
 import dev.gamut.model.TableSpec;
 import java.io.IOException;
 import java.time.Duration;
@@ -49,7 +49,7 @@ final class ArchiveTest {
   private PruneRun.Plan pruneUntil(int seconds) throws IOException {
     return archive.repository.prune(
         archive.backups.storage(),
-        Retention.Policy.since(TestArchive.millis(seconds), TestRepository.CLUSTER));
+        BackupRetentionPolicy.Policy.since(TestArchive.millis(seconds), TestRepository.CLUSTER));
   }
 
   @Test
@@ -175,7 +175,7 @@ final class ArchiveTest {
     assertRejected(30, "damaged");
     assertEquals(1, faults().size());
 
-    archive.backups.storage().delete(Layout.point(archive.archive().name(), point.id()));
+    archive.backups.storage().delete(RepositoryLayout.point(archive.archive().name(), point.id()));
     assertRejected(30, "is missing");
     assertEquals(1, faults().size());
     assertEquals("a=1 b=1", archive.read(10));
@@ -184,7 +184,7 @@ final class ArchiveTest {
   @Test
   void aDamagedLastPointIsReportedWithTheAlternativesAndHidesNoRange() throws IOException {
     archive.repository.flipBit(
-        Layout.point(archive.archive().name(), archive.points.getLast().id()));
+        RepositoryLayout.point(archive.archive().name(), archive.points.getLast().id()));
     assertTrue(assertRejected(-1, "damaged").remedy().contains("--at"));
     assertEquals(List.of("10-20"), archive.windows());
   }
@@ -228,19 +228,20 @@ final class ArchiveTest {
               }
             });
 
-    ArchiveExtent reported =
+    ArchiveFileTotals reported =
         archive
             .repository
             .prune(
                 storage,
-                Retention.Policy.since(TestArchive.millis(seconds + 60), TestRepository.CLUSTER))
+                BackupRetentionPolicy.Policy.since(
+                    TestArchive.millis(seconds + 60), TestRepository.CLUSTER))
             .archived();
 
     assertEquals(703, reported.points());
     assertEquals(archive.points.getFirst().id(), reported.firstPoint());
     assertEquals(archive.points.get(702).id(), reported.lastPoint());
     assertEquals(expired.stream().mapToLong(Stored::bytes).sum(), reported.bytes());
-    assertEquals(reported.firstPoint(), Layout.pointId(deleted.getFirst()));
+    assertEquals(reported.firstPoint(), RepositoryLayout.pointId(deleted.getFirst()));
     assertEquals(5, deleted.stream().filter(name -> name.endsWith("/")).count());
     assertEquals(List.of(), archive.archive().files(0, TestArchive.millis(seconds)));
     assertEquals("a=2 c=3 d=699", archive.read(seconds + 10));
@@ -250,11 +251,12 @@ final class ArchiveTest {
   void aScheduleDoesNotPruneAnotherClusterOrAnOriginalThatHasContinued() throws IOException {
     String base = archive.base(35);
     archive.point(40);
-    Lineage copy = archive.repository.restored(base, "copy");
-    for (Lineage owner : List.of(new Lineage("other", "3", List.of()), copy)) {
+    ClusterLineage copy = archive.repository.restored(base, "copy");
+    for (ClusterLineage owner : List.of(new ClusterLineage("other", "3", List.of()), copy)) {
       PruneRun.Plan plan =
           archive.repository.prune(
-              archive.backups.storage(), Retention.Policy.since(TestArchive.millis(999), owner));
+              archive.backups.storage(),
+              BackupRetentionPolicy.Policy.since(TestArchive.millis(999), owner));
       assertEquals(List.of(), plan.decision().removed());
     }
   }
@@ -274,8 +276,9 @@ final class ArchiveTest {
 
   /// Restores a copy from a restore point, and backs it up.
   private String backUpCopy(RestorePoint fork, int seconds) throws IOException {
-    Lineage copy =
-        Lineage.parse("copy", "2", Lineage.flagAfterRestoring(fork.id(), fork.manifest()).value());
+    ClusterLineage copy =
+        ClusterLineage.parse(
+            "copy", "2", ClusterLineage.flagAfterRestoring(fork.id(), fork.manifest()).value());
     archive.repository.advance(Duration.ofSeconds(seconds - 1));
     return archive.repository.backUp(copy, "t=copy");
   }
@@ -293,7 +296,7 @@ final class ArchiveTest {
     assertRejected(-1, "backups of 2 clusters");
     assertEquals(point, selector().forTables(List.of("t"), TestRepository.CLUSTER).id());
 
-    Lineage lineage = archive.backups.read(copy).lineage();
+    ClusterLineage lineage = archive.backups.read(copy).lineage();
     archive.repository.advance(Duration.ofHours(1));
     String later = archive.repository.backUp(lineage, "t=later");
     assertThrows(BackupException.class, selector()::forCluster);
@@ -411,7 +414,8 @@ final class ArchiveTest {
     assertEquals(List.of(), archive.repository.prune(1).decision().removed());
     assertEquals("a=2 c=3 d=4", archive.readOwn(40));
 
-    Retention.Policy forget = new Retention.Policy(1, Set.of(), Set.of("a"));
+    BackupRetentionPolicy.Policy forget =
+        new BackupRetentionPolicy.Policy(1, Set.of(), Set.of("a"));
     archive.repository.prune(archive.backups.storage(), forget);
     assertEquals("a=2 c=3 d=4", archive.readOwn(40), "the original may still be running");
 
@@ -447,13 +451,14 @@ final class ArchiveTest {
     assertEquals(List.of(), faults());
 
     archive.repository.prune(
-        archive.backups.storage(), new Retention.Policy(1, Set.of("dropped"), Set.of()));
+        archive.backups.storage(),
+        new BackupRetentionPolicy.Policy(1, Set.of("dropped"), Set.of()));
     assertEquals(List.of("70-70"), archive.windows());
   }
 
   private List<String> readKeys(BackupSelector.Selection selection) throws IOException {
     List<String> keys = new ArrayList<>();
-    new SavedTables(archive.backups, null, null)
+    new BackupTableReader(archive.backups, null, null)
         .read(selection, "t", item -> keys.add(item.key().partitionKey().toUtf8()));
     return keys.stream().sorted().toList();
   }
@@ -477,7 +482,8 @@ final class ArchiveTest {
 
     // The base is divided into two regions, of which the second is damaged.
     Manifest.TableBackup table = point.manifest().tables().getFirst();
-    List<String> lines = new Chunks(archive.backups.storage()).lines(table.regions().getFirst());
+    List<String> lines =
+        new BackupChunkReader(archive.backups.storage()).lines(table.regions().getFirst());
     ChunkWriter writer =
         new ChunkWriter(archive.backups.storage(), ChunkWriter.Verify.size, Set.of(), List.of());
     List<Manifest.Region> regions =

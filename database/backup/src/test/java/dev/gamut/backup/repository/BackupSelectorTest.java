@@ -9,7 +9,7 @@ import dev.gamut.backup.BackupException;
 import dev.gamut.backup.repository.BackupSelector.Incomplete;
 import dev.gamut.backup.repository.BackupSelector.Selection;
 import dev.gamut.backup.storage.BackupStorage;
-import dev.gamut.backup.storage.Layout;
+import dev.gamut.backup.storage.RepositoryLayout;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class BackupSelectorTest {
-  private static final Lineage OTHER = new Lineage("other", "", List.of());
+  private static final ClusterLineage OTHER = new ClusterLineage("other", "", List.of());
 
   private final TestRepository repository = new TestRepository();
   private final BackupSelector selector = selector(null, Incomplete.REJECT);
@@ -70,8 +70,9 @@ final class BackupSelectorTest {
   void anOutlineHasOneEntryForAllChangesOfATable() throws IOException {
     Manifest full = repository.backups.read(repository.backUp("stock=1"));
     Manifest.TableBackup table = full.tables().getFirst();
-    var change = new Tracking.Changes(full.chunks().iterator().next(), 2, 30);
-    Tracking tracking = new Tracking(1, Map.of(), 0, List.of(change, change, change));
+    var change = new BackupChangeTracking.Changes(full.chunks().iterator().next(), 2, 30);
+    BackupChangeTracking tracking =
+        new BackupChangeTracking(1, Map.of(), 0, List.of(change, change, change));
     Manifest whole = full.with(List.of(table.with(table.regions(), List.of(), tracking)));
     assertEquals(BackupText.fields("id", whole), BackupText.fields("id", whole.outline()));
     assertEquals(1, whole.outline().tables().getFirst().tracking().changes().size());
@@ -113,7 +114,7 @@ final class BackupSelectorTest {
 
   @Test
   void aRestoredClusterContinuesTheLineageUnlessTheOriginalStillRuns() throws IOException {
-    Lineage successor = repository.restored(repository.backUp("stock=1"), "b");
+    ClusterLineage successor = repository.restored(repository.backUp("stock=1"), "b");
     assertEquals(1, BackupWriter.history(repository.backups, successor, false).size());
     String newest = repository.backUp(successor, "stock=2");
     assertEquals(newest, selector.forCluster().id());
@@ -123,7 +124,7 @@ final class BackupSelectorTest {
 
   @Test
   void aCopyOfAnEarlierStateDoesNotHideTheLaterBackupsOfTheOriginal() throws IOException {
-    Lineage copy = repository.restored(repository.backUp("stock=1"), "b");
+    ClusterLineage copy = repository.restored(repository.backUp("stock=1"), "b");
     String original = repository.backUp("stock=2");
     String own = repository.backUp(copy, "stock=test");
     String remedy = assertThrows(BackupException.class, selector::forCluster).remedy();
@@ -137,7 +138,7 @@ final class BackupSelectorTest {
   @Test
   void aSourceSelectsTheHistoryOfOneCluster() throws IOException {
     String fork = repository.backUp("stock=1", "carts=1");
-    Lineage copy = repository.restored(fork, "b");
+    ClusterLineage copy = repository.restored(fork, "b");
     String original = repository.backUp("stock=2", "carts=2", "orders=2");
     String own = repository.backUp(copy, "stock=test");
     String remedy = assertThrows(BackupException.class, selector::forCluster).remedy();
@@ -155,7 +156,7 @@ final class BackupSelectorTest {
   @Test
   void anIdOutsideTheHistoryOfTheSourceIsRejected() throws IOException {
     String fork = repository.backUp("stock=1");
-    Lineage copy = repository.restored(fork, "b");
+    ClusterLineage copy = repository.restored(fork, "b");
     String later = repository.backUp("stock=2");
     repository.backUp(copy, "stock=test");
     assertEquals(fork, selector(fork, Incomplete.REJECT).withSource("b").forCluster().id());
@@ -168,7 +169,7 @@ final class BackupSelectorTest {
   @Test
   void anUnknownOrAmbiguousSourceListsTheClusters() throws IOException {
     repository.backUp("stock=1");
-    repository.backUp(new Lineage("a", "3", List.of()), "stock=");
+    repository.backUp(new ClusterLineage("a", "3", List.of()), "stock=");
     for (String name : List.of("a", "unknown")) {
       BackupException failure =
           assertThrows(BackupException.class, selector.withSource(name)::forCluster);
@@ -181,13 +182,13 @@ final class BackupSelectorTest {
   @Test
   void aSourceDoesNotSkipADamagedManifest() throws IOException {
     repository.backUp("stock=1");
-    repository.flipBit(Layout.manifest(repository.backUp("stock=2")));
+    repository.flipBit(RepositoryLayout.manifest(repository.backUp("stock=2")));
     assertThrows(BackupException.class, selector.withSource("1")::forCluster);
   }
 
   @Test
   void aTableThatOnlyACopyHasSavedIsRestoredToTheOriginalOnlyById() throws IOException {
-    Lineage copy = repository.restored(repository.backUp("stock=1"), "b");
+    ClusterLineage copy = repository.restored(repository.backUp("stock=1"), "b");
     String id = repository.backUp(copy, "stock=1", "orders=test");
     List<String> orders = List.of("orders");
     String remedy =
@@ -210,24 +211,25 @@ final class BackupSelectorTest {
   @Test
   void aClusterRebuiltWithTheSameIdIsUnrelatedUntilItIsRestored() throws IOException {
     String lost = repository.backUp("stock=1");
-    Lineage restored = repository.restored(lost, "a");
+    ClusterLineage restored = repository.restored(lost, "a");
     assertEquals(1, BackupWriter.history(repository.backups, restored, false).size());
-    Lineage empty = new Lineage("a", "", List.of());
+    ClusterLineage empty = new ClusterLineage("a", "", List.of());
     assertThrows(
         BackupException.class, () -> BackupWriter.history(repository.backups, empty, false));
-    repository.backUp(new Lineage("a", "3", List.of()), "stock=");
+    repository.backUp(new ClusterLineage("a", "3", List.of()), "stock=");
     assertThrows(BackupException.class, selector::forCluster);
   }
 
   @Test
   void aRebuiltClusterDoesNotPreferTheBackupsFromBeforeTheLostOneHadAnInstance()
       throws IOException {
-    Lineage withoutInstance = new Lineage("a", "", List.of());
+    ClusterLineage withoutInstance = new ClusterLineage("a", "", List.of());
     List<String> orders = List.of("orders");
     String old = repository.backUp(withoutInstance, "orders=1");
     assertEquals(old, selector.forTables(orders, TestRepository.CLUSTER).id());
     String newest = repository.backUp("orders=2");
-    for (Lineage rebuilt : List.of(withoutInstance, new Lineage("a", "3", List.of()))) {
+    for (ClusterLineage rebuilt :
+        List.of(withoutInstance, new ClusterLineage("a", "3", List.of()))) {
       BackupException failure =
           assertThrows(BackupException.class, () -> selector.forTables(orders, rebuilt));
       assertTrue(failure.text().contains("not their instance"), failure.text());
@@ -241,14 +243,14 @@ final class BackupSelectorTest {
   @Test
   void theUserChoosesWhileABackupWithoutAnInstanceFollowsThoseWithOne() throws IOException {
     repository.backUp("stock=1");
-    repository.backUp(new Lineage("a", "", List.of()), "stock=");
+    repository.backUp(new ClusterLineage("a", "", List.of()), "stock=");
     assertThrows(BackupException.class, selector::forCluster);
     assertEquals(repository.backUp("stock=2"), selector.forCluster().id());
   }
 
   @Test
   void anUnreadableManifestHidesOnlyItsOwnBackup() throws IOException {
-    String old = Layout.manifest(repository.backUp("stock=1"));
+    String old = RepositoryLayout.manifest(repository.backUp("stock=1"));
     String newest = repository.backUp("stock=2");
     BackupStorage storage =
         repository.storage(
@@ -259,15 +261,17 @@ final class BackupSelectorTest {
             });
     assertEquals(
         newest,
-        new BackupSelector(new Backups(storage), null, Incomplete.REJECT).forCluster().id());
-    Retention.Policy policy = new Retention.Policy(1, Set.of(), Set.of());
+        new BackupSelector(new BackupManifestStore(storage), null, Incomplete.REJECT)
+            .forCluster()
+            .id());
+    BackupRetentionPolicy.Policy policy = new BackupRetentionPolicy.Policy(1, Set.of(), Set.of());
     assertThrows(BackupException.class, () -> repository.prune(storage, policy));
   }
 
   @Test
   void aDamagedManifestIsNotSkippedSilently() throws IOException {
     String first = repository.backUp("stock=1");
-    repository.flipBit(Layout.manifest(repository.backUp("stock=2")));
+    repository.flipBit(RepositoryLayout.manifest(repository.backUp("stock=2")));
     assertThrows(BackupException.class, selector::forCluster);
     assertEquals(first, selector(first, Incomplete.REJECT).forCluster().id());
     assertEquals(repository.backUp("stock=3"), selector.forCluster().id());

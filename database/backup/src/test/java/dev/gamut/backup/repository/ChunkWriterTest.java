@@ -10,7 +10,7 @@ import dev.gamut.backup.BackupException;
 import dev.gamut.backup.repository.Manifest.Chunk;
 import dev.gamut.backup.repository.Manifest.Region;
 import dev.gamut.backup.storage.BackupStorage;
-import dev.gamut.backup.storage.Layout;
+import dev.gamut.backup.storage.RepositoryLayout;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -57,7 +57,7 @@ final class ChunkWriterTest {
   @Test
   void theNextBackupRepairsAChunkOfAnEarlierRelease() throws IOException {
     ByteArrayOutputStream original = new ByteArrayOutputStream();
-    byte[] text = Chunks.join(LINES.repeat(50).lines().toList());
+    byte[] text = BackupChunkReader.join(LINES.repeat(50).lines().toList());
     try (GZIPOutputStream out = new GZIPOutputStream(original)) {
       out.write(text);
     }
@@ -74,10 +74,12 @@ final class ChunkWriterTest {
         new ChunkWriter(repository.backups.storage(), ChunkWriter.Verify.size, Set.of(), List.of());
     List<String> small = LINES.lines().toList();
     List<String> large = new ArrayList<>(small);
-    large.add("x".repeat((int) RegionCutter.BYTES_MAX));
-    Chunk first = writer.write(Compression.fast(Chunks.join(large)));
-    Chunk delta = writer.write(Compression.fast(Chunks.join(Chunks.changes(large, small))));
-    byte[] text = Chunks.join(small);
+    large.add("x".repeat((int) BackupRegionSplitter.BYTES_MAX));
+    Chunk first = writer.write(ChunkCompression.fast(BackupChunkReader.join(large)));
+    Chunk delta =
+        writer.write(
+            ChunkCompression.fast(BackupChunkReader.join(BackupChunkReader.changes(large, small))));
+    byte[] text = BackupChunkReader.join(small);
     Region shrunk =
         new Region(
             "0", BackupStorage.sha256(text), small.size(), text.length, List.of(first, delta));
@@ -138,7 +140,7 @@ final class ChunkWriterTest {
   void aDamagedChunkThatNoManifestNamesIsNotAdopted() throws IOException {
     String failed = repository.backUp("stock=1");
     repository.flipBit(repository.firstChunk(failed));
-    repository.files.remove(Layout.manifest(failed));
+    repository.files.remove(RepositoryLayout.manifest(failed));
     assertEquals(List.of("1"), repository.lines(repository.backUp("stock=1")));
   }
 
@@ -151,7 +153,7 @@ final class ChunkWriterTest {
             (operation, name) -> {
               if (operation.equals("read") && name.equals(unreadable)) {
                 throw new IOException("bad sector");
-              } else if (operation.equals("write") && name.startsWith(Layout.CHUNKS)) {
+              } else if (operation.equals("write") && name.startsWith(RepositoryLayout.CHUNKS)) {
                 written.add(name);
               }
             });
@@ -194,8 +196,9 @@ final class ChunkWriterTest {
               reads.incrementAndGet();
               repository.flipBit(name); // Every second read sees the original.
             });
-    Region region = new Backups(storage).read(id).tables().getFirst().regions().getFirst();
-    assertEquals(List.of("1"), new Chunks(storage).lines(region));
+    Region region =
+        new BackupManifestStore(storage).read(id).tables().getFirst().regions().getFirst();
+    assertEquals(List.of("1"), new BackupChunkReader(storage).lines(region));
     assertEquals(4, reads.get());
   }
 
@@ -204,7 +207,7 @@ final class ChunkWriterTest {
     String id = repository.backUp("stock=1");
     Chunk chunk = repository.backups.read(id).chunks().iterator().next();
     byte[] bytes = Objects.requireNonNull(repository.files.remove(chunk.file()));
-    repository.files.put(Layout.quarantined(chunk.digest()), bytes);
+    repository.files.put(RepositoryLayout.quarantined(chunk.digest()), bytes);
     repository.prune(1);
     assertEquals(List.of("1"), repository.lines(id));
   }
@@ -215,7 +218,7 @@ final class ChunkWriterTest {
     BackupStorage storage =
         repository.storage(
             (operation, name) -> {
-              if (operation.matches("write|sync") && !name.startsWith(Layout.LEASES)) {
+              if (operation.matches("write|sync") && !name.startsWith(RepositoryLayout.LEASES)) {
                 steps.add(operation + " " + name.substring(0, name.indexOf('/')));
               }
             });

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.storage.BackupStorage;
-import dev.gamut.backup.storage.Layout;
+import dev.gamut.backup.storage.RepositoryLayout;
 import dev.gamut.base.RandomSource;
 import dev.gamut.testing.Cases;
 import java.io.IOException;
@@ -24,7 +24,8 @@ import org.junit.jupiter.api.Test;
 /// need the very chunks that the prunes delete, and every pause outlasts a lease.
 @Tag("randomized")
 final class InterleavingTest {
-  private static final Retention.Policy KEEP_ONE = new Retention.Policy(1, Set.of(), Set.of());
+  private static final BackupRetentionPolicy.Policy KEEP_ONE =
+      new BackupRetentionPolicy.Policy(1, Set.of(), Set.of());
   private static final int SEEDS = Integer.getInteger("seeds", Cases.count(600));
 
   @Test
@@ -32,11 +33,11 @@ final class InterleavingTest {
     Scene scene = new Scene("");
     Command backup = scene.backup();
     Command first = scene.prune();
-    backup.runUntil(at("write", Layout.MANIFESTS));
-    first.runUntil(at("sync", Layout.MANIFESTS));
-    backup.runUntil(at("list", Layout.LEASES));
+    backup.runUntil(at("write", RepositoryLayout.MANIFESTS));
+    first.runUntil(at("sync", RepositoryLayout.MANIFESTS));
+    backup.runUntil(at("list", RepositoryLayout.LEASES));
     scene.prune().finish();
-    first.runUntil(at("list", Layout.LEASES));
+    first.runUntil(at("list", RepositoryLayout.LEASES));
     backup.finish();
     first.finish();
   }
@@ -47,10 +48,10 @@ final class InterleavingTest {
     Command backup = scene.backup();
     Command first = scene.prune();
     Command second = scene.prune();
-    backup.runUntil(at("write", Layout.MANIFESTS));
-    second.runUntil(at("list", Layout.MANIFESTS));
-    first.runUntil(at("delete", Layout.CHUNKS));
-    backup.runUntil(at("list", Layout.LEASES));
+    backup.runUntil(at("write", RepositoryLayout.MANIFESTS));
+    second.runUntil(at("list", RepositoryLayout.MANIFESTS));
+    first.runUntil(at("delete", RepositoryLayout.CHUNKS));
+    backup.runUntil(at("list", RepositoryLayout.LEASES));
     second.finish();
     first.finish();
     backup.finish();
@@ -62,9 +63,9 @@ final class InterleavingTest {
     Command backup = scene.backup();
     Command first = scene.prune();
     Command second = scene.prune();
-    first.runUntil(at("sync", Layout.MANIFESTS));
-    second.runUntil(at("delete", Layout.LEASES + "prune-" + scene.onlyLease()));
-    first.runUntil(at("delete", Layout.CHUNKS));
+    first.runUntil(at("sync", RepositoryLayout.MANIFESTS));
+    second.runUntil(at("delete", RepositoryLayout.LEASES + "prune-" + scene.onlyLease()));
+    first.runUntil(at("delete", RepositoryLayout.CHUNKS));
     second.finish();
     backup.finish();
     first.finish();
@@ -149,12 +150,15 @@ final class InterleavingTest {
     Command prune() {
       InstantSource stopped = InstantSource.fixed(repository.clock.instant());
       return new Command(
-          this, storage -> new PruneRun(new Backups(storage), KEEP_ONE, _ -> {}).run(stopped));
+          this,
+          storage ->
+              new PruneRun(new BackupManifestStore(storage), KEEP_ONE, _ -> {}).run(stopped));
     }
 
     /// Returns the UUID in the name of the only lease.
     String onlyLease() throws IOException {
-      List<BackupStorage.Stored> leases = repository.backups.storage().list(Layout.LEASES);
+      List<BackupStorage.Stored> leases =
+          repository.backups.storage().list(RepositoryLayout.LEASES);
       assertEquals(1, leases.size());
       return leases.getFirst().name().split("-", 2)[1];
     }
@@ -228,8 +232,8 @@ final class InterleavingTest {
         throw new IOException("the process has crashed");
       }
       hasChanged = isChange(operation);
-      lease = at("write", Layout.LEASES).test(operation, name) ? name : lease;
-      hasDeleted = operation.equals("delete") && !name.startsWith(Layout.LEASES);
+      lease = at("write", RepositoryLayout.LEASES).test(operation, name) ? name : lease;
+      hasDeleted = operation.equals("delete") && !name.startsWith(RepositoryLayout.LEASES);
     }
 
     /// Stands in for the renewal thread, which wakes up with the command.
@@ -253,7 +257,7 @@ final class InterleavingTest {
         task.get();
       }
       scene.requireGoodBackup();
-      scene.repository.advance(Lease.DURATION);
+      scene.repository.advance(RepositoryLease.DURATION);
     }
 
     void finish() throws IOException, InterruptedException, ExecutionException {

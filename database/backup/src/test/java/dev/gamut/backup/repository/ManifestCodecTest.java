@@ -18,8 +18,8 @@ import dev.gamut.backup.repository.Manifest.Status;
 import dev.gamut.backup.repository.Manifest.TableBackup;
 import dev.gamut.backup.repository.Manifest.Validity;
 import dev.gamut.backup.storage.BackupStorage;
-import dev.gamut.backup.storage.Layout;
-import dev.gamut.backup.storage.Secret;
+import dev.gamut.backup.storage.RepositoryLayout;
+import dev.gamut.backup.storage.RepositorySecret;
 import dev.gamut.base.Bytes;
 import dev.gamut.model.TableSpec;
 import java.io.IOException;
@@ -49,11 +49,11 @@ final class ManifestCodecTest {
     List<Region> regions = List.of(new Region("00ff00ff00ff00ff", "ef".repeat(32), 2, 90, chunks));
     List<String> down = List.of("n3 is unreachable");
     return new Manifest(
-        new Lineage(
+        new ClusterLineage(
             "second",
             "0123456789abcdef",
             List.of(
-                new Lineage.Ancestor(
+                new ClusterLineage.Ancestor(
                     "first", "", "2023-11-14T22-13-20.000Z-0123456789ab", 1_700_000_000_000L))),
         "0.5.0",
         1_800_000_000_123L,
@@ -69,7 +69,7 @@ final class ManifestCodecTest {
                 List.of(),
                 new Migration(TableSpec.local("orders").forNodes(3), 1_750_000_000_000L),
                 new SavedFences(5, Map.of("mailer", Long.MAX_VALUE, "billing", 17L)),
-                Tracking.NONE),
+                BackupChangeTracking.NONE),
             new TableBackup(spec("stock"), List.of(), regions, down, null, SavedFences.NONE),
             new TableBackup(spec("thumbs"), List.of(), List.of(), down, null, SavedFences.NONE)),
         List.of(new SavedFlag("sale", 5_000, "{\"percent\":10}")),
@@ -96,12 +96,12 @@ final class ManifestCodecTest {
   @Test
   void format3IsWrittenAndReadAsInItsSample() throws IOException {
     TableBackup orders = sample().tables().getFirst();
-    Tracking tracking =
-        new Tracking(
+    BackupChangeTracking tracking =
+        new BackupChangeTracking(
             7,
             Map.of("p1", Bytes.utf8("position")),
             1_799_000_000_000L,
-            List.of(new Tracking.Changes(new Chunk("34".repeat(32), 77), 3, 150)));
+            List.of(new BackupChangeTracking.Changes(new Chunk("34".repeat(32), 77), 3, 150)));
     Manifest manifest =
         sample()
             .with(List.of(orders.with(orders.regions(), List.of(), tracking)))
@@ -117,11 +117,11 @@ final class ManifestCodecTest {
   /// The sample has key file, encryption and restore point format 1.
   @Test
   void anEncryptedArchiveCanBeRead() throws IOException {
-    Secret secret = Secret.ofText("sample passphrase", "the sample");
-    Backups backups =
-        Backups.open(
+    RepositorySecret secret = RepositorySecret.ofText("sample passphrase", "the sample");
+    BackupManifestStore backups =
+        BackupManifestStore.open(
             "src/test/resources/backup/archive-1", BackupStorage.Access.READ, secret, _ -> {});
-    try (SavedTables saved = new SavedTables(backups, null, null)) {
+    try (BackupTableReader saved = new BackupTableReader(backups, null, null)) {
       BackupSelector.Selection point = saved.select(List.of("t"));
       List<String> keys = new ArrayList<>();
       saved.read(point, "t", item -> keys.add(item.key().partitionKey().toUtf8()));
@@ -132,9 +132,11 @@ final class ManifestCodecTest {
 
   @Test
   void aRepositoryOfFormat1CanBeRead() throws IOException {
-    try (SavedTables saved =
-        new SavedTables(
-            Backups.open(FORMAT_1, BackupStorage.Access.READ, null, _ -> {}), null, null)) {
+    try (BackupTableReader saved =
+        new BackupTableReader(
+            BackupManifestStore.open(FORMAT_1, BackupStorage.Access.READ, null, _ -> {}),
+            null,
+            null)) {
       BackupSelector.Selection backup = saved.select(List.of("converted"));
       AtomicInteger items = new AtomicInteger();
       saved.read(backup, "converted", _ -> items.incrementAndGet());
@@ -146,7 +148,7 @@ final class ManifestCodecTest {
   /// Returns the tables that are incomplete in the format 1 sample after a change of its text.
   private static List<String> incomplete(String text, String replacement) throws IOException {
     String id = "2026-12-26T04-10-42.937Z-68204255740f";
-    String json = Files.readString(Path.of(FORMAT_1, Layout.manifest(id)));
+    String json = Files.readString(Path.of(FORMAT_1, RepositoryLayout.manifest(id)));
     Manifest manifest = decode(json.replace(text, replacement));
     assertFalse(manifest.isComplete());
     return manifest.tables().stream()
@@ -206,7 +208,7 @@ final class ManifestCodecTest {
   @Test
   void aLineageKeepsItsIdThroughAnyNumberOfRestores() throws IOException {
     TestRepository repository = new TestRepository();
-    Lineage lineage = TestRepository.CLUSTER;
+    ClusterLineage lineage = TestRepository.CLUSTER;
     for (int i = 0; i < 30; i++) {
       lineage = repository.restored(repository.backUp(lineage), new UUID(0, i).toString());
     }

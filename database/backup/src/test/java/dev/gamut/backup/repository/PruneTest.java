@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.storage.BackupStorage;
-import dev.gamut.backup.storage.Layout;
+import dev.gamut.backup.storage.RepositoryLayout;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -69,31 +69,34 @@ final class PruneTest {
         repository.prune(1).decision().reasons());
     assertKeeps(1, last, newest);
     repository.prune(
-        repository.backups.storage(), new Retention.Policy(1, Set.of("old"), Set.of()));
+        repository.backups.storage(), new BackupRetentionPolicy.Policy(1, Set.of("old"), Set.of()));
     assertEquals(List.of(newest), repository.backups.ids());
   }
 
   @Test
   void anotherClusterReplacesNothingUntilTheFirstIsForgotten() throws IOException {
     String own = repository.backUp("stock=1");
-    String other = repository.backUp(new Lineage("other", "", List.of()), "stock=");
+    String other = repository.backUp(new ClusterLineage("other", "", List.of()), "stock=");
     assertKeeps(1, own, other);
-    repository.prune(repository.backups.storage(), new Retention.Policy(1, Set.of(), Set.of("a")));
+    repository.prune(
+        repository.backups.storage(), new BackupRetentionPolicy.Policy(1, Set.of(), Set.of("a")));
     assertEquals(List.of(other), repository.backups.ids());
   }
 
   @Test
   void aCopyWithTheIdOfItsOriginalIsForgottenOnlyByItsInstance() throws IOException {
-    Lineage copy = repository.restored(repository.backUp("stock=1"), "a");
+    ClusterLineage copy = repository.restored(repository.backUp("stock=1"), "a");
     String original = repository.backUp("stock=2");
     repository.backUp(copy, "stock=test");
     BackupStorage storage = repository.backups.storage();
-    Retention.Policy byUuid = new Retention.Policy(1, Set.of(), Set.of("a"));
+    BackupRetentionPolicy.Policy byUuid =
+        new BackupRetentionPolicy.Policy(1, Set.of(), Set.of("a"));
     String remedy =
         assertThrows(BackupException.class, () -> repository.prune(storage, byUuid)).remedy();
     assertTrue(remedy.contains(copy.instance()), remedy);
 
-    Retention.Policy byInstance = new Retention.Policy(1, Set.of(), Set.of(copy.instance()));
+    BackupRetentionPolicy.Policy byInstance =
+        new BackupRetentionPolicy.Policy(1, Set.of(), Set.of(copy.instance()));
     repository.prune(storage, byInstance);
     assertEquals(List.of("2"), repository.lines(original));
     String later = repository.backUp("stock=3");
@@ -103,28 +106,29 @@ final class PruneTest {
 
   @Test
   void anAmbiguousIdListsTheManifestsOfAClusterThatHasNoInstance() throws IOException {
-    Lineage original = new Lineage("a", "", List.of());
-    Lineage successor = repository.restored(repository.backUp(original, "stock=1"), "a");
+    ClusterLineage original = new ClusterLineage("a", "", List.of());
+    ClusterLineage successor = repository.restored(repository.backUp(original, "stock=1"), "a");
     String abandoned = repository.backUp(original, "stock=2");
     String chunk = repository.firstChunk(abandoned);
     String newest = repository.backUp(successor, "stock=3");
     BackupStorage storage = repository.backups.storage();
-    Retention.Policy byUuid = new Retention.Policy(1, Set.of(), Set.of("a"));
+    BackupRetentionPolicy.Policy byUuid =
+        new BackupRetentionPolicy.Policy(1, Set.of(), Set.of("a"));
     String remedy =
         assertThrows(BackupException.class, () -> repository.prune(storage, byUuid)).remedy();
-    assertTrue(remedy.contains(Layout.manifest(abandoned)), remedy);
+    assertTrue(remedy.contains(RepositoryLayout.manifest(abandoned)), remedy);
     assertFalse(remedy.contains(newest), remedy);
 
-    storage.delete(Layout.manifest(abandoned));
+    storage.delete(RepositoryLayout.manifest(abandoned));
     assertKeeps(1, newest);
     assertFalse(repository.files.containsKey(chunk));
   }
 
   @Test
   void aRestoredClusterReplacesOnlyBackupsUpToTheOneThatItWasRestoredFrom() throws IOException {
-    Lineage successor = repository.restored(repository.backUp("stock=1"), "b");
+    ClusterLineage successor = repository.restored(repository.backUp("stock=1"), "b");
     assertKeeps(1, repository.backUp(successor, "stock=2"));
-    Lineage copy = repository.restored(repository.backups.ids().getLast(), "c");
+    ClusterLineage copy = repository.restored(repository.backups.ids().getLast(), "c");
     assertKeeps(1, repository.backUp(successor, "stock=3"), repository.backUp(copy, "stock=4"));
   }
 
@@ -141,19 +145,19 @@ final class PruneTest {
     String ahead = repository.backUp("stock=1");
     repository.advance(Duration.ofDays(-365));
     repository.backUp("stock=2");
-    Lineage successor = repository.restored(repository.backUp("stock=3"), "b");
+    ClusterLineage successor = repository.restored(repository.backUp("stock=3"), "b");
     assertKeeps(1, ahead, repository.backUp(successor, "stock=3"));
   }
 
   @Test
   void aClusterRebuiltWithTheSameIdReplacesNothing() throws IOException {
     String lost = repository.backUp("stock=1");
-    assertKeeps(1, lost, repository.backUp(new Lineage("a", "2", List.of()), "stock="));
+    assertKeeps(1, lost, repository.backUp(new ClusterLineage("a", "2", List.of()), "stock="));
   }
 
   @Test
   void aClusterReplacesTheBackupsFromBeforeItHadAnInstance() throws IOException {
-    repository.backUp(new Lineage("a", "", List.of()), "stock=1");
+    repository.backUp(new ClusterLineage("a", "", List.of()), "stock=1");
     assertKeeps(1, repository.backUp("stock=2"));
   }
 
@@ -161,7 +165,7 @@ final class PruneTest {
   void aClusterRestoredFromAnIncompleteBackupReplacesNoneOfItsAncestors() throws IOException {
     String complete = repository.backUp("stock=1\n2");
     String partial = repository.backUp("stock~1");
-    Lineage successor = repository.restored(partial, "b");
+    ClusterLineage successor = repository.restored(partial, "b");
     assertFalse(BackupWriter.history(repository.backups, successor, false).isEmpty());
     assertKeeps(1, complete, partial, repository.backUp(successor, "stock=1"));
   }
@@ -183,8 +187,8 @@ final class PruneTest {
     String chunk = repository.firstChunk(old);
     String newest = repository.backUp("stock=2");
     repository.prune(
-        fullWhile(() -> repository.files.containsKey(Layout.manifest(old))),
-        new Retention.Policy(1, Set.of(), Set.of()));
+        fullWhile(() -> repository.files.containsKey(RepositoryLayout.manifest(old))),
+        new BackupRetentionPolicy.Policy(1, Set.of(), Set.of()));
     assertEquals(List.of(newest), repository.backups.ids());
     assertFalse(repository.files.containsKey(chunk));
   }
@@ -193,7 +197,7 @@ final class PruneTest {
   void noChunkIsDeletedWhileTheLeaseCannotBeWritten() throws IOException {
     String chunk = repository.firstChunk(repository.backUp("stock=1"));
     repository.backUp("stock=2");
-    Retention.Policy policy = new Retention.Policy(1, Set.of(), Set.of());
+    BackupRetentionPolicy.Policy policy = new BackupRetentionPolicy.Policy(1, Set.of(), Set.of());
     String text =
         assertThrows(BackupException.class, () -> repository.prune(fullWhile(() -> true), policy))
             .text();
@@ -212,7 +216,7 @@ final class PruneTest {
 
   @Test
   void nothingIsDeletedWhileAManifestIsUnreadable() throws IOException {
-    repository.flipBit(Layout.manifest(repository.backUp("stock=1")));
+    repository.flipBit(RepositoryLayout.manifest(repository.backUp("stock=1")));
     repository.backUp("stock=2");
     repository.backUp("stock=3");
     Set<String> before = Set.copyOf(repository.files.keySet());
@@ -228,11 +232,11 @@ final class PruneTest {
     BackupStorage storage =
         repository.storage(
             (operation, name) -> {
-              if (operation.matches("delete|sync") && !name.startsWith(Layout.LEASES)) {
+              if (operation.matches("delete|sync") && !name.startsWith(RepositoryLayout.LEASES)) {
                 steps.add(operation + " " + name.substring(0, name.indexOf('/')));
               }
             });
-    repository.prune(storage, new Retention.Policy(1, Set.of(), Set.of()));
+    repository.prune(storage, new BackupRetentionPolicy.Policy(1, Set.of(), Set.of()));
     assertEquals(List.of("delete backups", "sync backups", "delete pieces"), steps);
   }
 }

@@ -4,7 +4,7 @@ import dev.gamut.backup.repository.Manifest.Region;
 import dev.gamut.backup.repository.Manifest.SavedFences;
 import dev.gamut.backup.repository.Manifest.TableBackup;
 import dev.gamut.backup.storage.BackupStorage;
-import dev.gamut.backup.storage.Layout;
+import dev.gamut.backup.storage.RepositoryLayout;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Json;
 import dev.gamut.base.JsonFields;
@@ -34,8 +34,8 @@ public final class TestArchive {
   private static final int SECOND_TABLE = 6;
 
   public final TestRepository repository;
-  final Backups backups;
-  final Lineage lineage;
+  final BackupManifestStore backups;
+  final ClusterLineage lineage;
   private final TableSpec spec;
   final List<RestorePoint> points = new ArrayList<>();
   private final TreeMap<Bytes, String> items = new TreeMap<>();
@@ -53,7 +53,7 @@ public final class TestArchive {
     this(new TestRepository(), TestRepository.CLUSTER, spec.forNodes(1));
   }
 
-  private TestArchive(TestRepository repository, Lineage lineage, TableSpec spec) {
+  private TestArchive(TestRepository repository, ClusterLineage lineage, TableSpec spec) {
     this.repository = repository;
     this.backups = repository.backups;
     this.lineage = lineage;
@@ -62,8 +62,8 @@ public final class TestArchive {
 
   /// Returns the still empty archive, in the same repository, of a cluster restored from a point.
   TestArchive restored(RestorePoint fork) {
-    String ancestors = Lineage.flagAfterRestoring(fork.id(), fork.manifest()).value();
-    return new TestArchive(repository, Lineage.parse("copy", "2", ancestors), spec);
+    String ancestors = ClusterLineage.flagAfterRestoring(fork.id(), fork.manifest()).value();
+    return new TestArchive(repository, ClusterLineage.parse("copy", "2", ancestors), spec);
   }
 
   static ZonedDateTime time(int seconds) {
@@ -95,14 +95,14 @@ public final class TestArchive {
   /// @param reasons why the table is incomplete
   public void point(int seconds, String... reasons) throws IOException {
     BackupStorage storage = backups.storage();
-    List<Tracking.Changes> chunks = new ArrayList<>();
+    List<BackupChangeTracking.Changes> chunks = new ArrayList<>();
     if (!changes.isEmpty()) {
       byte[] text = String.join("", changes).getBytes(StandardCharsets.UTF_8);
-      byte[] bytes = Compression.fast(text);
-      String prefix = Layout.archived(lineage.archive(), millis(seconds) - 1);
+      byte[] bytes = ChunkCompression.fast(text);
+      String prefix = RepositoryLayout.archived(lineage.archive(), millis(seconds) - 1);
       Manifest.Chunk chunk = new Manifest.Chunk(storage.digest(bytes), bytes.length, prefix);
       storage.write(chunk.file(), bytes);
-      chunks.add(new Tracking.Changes(chunk, changes.size(), text.length));
+      chunks.add(new BackupChangeTracking.Changes(chunk, changes.size(), text.length));
       changes.clear();
     }
     since = since == 0 ? millis(seconds) : since;
@@ -144,13 +144,19 @@ public final class TestArchive {
   }
 
   private Manifest manifest(
-      int seconds, List<Region> regions, List<String> reasons, List<Tracking.Changes> chunks) {
+      int seconds,
+      List<Region> regions,
+      List<String> reasons,
+      List<BackupChangeTracking.Changes> chunks) {
     TableBackup table =
         new TableBackup(spec, List.of(), List.of(), reasons, null, SavedFences.NONE)
-            .with(regions, List.of(), new Tracking(TABLE, Map.of(), 0, chunks));
+            .with(regions, List.of(), new BackupChangeTracking(TABLE, Map.of(), 0, chunks));
     TableBackup second =
         new TableBackup(spec.named("u"), List.of(), List.of(), List.of(), null, SavedFences.NONE)
-            .with(List.of(), List.of(), new Tracking(SECOND_TABLE, Map.of(), 0, List.of()));
+            .with(
+                List.of(),
+                List.of(),
+                new BackupChangeTracking(SECOND_TABLE, Map.of(), 0, List.of()));
     return new Manifest(
         lineage,
         "0.5.0",
@@ -173,16 +179,17 @@ public final class TestArchive {
     return read(seconds, lineage);
   }
 
-  private String read(int seconds, @Nullable Lineage reader) throws IOException {
+  private String read(int seconds, @Nullable ClusterLineage reader) throws IOException {
     ZonedDateTime time = seconds < 0 ? null : time(seconds);
     Manifest manifest =
         new BackupSelector(backups, null, time, BackupSelector.Incomplete.REJECT)
             .forTables(List.of("t"), reader)
             .manifest();
     Set<String> pairs = new TreeSet<>();
-    try (SavedItems saved =
-        SavedItems.open(new Chunks(backups.storage()), manifest.tables().getFirst(), 1, _ -> {})) {
-      for (SavedItems.Batch batch = saved.next(); batch != null; batch = saved.next()) {
+    try (BackupItemReader saved =
+        BackupItemReader.open(
+            new BackupChunkReader(backups.storage()), manifest.tables().getFirst(), 1, _ -> {})) {
+      for (BackupItemReader.Batch batch = saved.next(); batch != null; batch = saved.next()) {
         for (Bytes line : batch.lines()) {
           JsonNode item = JsonMapper.shared().readTree(line.toUtf8());
           pairs.add(item.path("key").asString() + "=" + item.path("value").asString());
@@ -198,7 +205,7 @@ public final class TestArchive {
 
   /// Returns the recoverable ranges as `from-to`.
   List<String> windows() throws IOException {
-    return RecoveryWindows.of(archive()).ofCluster().stream()
+    return RestorableTimeRanges.of(archive()).ofCluster().stream()
         .map(each -> seconds(each.fromMillis()) + "-" + seconds(each.toMillis()))
         .toList();
   }

@@ -4,7 +4,7 @@ import dev.gamut.backup.repository.Manifest.Region;
 import dev.gamut.backup.repository.Manifest.SavedFences;
 import dev.gamut.backup.repository.Manifest.TableBackup;
 import dev.gamut.backup.storage.BackupStorage;
-import dev.gamut.backup.storage.Layout;
+import dev.gamut.backup.storage.RepositoryLayout;
 import dev.gamut.model.TableSpec;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -23,10 +23,10 @@ import java.util.concurrent.ConcurrentSkipListMap;
 /// A backup repository in memory, with a clock that only the test advances. Backups write to it
 /// from several threads.
 public final class TestRepository {
-  public static final Lineage CLUSTER = new Lineage("a", "1", List.of());
+  public static final ClusterLineage CLUSTER = new ClusterLineage("a", "1", List.of());
 
   public final NavigableMap<String, byte[]> files = new ConcurrentSkipListMap<>();
-  public final Backups backups = new Backups(storage((_, _) -> {}));
+  public final BackupManifestStore backups = new BackupManifestStore(storage((_, _) -> {}));
   private final Map<String, Long> written = new ConcurrentHashMap<>();
   private Instant now = Instant.parse("2026-01-01T00:00:00Z");
   final InstantSource clock = () -> now;
@@ -45,7 +45,7 @@ public final class TestRepository {
     return backUp(CLUSTER, tables);
   }
 
-  String backUp(Lineage lineage, String... tables) throws IOException {
+  String backUp(ClusterLineage lineage, String... tables) throws IOException {
     return backUp(backups.storage(), lineage, true, tables);
   }
 
@@ -56,11 +56,11 @@ public final class TestRepository {
   /// @param tables `name=line` for a complete table, `name~line` for a partial one, and `name~` for
   ///   a missing one
   public String backUp(
-      BackupStorage storage, Lineage lineage, boolean isOfCluster, String... tables)
+      BackupStorage storage, ClusterLineage lineage, boolean isOfCluster, String... tables)
       throws IOException {
     advance(Duration.ofSeconds(1));
     long cut = now.toEpochMilli();
-    List<Manifest> history = BackupWriter.history(new Backups(storage), lineage, true);
+    List<Manifest> history = BackupWriter.history(new BackupManifestStore(storage), lineage, true);
     try (BackupWriter writer =
         BackupWriter.open(storage, history, ChunkWriter.Verify.checksum, clock)) {
       List<TableBackup> saved = new ArrayList<>();
@@ -87,17 +87,18 @@ public final class TestRepository {
   }
 
   /// Returns the lineage of a new cluster after `restore --cluster` from a backup.
-  Lineage restored(String id, String cluster) throws IOException {
-    return Lineage.parse(
-        cluster, "2".repeat(16), Lineage.flagAfterRestoring(id, backups.read(id)).value());
+  ClusterLineage restored(String id, String cluster) throws IOException {
+    return ClusterLineage.parse(
+        cluster, "2".repeat(16), ClusterLineage.flagAfterRestoring(id, backups.read(id)).value());
   }
 
   PruneRun.Plan prune(int keep) throws IOException {
-    return prune(backups.storage(), new Retention.Policy(keep, Set.of(), Set.of()));
+    return prune(backups.storage(), new BackupRetentionPolicy.Policy(keep, Set.of(), Set.of()));
   }
 
-  PruneRun.Plan prune(BackupStorage storage, Retention.Policy policy) throws IOException {
-    return new PruneRun(new Backups(storage), policy, _ -> {}).run(clock);
+  PruneRun.Plan prune(BackupStorage storage, BackupRetentionPolicy.Policy policy)
+      throws IOException {
+    return new PruneRun(new BackupManifestStore(storage), policy, _ -> {}).run(clock);
   }
 
   /// Returns the lines of all tables of a backup.
@@ -107,7 +108,7 @@ public final class TestRepository {
     List<String> lines = new ArrayList<>();
     for (TableBackup table : backups.read(id).tables()) {
       for (Region region : table.regions()) {
-        lines.addAll(new Chunks(backups.storage()).lines(region));
+        lines.addAll(new BackupChunkReader(backups.storage()).lines(region));
       }
     }
     return lines;
@@ -155,7 +156,7 @@ public final class TestRepository {
     public void write(String name, byte[] bytes) throws IOException {
       hook.before("write", name);
       byte[] stored = bytes.clone();
-      if (name.startsWith(Layout.LEASES)) {
+      if (name.startsWith(RepositoryLayout.LEASES)) {
         // Commands appear to run on different hosts.
         String lease = new String(bytes, StandardCharsets.UTF_8);
         stored = lease.replace("processSpace", "elsewhere").getBytes(StandardCharsets.UTF_8);
@@ -170,7 +171,7 @@ public final class TestRepository {
       hook.before("list", directory);
       for (Map.Entry<String, byte[]> each : List.copyOf(files.subMap(from, to).entrySet())) {
         String name = each.getKey();
-        if (name.startsWith(directory) && Layout.isOwnFile(name)) {
+        if (name.startsWith(directory) && RepositoryLayout.isOwnFile(name)) {
           visitor.visit(new Stored(name, each.getValue().length, written.getOrDefault(name, 0L)));
         }
       }

@@ -22,16 +22,18 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 final class EncryptedStorageTest {
-  private static final Secret OLD = Secret.ofText("the old passphrase", "OLD").withIterations(10);
-  private static final Secret NEW = Secret.ofText("the new passphrase", "NEW").withIterations(10);
+  private static final RepositorySecret OLD =
+      RepositorySecret.ofText("the old passphrase", "OLD").withIterations(10);
+  private static final RepositorySecret NEW =
+      RepositorySecret.ofText("the new passphrase", "NEW").withIterations(10);
   private static final byte[] TEXT = "confidential".getBytes(StandardCharsets.UTF_8);
-  private static final String FIRST = Layout.chunk("11".repeat(32));
-  private static final String SECOND = Layout.chunk("22".repeat(32));
+  private static final String FIRST = RepositoryLayout.chunk("11".repeat(32));
+  private static final String SECOND = RepositoryLayout.chunk("22".repeat(32));
 
   private final TestRepository repository = new TestRepository();
   private final BackupStorage plain = repository.backups.storage();
 
-  private BackupStorage open(@Nullable Secret secret) throws IOException {
+  private BackupStorage open(@Nullable RepositorySecret secret) throws IOException {
     return EncryptedStorage.open(plain, Access.BACKUP, secret);
   }
 
@@ -49,7 +51,7 @@ final class EncryptedStorageTest {
     byte[] sealed = plain.read(FIRST);
     assertFalse(new String(sealed, StandardCharsets.ISO_8859_1).contains("confidential"));
     assertArrayEquals(TEXT, storage.read(FIRST));
-    assertEquals(TEXT.length, storage.list(Layout.CHUNKS).getFirst().bytes());
+    assertEquals(TEXT.length, storage.list(RepositoryLayout.CHUNKS).getFirst().bytes());
     assertNotEquals(plain.digest(TEXT), storage.digest(TEXT));
 
     plain.write(SECOND, sealed);
@@ -66,12 +68,12 @@ final class EncryptedStorageTest {
 
   @Test
   void aMissingWrongOrDamagedKeyChangesNothing() throws IOException {
-    assertRejected("fewer than 12", () -> open(Secret.ofText("short", "SHORT")));
+    assertRejected("fewer than 12", () -> open(RepositorySecret.ofText("short", "SHORT")));
     open(OLD).write(FIRST, TEXT);
     assertRejected("no key is specified", () -> open(null));
     assertRejected("wrong key: NEW", () -> open(NEW));
-    assertRejected("wrong key: NEW", () -> KeyRing.rotate(plain, NEW, NEW));
-    String keys = KeyRing.files(plain).getFirst();
+    assertRejected("wrong key: NEW", () -> RepositoryKeyRing.rotate(plain, NEW, NEW));
+    String keys = RepositoryKeyRing.files(plain).getFirst();
     repository.flipBit(keys);
     assertRejected("is damaged", () -> open(OLD));
     plain.delete(keys);
@@ -82,7 +84,7 @@ final class EncryptedStorageTest {
   void afterARotationOnlyTheNewKeyOpensOldAndNewFiles() throws IOException {
     BackupStorage before = open(OLD);
     before.write(FIRST, TEXT);
-    KeyRing.rotate(plain, OLD, NEW);
+    RepositoryKeyRing.rotate(plain, OLD, NEW);
     BackupStorage after = open(NEW);
     after.write(SECOND, TEXT);
 
@@ -102,14 +104,14 @@ final class EncryptedStorageTest {
                 throw new IOException("interrupted");
               }
             });
-    assertThrows(IOException.class, () -> KeyRing.rotate(failing, OLD, NEW));
+    assertThrows(IOException.class, () -> RepositoryKeyRing.rotate(failing, OLD, NEW));
     open(NEW).write(SECOND, TEXT);
 
-    KeyRing.rotate(plain, OLD, NEW);
+    RepositoryKeyRing.rotate(plain, OLD, NEW);
     BackupStorage after = open(NEW);
     assertArrayEquals(TEXT, after.read(FIRST));
     assertArrayEquals(TEXT, after.read(SECOND));
-    assertEquals(1, KeyRing.files(plain).size());
+    assertEquals(1, RepositoryKeyRing.files(plain).size());
   }
 
   @Test
@@ -121,25 +123,27 @@ final class EncryptedStorageTest {
             "\ufeffpa\u0308ssphrase\r\n".getBytes(StandardCharsets.UTF_8),
             "\ufeffp\u00e4ssphrase".getBytes(StandardCharsets.UTF_16LE))) {
       Path file = Files.write(directory.resolve("key"), bytes);
-      assertArrayEquals(expected, Secret.ofFile(file).characters());
+      assertArrayEquals(expected, RepositorySecret.ofFile(file).characters());
     }
   }
 
   @Test
   void aRotationFailsWhileAnEarlierKeyStillOpensTheRepository() throws IOException {
-    Secret third = Secret.ofText("the third passphrase", "THIRD").withIterations(10);
+    RepositorySecret third =
+        RepositorySecret.ofText("the third passphrase", "THIRD").withIterations(10);
     open(OLD).write(FIRST, TEXT);
-    String left = KeyRing.files(plain).getFirst();
+    String left = RepositoryKeyRing.files(plain).getFirst();
     byte[] contents = plain.read(left);
-    KeyRing.rotate(plain, OLD, NEW);
+    RepositoryKeyRing.rotate(plain, OLD, NEW);
     plain.write(left, contents);
 
     for (int run = 0; run < 2; run++) {
       String text =
-          assertThrows(BackupException.class, () -> KeyRing.rotate(plain, NEW, third)).text();
+          assertThrows(BackupException.class, () -> RepositoryKeyRing.rotate(plain, NEW, third))
+              .text();
       assertTrue(text.contains(left), text);
     }
-    KeyRing.rotate(plain, OLD, third);
+    RepositoryKeyRing.rotate(plain, OLD, third);
     assertRejected("wrong key", () -> open(OLD));
     assertArrayEquals(TEXT, open(third).read(FIRST));
   }
@@ -147,18 +151,20 @@ final class EncryptedStorageTest {
   @Test
   void aRotationWithSwappedKeysFailsAndNamesTheKeyThatWorks() throws IOException {
     open(OLD).write(FIRST, TEXT);
-    List<String> files = KeyRing.files(plain);
-    assertRejected("nothing was changed: OLD opens", () -> KeyRing.rotate(plain, NEW, OLD));
-    assertEquals(files, KeyRing.files(plain));
+    List<String> files = RepositoryKeyRing.files(plain);
+    assertRejected(
+        "nothing was changed: OLD opens", () -> RepositoryKeyRing.rotate(plain, NEW, OLD));
+    assertEquals(files, RepositoryKeyRing.files(plain));
     assertArrayEquals(TEXT, open(OLD).read(FIRST));
   }
 
   @Test
   void repeatingAFinishedRotationFailsAndChangesNothing() throws IOException {
     open(OLD).write(FIRST, TEXT);
-    KeyRing.rotate(plain, OLD, NEW);
-    List<String> files = KeyRing.files(plain);
-    assertRejected("nothing was changed: NEW opens", () -> KeyRing.rotate(plain, OLD, NEW));
-    assertEquals(files, KeyRing.files(plain));
+    RepositoryKeyRing.rotate(plain, OLD, NEW);
+    List<String> files = RepositoryKeyRing.files(plain);
+    assertRejected(
+        "nothing was changed: NEW opens", () -> RepositoryKeyRing.rotate(plain, OLD, NEW));
+    assertEquals(files, RepositoryKeyRing.files(plain));
   }
 }

@@ -36,7 +36,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class S3TransfersTest {
   private static final Duration LIMIT = Duration.ofSeconds(3);
-  private static final String CHUNK = Layout.chunk("0".repeat(64));
+  private static final String CHUNK = RepositoryLayout.chunk("0".repeat(64));
   private static final byte[] BODY =
       ("<ListBucketResult>" + " ".repeat(1_000) + "</ListBucketResult>").getBytes(UTF_8);
 
@@ -110,7 +110,7 @@ final class S3TransfersTest {
       switch (action) {
         case "write" -> storage.write(CHUNK, new byte[UPLOAD_BYTES]);
         case "read" -> assertArrayEquals(BODY, storage.read(CHUNK));
-        case "list" -> assertEquals(List.of(), storage.list(Layout.CHUNKS));
+        case "list" -> assertEquals(List.of(), storage.list(RepositoryLayout.CHUNKS));
         default -> storage.delete(CHUNK);
       }
     }
@@ -155,7 +155,7 @@ final class S3TransfersTest {
           }
         };
     try (S3Storage storage = open(oversized)) {
-      assertEquals(0, storage.read(Layout.key(new UUID(1, 1))).length);
+      assertEquals(0, storage.read(RepositoryLayout.key(new UUID(1, 1))).length);
     }
     assertTrue(mebibytes.get() < 100, mebibytes::toString);
   }

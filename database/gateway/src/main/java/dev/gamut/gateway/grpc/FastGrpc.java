@@ -60,7 +60,7 @@ public final class FastGrpc {
   /// Creates the gRPC part of the fast path.
   ///
   /// @param timeoutNanosMax the longest timeout that it accepts; Armeria serves calls with a longer
-  /// one
+  ///   one
   public FastGrpc(GatewayClient client, long timeoutNanosMax) {
     this.client = client;
     this.timeoutNanosMax = timeoutNanosMax;
@@ -81,18 +81,18 @@ public final class FastGrpc {
     String path = request.headers().path();
     try {
       if (path.equals(GET)) {
-        return start(ItemMethod.GET, parse(GetRequest.parser(), body), request, place);
+        return start(GrpcItemMethod.GET, parse(GetRequest.parser(), body), request, place);
       }
       return path.equals(PUT)
-          ? start(ItemMethod.PUT, parse(PutRequest.parser(), body), request, place)
-          : start(ItemMethod.DELETE, parse(DeleteRequest.parser(), body), request, place);
+          ? start(GrpcItemMethod.PUT, parse(PutRequest.parser(), body), request, place)
+          : start(GrpcItemMethod.DELETE, parse(DeleteRequest.parser(), body), request, place);
     } catch (InvalidProtocolBufferException _) {
       return null;
     }
   }
 
   private <Q, A extends Message> @Nullable CompletableFuture<FastResponse> start(
-      ItemMethod<Q, A> method,
+      GrpcItemMethod<Q, A> method,
       Q message,
       GatewayRequest request,
       RequestMemoryLimiter.Reservation place) {
@@ -167,7 +167,7 @@ public final class FastGrpc {
   }
 
   private static FastResponse response(
-      ItemMethod<?, ? extends Message> method,
+      GrpcItemMethod<?, ? extends Message> method,
       CompletableFuture<Reply> reply,
       RequestMemoryLimiter.Reservation place) {
     try {

@@ -58,11 +58,11 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.gateway.ApiError;
 import dev.gamut.gateway.ApiException;
 import dev.gamut.gateway.ApiFormats;
-import dev.gamut.gateway.CallRules;
+import dev.gamut.gateway.CredentialRevocationCheck;
+import dev.gamut.gateway.GatewayCallRules;
 import dev.gamut.gateway.GatewayClient;
-import dev.gamut.gateway.LockClient;
+import dev.gamut.gateway.GatewayLockClient;
 import dev.gamut.gateway.RequestMemoryLimiter;
-import dev.gamut.gateway.Revocation;
 import dev.gamut.model.Limit;
 import dev.gamut.model.Limits;
 import dev.gamut.wire.CatalogChange;
@@ -89,16 +89,16 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
   static final String CALL = "a gRPC call";
 
   private final GatewayClient client;
-  private final LockClient locks;
+  private final GatewayLockClient locks;
 
   private GamutGrpcService(GatewayClient client) {
     this.client = client;
-    locks = new LockClient(client);
+    locks = new GatewayLockClient(client);
   }
 
   public static GrpcService service(GatewayClient client) {
     ServerServiceDefinition calls = new GamutGrpcService(client).bindService();
-    JsonMessages json = new JsonMessages(calls.getServiceDescriptor());
+    GrpcJsonConverter json = new GrpcJsonConverter(calls.getServiceDescriptor());
     return GrpcService.builder()
         .addService(RequestMarshaller.readingFor(calls, json))
         .jsonMarshallerFactory(_ -> json)
@@ -150,7 +150,8 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
       StreamObserver<T> observer, Supplier<CompletableFuture<A>> ask, Function<A, T> done) {
     ServiceRequestContext context = ServiceRequestContext.current();
     RequestMemoryLimiter.Reservation place = RequestMemoryLimiter.placeOf(context);
-    CompletableFuture<A> asked = Revocation.verify(context).thenCompose(_ -> ask.get());
+    CompletableFuture<A> asked =
+        CredentialRevocationCheck.verify(context).thenCompose(_ -> ask.get());
     var _ =
         asked.whenCompleteAsync(
             (_, _) -> {
@@ -180,15 +181,15 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
 
   @Override
   public void get(GetRequest request, StreamObserver<GetResponse> observer) {
-    item(ItemMethod.GET, request, observer);
+    item(GrpcItemMethod.GET, request, observer);
   }
 
   @Override
   public void put(PutRequest request, StreamObserver<WriteResponse> observer) {
-    item(ItemMethod.PUT, request, observer);
+    item(GrpcItemMethod.PUT, request, observer);
   }
 
-  private <Q, A> void item(ItemMethod<Q, A> method, Q request, StreamObserver<A> observer) {
+  private <Q, A> void item(GrpcItemMethod<Q, A> method, Q request, StreamObserver<A> observer) {
     answer(observer, () -> client.ask(method.call().apply(request, timeout())), method.response());
   }
 
@@ -199,14 +200,14 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
       StreamObserver<WriteResponse> observer, boolean hasId, OperationId id, Supplier<Call> write) {
     unary(
         observer,
-        () -> Conversions.named(write.get(), hasId, id),
+        () -> GrpcConversions.named(write.get(), hasId, id),
         Reply.class,
-        Conversions::written);
+        GrpcConversions::written);
   }
 
   @Override
   public void delete(DeleteRequest request, StreamObserver<WriteResponse> observer) {
-    item(ItemMethod.DELETE, request, observer);
+    item(GrpcItemMethod.DELETE, request, observer);
   }
 
   @Override
@@ -218,10 +219,10 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
         () ->
             new Call.Put(
                 request.getTable(),
-                Conversions.key(request.getKey()),
-                Conversions.kept(
+                GrpcConversions.key(request.getKey()),
+                GrpcConversions.kept(
                     request.getValue(), request.hasTtlMillis(), request.getTtlMillis()),
-                Conversions.expected(request),
+                GrpcConversions.expected(request),
                 timeout()));
   }
 
@@ -230,12 +231,12 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
     unary(
         observer,
         () ->
-            Conversions.named(
-                Conversions.update(request, timeout()),
+            GrpcConversions.named(
+                GrpcConversions.update(request, timeout()),
                 request.hasOperationId(),
                 request.getOperationId()),
         Reply.class,
-        reply -> Conversions.updated(request, reply));
+        reply -> GrpcConversions.updated(request, reply));
   }
 
   @Override
@@ -244,7 +245,7 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
         observer,
         request.hasOperationId(),
         request.getOperationId(),
-        () -> Conversions.transact(request, timeout()));
+        () -> GrpcConversions.transact(request, timeout()));
   }
 
   @Override
@@ -253,12 +254,12 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
         observer,
         () -> {
           ApiException.require(Limit.BATCH, request.getKeysCount());
-          var keys = request.getKeysList().stream().map(Conversions::key).toList();
+          var keys = request.getKeysList().stream().map(GrpcConversions::key).toList();
           return client.readMany(
               new Call.GetMany(request.getTable(), keys, terms(request.getLevel())),
               RequestMemoryLimiter.placeOf(ServiceRequestContext.current()));
         },
-        reply -> BatchAnswer.of(replies(reply).toList()));
+        reply -> GrpcBatchResponse.of(replies(reply).toList()));
   }
 
   @Override
@@ -268,8 +269,8 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
         () -> {
           ApiException.require(Limit.BATCH, request.getEntriesCount());
           List<Call.Entry> entries =
-              request.getEntriesList().stream().map(Conversions::entry).toList();
-          return Conversions.named(
+              request.getEntriesList().stream().map(GrpcConversions::entry).toList();
+          return GrpcConversions.named(
               new Call.PutMany(request.getTable(), entries, timeout()),
               request.hasOperationId(),
               request.getOperationId());
@@ -277,7 +278,7 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
         Reply.class,
         reply ->
             BatchPutResponse.newBuilder()
-                .addAllResults(replies(reply).map(Conversions::result).toList())
+                .addAllResults(replies(reply).map(GrpcConversions::result).toList())
                 .build());
   }
 
@@ -287,14 +288,14 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
 
   @Override
   public void scan(ScanRequest request, StreamObserver<ScanResponse> observer) {
-    new ScanStream(client, request, observer).start();
+    new GrpcScanStream(client, request, observer).start();
   }
 
   @Override
   public void watchChanges(
       WatchChangesRequest request, StreamObserver<WatchChangesResponse> observer) {
     try {
-      new ChangeStream(client, request, observer).start();
+      new GrpcChangeStream(client, request, observer).start();
     } catch (ApiException refused) {
       observer.onError(GrpcErrors.exception(refused.error()));
     }
@@ -304,11 +305,11 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
   public void grantClient(
       GrantClientRequest request, StreamObserver<GrantClientResponse> observer) {
     long asked = request.getLifetimeMillis();
-    long lifetime = asked == 0 ? CallRules.CLIENT_LIFETIME_MILLIS_DEFAULT : asked;
+    long lifetime = asked == 0 ? GatewayCallRules.CLIENT_LIFETIME_MILLIS_DEFAULT : asked;
     unary(
         observer,
         () -> {
-          CallRules.checkClientLifetime(lifetime, "lifetime_millis");
+          GatewayCallRules.checkClientLifetime(lifetime, "lifetime_millis");
           return new Call.GrantClient(lifetime, changeTimeout());
         },
         Reply.Granted.class,
@@ -327,10 +328,10 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
         Reply.Queried.class,
         found -> {
           QueryResponse.Builder response = QueryResponse.newBuilder();
-          found.rows().forEach(row -> response.addRows(Conversions.row(row)));
+          found.rows().forEach(row -> response.addRows(GrpcConversions.row(row)));
           Bytes resume = found.resume();
           if (resume != null) {
-            response.setResumeToken(Conversions.bytes(resume));
+            response.setResumeToken(GrpcConversions.bytes(resume));
           }
           return response.build();
         });
@@ -340,11 +341,11 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
     // What is out of range stays so, and is refused where the ranges are known.
     long asked = Integer.toUnsignedLong(request.getLimit());
     int limit =
-        asked == 0 ? CallRules.PAGE_COUNT_DEFAULT : (int) Math.min(asked, Integer.MAX_VALUE);
-    @Nullable Bytes resume = Conversions.resumeToken(request.getResumeToken());
+        asked == 0 ? GatewayCallRules.PAGE_COUNT_DEFAULT : (int) Math.min(asked, Integer.MAX_VALUE);
+    @Nullable Bytes resume = GrpcConversions.resumeToken(request.getResumeToken());
     return new Call.Query(
         request.getTable(),
-        Conversions.range(request),
+        GrpcConversions.range(request),
         new PageRequest(limit, Limits.PAGE_SIZE_MAX, resume),
         terms(request.getLevel()));
   }
@@ -359,7 +360,7 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
                 () ->
                     new Call.Change(
                         new CatalogChange.CreateIndex(
-                            request.getTable(), TableMessages.index(request.getIndex())),
+                            request.getTable(), GrpcTableMessages.index(request.getIndex())),
                         changeTimeout())),
         Reply.class,
         _ -> CreateIndexResponse.getDefaultInstance());
@@ -382,7 +383,7 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
       AcquireLockRequest request, StreamObserver<AcquireLockResponse> observer) {
     answer(
         observer,
-        () -> locks.acquire(Conversions.wanted(request), timeout()),
+        () -> locks.acquire(GrpcConversions.wanted(request), timeout()),
         granted ->
             AcquireLockResponse.newBuilder()
                 .setClaim(granted.claim().id().toString())
@@ -411,7 +412,7 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
 
   @Override
   public void listLocks(ListLocksRequest request, StreamObserver<ListLocksResponse> observer) {
-    answer(observer, () -> locks.list(request.getAfter(), timeout()), Conversions::locks);
+    answer(observer, () -> locks.list(request.getAfter(), timeout()), GrpcConversions::locks);
   }
 
   @Override
@@ -419,15 +420,15 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
       CreateTableRequest request, StreamObserver<CreateTableResponse> observer) {
     answer(
         observer,
-        () -> client.createTable(TableMessages.read(request.getTable()), changeTimeout()),
-        made -> CreateTableResponse.newBuilder().setTable(TableMessages.write(made)).build());
+        () -> client.createTable(GrpcTableMessages.read(request.getTable()), changeTimeout()),
+        made -> CreateTableResponse.newBuilder().setTable(GrpcTableMessages.write(made)).build());
   }
 
   @Override
   public void alterTable(AlterTableRequest request, StreamObserver<AlterTableResponse> observer) {
     unary(
         observer,
-        () -> new Call.Change(TableMessages.alteration(request), changeTimeout()),
+        () -> new Call.Change(GrpcTableMessages.alteration(request), changeTimeout()),
         Reply.class,
         _ -> AlterTableResponse.getDefaultInstance());
   }
@@ -450,7 +451,7 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
         found -> {
           ListTablesResponse.Builder response = ListTablesResponse.newBuilder();
           for (var table : found.catalog().userTables()) {
-            response.addTables(TableMessages.write(table.spec()));
+            response.addTables(GrpcTableMessages.write(table.spec()));
           }
           return response.build();
         });
@@ -463,7 +464,7 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
         observer,
         () -> new Call.GetTable(request.getName(), changeTimeout()),
         Reply.TableIs.class,
-        found -> TableMessages.description(found.table()));
+        found -> GrpcTableMessages.description(found.table()));
   }
 
   @Override
@@ -474,7 +475,7 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
         Reply.Statuses.class,
         found -> {
           StatusResponse.Builder response = StatusResponse.newBuilder();
-          found.members().forEach(member -> response.addNodes(Conversions.node(member)));
+          found.members().forEach(member -> response.addNodes(GrpcConversions.node(member)));
           return response.build();
         });
   }

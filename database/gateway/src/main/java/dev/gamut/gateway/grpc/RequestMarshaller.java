@@ -157,7 +157,7 @@ final class RequestMarshaller<T extends Message> implements MethodDescriptor.Mar
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
       FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
       if (field == null && type.equals(Condition.getDescriptor())) {
-        throw Conversions.unknownCondition();
+        throw GrpcConversions.unknownCondition();
       }
       if (field != null && field.isRepeated() && ++elements > most(field)) {
         throw ApiException.tooMuch(

@@ -13,8 +13,8 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.TableChange;
 import dev.gamut.gateway.ApiError;
 import dev.gamut.gateway.ApiException;
-import dev.gamut.gateway.Revocation;
-import dev.gamut.gateway.StreamWait;
+import dev.gamut.gateway.ChangeStreamPollTimeout;
+import dev.gamut.gateway.CredentialRevocationCheck;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Item;
 import java.nio.charset.StandardCharsets;
@@ -37,21 +37,21 @@ final class ChangeRoutes {
 
   private static final long ANSWER_BYTES = 512 << 10;
 
-  private final Routes routes;
+  private final HttpRoutePipeline routes;
 
-  ChangeRoutes(Routes routes) {
+  ChangeRoutes(HttpRoutePipeline routes) {
     this.routes = routes;
   }
 
-  List<Endpoint> endpoints() {
+  List<HttpEndpoint> endpoints() {
     return List.of(
-        Endpoint.of(HttpMethod.GET, "/v1/tables/{table}/changes", this::read)
+        HttpEndpoint.of(HttpMethod.GET, "/v1/tables/{table}/changes", this::read)
             .withQuery("from", "partition", "waitMillis")
-            .withHeaders(Exchange.PRIORITY, LAST_EVENT)
+            .withHeaders(ReceivedHttpRequest.PRIORITY, LAST_EVENT)
             .withAnswer(ANSWER_BYTES));
   }
 
-  private CompletableFuture<HttpResponse> read(Exchange exchange) {
+  private CompletableFuture<HttpResponse> read(ReceivedHttpRequest exchange) {
     ChangePages pages =
         routes.client().changes(exchange.table(), from(exchange), partition(exchange));
     String accepted = exchange.request().headers().get(HttpHeaderNames.ACCEPT, "");
@@ -59,19 +59,21 @@ final class ChangeRoutes {
       // What cannot be is said before the stream begins: browsers would ask for it again and again.
       return routes.answer(
           exchange,
-          closingOnFailure(Revocation.guard(exchange.context(), pages.next(Duration.ZERO)), pages),
+          closingOnFailure(
+              CredentialRevocationCheck.guard(exchange.context(), pages.next(Duration.ZERO)),
+              pages),
           Reply.Changes.class,
           first -> new Events(exchange, pages).start(first));
     }
     String asked = exchange.given("waitMillis");
-    long waitMillis = asked == null ? 0 : Exchange.number("waitMillis", asked);
+    long waitMillis = asked == null ? 0 : ReceivedHttpRequest.number("waitMillis", asked);
     if (waitMillis < 0 || waitMillis > WAIT_MILLIS_MAX) {
       throw ApiException.invalid("waitMillis must be from 0 to " + WAIT_MILLIS_MAX);
     }
     Duration distance = Duration.ofNanos(routes.client().distanceNanos());
     return routes.answer(
         exchange,
-        Revocation.guardWait(
+        CredentialRevocationCheck.guardWait(
                 exchange.context(), pages.nextOrNone(Duration.ofMillis(waitMillis), distance))
             .whenComplete((_, _) -> pages.close()),
         Reply.Changes.class,
@@ -102,9 +104,9 @@ final class ChangeRoutes {
   }
 
   /// The one that is asked for; -1 for all.
-  private static int partition(Exchange exchange) {
+  private static int partition(ReceivedHttpRequest exchange) {
     String given = exchange.given("partition");
-    long number = given == null ? -1 : Exchange.number("partition", given);
+    long number = given == null ? -1 : ReceivedHttpRequest.number("partition", given);
     if (given != null && (number < 0 || number > Integer.MAX_VALUE)) {
       throw ApiException.invalid("partition is " + given + ", but partitions are numbered from 0");
     }
@@ -112,7 +114,7 @@ final class ChangeRoutes {
   }
 
   /// What a browser says of itself when it comes back counts more than where the page began.
-  private static ChangePosition from(Exchange exchange) {
+  private static ChangePosition from(ReceivedHttpRequest exchange) {
     String last = exchange.request().headers().get(LAST_EVENT, "");
     String from = last.isEmpty() ? exchange.given("from") : last;
     return from == null
@@ -144,12 +146,12 @@ final class ChangeRoutes {
 
   /// A stream of events. The next page is read when the caller has room for it.
   private static final class Events {
-    private final Exchange exchange;
+    private final ReceivedHttpRequest exchange;
     private final ChangePages pages;
     private final HttpResponseWriter out = HttpResponse.streaming();
-    private final StreamWait waits = new StreamWait();
+    private final ChangeStreamPollTimeout waits = new ChangeStreamPollTimeout();
 
-    Events(Exchange exchange, ChangePages pages) {
+    Events(ReceivedHttpRequest exchange, ChangePages pages) {
       this.exchange = exchange;
       this.pages = pages;
     }
@@ -175,7 +177,7 @@ final class ChangeRoutes {
 
     private void readMore(Duration wait) {
       var _ =
-          Revocation.guardWait(exchange.context(), pages.next(wait))
+          CredentialRevocationCheck.guardWait(exchange.context(), pages.next(wait))
               .whenCompleteAsync(
                   (reply, failure) -> {
                     if (reply instanceof Reply.Changes page) {

@@ -10,7 +10,7 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.gateway.ApiException;
 import dev.gamut.gateway.ApiFormats;
-import dev.gamut.gateway.CallRules;
+import dev.gamut.gateway.GatewayCallRules;
 import dev.gamut.model.Limits;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
@@ -35,18 +35,18 @@ final class ClusterRoutes {
   private static final String TABLES = "/v1/tables";
   private static final String TABLE = "/v1/tables/{table}";
 
-  private final Routes routes;
+  private final HttpRoutePipeline routes;
 
-  ClusterRoutes(Routes routes) {
+  ClusterRoutes(HttpRoutePipeline routes) {
     this.routes = routes;
   }
 
-  List<Endpoint> endpoints() {
+  List<HttpEndpoint> endpoints() {
     return List.of(
         operation(HttpMethod.GET, TABLES, this::list),
         operation(HttpMethod.POST, TABLES, this::create).withBody(BODY_MAX),
         operation(HttpMethod.GET, TABLE, this::describe),
-        Endpoint.operation(HttpMethod.PATCH, TABLE, this::alter),
+        HttpEndpoint.operation(HttpMethod.PATCH, TABLE, this::alter),
         operation(HttpMethod.DELETE, TABLE, this::drop),
         operation(HttpMethod.GET, "/v1/status", this::status),
         operation(HttpMethod.POST, "/v1/clients", this::grant)
@@ -54,11 +54,12 @@ final class ClusterRoutes {
             .withBody(BODY_MAX));
   }
 
-  private static Endpoint operation(HttpMethod method, String path, Routes.Handler handler) {
-    return Endpoint.operation(method, path, handler).withAnswer(BODY_MAX);
+  private static HttpEndpoint operation(
+      HttpMethod method, String path, HttpRoutePipeline.Handler handler) {
+    return HttpEndpoint.operation(method, path, handler).withAnswer(BODY_MAX);
   }
 
-  private CompletableFuture<HttpResponse> list(Exchange exchange) {
+  private CompletableFuture<HttpResponse> list(ReceivedHttpRequest exchange) {
     return routes.answer(
         exchange,
         new Call.GetCatalog(exchange.changeTimeoutNanos()),
@@ -70,7 +71,7 @@ final class ClusterRoutes {
         });
   }
 
-  private CompletableFuture<HttpResponse> describe(Exchange exchange) {
+  private CompletableFuture<HttpResponse> describe(ReceivedHttpRequest exchange) {
     return routes.answer(
         exchange,
         new Call.GetTable(exchange.table(), exchange.changeTimeoutNanos()),
@@ -93,11 +94,11 @@ final class ClusterRoutes {
         "replicas", partition.replicas().stream().map(NodeId::toString).toList());
   }
 
-  private CompletableFuture<HttpResponse> create(Exchange exchange) {
+  private CompletableFuture<HttpResponse> create(ReceivedHttpRequest exchange) {
     exchange.refuseOtherParameters();
     TableSpec wanted =
         TableJson.read(JsonRequests.object(exchange.body(), Limits.PARTITION_COUNT_MAX));
-    return Routes.answer(
+    return HttpRoutePipeline.answer(
         exchange,
         routes.client().createTable(wanted, exchange.changeTimeoutNanos()),
         made ->
@@ -108,7 +109,7 @@ final class ClusterRoutes {
                 }));
   }
 
-  private CompletableFuture<HttpResponse> alter(Exchange exchange) {
+  private CompletableFuture<HttpResponse> alter(ReceivedHttpRequest exchange) {
     exchange.refuseOtherParameters();
     JsonNode body = JsonRequests.object(exchange.body(), Integer.MAX_VALUE);
     for (TableOption<?> option : TableOptions.ALL) {
@@ -127,7 +128,7 @@ final class ClusterRoutes {
     return routes.change(exchange, new CatalogChange.AlterTable(exchange.table(), change));
   }
 
-  private CompletableFuture<HttpResponse> drop(Exchange exchange) {
+  private CompletableFuture<HttpResponse> drop(ReceivedHttpRequest exchange) {
     exchange.refuseOtherParameters();
     return routes.answer(
         exchange,
@@ -136,7 +137,7 @@ final class ClusterRoutes {
         _ -> JsonResponses.done());
   }
 
-  private CompletableFuture<HttpResponse> status(Exchange exchange) {
+  private CompletableFuture<HttpResponse> status(ReceivedHttpRequest exchange) {
     return routes.answer(
         exchange,
         new Call.GetStatus(exchange.timeoutNanos()),
@@ -172,14 +173,14 @@ final class ClusterRoutes {
     }
   }
 
-  private CompletableFuture<HttpResponse> grant(Exchange exchange) {
+  private CompletableFuture<HttpResponse> grant(ReceivedHttpRequest exchange) {
     exchange.refuseOtherParameters();
     String asked = exchange.given("lifetimeMillis");
     long lifetime =
         asked == null
-            ? CallRules.CLIENT_LIFETIME_MILLIS_DEFAULT
-            : Exchange.number("lifetimeMillis", asked);
-    CallRules.checkClientLifetime(lifetime, "lifetimeMillis is " + lifetime + ", but");
+            ? GatewayCallRules.CLIENT_LIFETIME_MILLIS_DEFAULT
+            : ReceivedHttpRequest.number("lifetimeMillis", asked);
+    GatewayCallRules.checkClientLifetime(lifetime, "lifetimeMillis is " + lifetime + ", but");
     return routes.answer(
         exchange,
         new Call.GrantClient(lifetime, exchange.changeTimeoutNanos()),

@@ -15,7 +15,7 @@ import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import com.linecorp.armeria.server.encoding.EncodingService;
 import dev.gamut.base.Text;
-import dev.gamut.gateway.http.Precondition.EntityTags;
+import dev.gamut.gateway.http.HttpWritePrecondition.EntityTags;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

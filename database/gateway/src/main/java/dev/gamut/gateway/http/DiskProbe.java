@@ -3,7 +3,7 @@ package dev.gamut.gateway.http;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import dev.gamut.iosystem.disk.DirectOption;
+import dev.gamut.iosystem.disk.DirectIoOption;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -81,7 +81,7 @@ final class DiskProbe implements AutoCloseable {
     Files.write(file, new byte[0]);
     try {
       OpenOption direct =
-          Files.getFileStore(file).getBlockSize() <= BLOCK_BYTES ? DirectOption.find() : null;
+          Files.getFileStore(file).getBlockSize() <= BLOCK_BYTES ? DirectIoOption.find() : null;
       return FileChannel.open(file, READ, WRITE, direct == null ? READ : direct);
     } catch (IOException | UnsupportedOperationException _) {
       return FileChannel.open(file, READ, WRITE);

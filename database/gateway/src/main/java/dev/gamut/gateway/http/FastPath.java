@@ -65,7 +65,7 @@ final class FastPath {
 
   private final RequestMemoryLimiter memory;
   private final Filters filters;
-  private final Map<HttpMethod, Endpoint> endpoints = new EnumMap<>(HttpMethod.class);
+  private final Map<HttpMethod, HttpEndpoint> endpoints = new EnumMap<>(HttpMethod.class);
   private final FastGrpc grpc;
   private final GatewayClient client;
   private final BooleanSupplier isGrpcReady;
@@ -77,7 +77,7 @@ final class FastPath {
   /// The timeouts of the fast path.
   ///
   /// @param unnoticed the interval after which a connection's next request goes to Armeria, to
-  /// reset its idle timer
+  ///   reset its idle timer
   ///
   /// @param unread the time after which the stream of an unread HTTP/2 response is reset
   record Timeouts(Duration unnoticed, Duration unread) {
@@ -95,7 +95,10 @@ final class FastPath {
 
   /// @param isGrpcReady whether the gRPC classes are loaded, which must not delay an event loop
   FastPath(
-      Routes routes, RequestMemoryLimiter memory, Filters filters, BooleanSupplier isGrpcReady) {
+      HttpRoutePipeline routes,
+      RequestMemoryLimiter memory,
+      Filters filters,
+      BooleanSupplier isGrpcReady) {
     this.memory = memory;
     this.filters = filters;
     this.isGrpcReady = isGrpcReady;
@@ -196,7 +199,7 @@ final class FastPath {
     FastRequest request = new FastRequest(connection.channel(), headers, principal, place);
     CompletableFuture<FastResponse> response;
     try {
-      place.received(body.length, Routes.BODY_WEIGHT);
+      place.received(body.length, HttpRoutePipeline.BODY_WEIGHT);
       response =
           headers.method() == HttpMethod.POST
               ? grpc.start(request, body, place)
@@ -220,16 +223,16 @@ final class FastPath {
   private @Nullable CompletableFuture<FastResponse> startItem(
       FastRequest request, byte[] body, RequestMemoryLimiter.Reservation place) {
     String path = request.headers().path();
-    Endpoint endpoint = Objects.requireNonNull(endpoints.get(request.headers().method()));
+    HttpEndpoint endpoint = Objects.requireNonNull(endpoints.get(request.headers().method()));
     String table = path.substring(TABLES.length(), path.indexOf('/', TABLES.length()));
-    Exchange exchange =
-        new Exchange(
+    ReceivedHttpRequest exchange =
+        new ReceivedHttpRequest(
             request,
             null,
             Map.of("table", table),
             HttpData.wrap(body),
             place,
-            new Target(path),
+            new HttpRequestTarget(path),
             endpoint,
             client.roundTripNanos());
     if (exchange.timeoutNanos() > TIMEOUT_NANOS_MAX) {
@@ -237,8 +240,8 @@ final class FastPath {
     }
     place.hold(endpoint.answerBytes());
     return CompletableFuture.completedFuture(exchange)
-        .thenCompose(Routes::respond)
-        .exceptionally(failure -> JsonResponses.error(Routes.error(failure)))
+        .thenCompose(HttpRoutePipeline::respond)
+        .exceptionally(failure -> JsonResponses.error(HttpRoutePipeline.error(failure)))
         .thenCompose(response -> response.aggregate(request.eventLoop()))
         .thenApply(whole -> new FastResponse(whole.headers(), whole.content(), whole.trailers()));
   }

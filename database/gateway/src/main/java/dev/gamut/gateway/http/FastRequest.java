@@ -3,12 +3,12 @@ package dev.gamut.gateway.http;
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.common.RequestHeadersBuilder;
-import dev.gamut.gateway.CallerAttempt;
-import dev.gamut.gateway.CallerSite;
 import dev.gamut.gateway.FastResponse;
 import dev.gamut.gateway.GatewayRequest;
+import dev.gamut.gateway.GatewayRetryDetector;
 import dev.gamut.gateway.ReceiptHeader;
 import dev.gamut.gateway.RequestMemoryLimiter;
+import dev.gamut.gateway.SiteConfinementHeader;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.EventLoop;
@@ -34,7 +34,7 @@ final class FastRequest extends GatewayRequest {
           .map(field -> Map.entry(field.getKey(), AsciiString.of(field.getValue())))
           .toList();
 
-  private static final AsciiString SESSION = HttpHeaderNames.of(Exchange.SESSION);
+  private static final AsciiString SESSION = HttpHeaderNames.of(ReceivedHttpRequest.SESSION);
   private static final AsciiString RECEIPT = HttpHeaderNames.of(ReceiptHeader.NAME);
 
   private static volatile HttpDate date = new HttpDate(0, AsciiString.EMPTY_STRING);
@@ -132,7 +132,7 @@ final class FastRequest extends GatewayRequest {
       target.accept(SESSION, token);
     }
     if (!siteToken.isEmpty()) {
-      target.accept(CallerSite.HEADER, siteToken);
+      target.accept(SiteConfinementHeader.HEADER, siteToken);
     }
     if (!receipt.isEmpty()) {
       target.accept(RECEIPT, receipt);
@@ -172,7 +172,7 @@ final class FastRequest extends GatewayRequest {
 
   @Override
   protected @Nullable Long sentSinceNanos() {
-    return CallerAttempt.sentSinceNanos(channel);
+    return GatewayRetryDetector.sentSinceNanos(channel);
   }
 
   @Override

@@ -29,18 +29,18 @@ import tools.jackson.databind.JsonNode;
 final class FlagEvaluationRoutes {
   private static final String FLAGS = "/ofrep/v1/evaluate/flags";
 
-  private final Routes routes;
+  private final HttpRoutePipeline routes;
 
-  FlagEvaluationRoutes(Routes routes) {
+  FlagEvaluationRoutes(HttpRoutePipeline routes) {
     this.routes = routes;
   }
 
-  List<Endpoint> endpoints() {
+  List<HttpEndpoint> endpoints() {
     return List.of(
-        Endpoint.of(HttpMethod.POST, FLAGS, this::evaluateAll)
-            .withHeaders(Precondition.NONE_MATCH)
+        HttpEndpoint.of(HttpMethod.POST, FLAGS, this::evaluateAll)
+            .withHeaders(HttpWritePrecondition.NONE_MATCH)
             .withFailure(FlagEvaluationRoutes::failure),
-        Endpoint.of(HttpMethod.POST, FLAGS + "/{flag}", this::evaluate)
+        HttpEndpoint.of(HttpMethod.POST, FLAGS + "/{flag}", this::evaluate)
             .withFailure(FlagEvaluationRoutes::failure));
   }
 
@@ -62,7 +62,7 @@ final class FlagEvaluationRoutes {
     return path.startsWith(FLAGS) ? failureBody(null, error) : JsonResponses.errorBody(error);
   }
 
-  private CompletableFuture<HttpResponse> evaluate(Exchange exchange) {
+  private CompletableFuture<HttpResponse> evaluate(ReceivedHttpRequest exchange) {
     FlagCaller caller = FlagCaller.of(exchange.body());
     String name = exchange.path("flag");
     if (caller.context() == FlagCaller.Context.IS_NO_OBJECT) {
@@ -84,7 +84,7 @@ final class FlagEvaluationRoutes {
             });
   }
 
-  private CompletableFuture<HttpResponse> evaluateAll(Exchange exchange) {
+  private CompletableFuture<HttpResponse> evaluateAll(ReceivedHttpRequest exchange) {
     FlagCaller caller = FlagCaller.of(exchange.body());
     if (caller.context() == FlagCaller.Context.IS_NO_OBJECT) {
       return CompletableFuture.completedFuture(noObject(null));
@@ -92,7 +92,8 @@ final class FlagEvaluationRoutes {
     return routes.client().flags().thenApply(flags -> all(exchange, flags.values(), caller));
   }
 
-  private static HttpResponse all(Exchange exchange, Collection<Flag> flags, FlagCaller caller) {
+  private static HttpResponse all(
+      ReceivedHttpRequest exchange, Collection<Flag> flags, FlagCaller caller) {
     HttpData body =
         JsonResponses.json(
             json ->

@@ -22,21 +22,21 @@ final class FlagRoutes {
   private static final String FLAGS = "/v1/flags";
   private static final String FLAG = FLAGS + "/{flag}";
 
-  private final Routes routes;
+  private final HttpRoutePipeline routes;
 
-  FlagRoutes(Routes routes) {
+  FlagRoutes(HttpRoutePipeline routes) {
     this.routes = routes;
   }
 
-  List<Endpoint> endpoints() {
+  List<HttpEndpoint> endpoints() {
     return List.of(
-        Endpoint.operation(HttpMethod.GET, FLAGS, this::list),
-        Endpoint.operation(HttpMethod.GET, FLAG, this::describe),
-        Endpoint.operation(HttpMethod.PUT, FLAG, this::set),
-        Endpoint.operation(HttpMethod.DELETE, FLAG, this::remove));
+        HttpEndpoint.operation(HttpMethod.GET, FLAGS, this::list),
+        HttpEndpoint.operation(HttpMethod.GET, FLAG, this::describe),
+        HttpEndpoint.operation(HttpMethod.PUT, FLAG, this::set),
+        HttpEndpoint.operation(HttpMethod.DELETE, FLAG, this::remove));
   }
 
-  private CompletableFuture<HttpResponse> list(Exchange exchange) {
+  private CompletableFuture<HttpResponse> list(ReceivedHttpRequest exchange) {
     return routes.answer(
         exchange,
         new Call.GetCatalog(exchange.changeTimeoutNanos()),
@@ -48,7 +48,7 @@ final class FlagRoutes {
         });
   }
 
-  private CompletableFuture<HttpResponse> describe(Exchange exchange) {
+  private CompletableFuture<HttpResponse> describe(ReceivedHttpRequest exchange) {
     String name = exchange.path("flag");
     return routes.answer(
         exchange,
@@ -75,7 +75,7 @@ final class FlagRoutes {
     json.writeStringProperty("changed", Instant.ofEpochMilli(flag.changedMillis()).toString());
   }
 
-  private CompletableFuture<HttpResponse> set(Exchange exchange) {
+  private CompletableFuture<HttpResponse> set(ReceivedHttpRequest exchange) {
     exchange.refuseOtherParameters();
     JsonNode body = JsonRequests.object(exchange.body(), 0, "value");
     JsonRequests.allow(body, List.of("percent", "value"));
@@ -102,7 +102,7 @@ final class FlagRoutes {
     return nearest;
   }
 
-  private CompletableFuture<HttpResponse> remove(Exchange exchange) {
+  private CompletableFuture<HttpResponse> remove(ReceivedHttpRequest exchange) {
     exchange.refuseOtherParameters();
     return routes.change(exchange, new CatalogChange.RemoveFlag(exchange.path("flag")));
   }

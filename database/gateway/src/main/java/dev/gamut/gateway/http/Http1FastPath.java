@@ -3,8 +3,8 @@ package dev.gamut.gateway.http;
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.RequestHeaders;
-import dev.gamut.gateway.CallerAttempt;
 import dev.gamut.gateway.FastResponse;
+import dev.gamut.gateway.GatewayRetryDetector;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -146,7 +146,7 @@ final class Http1FastPath extends ChannelDuplexHandler {
   private void responded(ChannelHandlerContext context) {
     respondedNanos = System.nanoTime();
     if (pipelined.isEmpty()) {
-      CallerAttempt.responded(context.channel());
+      GatewayRetryDetector.responded(context.channel());
     } else {
       // In a task of its own, because Armeria may still be writing.
       context.executor().execute(() -> readPipelined(context));

@@ -17,15 +17,15 @@ import com.linecorp.armeria.server.ServerErrorHandler;
 import com.linecorp.armeria.server.ServiceConfig;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.gamut.gateway.ApiError;
-import dev.gamut.gateway.CallerAttempt;
 import dev.gamut.gateway.ConsumerLagCache;
 import dev.gamut.gateway.GatewayClient;
 import dev.gamut.gateway.GatewayConfig;
 import dev.gamut.gateway.GatewayHost;
+import dev.gamut.gateway.GatewayRetryDetector;
 import dev.gamut.gateway.MetricsExporter;
 import dev.gamut.gateway.RequestMemoryLimiter;
-import dev.gamut.gateway.grpc.LateGrpcService;
-import dev.gamut.gateway.http.Routes.LargeBodies;
+import dev.gamut.gateway.grpc.LazyGrpcService;
+import dev.gamut.gateway.http.HttpRoutePipeline.LargeBodies;
 import dev.gamut.iosystem.tls.TlsEndpoint;
 import dev.gamut.model.Limits;
 import dev.gamut.model.Refusal;
@@ -84,9 +84,9 @@ public final class HttpGateway implements AutoCloseable {
   private final GatewayClient client;
   private final MetricsExporter metrics;
   private final FastPath fastPath;
-  private final Probes probes;
-  private final ConnectionDrain connections = new ConnectionDrain();
-  private final ConnectionLimit limit;
+  private final HealthProbes probes;
+  private final HttpConnectionDrain connections = new HttpConnectionDrain();
+  private final HttpConnectionLimit limit;
   private final Server server;
 
   private HttpGateway(GatewayHost node) {
@@ -107,21 +107,21 @@ public final class HttpGateway implements AutoCloseable {
             new WebPageFilter(
                 config.allowedOrigins(), config.hosts(), config.listenAddress(config.httpPort())),
             new RequestsAfterPause(workers));
-    limit = new ConnectionLimit(config.httpConnectionsMax());
+    limit = new HttpConnectionLimit(config.httpConnectionsMax());
     ServerBuilder builder = builder(node, workers, filters, tls).decorator(limit);
-    Routes routes = new Routes(client, gate, largeBodies);
+    HttpRoutePipeline routes = new HttpRoutePipeline(client, gate, largeBodies);
     routes.install(builder, new NodeRoutes(metrics).endpoints());
     install(builder, routes, node, consumerLag, PeerHistory.of(node, workers));
-    probes = new Probes(node);
+    probes = new HealthProbes(node);
     probes.install(builder);
-    LateGrpcService grpc = routes.installGrpc(builder, probes::isServing);
+    LazyGrpcService grpc = routes.installGrpc(builder, probes::isServing);
     fastPath = new FastPath(routes, gate, filters, grpc::isReady);
     server = builder.childChannelPipelineCustomizer(this::opened).build();
   }
 
   private void opened(ChannelPipeline connection) {
     connections.opened(connection.channel());
-    CallerAttempt.opened(connection);
+    GatewayRetryDetector.opened(connection);
     if (limit.admit(connection.channel())) {
       connection.addFirst(new FastPathInstaller(fastPath));
     }
@@ -133,7 +133,7 @@ public final class HttpGateway implements AutoCloseable {
     var _ =
         Server.builder()
             .meterRegistry(new CompositeMeterRegistry())
-            .service("/health", (_, _) -> Probes.readiness("recovering"))
+            .service("/health", (_, _) -> HealthProbes.readiness("recovering"))
             .build();
   }
 
@@ -179,21 +179,21 @@ public final class HttpGateway implements AutoCloseable {
             .decorator(filters.lost())
             .decorator(filters.webPages().decorator())
             .decorator(filters.pauses())
-            .decorator(new CallerAttempt());
+            .decorator(new GatewayRetryDetector());
     HttpTls.open(builder, config.listenAddress(config.httpPort()), tls);
     return builder;
   }
 
   private static void install(
       ServerBuilder builder,
-      Routes routes,
+      HttpRoutePipeline routes,
       GatewayHost node,
       ConsumerLagCache consumerLag,
       PeerHistory history) {
     routes.install(builder, new ItemRoutes(routes).endpoints());
     routes.install(builder, new ChangeRoutes(routes).endpoints());
     routes.install(builder, new ClusterRoutes(routes).endpoints());
-    routes.install(builder, new LedgerRoutes(routes).endpoints());
+    routes.install(builder, new LostWriteRoutes(routes).endpoints());
     routes.install(builder, new UserRoutes(routes).endpoints());
     routes.install(builder, new OverviewRoutes(routes, node, consumerLag, history).endpoints());
     routes.install(builder, new IndexRoutes(routes).endpoints());

@@ -11,7 +11,7 @@ import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.gamut.base.Bytes;
 import dev.gamut.gateway.ApiError;
-import dev.gamut.iosystem.tls.CertificateHolder;
+import dev.gamut.iosystem.tls.CertificateIdentity;
 import dev.gamut.iosystem.tls.TlsEndpoint;
 import dev.gamut.iosystem.tls.UntrustedException;
 import dev.gamut.model.Refusal;
@@ -94,7 +94,7 @@ final class HttpTls implements DecoratingHttpServiceFunction {
     }
     Checked found;
     try {
-      CertificateHolder caller = tls.callerOf(session);
+      CertificateIdentity caller = tls.callerOf(session);
       Instant end = TlsEndpoint.certificateEnd(session);
       found = new Checked(authorities, end, caller.isAdministrator(), null);
     } catch (UntrustedException e) {

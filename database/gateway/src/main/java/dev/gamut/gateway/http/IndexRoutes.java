@@ -26,24 +26,27 @@ final class IndexRoutes {
   private static final String INDEXES = "/v1/tables/{table}/indexes";
   private static final String INDEX = INDEXES + "/{index}";
 
-  private final Routes routes;
+  private final HttpRoutePipeline routes;
 
-  IndexRoutes(Routes routes) {
+  IndexRoutes(HttpRoutePipeline routes) {
     this.routes = routes;
   }
 
-  List<Endpoint> endpoints() {
+  List<HttpEndpoint> endpoints() {
     return List.of(
-        Endpoint.operation(HttpMethod.GET, INDEXES, this::list),
-        Endpoint.operation(HttpMethod.POST, INDEXES, this::create),
-        Endpoint.operation(HttpMethod.DELETE, INDEX, this::drop),
-        Endpoint.of(HttpMethod.GET, INDEX + "/items", this::query)
+        HttpEndpoint.operation(HttpMethod.GET, INDEXES, this::list),
+        HttpEndpoint.operation(HttpMethod.POST, INDEXES, this::create),
+        HttpEndpoint.operation(HttpMethod.DELETE, INDEX, this::drop),
+        HttpEndpoint.of(HttpMethod.GET, INDEX + "/items", this::query)
             .withQuery("equal", "from", "to", "limit", "token", "level")
-            .withHeaders(Exchange.TIMEOUT, Exchange.PRIORITY, Exchange.SESSION)
+            .withHeaders(
+                ReceivedHttpRequest.TIMEOUT,
+                ReceivedHttpRequest.PRIORITY,
+                ReceivedHttpRequest.SESSION)
             .withAnswer(Limits.PAGE_SIZE_MAX));
   }
 
-  private CompletableFuture<HttpResponse> list(Exchange exchange) {
+  private CompletableFuture<HttpResponse> list(ReceivedHttpRequest exchange) {
     return routes.answer(
         exchange,
         new Call.GetTable(exchange.table(), exchange.changeTimeoutNanos()),
@@ -63,7 +66,7 @@ final class IndexRoutes {
         });
   }
 
-  private CompletableFuture<HttpResponse> create(Exchange exchange) {
+  private CompletableFuture<HttpResponse> create(ReceivedHttpRequest exchange) {
     exchange.refuseOtherParameters();
     JsonNode body = JsonRequests.object(exchange.body(), Limits.INDEX_FIELD_COUNT_MAX);
     JsonRequests.allow(body, List.of("name", "fields", "scope"));
@@ -83,13 +86,13 @@ final class IndexRoutes {
     return routes.change(exchange, new CatalogChange.CreateIndex(exchange.table(), index));
   }
 
-  private CompletableFuture<HttpResponse> drop(Exchange exchange) {
+  private CompletableFuture<HttpResponse> drop(ReceivedHttpRequest exchange) {
     exchange.refuseOtherParameters();
     return routes.change(
         exchange, new CatalogChange.DropIndex(exchange.table(), exchange.path("index")));
   }
 
-  private CompletableFuture<HttpResponse> query(Exchange exchange) {
+  private CompletableFuture<HttpResponse> query(ReceivedHttpRequest exchange) {
     // Without a misspelt condition everything would be found.
     exchange.refuseOtherParameters();
     PageRequest page = ItemRoutes.page(exchange);
@@ -108,7 +111,7 @@ final class IndexRoutes {
   }
 
   /// Returns a bound of the range. The clients of release 0.5.0 send it as a JSON array.
-  private static @Nullable Object bound(Exchange exchange, String name) {
+  private static @Nullable Object bound(ReceivedHttpRequest exchange, String name) {
     if (!exchange.hasQuery(name)) {
       return null;
     }
@@ -132,7 +135,7 @@ final class IndexRoutes {
   }
 
   /// One value, or a JSON list of several.
-  private static List<?> equal(Exchange exchange) {
+  private static List<?> equal(ReceivedHttpRequest exchange) {
     if (!exchange.hasQuery("equal")) {
       return List.of();
     }

@@ -8,7 +8,7 @@ import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.common.ResponseHeadersBuilder;
-import dev.gamut.backup.item.ItemFormat;
+import dev.gamut.backup.item.ItemJsonFormat;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
 import dev.gamut.base.Version;
@@ -20,11 +20,11 @@ import dev.gamut.client.core.ScanRange;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.gateway.ApiError;
 import dev.gamut.gateway.ApiException;
-import dev.gamut.gateway.CallRules;
-import dev.gamut.gateway.CallerAttempt;
-import dev.gamut.gateway.CallerSite;
+import dev.gamut.gateway.GatewayCallRules;
 import dev.gamut.gateway.GatewayClient;
+import dev.gamut.gateway.GatewayRetryDetector;
 import dev.gamut.gateway.IdempotencyKey;
+import dev.gamut.gateway.SiteConfinementHeader;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Context;
 import dev.gamut.model.DocumentChange;
@@ -65,13 +65,13 @@ final class ItemRoutes {
   private static final long SWAP_BODY_MAX = 3L * Limits.VALUE_SIZE_MAX + (64 << 10);
 
   private static final String[] WRITE_HEADERS = {
-    Exchange.TIMEOUT,
-    Exchange.PRIORITY,
-    Exchange.SESSION,
-    Exchange.OPERATION,
+    ReceivedHttpRequest.TIMEOUT,
+    ReceivedHttpRequest.PRIORITY,
+    ReceivedHttpRequest.SESSION,
+    ReceivedHttpRequest.OPERATION,
     IdempotencyKey.HEADER,
-    CallerAttempt.HEADER,
-    Exchange.LOWEST
+    GatewayRetryDetector.HEADER,
+    ReceivedHttpRequest.LOWEST
   };
   private static final long BATCH_BODY_MAX = 8L << 20;
 
@@ -83,67 +83,76 @@ final class ItemRoutes {
   /// an error message for each item.
   private static final long BATCH_ANSWER_BYTES = 256 << 10;
 
-  private final Routes routes;
+  private final HttpRoutePipeline routes;
 
-  ItemRoutes(Routes routes) {
+  ItemRoutes(HttpRoutePipeline routes) {
     this.routes = routes;
   }
 
-  List<Endpoint> endpoints() {
+  List<HttpEndpoint> endpoints() {
     return List.of(
-        Endpoint.of(HttpMethod.GET, ITEM, this::get)
+        HttpEndpoint.of(HttpMethod.GET, ITEM, this::get)
             .withQuery("sort", "encoding", "level")
             .withHeaders(
-                Exchange.TIMEOUT,
-                Exchange.PRIORITY,
-                Exchange.SESSION,
-                Precondition.MATCH,
-                Precondition.NONE_MATCH)
+                ReceivedHttpRequest.TIMEOUT,
+                ReceivedHttpRequest.PRIORITY,
+                ReceivedHttpRequest.SESSION,
+                HttpWritePrecondition.MATCH,
+                HttpWritePrecondition.NONE_MATCH)
             .withAnswer(READ_BYTES),
         write(HttpMethod.PUT, this::put)
             .withQuery("sort", "encoding", "fenced-by", "ttl")
             .withBody(BODY_MAX),
         write(HttpMethod.PATCH, this::change).withBody(BODY_MAX),
         write(HttpMethod.DELETE, this::delete),
-        Endpoint.of(HttpMethod.POST, ITEM + "/compare-and-set", this::compareAndSet)
+        HttpEndpoint.of(HttpMethod.POST, ITEM + "/compare-and-set", this::compareAndSet)
             .withQuery("sort", "encoding", "fenced-by")
             .withHeaders(WRITE_HEADERS)
             .withBody(SWAP_BODY_MAX)
             .withAnswer(WRITTEN_BYTES),
-        Endpoint.of(HttpMethod.GET, "/v1/tables/{table}/items", this::scan)
+        HttpEndpoint.of(HttpMethod.GET, "/v1/tables/{table}/items", this::scan)
             .withQuery(
                 "prefix", "from", "to", "within", "sort", "encoding", "limit", "token", "level")
-            .withHeaders(Exchange.TIMEOUT, Exchange.PRIORITY, Exchange.SESSION)
+            .withHeaders(
+                ReceivedHttpRequest.TIMEOUT,
+                ReceivedHttpRequest.PRIORITY,
+                ReceivedHttpRequest.SESSION)
             .withAnswer(Limits.PAGE_SIZE_MAX),
-        Endpoint.of(HttpMethod.POST, "/v1/tables/{table}/batch/get", this::batchGet)
+        HttpEndpoint.of(HttpMethod.POST, "/v1/tables/{table}/batch/get", this::batchGet)
             .withQuery("level")
-            .withHeaders(Exchange.TIMEOUT, Exchange.PRIORITY, Exchange.SESSION)
+            .withHeaders(
+                ReceivedHttpRequest.TIMEOUT,
+                ReceivedHttpRequest.PRIORITY,
+                ReceivedHttpRequest.SESSION)
             .withBody(BATCH_BODY_MAX)
             .withAnswer(BATCH_ANSWER_BYTES),
-        Endpoint.of(HttpMethod.POST, "/v1/tables/{table}/batch/put", this::batchPut)
-            .withHeaders(writeHeaders(CallerSite.HEADER))
+        HttpEndpoint.of(HttpMethod.POST, "/v1/tables/{table}/batch/put", this::batchPut)
+            .withHeaders(writeHeaders(SiteConfinementHeader.HEADER))
             .withBody(BATCH_BODY_MAX)
             .withAnswer(BATCH_ANSWER_BYTES),
-        Endpoint.of(HttpMethod.POST, "/v1/transactions", this::transact)
+        HttpEndpoint.of(HttpMethod.POST, "/v1/transactions", this::transact)
             .withHeaders(WRITE_HEADERS)
             .withBody(TRANSACTION_BODY_MAX)
             .withAnswer(WRITTEN_BYTES));
   }
 
   /// Returns the endpoints that [FastPath] serves too. Their handlers must not use
-  /// [Exchange#context].
-  List<Endpoint> fastEndpoints() {
+  /// [ReceivedHttpRequest#context].
+  List<HttpEndpoint> fastEndpoints() {
     return endpoints().stream()
         .filter(endpoint -> endpoint.path().equals(ITEM) && endpoint.method() != HttpMethod.PATCH)
         .toList();
   }
 
-  private static Endpoint write(HttpMethod method, Routes.Handler handler) {
-    return Endpoint.of(method, ITEM, handler)
+  private static HttpEndpoint write(HttpMethod method, HttpRoutePipeline.Handler handler) {
+    return HttpEndpoint.of(method, ITEM, handler)
         .withQuery("sort", "encoding", "fenced-by")
         .withHeaders(
             writeHeaders(
-                CallerSite.HEADER, Exchange.CONTEXT, Precondition.MATCH, Precondition.NONE_MATCH))
+                SiteConfinementHeader.HEADER,
+                ReceivedHttpRequest.CONTEXT,
+                HttpWritePrecondition.MATCH,
+                HttpWritePrecondition.NONE_MATCH))
         .withAnswer(WRITTEN_BYTES);
   }
 
@@ -151,16 +160,16 @@ final class ItemRoutes {
     return Stream.concat(Stream.of(WRITE_HEADERS), Stream.of(additional)).toArray(String[]::new);
   }
 
-  static ReadTerms terms(Exchange exchange) {
+  static ReadTerms terms(ReceivedHttpRequest exchange) {
     return GatewayClient.terms(exchange.query("level"), exchange.timeoutNanos());
   }
 
-  private CompletableFuture<HttpResponse> get(Exchange exchange) {
+  private CompletableFuture<HttpResponse> get(ReceivedHttpRequest exchange) {
     Call call = new Call.Get(exchange.table(), exchange.key(), terms(exchange));
     return routes.answer(exchange, call, Reply.Read.class, read -> found(exchange, read.item()));
   }
 
-  private static HttpResponse found(Exchange exchange, @Nullable Item item) {
+  private static HttpResponse found(ReceivedHttpRequest exchange, @Nullable Item item) {
     if (item == null) {
       return JsonResponses.error(
           ApiError.of(Refusal.NOT_FOUND, "item not found in table '" + exchange.table() + "'"));
@@ -168,23 +177,23 @@ final class ItemRoutes {
     return item.siblings().size() == 1 ? single(exchange, item) : several(item);
   }
 
-  private static HttpResponse single(Exchange exchange, Item item) {
+  private static HttpResponse single(ReceivedHttpRequest exchange, Item item) {
     Value value = item.single().value();
     Version version = item.single().version();
     if (!exchange.isWanted(version.token())) {
       return JsonResponses.error(ApiError.rejected(version));
     }
-    boolean isDocument = ItemFormat.API.isDocument(value);
+    boolean isDocument = ItemJsonFormat.API.isDocument(value);
     boolean isKnown = exchange.isKnown(version.token());
     ResponseHeadersBuilder headers =
         ResponseHeaders.builder(isKnown ? HttpStatus.NOT_MODIFIED : HttpStatus.OK)
             .contentType(isDocument ? MediaType.JSON : MediaType.OCTET_STREAM)
             .set(HttpHeaderNames.ETAG, JsonResponses.etag(version));
     if (!item.context().isEmpty()) {
-      headers.set(Exchange.CONTEXT, Context.of(item).token());
+      headers.set(ReceivedHttpRequest.CONTEXT, Context.of(item).token());
     }
     if (item.single().deadlineMillis() != Long.MAX_VALUE) {
-      headers.set(Exchange.EXPIRES, ItemFormat.expires(item.single()));
+      headers.set(ReceivedHttpRequest.EXPIRES, ItemJsonFormat.expires(item.single()));
     }
     return isKnown
         ? HttpResponse.of(headers.build())
@@ -197,12 +206,12 @@ final class ItemRoutes {
     ResponseHeaders headers =
         ResponseHeaders.builder(HttpStatus.MULTIPLE_CHOICES)
             .contentType(MediaType.JSON)
-            .set(Exchange.CONTEXT, Context.of(item).token())
+            .set(ReceivedHttpRequest.CONTEXT, Context.of(item).token())
             .build();
     return HttpResponse.of(headers, JsonResponses.json(json -> JsonResponses.write(json, item)));
   }
 
-  private CompletableFuture<HttpResponse> put(Exchange exchange) {
+  private CompletableFuture<HttpResponse> put(ReceivedHttpRequest exchange) {
     exchange.refuseOtherParameters();
     BodyType type = BodyType.of(exchange.request().headers().contentType());
     byte[] body = exchange.body();
@@ -214,12 +223,12 @@ final class ItemRoutes {
     Key key = exchange.key();
     return write(
         exchange,
-        Precondition.of(exchange),
+        HttpWritePrecondition.of(exchange),
         type.note(plain.bytes()),
         (condition, timeout) -> new Call.Put(table, key, value, condition, timeout));
   }
 
-  private CompletableFuture<HttpResponse> change(Exchange exchange) {
+  private CompletableFuture<HttpResponse> change(ReceivedHttpRequest exchange) {
     exchange.refuseOtherParameters();
     BodyType.requireChange(exchange.request().headers().contentType());
     DocumentChange change = ChangeJson.read(exchange.body());
@@ -227,27 +236,27 @@ final class ItemRoutes {
     Key key = exchange.key();
     return write(
         exchange,
-        Precondition.of(exchange),
+        HttpWritePrecondition.of(exchange),
         (condition, timeout) ->
             new Call.Update(table, key, change, condition, WriteTerms.within(timeout)),
         reply ->
             reply instanceof Reply.Written(Outcome.Changed(var version, var numbers), _)
                 ? ChangeJson.done(change, version, numbers)
-                : Routes.unexpected(reply));
+                : HttpRoutePipeline.unexpected(reply));
   }
 
-  private CompletableFuture<HttpResponse> delete(Exchange exchange) {
+  private CompletableFuture<HttpResponse> delete(ReceivedHttpRequest exchange) {
     exchange.refuseOtherParameters();
     String table = exchange.table();
     Key key = exchange.key();
     return write(
         exchange,
-        Precondition.of(exchange),
+        HttpWritePrecondition.of(exchange),
         "",
         (condition, timeout) -> new Call.Delete(table, key, condition, timeout));
   }
 
-  private CompletableFuture<HttpResponse> compareAndSet(Exchange exchange) {
+  private CompletableFuture<HttpResponse> compareAndSet(ReceivedHttpRequest exchange) {
     exchange.refuseOtherParameters();
     JsonNode body = JsonRequests.object(exchange.body(), 0);
     JsonRequests.allow(body, List.of("expected", "value", "ttl"));
@@ -260,7 +269,7 @@ final class ItemRoutes {
     Key key = exchange.key();
     return write(
         exchange,
-        new Precondition(expected, null),
+        new HttpWritePrecondition(expected, null),
         "",
         (condition, timeout) -> new Call.Put(table, key, value, condition, timeout));
   }
@@ -274,7 +283,7 @@ final class ItemRoutes {
   ///
   /// @param note a hint to include in a successful response; empty for none
   private CompletableFuture<HttpResponse> write(
-      Exchange exchange, Precondition precondition, String note, Write write) {
+      ReceivedHttpRequest exchange, HttpWritePrecondition precondition, String note, Write write) {
     return write(
         exchange,
         precondition,
@@ -282,12 +291,12 @@ final class ItemRoutes {
         reply ->
             reply instanceof Reply.Written(Outcome.Applied(var version), _)
                 ? JsonResponses.written(version, note)
-                : Routes.unexpected(reply));
+                : HttpRoutePipeline.unexpected(reply));
   }
 
   private CompletableFuture<HttpResponse> write(
-      Exchange exchange,
-      Precondition precondition,
+      ReceivedHttpRequest exchange,
+      HttpWritePrecondition precondition,
       Write write,
       Function<Reply, HttpResponse> answer) {
     if (precondition.allows() != null && exchange.operationId() != null) {
@@ -304,8 +313,8 @@ final class ItemRoutes {
   }
 
   private CompletableFuture<Reply> attempt(
-      Exchange exchange,
-      Precondition precondition,
+      ReceivedHttpRequest exchange,
+      HttpWritePrecondition precondition,
       Condition condition,
       Write write,
       long deadlineNanos) {
@@ -325,12 +334,12 @@ final class ItemRoutes {
             });
   }
 
-  static Call named(Exchange exchange, Call write) {
+  static Call named(ReceivedHttpRequest exchange, Call write) {
     OperationId name = exchange.operationId();
     return name == null ? write : new Call.Named(write, name);
   }
 
-  private CompletableFuture<HttpResponse> scan(Exchange exchange) {
+  private CompletableFuture<HttpResponse> scan(ReceivedHttpRequest exchange) {
     Call call = new Call.Scan(exchange.table(), range(exchange), page(exchange), terms(exchange));
     return routes.answer(
         exchange,
@@ -339,7 +348,7 @@ final class ItemRoutes {
         found -> JsonResponses.ok(json -> page(json, found.rows(), found.resume())));
   }
 
-  static PageRequest page(Exchange exchange) {
+  static PageRequest page(ReceivedHttpRequest exchange) {
     int limit = limit(exchange, Limits.PAGE_COUNT_MAX);
     String token = exchange.given("token");
     return new PageRequest(limit, Limits.PAGE_SIZE_MAX, token == null ? null : token(token));
@@ -347,9 +356,12 @@ final class ItemRoutes {
 
   /// Returns the page size from the query parameter `limit`, or the default. Rejects a value
   /// outside the range from 1 to `most`.
-  static int limit(Exchange exchange, int most) {
+  static int limit(ReceivedHttpRequest exchange, int most) {
     String asked = exchange.given("limit");
-    long limit = asked == null ? CallRules.PAGE_COUNT_DEFAULT : Exchange.number("limit", asked);
+    long limit =
+        asked == null
+            ? GatewayCallRules.PAGE_COUNT_DEFAULT
+            : ReceivedHttpRequest.number("limit", asked);
     if (limit < 1 || limit > most) {
       throw ApiException.invalid(Text.format("limit is %d, but must be from 1 to %d", limit, most));
     }
@@ -361,7 +373,7 @@ final class ItemRoutes {
         "token is not a valid scan token: ", () -> Bytes.wrap(Base64.getUrlDecoder().decode(text)));
   }
 
-  private static ScanRange range(Exchange exchange) {
+  private static ScanRange range(ReceivedHttpRequest exchange) {
     boolean hasPrefix = exchange.hasQuery("prefix");
     boolean hasBetween = exchange.hasQuery("from") || exchange.hasQuery("to");
     String within = exchange.given("within");
@@ -384,7 +396,7 @@ final class ItemRoutes {
       return new ScanRange.All();
     }
     Bytes to = exchange.bytes("to", exchange.query("to"));
-    return CallRules.between(exchange.bytes("from", exchange.query("from")), to);
+    return GatewayCallRules.between(exchange.bytes("from", exchange.query("from")), to);
   }
 
   static void page(JsonGenerator json, List<Reply.Row> rows, @Nullable Bytes resume) {
@@ -404,7 +416,7 @@ final class ItemRoutes {
     }
   }
 
-  private CompletableFuture<HttpResponse> batchGet(Exchange exchange) {
+  private CompletableFuture<HttpResponse> batchGet(ReceivedHttpRequest exchange) {
     JsonNode body = JsonRequests.object(exchange.body(), Limits.BATCH_COUNT_MAX);
     JsonRequests.allow(body, List.of("keys"));
     var keys = JsonRequests.list(body, "keys").stream().map(JsonRequests::key).toList();
@@ -416,7 +428,7 @@ final class ItemRoutes {
         ItemRoutes::many);
   }
 
-  private CompletableFuture<HttpResponse> batchPut(Exchange exchange) {
+  private CompletableFuture<HttpResponse> batchPut(ReceivedHttpRequest exchange) {
     exchange.refuseOtherParameters();
     JsonNode body = JsonRequests.object(exchange.body(), Limits.BATCH_COUNT_MAX);
     JsonRequests.allow(body, List.of("items"));
@@ -449,7 +461,7 @@ final class ItemRoutes {
     return routes.answer(exchange, call, Reply.Many.class, ItemRoutes::many);
   }
 
-  private CompletableFuture<HttpResponse> transact(Exchange exchange) {
+  private CompletableFuture<HttpResponse> transact(ReceivedHttpRequest exchange) {
     exchange.refuseOtherParameters();
     Call call = TransactionJson.read(exchange.body(), exchange.timeoutNanos());
     return routes.answer(

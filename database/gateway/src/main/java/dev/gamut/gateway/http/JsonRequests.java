@@ -292,7 +292,7 @@ final class JsonRequests {
 
   /// Adds to a write's condition the fencing token from the query parameter `fenced-by`, if
   /// present.
-  static Condition fenced(Exchange exchange, Condition condition) {
+  static Condition fenced(ReceivedHttpRequest exchange, Condition condition) {
     return exchange.hasQuery("fenced-by")
         ? ApiFormats.fenced(exchange.query("fenced-by"), condition)
         : condition;

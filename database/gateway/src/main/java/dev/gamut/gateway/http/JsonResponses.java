@@ -7,7 +7,7 @@ import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.ResponseHeaders;
-import dev.gamut.backup.item.ItemFormat;
+import dev.gamut.backup.item.ItemJsonFormat;
 import dev.gamut.base.Version;
 import dev.gamut.gateway.ApiError;
 import dev.gamut.gateway.grpc.GrpcErrors;
@@ -148,18 +148,18 @@ final class JsonResponses {
   }
 
   static void write(JsonGenerator json, Key key) {
-    ItemFormat.API.writeKey(new GeneratorSink(json), key);
+    ItemJsonFormat.API.writeKey(new GeneratorSink(json), key);
   }
 
   static void write(JsonGenerator json, Item item) {
-    ItemFormat.API.writeItem(new GeneratorSink(json), item, false);
+    ItemJsonFormat.API.writeItem(new GeneratorSink(json), item, false);
   }
 
   static void write(JsonGenerator json, Item.Sibling sibling) {
-    ItemFormat.API.writeSibling(new GeneratorSink(json), sibling, false);
+    ItemJsonFormat.API.writeSibling(new GeneratorSink(json), sibling, false);
   }
 
-  private record GeneratorSink(JsonGenerator generator) implements ItemFormat.Sink {
+  private record GeneratorSink(JsonGenerator generator) implements ItemJsonFormat.Sink {
     @Override
     public void string(String name, String value) {
       generator.writeStringProperty(name, value);
@@ -172,7 +172,8 @@ final class JsonResponses {
     }
 
     @Override
-    public <T> void objects(String name, List<T> elements, BiConsumer<ItemFormat.Sink, T> fields) {
+    public <T> void objects(
+        String name, List<T> elements, BiConsumer<ItemJsonFormat.Sink, T> fields) {
       list(generator, name, elements, (_, element) -> fields.accept(this, element));
     }
   }

@@ -5,7 +5,7 @@ import com.linecorp.armeria.common.HttpResponse;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Utf8;
 import dev.gamut.gateway.ApiException;
-import dev.gamut.gateway.LockClient;
+import dev.gamut.gateway.GatewayLockClient;
 import dev.gamut.model.lock.Claim;
 import dev.gamut.model.lock.LockView;
 import java.time.Instant;
@@ -25,24 +25,24 @@ final class LockRoutes {
 
   private static final long LIST_BYTES = 1 << 20;
 
-  private final LockClient locks;
+  private final GatewayLockClient locks;
 
-  LockRoutes(Routes routes) {
-    locks = new LockClient(routes.client());
+  LockRoutes(HttpRoutePipeline routes) {
+    locks = new GatewayLockClient(routes.client());
   }
 
-  List<Endpoint> endpoints() {
+  List<HttpEndpoint> endpoints() {
     return List.of(
-        Endpoint.operation(HttpMethod.GET, LOCKS, this::list)
+        HttpEndpoint.operation(HttpMethod.GET, LOCKS, this::list)
             .withQuery("after")
             .withAnswer(LIST_BYTES),
-        Endpoint.operation(HttpMethod.GET, LOCK, this::find).withQuery("encoding"),
-        Endpoint.operation(HttpMethod.POST, LOCK, this::acquire).withQuery("encoding"),
-        Endpoint.operation(HttpMethod.PUT, CLAIM, this::renew).withQuery("encoding"),
-        Endpoint.operation(HttpMethod.DELETE, CLAIM, this::release).withQuery("encoding"));
+        HttpEndpoint.operation(HttpMethod.GET, LOCK, this::find).withQuery("encoding"),
+        HttpEndpoint.operation(HttpMethod.POST, LOCK, this::acquire).withQuery("encoding"),
+        HttpEndpoint.operation(HttpMethod.PUT, CLAIM, this::renew).withQuery("encoding"),
+        HttpEndpoint.operation(HttpMethod.DELETE, CLAIM, this::release).withQuery("encoding"));
   }
 
-  private static String name(Exchange exchange) {
+  private static String name(ReceivedHttpRequest exchange) {
     String subject = "the name of the lock";
     Bytes name = exchange.bytes(subject, exchange.target().segment(subject, NAME_SEGMENT));
     if (Utf8.indexOfInvalid(name) >= 0) {
@@ -51,25 +51,25 @@ final class LockRoutes {
     return name.toUtf8();
   }
 
-  private static String claim(Exchange exchange) {
+  private static String claim(ReceivedHttpRequest exchange) {
     return exchange.target().segment("the claim", NAME_SEGMENT + 1);
   }
 
-  private CompletableFuture<HttpResponse> acquire(Exchange exchange) {
+  private CompletableFuture<HttpResponse> acquire(ReceivedHttpRequest exchange) {
     exchange.refuseOtherParameters();
     byte[] sent = exchange.body();
     JsonNode body = JsonRequests.object(sent.length == 0 ? new byte[] {'{', '}'} : sent, 0);
     JsonRequests.allow(body, List.of("owner", "leaseMillis", "waitMillis", "permits", "claim"));
     String address = exchange.context().remoteAddress().getAddress().getHostAddress();
-    LockClient.Wanted wanted =
-        new LockClient.Wanted(
+    GatewayLockClient.Wanted wanted =
+        new GatewayLockClient.Wanted(
             name(exchange),
             JsonRequests.textOr(body, "claim", ""),
             JsonRequests.textOr(body, "owner", Claim.unnamedOwner("HTTP", address)),
             JsonRequests.count(body, "leaseMillis"),
             JsonRequests.number(body, "waitMillis"),
             JsonRequests.count(body, "permits"));
-    return Routes.answer(
+    return HttpRoutePipeline.answer(
         exchange,
         locks.acquire(wanted, exchange.timeoutNanos()),
         granted ->
@@ -83,11 +83,11 @@ final class LockRoutes {
                 }));
   }
 
-  private CompletableFuture<HttpResponse> renew(Exchange exchange) {
+  private CompletableFuture<HttpResponse> renew(ReceivedHttpRequest exchange) {
     exchange.refuseOtherParameters();
     String name = name(exchange);
     String claim = claim(exchange);
-    return Routes.answer(
+    return HttpRoutePipeline.answer(
         exchange,
         locks.renew(name, claim, exchange.timeoutNanos()),
         token ->
@@ -99,16 +99,16 @@ final class LockRoutes {
                 }));
   }
 
-  private CompletableFuture<HttpResponse> release(Exchange exchange) {
+  private CompletableFuture<HttpResponse> release(ReceivedHttpRequest exchange) {
     exchange.refuseOtherParameters();
-    return Routes.answer(
+    return HttpRoutePipeline.answer(
         exchange,
         locks.release(name(exchange), claim(exchange), exchange.timeoutNanos()),
         _ -> JsonResponses.done());
   }
 
-  private CompletableFuture<HttpResponse> list(Exchange exchange) {
-    return Routes.answer(
+  private CompletableFuture<HttpResponse> list(ReceivedHttpRequest exchange) {
+    return HttpRoutePipeline.answer(
         exchange,
         locks.list(exchange.query("after"), exchange.timeoutNanos()),
         page ->
@@ -121,8 +121,8 @@ final class LockRoutes {
                 }));
   }
 
-  private CompletableFuture<HttpResponse> find(Exchange exchange) {
-    return Routes.answer(
+  private CompletableFuture<HttpResponse> find(ReceivedHttpRequest exchange) {
+    return HttpRoutePipeline.answer(
         exchange,
         locks.find(name(exchange), exchange.timeoutNanos()),
         lock -> JsonResponses.ok(json -> write(json, lock)));

@@ -20,10 +20,10 @@ final class NodeRoutes {
     this.metrics = metrics;
   }
 
-  List<Endpoint> endpoints() {
+  List<HttpEndpoint> endpoints() {
     return List.of(
-        Endpoint.of(HttpMethod.GET, "/metrics", this::scrape).withAnswer(BYTES_HELD),
-        Endpoint.of(HttpMethod.GET, "/openapi.json", _ -> description()));
+        HttpEndpoint.of(HttpMethod.GET, "/metrics", this::scrape).withAnswer(BYTES_HELD),
+        HttpEndpoint.of(HttpMethod.GET, "/openapi.json", _ -> description()));
   }
 
   /// Not cached, because it is rarely requested.
@@ -32,7 +32,7 @@ final class NodeRoutes {
         HttpResponse.of(HttpStatus.OK, MediaType.JSON, HttpData.wrap(OpenApiDescription.json())));
   }
 
-  private CompletableFuture<HttpResponse> scrape(Exchange exchange) {
+  private CompletableFuture<HttpResponse> scrape(ReceivedHttpRequest exchange) {
     return metrics
         .scrape(exchange.header("accept"), exchange.context().blockingTaskExecutor())
         .thenApply(

@@ -5,16 +5,16 @@ import static java.util.Objects.requireNonNull;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpResponse;
 import dev.gamut.admin.BackupScheduleView;
+import dev.gamut.admin.ChangeConsumerReport;
 import dev.gamut.admin.ClusterHealth;
 import dev.gamut.admin.ClusterHealth.Cut;
-import dev.gamut.admin.ClusterOption;
 import dev.gamut.admin.ClusterOverview;
-import dev.gamut.admin.Consumers;
 import dev.gamut.admin.HotSpots;
 import dev.gamut.admin.ObservedCluster;
 import dev.gamut.admin.ObservedCluster.NodeReach;
-import dev.gamut.admin.OpenCluster;
 import dev.gamut.admin.SlowRequests;
+import dev.gamut.admin.SuggestedCommandSuffix;
+import dev.gamut.admin.UnencryptedClusterWarning;
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
@@ -26,7 +26,7 @@ import dev.gamut.gateway.http.NodeStatuses.Told;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Refusal;
 import dev.gamut.model.User;
-import dev.gamut.node.request.Access;
+import dev.gamut.node.request.RequestAuthorizer;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -47,7 +47,7 @@ final class OverviewRoutes {
 
   private static final int SLOW_LISTED_MAX = 100;
 
-  private final Routes routes;
+  private final HttpRoutePipeline routes;
   private final GatewayHost node;
   private final NodeStatuses statuses;
   private final ConsumerLagCache consumerLag;
@@ -57,51 +57,54 @@ final class OverviewRoutes {
   private final String dataOption;
 
   OverviewRoutes(
-      Routes routes, GatewayHost node, ConsumerLagCache consumerLag, PeerHistory history) {
+      HttpRoutePipeline routes,
+      GatewayHost node,
+      ConsumerLagCache consumerLag,
+      PeerHistory history) {
     this.history = history;
     this.routes = routes;
     this.consumerLag = consumerLag;
     this.node = node;
     dataOption =
-        ClusterOption.ofNode(
+        SuggestedCommandSuffix.ofNode(
             node.gatewayConfig().dataDirectory(), node.gatewayConfig().frameAddress());
     statuses =
         new NodeStatuses(() -> routes.client().askForNode(new Call.GetStatus(PATIENCE_NANOS)));
   }
 
-  List<Endpoint> endpoints() {
+  List<HttpEndpoint> endpoints() {
     return List.of(
-        Endpoint.of(HttpMethod.GET, "/v1/cluster", this::show)
+        HttpEndpoint.of(HttpMethod.GET, "/v1/cluster", this::show)
             .withQuery("partitions")
-            .withHeaders(Exchange.PRIORITY)
+            .withHeaders(ReceivedHttpRequest.PRIORITY)
             .withAnswer(ANSWER_BYTES),
-        Endpoint.of(HttpMethod.GET, "/v1/hot", this::hot)
-            .withHeaders(Exchange.PRIORITY)
+        HttpEndpoint.of(HttpMethod.GET, "/v1/hot", this::hot)
+            .withHeaders(ReceivedHttpRequest.PRIORITY)
             .withAnswer(ANSWER_BYTES),
-        Endpoint.of(HttpMethod.GET, "/v1/slow", this::slow)
-            .withHeaders(Exchange.PRIORITY)
+        HttpEndpoint.of(HttpMethod.GET, "/v1/slow", this::slow)
+            .withHeaders(ReceivedHttpRequest.PRIORITY)
             .withAnswer(ANSWER_BYTES));
   }
 
-  private CompletableFuture<HttpResponse> show(Exchange exchange) {
+  private CompletableFuture<HttpResponse> show(ReceivedHttpRequest exchange) {
     String listed = exchange.query("partitions");
-    CompletableFuture<Consumers> consumers = consumerLag.latest();
+    CompletableFuture<ChangeConsumerReport> consumers = consumerLag.latest();
     return gather(
         exchange,
         (catalog, told) ->
             answer(new Asked(principal(exchange), listed), catalog, told, consumers.join()));
   }
 
-  private CompletableFuture<HttpResponse> hot(Exchange exchange) {
+  private CompletableFuture<HttpResponse> hot(ReceivedHttpRequest exchange) {
     return gather(exchange, (catalog, told) -> hot(principal(exchange), catalog, told));
   }
 
-  private CompletableFuture<HttpResponse> slow(Exchange exchange) {
+  private CompletableFuture<HttpResponse> slow(ReceivedHttpRequest exchange) {
     return gather(exchange, (catalog, told) -> slow(principal(exchange), catalog, told));
   }
 
   private CompletableFuture<HttpResponse> gather(
-      Exchange exchange, BiFunction<Reply, Told, HttpResponse> answer) {
+      ReceivedHttpRequest exchange, BiFunction<Reply, Told, HttpResponse> answer) {
     return routes
         .ask(exchange, new Call.GetCatalog(node.gateways().withRoundTrips(PATIENCE_NANOS, 4)))
         .thenCombineAsync(statuses.latest(), answer, exchange.context().blockingTaskExecutor());
@@ -114,7 +117,8 @@ final class OverviewRoutes {
       return JsonResponses.error(refusal != null ? refusal : requireNonNull(silence));
     }
     Catalog catalog = reply instanceof Reply.CatalogIs(Catalog known) ? known : null;
-    HotSpots hot = HotSpots.of(facts(principal, catalog, told, Consumers.NONE), "", dataOption);
+    HotSpots hot =
+        HotSpots.of(facts(principal, catalog, told, ChangeConsumerReport.NONE), "", dataOption);
     Map<String, Object> fields = hot == null ? Map.of() : hot.toMap();
     return JsonResponses.ok(json -> fields.forEach(json::writePOJOProperty));
   }
@@ -125,7 +129,7 @@ final class OverviewRoutes {
     if (refusal != null || silence != null) {
       return JsonResponses.error(refusal != null ? refusal : requireNonNull(silence));
     }
-    Access access = node.access();
+    RequestAuthorizer access = node.access();
     List<Map<String, Object>> requests =
         SlowRequests.of(node.catalog(), told.members()).stream()
             .filter(request -> access.mayRead(principal, request.table()))
@@ -146,8 +150,8 @@ final class OverviewRoutes {
 
   /// What a principal may know of the cluster.
   private ObservedCluster facts(
-      String principal, @Nullable Catalog catalog, Told told, Consumers consumers) {
-    Access access = node.access();
+      String principal, @Nullable Catalog catalog, Told told, ChangeConsumerReport consumers) {
+    RequestAuthorizer access = node.access();
     Set<String> cuts = node.links().cutSites();
     List<NodeReach> reached =
         told.members().stream()
@@ -164,12 +168,13 @@ final class OverviewRoutes {
   /// @param listed see [ClusterOverview#toMap]
   private record Asked(String principal, String listed) {}
 
-  private static String principal(Exchange exchange) {
+  private static String principal(ReceivedHttpRequest exchange) {
     String principal = Principal.of(exchange.context());
     return principal == null ? Principal.NODE : principal;
   }
 
-  private HttpResponse answer(Asked asked, Reply catalog, Told told, Consumers consumers) {
+  private HttpResponse answer(
+      Asked asked, Reply catalog, Told told, ChangeConsumerReport consumers) {
     ApiError refusal = ApiError.of(catalog);
     if (refusal != null && refusal.code() != Refusal.UNAVAILABLE) {
       return JsonResponses.error(refusal);
@@ -188,9 +193,9 @@ final class OverviewRoutes {
   }
 
   private Map<String, Object> fields(
-      Asked asked, @Nullable Catalog catalog, Told told, Consumers consumers) {
+      Asked asked, @Nullable Catalog catalog, Told told, ChangeConsumerReport consumers) {
     Instant now = Instant.now();
-    Access access = node.access();
+    RequestAuthorizer access = node.access();
     String principal = asked.principal();
     Map<String, Object> fields = new LinkedHashMap<>();
     if (catalog != null) {
@@ -198,11 +203,13 @@ final class OverviewRoutes {
     }
     fields.put("node", node.gatewayConfig().nodeId().toString());
     fields.put("time", now.toString());
-    fields.put("user", principal.equals(Access.ADMINISTRATOR) ? "" : principal);
+    fields.put("user", principal.equals(RequestAuthorizer.ADMINISTRATOR) ? "" : principal);
     fields.put("isAdministrator", access.mayAdministerCluster(principal));
     fields.put(
         "warnings",
-        access.isOpen() && catalog != null ? OpenCluster.warnings(catalog.members()) : List.of());
+        access.isOpen() && catalog != null
+            ? UnencryptedClusterWarning.warnings(catalog.members())
+            : List.of());
     ObservedCluster facts = facts(principal, catalog, told, consumers);
     Set<String> cuts = node.links().cutSites();
     String site = node.gatewayConfig().site();

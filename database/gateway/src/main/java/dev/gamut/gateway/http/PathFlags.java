@@ -2,7 +2,7 @@ package dev.gamut.gateway.http;
 
 import com.linecorp.armeria.common.FlagsProvider;
 import com.linecorp.armeria.common.util.TransportType;
-import dev.gamut.iosystem.loop.Transport;
+import dev.gamut.iosystem.loop.NettyTransport;
 
 /// Lets keys have every character that a path may have. Otherwise the HTTP server takes `;` and
 /// what follows it for parameters and cuts them off, and refuses two dots in a query.
@@ -15,7 +15,9 @@ public final class PathFlags implements FlagsProvider {
   /// The gateway's clients run on the server's event loops, and support only these transports.
   @Override
   public TransportType transportType() {
-    return Transport.preferred() == Transport.EPOLL ? TransportType.EPOLL : TransportType.NIO;
+    return NettyTransport.preferred() == NettyTransport.EPOLL
+        ? TransportType.EPOLL
+        : TransportType.NIO;
   }
 
   @Override

@@ -120,8 +120,8 @@ public final class ProbeServer implements AutoCloseable {
     @Override
     protected void channelRead0(ChannelHandlerContext context, HttpRequest request) {
       String path = request.uri().split("\\?", 2)[0];
-      boolean isLiveness = path.equals(Probes.LIVENESS);
-      String body = isLiveness ? Probes.LIVE_BODY : unavailableBody(path);
+      boolean isLiveness = path.equals(HealthProbes.LIVENESS);
+      String body = isLiveness ? HealthProbes.LIVE_BODY : unavailableBody(path);
       FullHttpResponse response =
           new DefaultFullHttpResponse(
               HttpVersion.HTTP_1_1,
@@ -136,8 +136,8 @@ public final class ProbeServer implements AutoCloseable {
     }
 
     private String unavailableBody(String path) {
-      if (Probes.isProbe(path)) {
-        return Probes.readinessBody(mode);
+      if (HealthProbes.isProbe(path)) {
+        return HealthProbes.readinessBody(mode);
       }
       String reason = "this node is not serving (" + mode + "); use another node";
       return FlagEvaluationRoutes.errorBody(path, ApiError.of(Refusal.UNAVAILABLE, reason))

@@ -10,13 +10,13 @@ import com.linecorp.armeria.server.DecoratingHttpServiceFunction;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.gamut.base.LogLine;
-import dev.gamut.base.RepeatFilter;
+import dev.gamut.base.LogRateLimiter;
 import dev.gamut.gateway.ApiError;
+import dev.gamut.gateway.CredentialRevocationCheck;
 import dev.gamut.gateway.GatewayClient.Principal;
-import dev.gamut.gateway.Revocation;
 import dev.gamut.model.Refusal;
 import dev.gamut.model.User;
-import dev.gamut.node.request.Access;
+import dev.gamut.node.request.RequestAuthorizer;
 import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
 import java.util.concurrent.CompletableFuture;
@@ -50,19 +50,23 @@ final class SignIn implements DecoratingHttpServiceFunction {
           Refusal.UNAVAILABLE,
           "this node is recovering and cannot verify the token yet: retry, or use another node");
 
-  private final Supplier<Access> access;
+  private final Supplier<RequestAuthorizer> access;
   private final BooleanSupplier mayLackUsers;
   private final LostNodeFilter lost;
   private final HttpTls tls;
   private final ReentrantLock telling = new ReentrantLock();
-  private final RepeatFilter refusals = new RepeatFilter();
+  private final LogRateLimiter refusals = new LogRateLimiter();
 
   /// An authenticated caller.
   ///
   /// @param revocation returns why the credential is no longer valid; null for a caller without one
   private record Identity(String principal, @Nullable Supplier<@Nullable String> revocation) {}
 
-  SignIn(Supplier<Access> access, BooleanSupplier mayLackUsers, LostNodeFilter lost, HttpTls tls) {
+  SignIn(
+      Supplier<RequestAuthorizer> access,
+      BooleanSupplier mayLackUsers,
+      LostNodeFilter lost,
+      HttpTls tls) {
     this.lost = lost;
     this.mayLackUsers = mayLackUsers;
     this.access = access;
@@ -86,7 +90,7 @@ final class SignIn implements DecoratingHttpServiceFunction {
   public HttpResponse serve(HttpService service, ServiceRequestContext context, HttpRequest request)
       throws Exception {
     if (isForAll(context.path()) || ConsoleFiles.isFor(context)) {
-      Principal.set(context, Access.UNAUTHENTICATED);
+      Principal.set(context, RequestAuthorizer.UNAUTHENTICATED);
       return service.serve(context, request);
     }
     String token = token(request.headers());
@@ -119,7 +123,7 @@ final class SignIn implements DecoratingHttpServiceFunction {
           : new Identity(user.name(), () -> hasSameToken(user) ? null : User.INVALID_TOKEN);
     }
     if (tls.isAdministrator(session)) {
-      return new Identity(Access.ADMINISTRATOR, () -> tls.objection(session));
+      return new Identity(RequestAuthorizer.ADMINISTRATOR, () -> tls.objection(session));
     }
     return access.get().isOpen() ? new Identity(Principal.NODE, null) : null;
   }
@@ -134,7 +138,7 @@ final class SignIn implements DecoratingHttpServiceFunction {
       throws Exception {
     Supplier<@Nullable String> revocation = identity.revocation();
     if (revocation != null) {
-      Revocation.attach(context, () -> revocationError(revocation.get()));
+      CredentialRevocationCheck.attach(context, () -> revocationError(revocation.get()));
     }
     Principal.set(context, identity.principal());
     Channel channel = context.log().partial().channel();
@@ -160,7 +164,9 @@ final class SignIn implements DecoratingHttpServiceFunction {
     if (!principal.equals(Principal.NODE)
         && !principal.equals(channel.attr(TOLD).getAndSet(principal))) {
       String who =
-          principal.equals(Access.ADMINISTRATOR) ? "(administrator's certificate)" : principal;
+          principal.equals(RequestAuthorizer.ADMINISTRATOR)
+              ? "(administrator's certificate)"
+              : principal;
       AUDIT_LOG.info(LogLine.of("signed-in", "user", who, "from", channel.remoteAddress()));
     }
   }
@@ -184,9 +190,9 @@ final class SignIn implements DecoratingHttpServiceFunction {
   /// Returns whether a path is a health check, which needs no authentication.
   ///
   /// @param path the decoded path by which the request was routed, without its query. The raw
-  /// request target could appear to address another service
+  ///   request target could appear to address another service
   static boolean isForAll(String path) {
-    return Probes.isProbe(path) || path.startsWith(GRPC_HEALTH);
+    return HealthProbes.isProbe(path) || path.startsWith(GRPC_HEALTH);
   }
 
   private static @Nullable String token(RequestHeaders headers) {

@@ -5,7 +5,7 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.gateway.ApiError;
 import dev.gamut.gateway.ApiException;
-import dev.gamut.gateway.CallRules;
+import dev.gamut.gateway.GatewayCallRules;
 import dev.gamut.model.Condition;
 import dev.gamut.model.DocumentChange;
 import dev.gamut.model.Key;
@@ -46,7 +46,7 @@ public final class TransactionJson {
         JsonRequests.object(json, Limits.TRANSACTION_KEY_COUNT_MAX, "document", "change");
     JsonRequests.allow(body, List.of("items"));
     WriteTerms terms = WriteTerms.within(timeoutNanos);
-    return CallRules.transaction(
+    return GatewayCallRules.transaction(
         JsonRequests.list(body, "items"), item -> part(item, terms), terms);
   }
 

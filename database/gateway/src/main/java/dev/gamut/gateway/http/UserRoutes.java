@@ -17,18 +17,18 @@ final class UserRoutes {
   /// More than the rights of a thousand users mostly take.
   private static final long ANSWER_BYTES = 256 << 10;
 
-  private final Routes routes;
+  private final HttpRoutePipeline routes;
 
-  UserRoutes(Routes routes) {
+  UserRoutes(HttpRoutePipeline routes) {
     this.routes = routes;
   }
 
-  List<Endpoint> endpoints() {
+  List<HttpEndpoint> endpoints() {
     return List.of(
-        Endpoint.operation(HttpMethod.GET, "/v1/users", this::list).withAnswer(ANSWER_BYTES));
+        HttpEndpoint.operation(HttpMethod.GET, "/v1/users", this::list).withAnswer(ANSWER_BYTES));
   }
 
-  private CompletableFuture<HttpResponse> list(Exchange exchange) {
+  private CompletableFuture<HttpResponse> list(ReceivedHttpRequest exchange) {
     return routes.answer(
         exchange,
         new Call.GetUsers(exchange.changeTimeoutNanos()),

@@ -56,10 +56,10 @@ final class WebPageFilter {
           "etag",
           "retry-after",
           "www-authenticate",
-          Exchange.SESSION,
-          Exchange.CONTEXT,
-          Exchange.EXPIRES,
-          Exchange.IGNORED,
+          ReceivedHttpRequest.SESSION,
+          ReceivedHttpRequest.CONTEXT,
+          ReceivedHttpRequest.EXPIRES,
+          ReceivedHttpRequest.IGNORED,
           "grpc-status",
           "grpc-message");
 
@@ -118,7 +118,7 @@ final class WebPageFilter {
   /// Returns why a request is rejected, or null if it is accepted.
   ///
   /// @param machine this machine's name, which the server uses as the host if the request specifies
-  /// none
+  ///   none
   ///
   /// @param isLink whether a user is following a link to the console
   @Nullable String refusal(RequestHeaders headers, String machine, boolean isLink) {

@@ -3,7 +3,7 @@ package dev.gamut.gateway.redis;
 import dev.gamut.base.Release;
 import dev.gamut.base.Text;
 import dev.gamut.model.Table;
-import dev.gamut.redis.protocol.Arguments;
+import dev.gamut.redis.protocol.RedisArguments;
 import dev.gamut.redis.protocol.Resp;
 import java.util.Collections;
 import java.util.List;
@@ -28,10 +28,10 @@ final class InfoCommand {
   /// The estimates that are outstanding, plus one until all have been requested.
   private int pending = 1;
 
-  InfoCommand(RedisNode node, RedisSession session, Arguments in, Consumer<Resp> done) {
+  InfoCommand(RedisNode node, RedisSession session, RedisArguments in, Consumer<Resp> done) {
     this.node = node;
     this.session = session;
-    this.wanted = in.rest().stream().map(Arguments::word).toList();
+    this.wanted = in.rest().stream().map(RedisArguments::word).toList();
     this.done = done;
   }
 

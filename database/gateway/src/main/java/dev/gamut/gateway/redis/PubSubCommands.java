@@ -3,15 +3,15 @@ package dev.gamut.gateway.redis;
 import dev.gamut.base.Bytes;
 import dev.gamut.model.Limits;
 import dev.gamut.model.Right;
-import dev.gamut.redis.Privileges;
-import dev.gamut.redis.cluster.Broker;
-import dev.gamut.redis.cluster.Subscriptions;
-import dev.gamut.redis.cluster.Topic;
-import dev.gamut.redis.command.NotOffered;
-import dev.gamut.redis.command.Publication;
-import dev.gamut.redis.protocol.Arguments;
-import dev.gamut.redis.protocol.Glob;
+import dev.gamut.redis.RedisPrivilegeErrors;
+import dev.gamut.redis.cluster.PubSubBroker;
+import dev.gamut.redis.cluster.PubSubSubscriptions;
+import dev.gamut.redis.cluster.PubSubTopic;
+import dev.gamut.redis.command.PubSubMessage;
+import dev.gamut.redis.command.UnsupportedCommands;
+import dev.gamut.redis.protocol.RedisArguments;
 import dev.gamut.redis.protocol.RedisError;
+import dev.gamut.redis.protocol.RedisGlobPattern;
 import dev.gamut.redis.protocol.Resp;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The subscriptions of one connection, and the commands that change or inspect subscriptions.
-/// Confined to the connection's event loop, except for the methods of [Broker.Subscriber].
-final class PubSubCommands implements Broker.Subscriber {
+/// Confined to the connection's event loop, except for the methods of [PubSubBroker.Subscriber].
+final class PubSubCommands implements PubSubBroker.Subscriber {
   static final Map<String, Integer> ARITIES =
       Map.of(
           "subscribe",
@@ -45,14 +45,14 @@ final class PubSubCommands implements Broker.Subscriber {
   /// What a subscription takes on every node, beside its name.
   private static final int TOPIC_OVERHEAD = 600;
 
-  private final RedisShared shared;
+  private final RedisGatewayState shared;
   private final RedisSession session;
   private final RedisConnection connection;
-  private final Set<Topic> topics = new LinkedHashSet<>();
+  private final Set<PubSubTopic> topics = new LinkedHashSet<>();
   private int shardCount;
   private long size;
 
-  PubSubCommands(RedisShared shared, RedisSession session, RedisConnection connection) {
+  PubSubCommands(RedisGatewayState shared, RedisSession session, RedisConnection connection) {
     this.shared = shared;
     this.session = session;
     this.connection = connection;
@@ -67,23 +67,23 @@ final class PubSubCommands implements Broker.Subscriber {
     return size;
   }
 
-  void run(Arguments in, Consumer<Resp> done) {
+  void run(RedisArguments in, Consumer<Resp> done) {
     String name = in.command();
     boolean isRemoval = name.endsWith("unsubscribe");
-    Topic.Kind kind =
+    PubSubTopic.Kind kind =
         name.startsWith("p")
-            ? Topic.Kind.PATTERN
+            ? PubSubTopic.Kind.PATTERN
             : name.startsWith("ss") || name.startsWith("sun")
-                ? Topic.Kind.SHARD_CHANNEL
-                : Topic.Kind.CHANNEL;
+                ? PubSubTopic.Kind.SHARD_CHANNEL
+                : PubSubTopic.Kind.CHANNEL;
     if (name.equals("pubsub")) {
       requireReader();
       done.accept(inspect(in));
       return;
     }
-    List<Topic> named = in.rest().stream().map(each -> new Topic(kind, each)).toList();
+    List<PubSubTopic> named = in.rest().stream().map(each -> new PubSubTopic(kind, each)).toList();
     if (isRemoval) {
-      List<Topic> removed =
+      List<PubSubTopic> removed =
           named.isEmpty() ? topics.stream().filter(each -> each.kind() == kind).toList() : named;
       Resp reply =
           removed.isEmpty() ? confirmation(name, kind, null) : change(name, removed, false);
@@ -115,24 +115,24 @@ final class PubSubCommands implements Broker.Subscriber {
                     this, principal, named, () -> session.onOwnLoop(() -> done.accept(reply))));
   }
 
-  private static boolean isOfSentinel(Topic topic) {
-    return Publication.isOfSentinel(topic.name());
+  private static boolean isOfSentinel(PubSubTopic topic) {
+    return PubSubMessage.isOfSentinel(topic.name());
   }
 
   private void requireReader() {
     if (!session.mayRead(session.table())) {
-      throw Privileges.denial(session.principal(), Right.READ, session.table());
+      throw RedisPrivilegeErrors.denial(session.principal(), Right.READ, session.table());
     }
   }
 
-  private Resp change(String command, List<Topic> changed, boolean adds) {
+  private Resp change(String command, List<PubSubTopic> changed, boolean adds) {
 
     List<Resp> replies = new ArrayList<>();
-    for (Topic topic : changed) {
+    for (PubSubTopic topic : changed) {
       if (adds ? topics.add(topic) : topics.remove(topic)) {
         int sign = adds ? 1 : -1;
         size += (long) sign * (TOPIC_OVERHEAD + topic.name().length());
-        shardCount += topic.kind() == Topic.Kind.SHARD_CHANNEL ? sign : 0;
+        shardCount += topic.kind() == PubSubTopic.Kind.SHARD_CHANNEL ? sign : 0;
       }
       replies.add(confirmation(command, topic.kind(), topic.name()));
     }
@@ -147,18 +147,19 @@ final class PubSubCommands implements Broker.Subscriber {
     }
   }
 
-  private Resp confirmation(String command, Topic.Kind kind, @Nullable Bytes name) {
+  private Resp confirmation(String command, PubSubTopic.Kind kind, @Nullable Bytes name) {
     return new Resp.Aggregate(
         Resp.Shape.PUSH,
         List.of(
             Resp.text(command),
             Resp.of(name),
-            Resp.of(kind == Topic.Kind.SHARD_CHANNEL ? shardCount : topics.size() - shardCount)));
+            Resp.of(
+                kind == PubSubTopic.Kind.SHARD_CHANNEL ? shardCount : topics.size() - shardCount)));
   }
 
   /// Removes all subscriptions.
   void clear(Runnable done) {
-    List<Topic> all = List.copyOf(topics);
+    List<PubSubTopic> all = List.copyOf(topics);
     topics.clear();
     count();
     shardCount = 0;
@@ -171,14 +172,15 @@ final class PubSubCommands implements Broker.Subscriber {
     }
   }
 
-  private Resp inspect(Arguments in) {
-    Subscriptions all = shared.service.subscriptions();
+  private Resp inspect(RedisArguments in) {
+    PubSubSubscriptions all = shared.service.subscriptions();
     String subcommand = in.nextWord();
-    Topic.Kind kind =
-        subcommand.startsWith("shard") ? Topic.Kind.SHARD_CHANNEL : Topic.Kind.CHANNEL;
+    PubSubTopic.Kind kind =
+        subcommand.startsWith("shard") ? PubSubTopic.Kind.SHARD_CHANNEL : PubSubTopic.Kind.CHANNEL;
     return switch (subcommand) {
       case "channels", "shardchannels" -> {
-        Glob pattern = in.hasNext() ? new Glob(in.next()) : Glob.ALL;
+        RedisGlobPattern pattern =
+            in.hasNext() ? new RedisGlobPattern(in.next()) : RedisGlobPattern.ALL;
         yield Resp.strings(
             Resp.Shape.ARRAY,
             all.names(kind, session.table()).stream().filter(pattern::matches).toList());
@@ -190,15 +192,15 @@ final class PubSubCommands implements Broker.Subscriber {
                       name ->
                           Stream.of(
                               Resp.of(name),
-                              Resp.of(all.count(new Topic(kind, name), session.table()))))
+                              Resp.of(all.count(new PubSubTopic(kind, name), session.table()))))
                   .toList());
-      case "numpat" -> Resp.of(all.names(Topic.Kind.PATTERN, session.table()).size());
-      default -> throw NotOffered.subcommand("pubsub", subcommand);
+      case "numpat" -> Resp.of(all.names(PubSubTopic.Kind.PATTERN, session.table()).size());
+      default -> throw UnsupportedCommands.subcommand("pubsub", subcommand);
     };
   }
 
   @Override
-  public void deliver(Topic topic, Publication message) {
+  public void deliver(PubSubTopic topic, PubSubMessage message) {
     session.onOwnLoop(
         () -> {
           if (!session.isSignedIn()) {
@@ -208,10 +210,10 @@ final class PubSubCommands implements Broker.Subscriber {
             List<Resp> parts = new ArrayList<>(4);
             parts.add(
                 Resp.text(
-                    topic.kind() == Topic.Kind.PATTERN
+                    topic.kind() == PubSubTopic.Kind.PATTERN
                         ? "pmessage"
                         : message.isSharded() ? "smessage" : "message"));
-            if (topic.kind() == Topic.Kind.PATTERN) {
+            if (topic.kind() == PubSubTopic.Kind.PATTERN) {
               parts.add(Resp.of(topic.name()));
             }
             parts.add(Resp.of(message.channel()));

@@ -3,9 +3,9 @@ package dev.gamut.gateway.redis;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.LogLine;
 import dev.gamut.base.MalformedException;
-import dev.gamut.redis.cluster.Ticket;
-import dev.gamut.redis.optimistic.KeyPipeline;
-import dev.gamut.redis.protocol.Arguments;
+import dev.gamut.redis.cluster.SubmittedRedisJob;
+import dev.gamut.redis.optimistic.OptimisticRedisPipeline;
+import dev.gamut.redis.protocol.RedisArguments;
 import dev.gamut.redis.protocol.Resp;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -50,9 +50,9 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
   private final RedisNode node;
   private final Channel channel;
   private final RedisSession session;
-  private final Dispatcher dispatcher;
+  private final RedisCommandDispatcher dispatcher;
   private final RespReader reader = new RespReader();
-  private final ReplyQueue replies;
+  private final RedisReplyQueue replies;
 
   /// On the heap: the node's replicas need the memory outside of it.
   private ByteBuf input = Unpooled.EMPTY_BUFFER;
@@ -95,8 +95,8 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
     this.node = node;
     this.channel = channel;
     this.session = new RedisSession(node, channel, node.shared.nextConnectionId());
-    this.dispatcher = new Dispatcher(node, session, this);
-    this.replies = new ReplyQueue(channel, node.shared);
+    this.dispatcher = new RedisCommandDispatcher(node, session, this);
+    this.replies = new RedisReplyQueue(channel, node.shared);
     node.shared.opened(this);
   }
 
@@ -359,7 +359,8 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
       if (received == null) {
         return true;
       }
-      String name = received.words().isEmpty() ? "" : Arguments.word(received.words().getFirst());
+      String name =
+          received.words().isEmpty() ? "" : RedisArguments.word(received.words().getFirst());
       if (running > 0 && (dispatcher.runsAlone(name) || dispatcher.router.mustWait())) {
         return false;
       }
@@ -375,7 +376,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
       return;
     }
     replies.confirmDelivery();
-    ReplyQueue.Slot slot = replies.add();
+    RedisReplyQueue.Slot slot = replies.add();
     long size = dispatcher.sizeOf(name, received);
     boolean runsAlone = dispatcher.runsAlone(name);
     boolean wasResp3 = session.isResp3;
@@ -397,7 +398,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
           isAlone &= !runsAlone;
           node.shared.counters.replied(reply);
           session.audit(name, reply);
-          if (runsAlone && !isClosed && KeyPipeline.isFailure(reply)) {
+          if (runsAlone && !isClosed && OptimisticRedisPipeline.isFailure(reply)) {
             endPipeline();
           }
           boolean isOff =
@@ -425,8 +426,9 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
     return isLastSilent || hasMoreInput();
   }
 
-  private void finish(ReplyQueue.Slot slot, Resp reply, boolean isResp3, boolean mayHaveBlocked) {
-    JobRouter.HeldReply hold = dispatcher.router.takeHeld();
+  private void finish(
+      RedisReplyQueue.Slot slot, Resp reply, boolean isResp3, boolean mayHaveBlocked) {
+    RedisJobRouter.HeldReply hold = dispatcher.router.takeHeld();
     // A wait that was cut short has no reply, and elements are not handed to a client that has
     // left.
     boolean isCutShort =
@@ -435,7 +437,9 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
             && (!session.isSignedIn()
                 || (reply instanceof Resp.Nil
                     ? isDraining || isEnding
-                    : isInputOver && hold != null && hold.hold() == Ticket.Hold.DELIVERY));
+                    : isInputOver
+                        && hold != null
+                        && hold.hold() == SubmittedRedisJob.Hold.DELIVERY));
     if (isClosed || isCutShort) {
       if (hold != null) {
         hold.release().accept(false);
@@ -446,7 +450,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
       }
       return;
     }
-    if (hold != null && hold.hold() == Ticket.Hold.FAILURE) {
+    if (hold != null && hold.hold() == SubmittedRedisJob.Hold.FAILURE) {
       endPipeline();
       hold.release().accept(true);
       hold = null;

@@ -3,9 +3,9 @@ package dev.gamut.gateway.redis;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.LogLine;
 import dev.gamut.gateway.GatewayHost;
-import dev.gamut.iosystem.loop.Transport;
+import dev.gamut.iosystem.loop.NettyTransport;
 import dev.gamut.iosystem.tls.TlsEndpoint;
-import dev.gamut.node.request.Access;
+import dev.gamut.node.request.RequestAuthorizer;
 import dev.gamut.redis.protocol.RedisError;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
@@ -39,14 +39,14 @@ import org.slf4j.LoggerFactory;
 
 /// The gateway for Redis clients, on its own port. Like the HTTP gateway, it is a client of the
 /// cluster that runs inside a node, so every node serves all keys. It has as many event loops as
-/// the node. Each has its own connections and client; [RedisShared] has the rest.
+/// the node. Each has its own connections and client; [RedisGatewayState] has the rest.
 ///
 ///     RedisConnection   reads commands, and sends the replies in the same order
 ///     Dispatcher        finds the implementation of a command, and handles MULTI and WATCH
-///     JobRouter         passes a job to the [dev.gamut.redis.cluster.RedisService], whose executor
+///     RedisJobRouter         passes a job to the [dev.gamut.redis.cluster.RedisService], whose executor
 ///                       runs all jobs of a single-partition table in order
-///     KeyQueues         for any other table, orders the jobs for each key on this node
-///     KeyTransaction    reads their keys, runs them, and writes the result conditionally
+///     RedisKeyQueues         for any other table, orders the jobs for each key on this node
+///     OptimisticRedisTransaction    reads their keys, runs them, and writes the result conditionally
 ///
 /// A node without a Redis port still runs the service, because it can lead a database's partition.
 /// See `docs/internals/decisions/0053-redis-commands.md`.
@@ -60,7 +60,7 @@ public final class RedisGateway implements AutoCloseable {
   private final EventLoopGroup loops;
   private final Map<EventExecutor, RedisNode> nodes = new LinkedHashMap<>();
   private final ChannelGroup channels;
-  private final RedisShared shared;
+  private final RedisGatewayState shared;
   private final @Nullable TlsEndpoint tls;
   private final int connectionsMax;
   private volatile boolean isDraining;
@@ -71,9 +71,9 @@ public final class RedisGateway implements AutoCloseable {
         new MultiThreadIoEventLoopGroup(
             config == null ? 1 : node.gatewayConfig().workers(),
             new DefaultThreadFactory("redis", true),
-            Transport.preferred().ioHandlerFactory());
+            NettyTransport.preferred().ioHandlerFactory());
     this.channels = new DefaultChannelGroup(loops.next(), true);
-    this.shared = new RedisShared(node, config, counters, loops.next());
+    this.shared = new RedisGatewayState(node, config, counters, loops.next());
     if (config != null) {
       loops.forEach(loop -> nodes.put(loop, new RedisNode(node, config, shared, (EventLoop) loop)));
     }
@@ -94,7 +94,8 @@ public final class RedisGateway implements AutoCloseable {
     ChannelFuture bound =
         new ServerBootstrap()
             .group(gateway.loops)
-            .channelFactory((ChannelFactory<ServerChannel>) Transport.preferred()::newServerSocket)
+            .channelFactory(
+                (ChannelFactory<ServerChannel>) NettyTransport.preferred()::newServerSocket)
             .option(ChannelOption.SO_REUSEADDR, true)
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.SO_KEEPALIVE, true)
@@ -124,8 +125,8 @@ public final class RedisGateway implements AutoCloseable {
   /// A blocked or subscribed connection sends no command that would notice a revoked token. A node
   /// that was declared lost learns of no revocation, so it ends all connections.
   @SuppressWarnings("ReferenceEquality")
-  private void checkConnections(Access checked) {
-    Access current = server.access();
+  private void checkConnections(RequestAuthorizer checked) {
+    RequestAuthorizer current = server.access();
     if (server.isLost()) {
       endConnections();
     } else if (tls != null && current != checked) {

@@ -1,30 +1,30 @@
 package dev.gamut.gateway.redis;
 
 import dev.gamut.gateway.GatewayHost;
-import dev.gamut.node.request.Access;
+import dev.gamut.node.request.RequestAuthorizer;
 import io.netty.channel.EventLoop;
 
 /// The node as the Redis connections of one event loop see it. Confined to that loop.
 final class RedisNode {
   private final GatewayHost node;
   private final RedisConfig config;
-  final RedisShared shared;
-  final Tables tables;
-  final KeyEstimates keyEstimates;
+  final RedisGatewayState shared;
+  final RedisTableAccess tables;
+  final RedisKeyCountEstimator keyEstimates;
 
-  RedisNode(GatewayHost node, RedisConfig config, RedisShared shared, EventLoop loop) {
+  RedisNode(GatewayHost node, RedisConfig config, RedisGatewayState shared, EventLoop loop) {
     this.shared = shared;
     this.node = node;
     this.config = config;
-    this.tables = new Tables(node, shared, loop);
-    this.keyEstimates = new KeyEstimates(tables);
+    this.tables = new RedisTableAccess(node, shared, loop);
+    this.keyEstimates = new RedisKeyCountEstimator(tables);
   }
 
   RedisConfig config() {
     return config;
   }
 
-  Access access() {
+  RequestAuthorizer access() {
     return node.access();
   }
 

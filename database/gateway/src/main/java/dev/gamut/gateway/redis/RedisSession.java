@@ -8,7 +8,7 @@ import dev.gamut.base.Text;
 import dev.gamut.gateway.GatewayClient;
 import dev.gamut.model.Right;
 import dev.gamut.model.User;
-import dev.gamut.node.request.Access;
+import dev.gamut.node.request.RequestAuthorizer;
 import dev.gamut.redis.protocol.Resp;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
@@ -117,7 +117,7 @@ final class RedisSession {
     if (user != null) {
       return user.name();
     }
-    return isSignedIn() ? GatewayClient.Principal.NODE : Access.UNAUTHENTICATED;
+    return isSignedIn() ? GatewayClient.Principal.NODE : RequestAuthorizer.UNAUTHENTICATED;
   }
 
   boolean mayAdminister(String table) {

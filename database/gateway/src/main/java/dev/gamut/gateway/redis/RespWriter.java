@@ -2,8 +2,8 @@ package dev.gamut.gateway.redis;
 
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
-import dev.gamut.redis.protocol.Numbers;
 import dev.gamut.redis.protocol.RedisError;
+import dev.gamut.redis.protocol.RedisNumbers;
 import dev.gamut.redis.protocol.Resp;
 import dev.gamut.redis.protocol.RespCodec;
 import java.nio.charset.StandardCharsets;
@@ -53,8 +53,8 @@ final class RespWriter {
       case Resp.Status(String text) -> line('+', oneLine(text));
       case Resp.Fault(String text) -> line('-', oneLine(text));
       case Resp.Int(long value) -> line(':', Long.toString(value));
-      case Resp.Real(double value) when isResp3 -> line(',', Numbers.text(value));
-      case Resp.Real(double value) -> write(Resp.text(Numbers.text(value)));
+      case Resp.Real(double value) when isResp3 -> line(',', RedisNumbers.text(value));
+      case Resp.Real(double value) -> write(Resp.text(RedisNumbers.text(value)));
       case Resp.Bool(boolean value) when isResp3 -> line('#', value ? "t" : "f");
       case Resp.Bool(boolean value) -> write(Resp.of(value));
       case Resp.Bulk(Bytes bytes) -> {

@@ -3,8 +3,8 @@ package dev.gamut.gateway.redis;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
 import dev.gamut.redis.cluster.RedisService;
-import dev.gamut.redis.command.NotOffered;
-import dev.gamut.redis.protocol.Arguments;
+import dev.gamut.redis.command.UnsupportedCommands;
+import dev.gamut.redis.protocol.RedisArguments;
 import dev.gamut.redis.protocol.RedisError;
 import dev.gamut.redis.protocol.Resp;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ final class SentinelCommands {
     this.self = node.shared.host.self();
   }
 
-  static void run(RedisNode node, RedisSession session, Arguments in, Consumer<Resp> done) {
+  static void run(RedisNode node, RedisSession session, RedisArguments in, Consumer<Resp> done) {
     node.shared.onService(
         () -> {
           Resp reply = new SentinelCommands(node).answer(in);
@@ -36,7 +36,7 @@ final class SentinelCommands {
         });
   }
 
-  private Resp answer(Arguments in) {
+  private Resp answer(RedisArguments in) {
     try {
       String subcommand = in.nextWord();
       return switch (subcommand) {
@@ -57,7 +57,7 @@ final class SentinelCommands {
                     .toList());
         case "replicas", "slaves" -> Resp.array();
         case "myid" -> Resp.text(runId(self));
-        default -> throw NotOffered.subcommand("sentinel", subcommand);
+        default -> throw UnsupportedCommands.subcommand("sentinel", subcommand);
       };
     } catch (RedisError rejected) {
       return rejected.answer();

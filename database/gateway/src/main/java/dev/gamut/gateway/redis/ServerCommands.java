@@ -4,11 +4,11 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
 import dev.gamut.model.Limits;
 import dev.gamut.model.Table;
-import dev.gamut.redis.command.NotOffered;
 import dev.gamut.redis.command.RedisCommand;
-import dev.gamut.redis.protocol.Arguments;
-import dev.gamut.redis.protocol.Glob;
+import dev.gamut.redis.command.UnsupportedCommands;
+import dev.gamut.redis.protocol.RedisArguments;
 import dev.gamut.redis.protocol.RedisError;
+import dev.gamut.redis.protocol.RedisGlobPattern;
 import dev.gamut.redis.protocol.Resp;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -91,7 +91,7 @@ final class ServerCommands {
   }
 
   /// @throws RedisError instead of answering
-  void run(Arguments in, Consumer<Resp> done) {
+  void run(RedisArguments in, Consumer<Resp> done) {
     switch (in.command()) {
       case "auth" -> signIn(in, done);
       case "hello" -> hello(in, done);
@@ -106,14 +106,14 @@ final class ServerCommands {
     }
   }
 
-  private void signIn(Arguments in, Consumer<Resp> done) {
+  private void signIn(RedisArguments in, Consumer<Resp> done) {
     String user = in.left() > 1 ? in.next().toUtf8() : "default";
     Bytes token = in.next();
     in.end();
     session.signIn(user, token, fault -> done.accept(fault == null ? Resp.OK : fault));
   }
 
-  private void hello(Arguments in, Consumer<Resp> done) {
+  private void hello(RedisArguments in, Consumer<Resp> done) {
     long protocol =
         in.hasNext()
             ? in.nextInteger("Protocol version is not an integer or out of range")
@@ -162,7 +162,7 @@ final class ServerCommands {
     return said;
   }
 
-  private Resp select(Arguments in) {
+  private Resp select(RedisArguments in) {
     long number = in.nextInteger();
     int count = session.databases().size();
     RedisError.require(
@@ -174,7 +174,7 @@ final class ServerCommands {
     return Resp.OK;
   }
 
-  private Resp client(Arguments in) {
+  private Resp client(RedisArguments in) {
     String subcommand = in.nextWord();
     return switch (subcommand) {
       case "id" -> Resp.of(session.id);
@@ -195,11 +195,11 @@ final class ServerCommands {
       case "setinfo", "no-evict", "no-touch" -> Resp.OK;
       case "info" -> Resp.text(session.describe());
       case "list" -> listClients(in);
-      default -> throw NotOffered.subcommand("client", subcommand);
+      default -> throw UnsupportedCommands.subcommand("client", subcommand);
     };
   }
 
-  private Resp listClients(Arguments in) {
+  private Resp listClients(RedisArguments in) {
     Predicate<RedisSession> filter = _ -> true;
     if (in.take("type")) {
       String type = in.nextWord();
@@ -225,19 +225,19 @@ final class ServerCommands {
             .collect(Collectors.joining()));
   }
 
-  private Resp config(Arguments in) {
+  private Resp config(RedisArguments in) {
     String subcommand = in.nextWord();
     if (subcommand.equals("get")) {
       return settings(
           in.rest().stream()
-              .map(each -> new Glob(Bytes.utf8(each.toUtf8().toLowerCase(Locale.ROOT))))
+              .map(each -> new RedisGlobPattern(Bytes.utf8(each.toUtf8().toLowerCase(Locale.ROOT))))
               .toList());
     }
     if (subcommand.equals("resetstat")) {
       return Resp.OK;
     }
     if (!subcommand.equals("set")) {
-      throw NotOffered.subcommand("config", subcommand);
+      throw UnsupportedCommands.subcommand("config", subcommand);
     }
     do {
       String name = in.nextWord();
@@ -251,7 +251,7 @@ final class ServerCommands {
     return Resp.OK;
   }
 
-  private Resp settings(List<Glob> patterns) {
+  private Resp settings(List<RedisGlobPattern> patterns) {
     Map<String, String> all = new TreeMap<>(SETTINGS);
     all.put("databases", Integer.toString(session.databases().size()));
     all.keySet()
@@ -263,7 +263,7 @@ final class ServerCommands {
             .toList());
   }
 
-  private Resp command(Arguments in) {
+  private Resp command(RedisArguments in) {
     Collection<RedisCommand> all = node.shared.commands.all();
     String subcommand = in.hasNext() ? in.nextWord() : "info";
     return switch (subcommand) {
@@ -275,12 +275,12 @@ final class ServerCommands {
       case "info" -> {
         Stream<Resp> named =
             in.rest().stream()
-                .map(name -> describe(node.shared.commands.named(Arguments.word(name))));
+                .map(name -> describe(node.shared.commands.named(RedisArguments.word(name))));
         List<Resp> found = named.toList();
         yield Resp.array(
             found.isEmpty() ? all.stream().map(ServerCommands::describe).toList() : found);
       }
-      default -> throw NotOffered.subcommand("command", subcommand);
+      default -> throw UnsupportedCommands.subcommand("command", subcommand);
     };
   }
 
@@ -303,7 +303,7 @@ final class ServerCommands {
     return Resp.array(parts);
   }
 
-  private static Resp function(Arguments in) {
+  private static Resp function(RedisArguments in) {
     String subcommand = in.nextWord();
     RedisError.require(
         subcommand.equals("flush") || subcommand.equals("list"),
@@ -312,7 +312,7 @@ final class ServerCommands {
   }
 
   /// `WAIT`: how many replicas beside the leader have each write that was answered, at least.
-  private Resp otherReplicas(Arguments in) {
+  private Resp otherReplicas(RedisArguments in) {
     var _ = in.nextInteger();
     RedisError.require(in.nextInteger() >= 0, "timeout is negative");
     Table table = node.tables.table(session.table());

@@ -3,10 +3,10 @@ package dev.gamut.gateway.redis;
 import com.sun.management.ThreadMXBean;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.LogLine;
+import dev.gamut.base.LogRateLimiter;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.RandomSource;
-import dev.gamut.base.RepeatFilter;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.gateway.GatewayClient;
@@ -20,11 +20,11 @@ import dev.gamut.model.Catalog;
 import dev.gamut.model.Right;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
-import dev.gamut.node.request.Mode;
+import dev.gamut.node.request.NodeOperatingMode;
 import dev.gamut.redis.RedisHost;
 import dev.gamut.redis.cluster.RedisService;
-import dev.gamut.redis.data.KeyClock;
-import dev.gamut.redis.data.Meter;
+import dev.gamut.redis.data.RedisAttemptClock;
+import dev.gamut.redis.data.RedisResourceMeter;
 import dev.gamut.wire.ClientApi;
 import dev.gamut.world.Steps;
 import io.netty.channel.EventLoop;
@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
 
 /// Runs the [RedisService] of a server on one of the gateway's event loops. Groups run on threads
 /// of their own, so that a long script delays neither connections nor other databases.
-final class ServerRedisHost implements RedisHost, Meter, AutoCloseable {
+final class ServerRedisHost implements RedisHost, RedisResourceMeter, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ServerRedisHost.class);
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
@@ -62,12 +62,12 @@ final class ServerRedisHost implements RedisHost, Meter, AutoCloseable {
       Executors.newCachedThreadPool(new DefaultThreadFactory("redis-executor", true));
   private final ThreadSteps steps;
   private final RandomSource entropy = RandomSource.seeded(new SecureRandom().nextLong());
-  private final RepeatFilter reports = new RepeatFilter();
+  private final LogRateLimiter reports = new LogRateLimiter();
 
   /// Opened for the first call: most nodes never make one.
   private @Nullable GatewayClient client;
 
-  private volatile Mode mode = Mode.RECOVERING;
+  private volatile NodeOperatingMode mode = NodeOperatingMode.RECOVERING;
 
   /// See [GatewayHost#stampLeadMillis].
   private volatile long stampLeadMillis;
@@ -160,7 +160,7 @@ final class ServerRedisHost implements RedisHost, Meter, AutoCloseable {
   }
 
   @Override
-  public Meter meter() {
+  public RedisResourceMeter meter() {
     return this;
   }
 
@@ -181,7 +181,7 @@ final class ServerRedisHost implements RedisHost, Meter, AutoCloseable {
 
   @Override
   public boolean isRecovering() {
-    return mode == Mode.RECOVERING;
+    return mode == NodeOperatingMode.RECOVERING;
   }
 
   @Override
@@ -200,8 +200,8 @@ final class ServerRedisHost implements RedisHost, Meter, AutoCloseable {
   }
 
   @Override
-  public KeyClock clock(TableSpec table) {
-    return new KeyClock(
+  public RedisAttemptClock clock(TableSpec table) {
+    return new RedisAttemptClock(
         System.currentTimeMillis(), stampLeadMillis, table.ttlMillis(), catalog().clusterVersion());
   }
 

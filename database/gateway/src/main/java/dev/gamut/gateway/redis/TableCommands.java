@@ -18,14 +18,14 @@ import dev.gamut.model.PartitionBy;
 import dev.gamut.model.Table;
 import dev.gamut.model.Token;
 import dev.gamut.redis.command.ScanOptions;
-import dev.gamut.redis.data.InternalKeys;
-import dev.gamut.redis.data.ItemFormat;
-import dev.gamut.redis.optimistic.TableClient;
-import dev.gamut.redis.protocol.Arguments;
-import dev.gamut.redis.protocol.Glob;
+import dev.gamut.redis.data.RedisInternalKeys;
+import dev.gamut.redis.data.RedisItemFormat;
+import dev.gamut.redis.optimistic.RedisTableClient;
+import dev.gamut.redis.protocol.RedisArguments;
 import dev.gamut.redis.protocol.RedisError;
+import dev.gamut.redis.protocol.RedisGlobPattern;
 import dev.gamut.redis.protocol.Resp;
-import dev.gamut.wire.Intent;
+import dev.gamut.wire.RequestIntent;
 import dev.gamut.wire.RequestRules;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,10 +42,10 @@ final class TableCommands {
   private static final int PAGE_COUNT = 1_000;
   private static final long KEYS_SIZE_MAX = 16 << 20;
 
-  private final Tables tables;
+  private final RedisTableAccess tables;
   private final RedisSession session;
   private final Consumer<Resp> done;
-  private Intent intent = Intent.EXPLICIT;
+  private RequestIntent intent = RequestIntent.EXPLICIT;
   private boolean hasDeleted;
   private boolean needsValues;
 
@@ -54,18 +54,18 @@ final class TableCommands {
     void visit(List<Reply.Row> rows, Runnable next);
   }
 
-  TableCommands(Tables tables, RedisSession session, Consumer<Resp> done) {
+  TableCommands(RedisTableAccess tables, RedisSession session, Consumer<Resp> done) {
     this.tables = tables;
     this.session = session;
     this.done = done;
   }
 
   /// @throws RedisError for arguments that are wrong
-  void run(Arguments in) {
+  void run(RedisArguments in) {
     tables.requireOrdered(session.table());
     switch (in.command()) {
       case "scan" -> scan(ScanOptions.read(in));
-      case "keys" -> keys(new Glob(in.next()));
+      case "keys" -> keys(new RedisGlobPattern(in.next()));
       case "dbsize" -> count();
       case "randomkey" -> pick(ThreadLocalRandom.current().nextLong());
       default -> flush(in);
@@ -87,7 +87,7 @@ final class TableCommands {
             Bytes resume =
                 known == null || wantsInternal
                     ? read.resume()
-                    : InternalKeys.resume(known, range, read);
+                    : RedisInternalKeys.resume(known, range, read);
             visitor.visit(
                 read.rows().stream()
                     .filter(row -> wantsInternal || row.key().sortKey().isEmpty())
@@ -95,7 +95,7 @@ final class TableCommands {
                 resume == null
                     ? atEnd
                     : () -> pages(table, range, page.after(resume), visitor, atEnd));
-          } else if (TableClient.isFailed(reply, Failure.Reason.NO_SUCH_TABLE)) {
+          } else if (RedisTableClient.isFailed(reply, Failure.Reason.NO_SUCH_TABLE)) {
             atEnd.run();
           } else {
             fail(reply);
@@ -109,7 +109,7 @@ final class TableCommands {
         hasDeleted
             ? new Resp.Fault(
                 "UNKNOWN some keys were deleted, and the outcome for the others is unknown")
-            : Tables.fault(reply));
+            : RedisTableAccess.fault(reply));
   }
 
   private void all(String table, Visitor visitor, Runnable atEnd) {
@@ -131,7 +131,7 @@ final class TableCommands {
 
   private void scan(ScanOptions options) {
     tables.require(session.table(), RequestRules::hashCursor);
-    intent = Intent.HASH_CURSOR;
+    intent = RequestIntent.HASH_CURSOR;
     needsValues = !options.type().isEmpty();
     int count = (int) Math.min(options.count(), PAGE_COUNT);
     List<Bytes> found = new ArrayList<>();
@@ -161,10 +161,10 @@ final class TableCommands {
   private static boolean isWanted(Reply.Row row, ScanOptions options) {
     return options.match().matches(row.key().partitionKey())
         && (options.type().isEmpty()
-            || options.type().equals(ItemFormat.typeOf(row.item().latest().single().value())));
+            || options.type().equals(RedisItemFormat.typeOf(row.item().latest().single().value())));
   }
 
-  private void keys(Glob pattern) {
+  private void keys(RedisGlobPattern pattern) {
     List<Bytes> found = new ArrayList<>();
     long[] size = {0};
     Visitor visitor =
@@ -220,7 +220,7 @@ final class TableCommands {
     pages(session.table(), new ScanRange.All(), from(hash, 10), visitor, atEnd);
   }
 
-  private void flush(Arguments in) {
+  private void flush(RedisArguments in) {
     var _ = in.take("sync") || in.take("async");
     in.end();
     List<String> names =
@@ -258,7 +258,7 @@ final class TableCommands {
       return;
     }
     ScanRange range =
-        new ScanRange.Sorted(InternalKeys.PARTITION_KEY, Bytes.wrap(new byte[1]), null);
+        new ScanRange.Sorted(RedisInternalKeys.PARTITION_KEY, Bytes.wrap(new byte[1]), null);
     pages(
         table,
         range,
@@ -275,9 +275,9 @@ final class TableCommands {
             .<Call>map(row -> new Call.Delete(table, row.key(), new Condition.Always(), terms))
             .toList(),
         replies -> {
-          hasDeleted |= replies.stream().anyMatch(TableClient::isDone);
+          hasDeleted |= replies.stream().anyMatch(RedisTableClient::isDone);
           replies.stream()
-              .filter(reply -> !TableClient.isDone(reply))
+              .filter(reply -> !RedisTableClient.isDone(reply))
               .findFirst()
               .ifPresentOrElse(this::fail, next);
         });

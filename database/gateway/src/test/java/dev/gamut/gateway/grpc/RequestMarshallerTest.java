@@ -49,12 +49,12 @@ final class RequestMarshallerTest {
   private static Call.Put receive(PutRequest request) {
     ServerServiceDefinition service = GamutGrpc.bindService(new GamutGrpc.AsyncService() {});
     var method =
-        RequestMarshaller.readingFor(service, new JsonMessages(service.getServiceDescriptor()))
+        RequestMarshaller.readingFor(service, new GrpcJsonConverter(service.getServiceDescriptor()))
             .getMethod(GamutGrpc.getPutMethod().getFullMethodName());
     Object parsed =
         Objects.requireNonNull(method)
             .getMethodDescriptor()
             .parseRequest(request.toByteString().newInput());
-    return Conversions.put((PutRequest) parsed, 1_000_000_000);
+    return GrpcConversions.put((PutRequest) parsed, 1_000_000_000);
   }
 }

@@ -3,7 +3,7 @@ package dev.gamut.gateway.http;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import dev.gamut.gateway.http.Precondition.EntityTags;
+import dev.gamut.gateway.http.HttpWritePrecondition.EntityTags;
 import java.util.Objects;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -15,11 +15,11 @@ import org.junit.jupiter.api.io.TempDir;
 final class ReadinessInputsTest {
   @Test
   void aRolloutIsPendingUntilItsRevisionHasReachedAQuorum(@TempDir Path directory) {
-    assertFalse(new Rollout(directory, null).isPending());
-    new Rollout(directory, "a").complete().join();
-    assertFalse(new Rollout(directory, "a").isPending());
-    assertTrue(new Rollout(directory, "b").isPending());
-    assertTrue(new Rollout(directory, "b").isPending(), "also after a crash");
+    assertFalse(new KubernetesRolloutDetector(directory, null).isPending());
+    new KubernetesRolloutDetector(directory, "a").complete().join();
+    assertFalse(new KubernetesRolloutDetector(directory, "a").isPending());
+    assertTrue(new KubernetesRolloutDetector(directory, "b").isPending());
+    assertTrue(new KubernetesRolloutDetector(directory, "b").isPending(), "also after a crash");
   }
 
   /// Writing to a FIFO blocks until it has a reader.

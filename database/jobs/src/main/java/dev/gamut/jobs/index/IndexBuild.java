@@ -13,9 +13,9 @@ import dev.gamut.client.core.TableChange;
 import dev.gamut.client.core.index.IndexRows;
 import dev.gamut.client.core.index.IndexState;
 import dev.gamut.jobs.lease.Backfill;
-import dev.gamut.jobs.lease.BuildProgress;
+import dev.gamut.jobs.lease.BackfillPageSource;
+import dev.gamut.jobs.lease.BackfillProgress;
 import dev.gamut.jobs.lease.JobLease;
-import dev.gamut.jobs.lease.TablePages;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.internal.IndexOverflow;
@@ -52,7 +52,7 @@ final class IndexBuild implements Backfill.Target {
 
   IndexBuild(IndexJob job) {
     this.job = job;
-    this.pages = TablePages.sequential(job.reader, PAGE_COUNT, PAGE_SIZE);
+    this.pages = BackfillPageSource.sequential(job.reader, PAGE_COUNT, PAGE_SIZE);
     this.backfill = new Backfill(job.lease, job.reader, this::readPage, this);
   }
 
@@ -69,9 +69,9 @@ final class IndexBuild implements Backfill.Target {
             job.worker.rows.name(), IndexRows.PROGRESS, ReadTerms.within(JobLease.TIMEOUT_NANOS)),
         reply -> {
           try {
-            BuildProgress progress =
+            BackfillProgress progress =
                 reply instanceof Reply.Read(var item, _) && item != null
-                    ? BuildProgress.of(item.single().value().bytes())
+                    ? BackfillProgress.of(item.single().value().bytes())
                     : null;
             if (progress == null || progress.build() != build) {
               begin();
@@ -99,7 +99,7 @@ final class IndexBuild implements Backfill.Target {
     backfill.begin(build);
   }
 
-  private void readPage(BuildProgress from, BiConsumer<List<Reply.Row>, BuildProgress> done) {
+  private void readPage(BackfillProgress from, BiConsumer<List<Reply.Row>, BackfillProgress> done) {
     pages.next(
         from,
         (rows, next) -> {
@@ -183,12 +183,12 @@ final class IndexBuild implements Backfill.Target {
   }
 
   @Override
-  public void saveProgress(BuildProgress progress, Runnable then) {
+  public void saveProgress(BackfillProgress progress, Runnable then) {
     job.write(List.of(job.put(IndexRows.PROGRESS, IndexRows.value(progress.encode()))), then);
   }
 
   @Override
-  public void finished(BuildProgress progress) {
+  public void finished(BackfillProgress progress) {
     if (end.kind() != ChangePosition.Kind.OF_TABLE) {
       job.lease.pause(() -> findEnd(() -> finished(progress)));
     } else if (REBUILD.isTaken()) {
@@ -198,7 +198,7 @@ final class IndexBuild implements Backfill.Target {
     }
   }
 
-  private void publish(BuildProgress progress) {
+  private void publish(BackfillProgress progress) {
     job.saveState(
         new IndexState(progress.position(), progress.knownMillis()),
         () ->

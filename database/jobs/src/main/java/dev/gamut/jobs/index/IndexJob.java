@@ -6,7 +6,7 @@ import dev.gamut.base.Defect;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.PartitionId;
 import dev.gamut.client.core.Call;
-import dev.gamut.client.core.CausalRelay;
+import dev.gamut.client.core.CausalPastCarrier;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.TableChange;
@@ -16,7 +16,7 @@ import dev.gamut.client.core.index.IndexRows;
 import dev.gamut.client.core.index.IndexState;
 import dev.gamut.jobs.lease.JobContext;
 import dev.gamut.jobs.lease.JobLease;
-import dev.gamut.jobs.lease.TableReader;
+import dev.gamut.jobs.lease.JobTableReader;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Item;
@@ -51,7 +51,7 @@ final class IndexJob {
 
   final IndexWorker worker;
   final JobLease lease;
-  final TableReader reader;
+  final JobTableReader reader;
   private final IndexBuild builder;
   private long savedNanos;
   private ChangePosition saved = ChangePosition.START;
@@ -64,7 +64,7 @@ final class IndexJob {
   IndexJob(IndexWorker worker, JobLease lease) {
     this.worker = worker;
     this.lease = lease;
-    this.reader = new TableReader(lease, this::askTable, worker.table, this::rebuild);
+    this.reader = new JobTableReader(lease, this::askTable, worker.table, this::rebuild);
     this.builder = new IndexBuild(this);
   }
 
@@ -92,7 +92,7 @@ final class IndexJob {
     WriteTerms terms = WriteTerms.within(JobLease.TIMEOUT_NANOS);
     return pasts.values().stream()
         .reduce(CausalPast::and)
-        .map(CausalRelay::new)
+        .map(CausalPastCarrier::new)
         .map(terms::in)
         .orElse(terms);
   }

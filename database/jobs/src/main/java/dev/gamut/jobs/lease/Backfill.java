@@ -21,20 +21,20 @@ public final class Backfill {
   private static final RarePath HANDOVER = new RarePath("jobs.backfill-handover");
 
   private final JobLease lease;
-  private final TableReader reader;
+  private final JobTableReader reader;
   private final Pages pages;
   private final Target target;
 
   /// How the items are read.
   public interface Pages {
     /// Reads the items that follow a progress, and responds with the progress after them.
-    void next(BuildProgress from, BiConsumer<List<Reply.Row>, BuildProgress> done);
+    void next(BackfillProgress from, BiConsumer<List<Reply.Row>, BackfillProgress> done);
   }
 
   /// Where the items go.
   public interface Target {
     /// Nothing has been written yet.
-    default void started(BuildProgress progress, Runnable then) {
+    default void started(BackfillProgress progress, Runnable then) {
       then.run();
     }
 
@@ -45,13 +45,13 @@ public final class Backfill {
     void follow(List<TableChange> changes, Runnable then);
 
     /// Notes how far it is.
-    void saveProgress(BuildProgress progress, Runnable then);
+    void saveProgress(BackfillProgress progress, Runnable then);
 
     /// All items were written; changes have been up to the progress's position.
-    void finished(BuildProgress progress);
+    void finished(BackfillProgress progress);
   }
 
-  public Backfill(JobLease lease, TableReader reader, Pages pages, Target target) {
+  public Backfill(JobLease lease, JobTableReader reader, Pages pages, Target target) {
     this.lease = lease;
     this.reader = reader;
     this.pages = pages;
@@ -73,7 +73,7 @@ public final class Backfill {
         0,
         changes -> {
           if (changes.position().kind() == ChangePosition.Kind.OF_TABLE) {
-            BuildProgress first = BuildProgress.begin(build, askedMillis, changes.position());
+            BackfillProgress first = BackfillProgress.begin(build, askedMillis, changes.position());
             target.started(first, () -> copy(first));
           } else {
             open(build);
@@ -82,12 +82,12 @@ public final class Backfill {
   }
 
   /// Resumes the work of an earlier lease holder.
-  public void resume(BuildProgress progress) {
+  public void resume(BackfillProgress progress) {
     reader.readFrom(progress.position());
     follow(progress, 0);
   }
 
-  private void copy(BuildProgress progress) {
+  private void copy(BackfillProgress progress) {
     pages.next(
         progress,
         (rows, next) -> {
@@ -100,7 +100,7 @@ public final class Backfill {
         });
   }
 
-  private void copied(BuildProgress progress) {
+  private void copied(BackfillProgress progress) {
     if (progress.isPartway()) {
       follow(progress, 0);
     } else {
@@ -109,7 +109,7 @@ public final class Backfill {
   }
 
   /// Writes what has changed meanwhile, and notes how far it is.
-  private void follow(BuildProgress progress, int pages) {
+  private void follow(BackfillProgress progress, int pages) {
     long askedMillis = lease.context().nowMillis();
     reader.next(
         0,
@@ -117,7 +117,7 @@ public final class Backfill {
           List<TableChange> changes = found.changes();
           boolean hasAll = changes.isEmpty() && found.trouble().isEmpty();
           long known = hasAll ? askedMillis : latest(changes);
-          BuildProgress next =
+          BackfillProgress next =
               progress.at(found.position(), Math.max(progress.knownMillis(), known));
           target.follow(
               changes,

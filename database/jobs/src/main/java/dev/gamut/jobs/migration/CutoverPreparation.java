@@ -3,7 +3,7 @@ package dev.gamut.jobs.migration;
 import dev.gamut.base.PartitionId;
 import dev.gamut.jobs.lease.JobContext;
 import dev.gamut.jobs.lease.JobLease;
-import dev.gamut.jobs.migration.PartRequests.Answer;
+import dev.gamut.jobs.migration.MigrationRequestFanOut.Answer;
 import dev.gamut.model.Cutover;
 import dev.gamut.model.Table;
 import dev.gamut.wire.CatalogChange.MigrationStep;
@@ -29,7 +29,7 @@ final class CutoverPreparation {
   private final JobContext context;
   private final Table original;
   private final Cutover cutover;
-  private final PartRequests requests;
+  private final MigrationRequestFanOut requests;
   private final Consumer<Map<PartitionId, Long>> done;
 
   /// The log index of each partition up to which the target has the outcomes.
@@ -48,12 +48,12 @@ final class CutoverPreparation {
     this.original = original;
     this.cutover = cutover;
     this.done = done;
-    this.requests = new PartRequests(job.lease, () -> JobLease.TIMEOUT_NANOS, notReady);
+    this.requests = new MigrationRequestFanOut(job.lease, () -> JobLease.TIMEOUT_NANOS, notReady);
   }
 
   void begin() {
-    List<MigrationPart> parts = new ArrayList<>(MigrationPart.writing(original));
-    parts.addAll(MigrationPart.of(job.worker.target));
+    List<MigrationDestination> parts = new ArrayList<>(MigrationDestination.writing(original));
+    parts.addAll(MigrationDestination.of(job.worker.target));
     long beganNanos = context.nowNanos();
     requests.ask(
         parts,
@@ -85,7 +85,7 @@ final class CutoverPreparation {
     }
     OutcomeTransfer outcomes = new OutcomeTransfer(job);
     requests.askPages(
-        MigrationPart.writing(original),
+        MigrationDestination.writing(original),
         (_, from) -> new MigrationRequest.ReadOutcomes(0, context.entryBytes(), from),
         (answers, next) -> {
           for (Answer answer : answers) {

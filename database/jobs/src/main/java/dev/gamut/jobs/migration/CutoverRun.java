@@ -8,7 +8,7 @@ import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.PartitionId;
 import dev.gamut.jobs.lease.JobContext;
-import dev.gamut.jobs.migration.PartRequests.Answer;
+import dev.gamut.jobs.migration.MigrationRequestFanOut.Answer;
 import dev.gamut.model.Cutover;
 import dev.gamut.model.Cutover.Step;
 import dev.gamut.model.LossReports;
@@ -51,7 +51,7 @@ final class CutoverRun {
   private final MigrationJob job;
   private final JobContext context;
   private final Table target;
-  private final PartRequests requests;
+  private final MigrationRequestFanOut requests;
   private final OutcomeTransfer outcomes;
 
   /// The log index of each partition up to which the target already has the outcomes.
@@ -87,7 +87,7 @@ final class CutoverRun {
     this.transferred = transferred;
     this.outcomes = new OutcomeTransfer(job);
     this.requests =
-        new PartRequests(job.lease, () -> untilNanos - context.nowNanos(), this::unlock);
+        new MigrationRequestFanOut(job.lease, () -> untilNanos - context.nowNanos(), this::unlock);
   }
 
   void begin() {
@@ -140,7 +140,7 @@ final class CutoverRun {
 
   private void lock() {
     enter(Step.LOCK);
-    List<MigrationPart> parts = MigrationPart.writing(source);
+    List<MigrationDestination> parts = MigrationDestination.writing(source);
     if (readsOutcomesAfterLock()) {
       requests.ask(
           parts,
@@ -179,7 +179,7 @@ final class CutoverRun {
   private void converge() {
     enter(Step.CONVERGE);
     requests.ask(
-        MigrationPart.writing(source),
+        MigrationDestination.writing(source),
         _ -> new MigrationRequest.Converge(attempt),
         answers -> {
           for (Answer answer : answers) {
@@ -205,19 +205,20 @@ final class CutoverRun {
   /// being copied, because the lease continues with the same reader.
   private void drain() {
     enter(Step.CATCH_UP);
-    PartRequests reads =
-        new PartRequests(job.lease, () -> untilNanos - context.nowNanos(), () -> drained(false));
+    MigrationRequestFanOut reads =
+        new MigrationRequestFanOut(
+            job.lease, () -> untilNanos - context.nowNanos(), () -> drained(false));
     readOutcomes(reads);
     catchUp();
   }
 
-  private void readOutcomes(PartRequests reads) {
+  private void readOutcomes(MigrationRequestFanOut reads) {
     if (!readsOutcomesAfterLock()) {
       readLosses(reads);
       return;
     }
     reads.askPages(
-        MigrationPart.writing(source),
+        MigrationDestination.writing(source),
         (part, from) ->
             new MigrationRequest.ReadOutcomes(
                 transferred.getOrDefault(part.partition().id(), 0L), context.entryBytes(), from),
@@ -229,14 +230,14 @@ final class CutoverRun {
   }
 
   /// A failover or a conflict may have happened since the probe.
-  private void readLosses(PartRequests reads) {
+  private void readLosses(MigrationRequestFanOut reads) {
     Cutover state = cutover;
     if (state == null || !LossReports.areKeptBy(source.spec())) {
       drained(true);
       return;
     }
     reads.ask(
-        MigrationPart.writing(source),
+        MigrationDestination.writing(source),
         _ -> new MigrationRequest.ReadLosses(),
         answers -> job.checkLosses(state, answers, () -> drained(true), reads::abort));
   }
@@ -305,7 +306,7 @@ final class CutoverRun {
     MigrationRequest open =
         new MigrationRequest.Open(job.writer.nextStep(), attempt, job.watchUntilMillis(latest));
     requests.ask(
-        MigrationPart.of(target),
+        MigrationDestination.of(target),
         _ -> open,
         answers -> {
           HybridTime earliest =

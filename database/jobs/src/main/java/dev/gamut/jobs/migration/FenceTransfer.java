@@ -50,7 +50,7 @@ final class FenceTransfer {
   }
 
   /// Copies all tokens while the table serves requests.
-  void prepare(PartRequests requests, Runnable done) {
+  void prepare(MigrationRequestFanOut requests, Runnable done) {
     transferred.clear();
     if (table != null) {
       transfer(table, requests, done);
@@ -60,7 +60,7 @@ final class FenceTransfer {
   }
 
   /// Copies the remaining tokens once all partitions are locked.
-  void finish(PartRequests requests, Runnable done) {
+  void finish(MigrationRequestFanOut requests, Runnable done) {
     if (table != null) {
       transfer(table, requests, done);
     } else {
@@ -69,12 +69,12 @@ final class FenceTransfer {
     }
   }
 
-  private void transfer(Table original, PartRequests requests, Runnable done) {
+  private void transfer(Table original, MigrationRequestFanOut requests, Runnable done) {
     boolean mayHaveTokens =
         original.spec().strategy().ordersWrites()
             || FencingTokens.mayBeInheritedBy(original.spec());
-    List<MigrationPart> parts =
-        MigrationPart.of(original).stream()
+    List<MigrationDestination> parts =
+        MigrationDestination.of(original).stream()
             .filter(
                 part -> part.replica() == null || !part.partition().isRebuilding(part.replica()))
             .toList();
@@ -83,26 +83,27 @@ final class FenceTransfer {
       return;
     }
     Runnable finished = afterCalls(parts.size(), done);
-    for (MigrationPart part : parts) {
+    for (MigrationDestination part : parts) {
       new Pages(original, part, requests, finished).read(Bytes.EMPTY, null);
     }
   }
 
   /// Transfers the pages of one source.
   private final class Pages {
-    private final MigrationPart part;
+    private final MigrationDestination part;
     private final Source source;
-    private final List<MigrationPart> targets;
-    private final PartRequests requests;
+    private final List<MigrationDestination> targets;
+    private final MigrationRequestFanOut requests;
     private final Runnable done;
 
-    Pages(Table original, MigrationPart part, PartRequests requests, Runnable done) {
+    Pages(
+        Table original, MigrationDestination part, MigrationRequestFanOut requests, Runnable done) {
       Table copy = job.worker.target;
       boolean isReordered = original.spec().partitionBy() != copy.spec().partitionBy();
       this.part = part;
       this.source = new Source(part.partition().id(), part.replica());
       this.targets =
-          MigrationPart.of(copy).stream()
+          MigrationDestination.of(copy).stream()
               .filter(
                   it -> isReordered || OutcomeTransfer.overlap(part.partition(), it.partition()))
               .toList();

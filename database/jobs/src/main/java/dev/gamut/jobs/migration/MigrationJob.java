@@ -11,11 +11,11 @@ import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.TableChange;
 import dev.gamut.jobs.lease.Backfill;
-import dev.gamut.jobs.lease.BuildProgress;
+import dev.gamut.jobs.lease.BackfillPageSource;
+import dev.gamut.jobs.lease.BackfillProgress;
 import dev.gamut.jobs.lease.JobLease;
-import dev.gamut.jobs.lease.TablePages;
-import dev.gamut.jobs.lease.TableReader;
-import dev.gamut.jobs.migration.PartRequests.Answer;
+import dev.gamut.jobs.lease.JobTableReader;
+import dev.gamut.jobs.migration.MigrationRequestFanOut.Answer;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Cutover;
@@ -58,7 +58,8 @@ final class MigrationJob implements Backfill.Target {
   private static final int PAGE_SIZE = 256 << 10;
   private static final int COMPLETE_PERMILLE = 1_000;
 
-  /// A page with this many changes shows that the target is behind; see [ChangeBacklog] for others.
+  /// A page with this many changes shows that the target is behind; see [MigrationBacklog] for
+  /// others.
   private static final int CLOSE_COUNT = 500;
 
   /// Short: a question that a node still holds when the keys are locked keeps callers waiting.
@@ -77,17 +78,17 @@ final class MigrationJob implements Backfill.Target {
 
   final MigrationWorker worker;
   final JobLease lease;
-  final TableReader reader;
+  final JobTableReader reader;
   final MigrationWriter writer;
-  private final ChangeBacklog backlog;
-  private final TargetIndexes targetIndexes;
-  private final LeftOverValues leftOver;
+  private final MigrationBacklog backlog;
+  private final MigrationTargetIndexes targetIndexes;
+  private final MigrationLeftoverValues leftOver;
   private final ItemConversion conversion;
 
   /// The copied items for which [ItemConversion#dependsOnExpiration] holds.
   private final Map<Key, Item> expiring = new LinkedHashMap<>();
 
-  private BuildProgress progress = BuildProgress.begin(0, 0, ChangePosition.NOW);
+  private BackfillProgress progress = BackfillProgress.begin(0, 0, ChangePosition.NOW);
 
   /// The stored position, from which the next worker would resume.
   private ChangePosition checkpoint = ChangePosition.NOW;
@@ -116,11 +117,11 @@ final class MigrationJob implements Backfill.Target {
     this.worker = worker;
     this.lease = lease;
     this.reader =
-        new TableReader(lease, worker.boundTo(worker.source), worker.source, this::restart);
-    this.backlog = new ChangeBacklog(lease, reader);
-    this.targetIndexes = new TargetIndexes(worker, lease);
+        new JobTableReader(lease, worker.boundTo(worker.source), worker.source, this::restart);
+    this.backlog = new MigrationBacklog(lease, reader);
+    this.targetIndexes = new MigrationTargetIndexes(worker, lease);
     this.writer = new MigrationWriter(lease);
-    this.leftOver = new LeftOverValues(lease, writer, worker.leftOver);
+    this.leftOver = new MigrationLeftoverValues(lease, writer, worker.leftOver);
     this.conversion = new ItemConversion(worker.source.spec(), worker.target.spec());
     this.notBeforeNanos = lease.context().nowNanos();
     this.savedNanos = notBeforeNanos - CHECKPOINT_NANOS.production();
@@ -182,7 +183,7 @@ final class MigrationJob implements Backfill.Target {
       return;
     }
     try {
-      BuildProgress found = BuildProgress.of(noted);
+      BackfillProgress found = BackfillProgress.of(noted);
       progress = found;
       checkpoint = found.position();
       if (found.permille() == COMPLETE_PERMILLE) {
@@ -200,8 +201,8 @@ final class MigrationJob implements Backfill.Target {
   /// resumes it that way.
   Backfill.Pages pages() {
     return TableIdentity.recorded(worker.target.spec()) == null
-        ? TablePages.sequential(worker.source, this::page)
-        : TablePages.parallel(worker.source, this::page);
+        ? BackfillPageSource.sequential(worker.source, this::page)
+        : BackfillPageSource.parallel(worker.source, this::page);
   }
 
   private void page(@Nullable Bytes resume, Consumer<Reply.Page> done) {
@@ -225,7 +226,7 @@ final class MigrationJob implements Backfill.Target {
   }
 
   @Override
-  public void started(BuildProgress first, Runnable then) {
+  public void started(BackfillProgress first, Runnable then) {
     progress = first;
     saveProgressNow(then);
   }
@@ -244,7 +245,7 @@ final class MigrationJob implements Backfill.Target {
     if (items.containsKey(RedisItems.PENDING)) {
       hasPendingCommit = items.get(RedisItems.PENDING) != null;
     }
-    HiddenValues hidden = new HiddenValues(lease, reader, worker.source.spec());
+    HiddenSiblingReader hidden = new HiddenSiblingReader(lease, reader, worker.source.spec());
     rewindCheckpoint(changes, () -> hidden.addTo(items, () -> adopt(items, then)));
   }
 
@@ -252,11 +253,11 @@ final class MigrationJob implements Backfill.Target {
   private void rewindCheckpoint(List<TableChange> changes, Runnable then) {
     ChangePosition rewound = checkpoint;
     for (TableChange change : changes) {
-      rewound = Checkpoints.rewind(rewound, change.partition(), change.next());
+      rewound = MigrationCheckpoints.rewind(rewound, change.partition(), change.next());
     }
     // The next page of items comes from the same replica, even if it had no changes.
     for (Map.Entry<PartitionId, Bytes> read : reader.position().partitions().entrySet()) {
-      rewound = Checkpoints.rewind(rewound, read.getKey(), read.getValue());
+      rewound = MigrationCheckpoints.rewind(rewound, read.getKey(), read.getValue());
     }
     if (rewound.equals(checkpoint)) {
       then.run();
@@ -294,7 +295,7 @@ final class MigrationJob implements Backfill.Target {
   }
 
   @Override
-  public void saveProgress(BuildProgress next, Runnable then) {
+  public void saveProgress(BackfillProgress next, Runnable then) {
     progress = next;
     if (!CHECKPOINT_NANOS.isReachedBy(lease.context().nowNanos() - savedNanos)) {
       then.run();
@@ -312,15 +313,15 @@ final class MigrationJob implements Backfill.Target {
     var figures =
         new MigrationRequest.Figures(progress.documents(), permille, leftOver.keyCount(), left);
     // The next worker can find the expiring items only by reading the table again.
-    BuildProgress resumable =
+    BackfillProgress resumable =
         expiring.isEmpty()
             ? progress
-            : BuildProgress.begin(progress.build(), progress.knownMillis(), checkpoint);
+            : BackfillProgress.begin(progress.build(), progress.knownMillis(), checkpoint);
     writer.note(worker.target, figures, resumable.encode(), _ -> then.run());
   }
 
   @Override
-  public void finished(BuildProgress last) {
+  public void finished(BackfillProgress last) {
     progress = last.with(0, COMPLETE_PERMILLE, null, List.of());
     saveProgressNow(() -> findPendingCommit(this::follow));
   }

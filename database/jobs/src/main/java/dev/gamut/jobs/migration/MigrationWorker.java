@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
 /// unlocks the source, and is retried with backoff.
 ///
 /// The time budget is catalog state and grows after failures, up to a limit. Unless the operator
-/// sets it, the catalog leader derives it from [dev.gamut.model.internal.PauseLimit] and its round
-/// trip to the most distant node. The target catches up in rounds before the lock
-/// ([ChangeBacklog]), so that the rest fits.
+/// sets it, the catalog leader derives it from [dev.gamut.model.internal.RequestPauseLimit] and its
+/// round trip to the most distant node. The target catches up in rounds before the lock
+/// ([MigrationBacklog]), so that the rest fits.
 ///
 /// Loss reports and conflict logs remain in the replaced table, and readers follow the chain of
 /// migrations. A drain lowers a replaced table's replica count if necessary, and makes a

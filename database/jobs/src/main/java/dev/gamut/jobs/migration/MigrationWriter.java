@@ -53,7 +53,8 @@ final class MigrationWriter {
   /// @param progress empty to ask only
   void note(Table table, MigrationRequest.Figures figures, Bytes progress, Consumer<Bytes> done) {
     MigrationRequest note = new MigrationRequest.NoteProgress(nextStep(), figures, progress);
-    MigrationPart first = MigrationPart.of(table, table.partitions().getFirst()).getFirst();
+    MigrationDestination first =
+        MigrationDestination.of(table, table.partitions().getFirst()).getFirst();
     lease.ask(
         lease.context().client(),
         first.ask(note, JobLease.TIMEOUT_NANOS),
@@ -115,7 +116,8 @@ final class MigrationWriter {
     List<Call> calls = new ArrayList<>();
     byPartition.forEach(
         (index, all) -> {
-          for (MigrationPart part : MigrationPart.of(table, table.partitions().get(index))) {
+          for (MigrationDestination part :
+              MigrationDestination.of(table, table.partitions().get(index))) {
             for (List<T> entry : entries(all, sizeOf)) {
               calls.add(part.ask(request.apply(copier, entry), JobLease.TIMEOUT_NANOS));
             }

@@ -43,14 +43,15 @@ final class OutcomeTransfer {
     Runnable finished = FenceTransfer.afterCalls(2, then);
     sendPages(finished);
     JobLease lease = job.lease;
-    job.fences.finish(new PartRequests(lease, () -> JobLease.TIMEOUT_NANOS, lease::end), finished);
+    job.fences.finish(
+        new MigrationRequestFanOut(lease, () -> JobLease.TIMEOUT_NANOS, lease::end), finished);
   }
 
   /// Sends the pages that were added since the last call.
   void sendPages(Runnable then) {
     MigrationRequest.Copier copier = job.writer.nextStep();
     List<Call> calls = new ArrayList<>();
-    for (MigrationPart part : MigrationPart.of(copy)) {
+    for (MigrationDestination part : MigrationDestination.of(copy)) {
       for (MigrationRequest request : requests(copier, pagesFor(part.partition()))) {
         calls.add(part.ask(request, JobLease.TIMEOUT_NANOS));
       }

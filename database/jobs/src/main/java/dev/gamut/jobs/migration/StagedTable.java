@@ -126,8 +126,8 @@ public record StagedTable(Table table, int entryBytes, long timeoutNanos) {
   }
 
   /// Leaves out the replicas that [dev.gamut.wire.RestoreStep.Exclude] has excluded.
-  private List<MigrationPart> loaded(PartitionDescriptor partition) {
-    return MigrationPart.of(table, partition).stream()
+  private List<MigrationDestination> loaded(PartitionDescriptor partition) {
+    return MigrationDestination.of(table, partition).stream()
         .filter(part -> part.replica() == null || !partition.isRebuilding(part.replica()))
         .toList();
   }

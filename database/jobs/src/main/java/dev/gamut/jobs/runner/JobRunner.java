@@ -4,7 +4,7 @@ import dev.gamut.client.Gamut;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.io.Loop;
-import dev.gamut.jobs.TableWorkers;
+import dev.gamut.jobs.TableJobSupervisor;
 import dev.gamut.jobs.lease.JobContext;
 import dev.gamut.world.ClientWorld;
 import java.util.concurrent.CountDownLatch;
@@ -24,9 +24,9 @@ public final class JobRunner implements AutoCloseable {
   private static final long CLOSE_MILLIS = 500;
 
   private final Loop loop;
-  private final TableWorkers workers;
+  private final TableJobSupervisor workers;
 
-  private JobRunner(Loop loop, TableWorkers workers) {
+  private JobRunner(Loop loop, TableJobSupervisor workers) {
     this.loop = loop;
     this.workers = workers;
   }
@@ -52,8 +52,8 @@ public final class JobRunner implements AutoCloseable {
                         return null;
                       });
         };
-    TableWorkers workers =
-        new TableWorkers(
+    TableJobSupervisor workers =
+        new TableJobSupervisor(
             new JobContext(
                 calls,
                 world.loop(),

@@ -76,13 +76,13 @@ final class BackfillTest {
     }
 
     @Override
-    public void saveProgress(BuildProgress progress, Runnable then) {
+    public void saveProgress(BackfillProgress progress, Runnable then) {
       steps.add("checkpoint");
       then.run();
     }
 
     @Override
-    public void finished(BuildProgress progress) {
+    public void finished(BackfillProgress progress) {
       steps.add("finished");
     }
   }
@@ -121,8 +121,8 @@ final class BackfillTest {
             new ClaimId(1, 1),
             1,
             loop.monotonicNanos());
-    TableReader reader = new TableReader(lease, this::respond, TABLE, () -> {});
-    new Backfill(lease, reader, TablePages.sequential(reader, 1, 1 << 10), target).begin(1);
+    JobTableReader reader = new JobTableReader(lease, this::respond, TABLE, () -> {});
+    new Backfill(lease, reader, BackfillPageSource.sequential(reader, 1, 1 << 10), target).begin(1);
     letTimePass();
   }
 

@@ -19,7 +19,7 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.TableBoundCall;
 import dev.gamut.client.core.TableChange;
 import dev.gamut.io.StepLoop;
-import dev.gamut.jobs.lease.BuildProgress;
+import dev.gamut.jobs.lease.BackfillProgress;
 import dev.gamut.jobs.lease.JobContext;
 import dev.gamut.jobs.lease.JobLeases;
 import dev.gamut.model.Catalog;
@@ -90,7 +90,7 @@ final class MigrationJobTest {
 
   private void followChangeAt(Bytes next) {
     MigrationJob lease = newTurn();
-    lease.started(BuildProgress.begin(1, 1, CHECKPOINT), requests::clear);
+    lease.started(BackfillProgress.begin(1, 1, CHECKPOINT), requests::clear);
     Item item = Item.of(Version.NONE, Value.text("value"));
     TableChange change =
         new TableChange(
@@ -100,7 +100,7 @@ final class MigrationJobTest {
 
   private void assertRewoundTo(Frontier seen) throws MalformedException {
     var note = assertInstanceOf(MigrationRequest.NoteProgress.class, requests.getFirst());
-    ChangePosition saved = BuildProgress.of(note.progress()).position();
+    ChangePosition saved = BackfillProgress.of(note.progress()).position();
     var resumed = PartitionPosition.read(saved.partitions().getOrDefault(SOURCE, Bytes.EMPTY));
     assertEquals(seen, resumed.seen());
     assertTrue(resumed.isOfReplica());
@@ -110,8 +110,8 @@ final class MigrationJobTest {
 
   @Test
   void aMigrationThatRelease040StartedKeepsProgressFormat1() {
-    List<BuildProgress> saved = new ArrayList<>();
-    newTurn().pages().next(BuildProgress.begin(1, 1, CHECKPOINT), (_, next) -> saved.add(next));
+    List<BackfillProgress> saved = new ArrayList<>();
+    newTurn().pages().next(BackfillProgress.begin(1, 1, CHECKPOINT), (_, next) -> saved.add(next));
 
     assertEquals(Bytes.utf8("next"), saved.getFirst().resume());
     assertEquals(1, saved.getFirst().encode().get(0));

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///     adjust   at each load sample, derive the total request rate from the queueing delay, so that
 ///              the loop stays busy and no request waits long
 ///     share    give that rate to the priority classes, highest first, and divide the part of each
-///              class among the tables ([FairShares])
+///              class among the tables ([TableRateShares])
 ///     check    admit a request that is within its share, and reject any other immediately
 ///     hold     queue the request instead if its deadline is distant; it delays no other one here
 ///     absorb   queue a burst of interactive requests even if the estimated wait is too long
@@ -69,14 +69,14 @@ public final class Admission {
 
   private final AdmissionConfig config;
   private final TableLoads tables = new TableLoads();
-  private final FairShares interactive = new FairShares();
-  private final FairShares batch = new FairShares();
-  private final FairShares background = new FairShares();
-  private final RateLimit allLimit = new RateLimit();
-  private final RateLimit batchLimit = new RateLimit();
-  private final RateLimit backgroundLimit = new RateLimit();
+  private final TableRateShares interactive = new TableRateShares();
+  private final TableRateShares batch = new TableRateShares();
+  private final TableRateShares background = new TableRateShares();
+  private final AdaptiveRateLimit allLimit = new AdaptiveRateLimit();
+  private final AdaptiveRateLimit batchLimit = new AdaptiveRateLimit();
+  private final AdaptiveRateLimit backgroundLimit = new AdaptiveRateLimit();
   private final Throughput throughput = new Throughput();
-  private final RefusalCounters refused = new RefusalCounters();
+  private final RejectionCounters refused = new RejectionCounters();
   private long adjustedNanos;
 
   /// The number of requests that were admitted, and that were served, since the last load sample,
@@ -121,8 +121,8 @@ public final class Admission {
     if (table == null || priority == Priority.CONTROL || isReleasing || !config.isOn()) {
       return null;
     }
-    TableRequests tableRequests = tables.of(table, priority);
-    FairShares shares = shares(priority);
+    TableRequestLimiter tableRequests = tables.of(table, priority);
+    TableRateShares shares = shares(priority);
     boolean isFair =
         shares.tryAdmit(tableRequests)
             && (passed < sampleCap || tableRequests.admitted < sampleCap / EXEMPT_DIVISOR);
@@ -138,14 +138,14 @@ public final class Admission {
   /// Queues a rejected request if its deadline allows, and returns whether it did.
   ///
   /// @param refusal the error that would be sent. The request is queued only if [#check] returned
-  ///     it, and not another admission stage
+  ///   it, and not another admission stage
   /// @param proceed runs when the request is released, and [#check] then admits it
   boolean hold(Envelope request, Result.Refused refusal, Runnable proceed) {
     TableId table = tables.tableOf(request.partition());
     if (table == null || request.remainingNanos() <= BURST_REMAINING_NANOS) {
       return false;
     }
-    TableRequests tableRequests = tables.of(table, request.priority());
+    TableRequestLimiter tableRequests = tables.of(table, request.priority());
     if (!refusal.equals(tableRequests.refusal())) {
       return false;
     }
@@ -164,7 +164,7 @@ public final class Admission {
     return true;
   }
 
-  private boolean canWait(Envelope request, TableRequests tableRequests) {
+  private boolean canWait(Envelope request, TableRequestLimiter tableRequests) {
     double waitNanos = tableRequests.waitSeconds(throughput.requestsIn(1)) * NANOS;
     return request.remainingNanos() >= Math.max(QUEUE_REMAINING_NANOS, waitNanos * WAIT_FACTOR);
   }
@@ -212,7 +212,7 @@ public final class Admission {
     return held == 0 && interactive.isQuiet() && batch.isQuiet() && background.isQuiet();
   }
 
-  private FairShares shares(Priority priority) {
+  private TableRateShares shares(Priority priority) {
     return switch (priority) {
       case CONTROL, INTERACTIVE -> interactive;
       case BATCH -> batch;
@@ -233,10 +233,10 @@ public final class Admission {
     if ((passed >= sampleCap || held > 0) && load.queue() < 0.5) {
       throughput.overestimated();
     }
-    double demand = held > 0 ? RateLimit.NONE : arrivalRate;
+    double demand = held > 0 ? AdaptiveRateLimit.NONE : arrivalRate;
     // Until a rate limit exists, the measured throughput may reflect the demand and not the loop's
     // capacity, so the estimated capacity is used if it is higher.
-    boolean isFirst = allLimit.perSecond() == RateLimit.NONE;
+    boolean isFirst = allLimit.perSecond() == AdaptiveRateLimit.NONE;
     double possible = isFirst ? throughput.requestsIn(1) : 0;
     allLimit.adjust(load.queue(), seconds, demand, Math.max(possible, throughput.perSecond()));
     batchLimit.adjust(
@@ -263,7 +263,7 @@ public final class Admission {
 
   /// Returns this loop's rejection counters. The memory budget and backpressure count their
   /// rejections there too.
-  public RefusalCounters refused() {
+  public RejectionCounters refused() {
     return refused;
   }
 
@@ -272,14 +272,14 @@ public final class Admission {
     return tables.tableOf(partition);
   }
 
-  /// Finds a request's table and its [TableRequests] in two indexed lookups. Every request needs
-  /// them, so they avoid hashing.
+  /// Finds a request's table and its [TableRequestLimiter] in two indexed lookups. Every request
+  /// needs them, so they avoid hashing.
   private static final class TableLoads {
     /// Indexed by partition id. The catalog has no entry, so its requests are never rejected.
     private List<@Nullable TableId> tables = List.of();
 
     /// Indexed by table id and then by priority.
-    private final List<TableRequests @Nullable []> requests = new ArrayList<>();
+    private final List<TableRequestLimiter @Nullable []> requests = new ArrayList<>();
 
     void apply(List<@Nullable TableId> tablesByPartition) {
       tables = tablesByPartition;
@@ -290,15 +290,15 @@ public final class Admission {
       return number < tables.size() ? tables.get((int) number) : null;
     }
 
-    TableRequests of(TableId table, Priority priority) {
+    TableRequestLimiter of(TableId table, Priority priority) {
       while (requests.size() <= table.value()) {
         requests.add(null);
       }
-      TableRequests[] found = requests.get(table.value());
+      TableRequestLimiter[] found = requests.get(table.value());
       if (found == null) {
-        found = new TableRequests[Priority.values().length];
+        found = new TableRequestLimiter[Priority.values().length];
         for (int i = 0; i < found.length; i++) {
-          found[i] = new TableRequests();
+          found[i] = new TableRequestLimiter();
         }
         requests.set(table.value(), found);
       }

@@ -13,7 +13,7 @@ public final class LoadMonitor {
   private static final int TIMES_WORK = 2;
 
   private final long delayNanosMax;
-  private final DiskDelay disk = new DiskDelay();
+  private final JournalLatencyMonitor disk = new JournalLatencyMonitor();
   private long sampledNanos;
   private long workedNanos;
   private long lateNanos;
@@ -55,7 +55,7 @@ public final class LoadMonitor {
     return load;
   }
 
-  public DiskDelay disk() {
+  public JournalLatencyMonitor disk() {
     return disk;
   }
 }

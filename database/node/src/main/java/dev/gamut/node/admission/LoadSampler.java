@@ -36,7 +36,7 @@ public final class LoadSampler {
   private final Consumer<LoopLoad> others;
   private final Consumer<String> events;
   private final RefusalEpisode episode = new RefusalEpisode();
-  private final Degradations degradations = new Degradations();
+  private final OverloadDegradations degradations = new OverloadDegradations();
 
   private Loop.@Nullable Timer next;
   private boolean isIdle;
@@ -55,7 +55,7 @@ public final class LoadSampler {
   /// @param degraded the tables that are currently degraded
   public record LoadMetrics(
       LoopLoad load,
-      RefusalCounters refused,
+      RejectionCounters refused,
       boolean isRefusing,
       int held,
       Set<TableId> degraded,
@@ -97,7 +97,7 @@ public final class LoadSampler {
     return backpressure;
   }
 
-  public Degradations degradations() {
+  public OverloadDegradations degradations() {
     return degradations;
   }
 

@@ -20,8 +20,8 @@ import dev.gamut.model.User;
 import dev.gamut.node.statemachine.Command;
 import dev.gamut.node.statemachine.DeduplicationTable;
 import dev.gamut.node.statemachine.LogEntry;
-import dev.gamut.node.statemachine.StateLoader;
 import dev.gamut.node.statemachine.StateMachine;
+import dev.gamut.node.statemachine.StateMachineLoader;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.CatalogChange;
@@ -36,9 +36,9 @@ import org.jspecify.annotations.Nullable;
 ///
 ///     deduplicate   return the recorded outcome if the change is a retry; no outcome is recorded
 ///                   for a change that is harmless to repeat
-///     alter         compute the next [Catalog], or reject the change ([Alteration])
+///     alter         compute the next [Catalog], or reject the change ([CatalogChangeResult])
 ///     track         record the new replicas that nodes must accept ([ReplicaAssignments]),
-///                   and changed settings and names ([TableHistories], [FormerWrites])
+///                   and changed settings and names ([TableHistoryRecorder], [FormerWrites])
 ///     save          rewrite the whole catalog, which is small, as one record in the store
 ///     publish       pass the new catalog to the listener, once it is in the store
 ///
@@ -109,7 +109,7 @@ public final class CatalogStateMachine implements StateMachine {
 
   /// Applies a change and records its outcome, unless the change is harmless to repeat.
   private Result applyChange(CatalogChange change, Command command, LogEntry entry) {
-    Alteration alteration = Alteration.of(catalog, entry, change);
+    CatalogChangeResult alteration = CatalogChangeResult.of(catalog, entry, change);
     if (alteration.refused() != null) {
       return alteration.refused();
     }
@@ -118,7 +118,10 @@ public final class CatalogStateMachine implements StateMachine {
     Catalog next = alteration.catalog();
     next = next == null || dropped == null ? next : next.keeping(dropped);
     next = next == null ? null : ReplicaAssignments.track(before, next, command.tracksPending());
-    next = next == null ? null : TableHistories.track(before, next, change, entry.time().millis());
+    next =
+        next == null
+            ? null
+            : TableHistoryRecorder.track(before, next, change, entry.time().millis());
     if (next != null) {
       formerWrites.track(before, next, change, entry.time().millis());
     }
@@ -127,8 +130,8 @@ public final class CatalogStateMachine implements StateMachine {
       changed = true;
     }
     if (change instanceof CatalogChange.GrantClient(long lifetimeMillis)) {
-      return ClientGrants.grant(
-          ClientGrants.clientId(
+      return ClientIdAllocator.grant(
+          ClientIdAllocator.clientId(
               before.instance(), before.counters().client(), entry.time().millis()),
           entry.time().millis(),
           lifetimeMillis);
@@ -208,7 +211,8 @@ public final class CatalogStateMachine implements StateMachine {
   @Override
   public void load(Runnable done) {
     outcomes.clear();
-    StateLoader.load(store, outcomes, descriptor, () -> formerWrites.load(() -> loadCatalog(done)));
+    StateMachineLoader.load(
+        store, outcomes, descriptor, () -> formerWrites.load(() -> loadCatalog(done)));
   }
 
   private void loadCatalog(Runnable done) {

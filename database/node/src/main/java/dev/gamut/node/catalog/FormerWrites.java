@@ -14,9 +14,9 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.WriteName;
-import dev.gamut.model.internal.NameSafety;
+import dev.gamut.model.internal.NameChangePrerequisites;
 import dev.gamut.model.internal.TableHistory;
-import dev.gamut.node.statemachine.StateLoader;
+import dev.gamut.node.statemachine.StateMachineLoader;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.CatalogChange;
@@ -134,8 +134,8 @@ public final class FormerWrites {
 
   private boolean isOwn(OperationId id, Catalog catalog) {
     long granted = catalog.counters().client();
-    return ClientGrants.isOf(id, catalog.instance(), granted)
-        || (hasUnmarkedIds && ClientGrants.isOf(id, 0, granted));
+    return ClientIdAllocator.isOf(id, catalog.instance(), granted)
+        || (hasUnmarkedIds && ClientIdAllocator.isOf(id, 0, granted));
   }
 
   /// Updates the records of tables that have lost their names, after a change that the catalog has
@@ -155,7 +155,7 @@ public final class FormerWrites {
     } else if (change instanceof ReportSequences report) {
       add(report, after.instance());
     } else if (change.removesName()) {
-      TableHistories.losingNames(before, after)
+      TableHistoryRecorder.losingNames(before, after)
           .forEach(table -> start(after, table, table.name(), millis));
     } else {
       return;
@@ -175,7 +175,7 @@ public final class FormerWrites {
             name,
             table.id(),
             false,
-            table.isCut() && NameSafety.isLockable(table.spec())
+            table.isCut() && NameChangePrerequisites.isLockable(table.spec())
                 ? Math.min(2, table.partitions().getFirst().replicas().size())
                 : 1,
             new ArrayList<>(nodes),
@@ -278,7 +278,7 @@ public final class FormerWrites {
     Bytes from = StoreKeys.state(descriptor, PREFIX);
     Store.Range range =
         new Store.Range(from, StoreKeys.behind(headerKey), LOAD_COUNT.getInt(), 1 << 20);
-    StateLoader.page(
+    StateMachineLoader.page(
         store,
         range,
         this::loadPage,

@@ -9,7 +9,7 @@ import dev.gamut.model.OperationId;
 import dev.gamut.model.TableId;
 import dev.gamut.model.WriteName;
 import dev.gamut.model.internal.SequenceWindow;
-import dev.gamut.node.statemachine.InheritedWrites;
+import dev.gamut.node.statemachine.MigratedWriteOutcomes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -49,14 +49,15 @@ public record NameDeparture(
   /// applied or rejected it.
   boolean mayHaveReceived(WriteName write) {
     return window(clients, write.client()).contains(write.sequence())
-        || window(clients, InheritedWrites.ATTEMPTED + write.client()).contains(write.sequence());
+        || window(clients, MigratedWriteOutcomes.ATTEMPTED + write.client())
+            .contains(write.sequence());
   }
 
   /// Returns the highest write number that any node has reported for a client.
   long highestOf(long client) {
     return Math.max(
         window(clients, client).highest(),
-        window(clients, InheritedWrites.ATTEMPTED + client).highest());
+        window(clients, MigratedWriteOutcomes.ATTEMPTED + client).highest());
   }
 
   /// Returns whether the write numbers that the nodes have reported show that the former table
@@ -87,7 +88,7 @@ public record NameDeparture(
   }
 
   private boolean isEvicted(OperationId id) {
-    return mayHaveReceived(InheritedWrites.evictionOf(id));
+    return mayHaveReceived(MigratedWriteOutcomes.evictionOf(id));
   }
 
   private static SequenceWindow window(Map<Long, SequenceWindow> windows, long key) {
@@ -95,7 +96,7 @@ public record NameDeparture(
   }
 
   private static long clientOf(long key) {
-    return key % InheritedWrites.ATTEMPTED;
+    return key % MigratedWriteOutcomes.ATTEMPTED;
   }
 
   /// Returns whether this record may lack some write numbers that the client of `id` has used.
@@ -110,11 +111,11 @@ public record NameDeparture(
   /// Removes from a node's report the write numbers that this record already has or would discard,
   /// so that they are not sent to the catalog.
   public void retainNew(SortedMap<Long, SequenceWindow> report, long instance) {
-    long firstClient = isLost ? ClientGrants.clientId(instance, 0, millis) : 0;
+    long firstClient = isLost ? ClientIdAllocator.clientId(instance, 0, millis) : 0;
     report.keySet().removeIf(key -> isDiscarded(key, firstClient));
     report.replaceAll((key, used) -> used.without(window(clients, key)));
     report
-        .tailMap(InheritedWrites.ATTEMPTED)
+        .tailMap(MigratedWriteOutcomes.ATTEMPTED)
         .replaceAll(
             (key, used) ->
                 used.without(window(clients, clientOf(key)))
@@ -123,7 +124,7 @@ public record NameDeparture(
   }
 
   private static boolean isDiscarded(long key, long firstClient) {
-    return key >= InheritedWrites.ATTEMPTED && clientOf(key) < firstClient;
+    return key >= MigratedWriteOutcomes.ATTEMPTED && clientOf(key) < firstClient;
   }
 
   /// Returns a copy that is smaller by about `excessBytes`, if possible. The clients whose write
@@ -149,7 +150,7 @@ public record NameDeparture(
   /// their numbers. So do the random IDs that nodes issue without the catalog, because they sort
   /// after those.
   NameDeparture lost(long instance) {
-    long firstClient = ClientGrants.clientId(instance, 0, millis);
+    long firstClient = ClientIdAllocator.clientId(instance, 0, millis);
     SortedMap<Long, SequenceWindow> retained = new TreeMap<>(clients);
     retained.keySet().removeIf(key -> isDiscarded(key, firstClient));
     retained.headMap(firstClient).replaceAll((_, used) -> used.filled());

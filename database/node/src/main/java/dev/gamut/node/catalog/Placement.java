@@ -9,7 +9,7 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Token;
-import dev.gamut.model.internal.SiteTolerance;
+import dev.gamut.model.internal.SiteFailureTolerance;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -26,8 +26,8 @@ import java.util.TreeMap;
 ///
 /// If every node has a site, replicas are spread over the sites as evenly as the load bound allows.
 /// The preferred leader is in a site with the most replicas, so that its majority is as near as
-/// possible. [SiteTolerance] takes precedence over the load bound. A multi-leader table has a full
-/// set of replicas in each site, so its share is computed over the site's nodes.
+/// possible. [SiteFailureTolerance] takes precedence over the load bound. A multi-leader table has
+/// a full set of replicas in each site, so its share is computed over the site's nodes.
 final class Placement {
   private static final double LOAD_MAX = 1.25;
 
@@ -45,7 +45,9 @@ final class Placement {
     sites = Member.sites(members);
     int count = placing.replicaCount();
     perSiteMax =
-        SiteTolerance.isAchievable(catalog, count) ? SiteTolerance.perSiteMax(count) : count;
+        SiteFailureTolerance.isAchievable(catalog, count)
+            ? SiteFailureTolerance.perSiteMax(count)
+            : count;
     sites.values().forEach(Collections::sort);
     catalog.members().forEach(member -> siteOf.put(member.id(), member.site()));
     for (NodeId node : nodes) {

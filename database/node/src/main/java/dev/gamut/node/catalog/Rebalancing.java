@@ -9,7 +9,7 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
-import dev.gamut.model.internal.SiteTolerance;
+import dev.gamut.model.internal.SiteFailureTolerance;
 import dev.gamut.model.internal.TableState;
 import dev.gamut.wire.CatalogChange;
 import java.util.ArrayList;
@@ -523,12 +523,12 @@ public final class Rebalancing {
       for (Table table : catalog.tables().values()) {
         int count = table.spec().replicaCount();
         if (table.spec().strategy().isOfSites()
-            || !SiteTolerance.isAchievable(catalog, count)
+            || !SiteFailureTolerance.isAchievable(catalog, count)
             || TableMigrations.restartsOnReplicaLoss(table)) {
           continue;
         }
         for (PartitionDescriptor partition : table.partitions()) {
-          List<Member> crowded = SiteTolerance.crowded(catalog, partition.replicas());
+          List<Member> crowded = SiteFailureTolerance.crowded(catalog, partition.replicas());
           if (!crowded.isEmpty()
               && partition.replicas().size() == count
               && partition.peers().rebuilding().isEmpty()

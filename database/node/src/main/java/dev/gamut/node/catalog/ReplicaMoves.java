@@ -67,7 +67,7 @@ final class ReplicaMoves {
       Catalog catalog, PartitionDescriptor partition, CatalogChange.MoveReplica change) {
     Table table = tableOf(catalog, partition.id());
     TableSpec spec = table.spec();
-    boolean isAdaptable = ReplacedTables.isAdaptable(catalog, table);
+    boolean isAdaptable = ReplacedTableRelocation.isAdaptable(catalog, table);
     if (spec.strategy() == StrategyKind.LOCAL && !isAdaptable) {
       return "table '" + spec.name() + "' uses the local strategy, so its replicas cannot move";
     }
@@ -316,7 +316,7 @@ final class ReplicaMoves {
     if (position < 0
         || partition.peers().move() != null
         || partition.countInSite(table.spec()) <= table.spec().replicaCount()
-        || !ReplacedTables.survivesWithout(catalog, partition, node)) {
+        || !ReplacedTableRelocation.survivesWithout(catalog, partition, node)) {
       return catalog;
     }
     replicas.remove(position);

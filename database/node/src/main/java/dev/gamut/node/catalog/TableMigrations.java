@@ -156,7 +156,7 @@ final class TableMigrations {
           attempt != 0 && state.unlockingAttempt() == attempt
               ? with(catalog, version, table, TableCopy.unlocked(spec))
               : catalog;
-      case UNLOCK_NAME -> TableHistories.unlock(catalog, version, table.id(), attempt);
+      case UNLOCK_NAME -> TableHistoryRecorder.unlock(catalog, version, table.id(), attempt);
       case CANCEL -> cancel(catalog, version, table);
       case TAKE_LATEST ->
           target == null ? catalog : with(catalog, version, table, TableCopy.takingLatest(spec));

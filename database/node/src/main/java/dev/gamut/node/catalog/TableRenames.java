@@ -20,20 +20,20 @@ import org.jspecify.annotations.Nullable;
 final class TableRenames {
   private TableRenames() {}
 
-  static Alteration rename(Catalog catalog, LogEntry entry, String from, String to) {
+  static CatalogChangeResult rename(Catalog catalog, LogEntry entry, String from, String to) {
     Table table = catalog.table(from);
     if (table == null || !catalog.isInPlace(table)) {
-      return Alteration.refused(Reason.NOT_FOUND, "table '" + from + "' does not exist");
+      return CatalogChangeResult.refused(Reason.NOT_FOUND, "table '" + from + "' does not exist");
     }
     if (catalog.table(to) != null) {
-      return Alteration.refused(
+      return CatalogChangeResult.refused(
           Reason.ALREADY_EXISTS,
           Text.format("table '%s' already exists: rename or drop it first", to));
     }
     String fault = fault(catalog, table, to);
     return fault == null
-        ? Alteration.applied(renamed(catalog, entry, table, to))
-        : Alteration.refused(Reason.BAD_REQUEST, fault);
+        ? CatalogChangeResult.applied(renamed(catalog, entry, table, to))
+        : CatalogChangeResult.refused(Reason.BAD_REQUEST, fault);
   }
 
   private static @Nullable String fault(Catalog catalog, Table table, String to) {

@@ -15,8 +15,8 @@ import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
-import dev.gamut.model.internal.TableSwap;
-import dev.gamut.model.internal.UndoMark;
+import dev.gamut.model.internal.RestoreUndoMark;
+import dev.gamut.model.internal.RestoredTableSwap;
 import dev.gamut.model.lock.LocksTable;
 import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.wire.CatalogChange;
@@ -29,15 +29,15 @@ import org.jspecify.annotations.Nullable;
 /// Computes the catalog after a step of a restore, which loads hidden (staged) tables and then
 /// publishes them under their names; see [TableRestore].
 final class TableRestores {
-  private static final Alteration TABLE_MISSING =
-      Alteration.refused(
+  private static final CatalogChangeResult TABLE_MISSING =
+      CatalogChangeResult.refused(
           Reason.NOT_FOUND,
           "a table of the restore no longer exists: the restore was abandoned, or the table lost a"
               + " replica. Run the restore again");
 
   private TableRestores() {}
 
-  static Alteration apply(Catalog before, LogEntry entry, RestoreStep step) {
+  static CatalogChangeResult apply(Catalog before, LogEntry entry, RestoreStep step) {
     long version = entry.index();
     // Advance the catalog version even if the step has no effect, because the caller waits for it.
     Catalog catalog = before.withMembers(version, before.members());
@@ -52,12 +52,12 @@ final class TableRestores {
         case RestoreStep.Swap(List<TableId> tables) -> swap(catalog, entry, tables);
         case RestoreStep.Undo undo -> undo(catalog, entry, undo);
         case RestoreStep.End(List<TableId> tables) ->
-            Alteration.applied(end(catalog, version, tables));
+            CatalogChangeResult.applied(end(catalog, version, tables));
         case RestoreStep.RaiseTokens(long token) ->
-            Alteration.applied(raiseTokens(catalog, version, token));
+            CatalogChangeResult.applied(raiseTokens(catalog, version, token));
       };
     } catch (IllegalArgumentException e) {
-      return Alteration.refused(Reason.BAD_REQUEST, String.valueOf(e.getMessage()));
+      return CatalogChangeResult.refused(Reason.BAD_REQUEST, String.valueOf(e.getMessage()));
     }
   }
 
@@ -68,20 +68,22 @@ final class TableRestores {
         && TableRestore.stagedFor(catalog, name) != null;
   }
 
-  private static Alteration stage(Catalog catalog, LogEntry entry, RestoreStep.Stage stage) {
+  private static CatalogChangeResult stage(
+      Catalog catalog, LogEntry entry, RestoreStep.Stage stage) {
     TableSpec wanted = stage.wanted();
     Table existing = TableRestore.stagedFor(catalog, wanted.name());
     if (existing != null) {
       return TableRestore.source(existing.spec()).equals(stage.source())
-          ? Alteration.applied(catalog)
-          : Alteration.refused(Reason.ALREADY_EXISTS, TableRestore.isBeingRestored(wanted.name()));
+          ? CatalogChangeResult.applied(catalog)
+          : CatalogChangeResult.refused(
+              Reason.ALREADY_EXISTS, TableRestore.isBeingRestored(wanted.name()));
     }
     String fault =
         wanted.name().contains(".") || GlobalIndex.isTable(wanted)
             ? "'" + wanted.name() + "' is an internal table, which cannot be restored"
             : PlacementRules.fault(catalog, wanted);
     if (fault != null) {
-      return Alteration.refused(Reason.BAD_REQUEST, fault);
+      return CatalogChangeResult.refused(Reason.BAD_REQUEST, fault);
     }
     Catalog.Counters last = catalog.counters();
     Catalog next =
@@ -93,10 +95,10 @@ final class TableRestores {
             last.origin(),
             entry.time().millis());
     TableSpec staged = TableRestore.staged(wanted, stage.before(), stage.source(), assigned);
-    return Alteration.applied(TableFactory.add(next, entry.index(), staged));
+    return CatalogChangeResult.applied(TableFactory.add(next, entry.index(), staged));
   }
 
-  private static Alteration addIndex(
+  private static CatalogChangeResult addIndex(
       Catalog catalog, long version, @Nullable Table table, IndexSpec index) {
     if (table == null) {
       return TABLE_MISSING;
@@ -104,10 +106,10 @@ final class TableRestores {
     Table known = catalog.withGlobalIndexes(table);
     // Another run of the same restore may have published the table.
     if (!TableRestore.isStaged(table.spec()) || known.index(index.name()) != null) {
-      return Alteration.applied(catalog);
+      return CatalogChangeResult.applied(catalog);
     }
     if (known.indexes().size() >= Limits.INDEX_COUNT_MAX || ItemConversion.counts(table.spec())) {
-      return Alteration.refused(
+      return CatalogChangeResult.refused(
           Reason.BAD_REQUEST,
           Text.format(
               "table '%s' cannot have the index '%s'",
@@ -115,17 +117,18 @@ final class TableRestores {
     }
     if (index.scope() == IndexSpec.Scope.GLOBAL) {
       TableSpec rows = GlobalIndex.tableFor(table, index, catalog.replicaNodes().size());
-      return Alteration.applied(TableFactory.add(catalog, version, rows));
+      return CatalogChangeResult.applied(TableFactory.add(catalog, version, rows));
     }
     List<IndexSpec> indexes = new ArrayList<>(table.indexes());
     indexes.add(new IndexSpec(version, index.name(), index.fields()));
-    return Alteration.applied(catalog.with(version, table.with(indexes), catalog.counters()));
+    return CatalogChangeResult.applied(
+        catalog.with(version, table.with(indexes), catalog.counters()));
   }
 
   /// Lets a leaderless table be restored without a node, by marking that node's replicas for a
   /// rebuild. Rejects the step unless a majority of each partition's replicas in the site remains
   /// to rebuild them from.
-  private static Alteration exclude(
+  private static CatalogChangeResult exclude(
       Catalog catalog, long version, @Nullable Table table, NodeId node) {
     if (table == null) {
       return TABLE_MISSING;
@@ -141,7 +144,7 @@ final class TableRestores {
       List<NodeId> site = partition.siteOf(node, table.spec());
       long left = site.stream().filter(each -> !partition.isRebuilding(each)).count() - 1;
       if (2 * left <= site.size()) {
-        return Alteration.refused(
+        return CatalogChangeResult.refused(
             Reason.BAD_REQUEST,
             Text.format(
                 "table '%s' cannot be loaded without %s: a majority of the replicas %s must be"
@@ -152,10 +155,11 @@ final class TableRestores {
           new CatalogChange.RebuildReplica(partition.id(), node, partition.originOf(node), true);
       next = ReplicaMoves.start(next, version, rebuild);
     }
-    return Alteration.applied(next);
+    return CatalogChangeResult.applied(next);
   }
 
-  private static Alteration publish(Catalog catalog, LogEntry entry, RestoreStep.Publish publish) {
+  private static CatalogChangeResult publish(
+      Catalog catalog, LogEntry entry, RestoreStep.Publish publish) {
     long version = entry.index();
     Catalog next = catalog;
     for (TableId id : publish.tables()) {
@@ -173,29 +177,30 @@ final class TableRestores {
         continue;
       }
       if (!publish.replaces() || !next.isInPlace(previous)) {
-        return Alteration.refused(Reason.ALREADY_EXISTS, "table '" + name + "' already exists");
+        return CatalogChangeResult.refused(
+            Reason.ALREADY_EXISTS, "table '" + name + "' already exists");
       }
       String fault = TableRenames.migrationFault(previous);
       if (fault != null) {
-        return Alteration.refused(Reason.BAD_REQUEST, fault);
+        return CatalogChangeResult.refused(Reason.BAD_REQUEST, fault);
       }
       String kept = TableRenames.unusedName(next, name, "before-restore");
       next = TableRenames.renamed(next, entry, previous, kept);
       TableSpec published = TableRestore.published(staged, previous.spec());
       next = TableRenames.reassigned(next, version, staged, published);
     }
-    return Alteration.applied(next);
+    return CatalogChangeResult.applied(next);
   }
 
-  private static Alteration swap(Catalog before, LogEntry entry, List<TableId> tables) {
-    Alteration published = publish(before, entry, new RestoreStep.Publish(tables, true));
+  private static CatalogChangeResult swap(Catalog before, LogEntry entry, List<TableId> tables) {
+    CatalogChangeResult published = publish(before, entry, new RestoreStep.Publish(tables, true));
     if (published.refused() != null) {
       return published;
     }
     String fault =
         overlapFault(tables.stream().map(id -> requireNonNull(before.table(id))).toList());
     if (fault != null) {
-      return Alteration.refused(Reason.ALREADY_EXISTS, fault);
+      return CatalogChangeResult.refused(Reason.ALREADY_EXISTS, fault);
     }
     Catalog next = requireNonNull(published.catalog());
     for (TableId id : tables) {
@@ -203,7 +208,7 @@ final class TableRestores {
         next = withSwap(before, next, entry, requireNonNull(next.table(id)));
       }
     }
-    return Alteration.applied(next);
+    return CatalogChangeResult.applied(next);
   }
 
   /// Returns why restored tables cannot replace the existing ones in one step, or null if they can.
@@ -228,7 +233,7 @@ final class TableRestores {
   /// Returns the number of the `restore --replace` step that published a table: -1 if the table is
   /// still hidden, and 0 if it was published by an ordinary restore.
   private static long swapNumber(Table table) {
-    TableSwap swap = TableSwap.thatPublished(table);
+    RestoredTableSwap swap = RestoredTableSwap.thatPublished(table);
     return TableRestore.isStaged(table.spec()) ? -1 : swap == null ? 0 : swap.number();
   }
 
@@ -236,8 +241,8 @@ final class TableRestores {
     long version = entry.index();
     Table previous = before.table(restored.name());
     Table kept = previous == null ? null : after.table(previous.id());
-    TableSwap swap =
-        new TableSwap(
+    RestoredTableSwap swap =
+        new RestoredTableSwap(
             version,
             entry.time().millis(),
             restored.name(),
@@ -251,14 +256,14 @@ final class TableRestores {
         : next.with(version, kept.with(swap.recordInPrevious(kept.spec())), next.counters());
   }
 
-  private static Alteration undo(Catalog catalog, LogEntry entry, RestoreStep.Undo undo) {
-    List<TableSwap> swaps = TableSwap.numbered(catalog, undo.number());
-    if (!swaps.stream().map(TableSwap::name).toList().equals(undo.names())) {
-      return Alteration.refused(
+  private static CatalogChangeResult undo(Catalog catalog, LogEntry entry, RestoreStep.Undo undo) {
+    List<RestoredTableSwap> swaps = RestoredTableSwap.numbered(catalog, undo.number());
+    if (!swaps.stream().map(RestoredTableSwap::name).toList().equals(undo.names())) {
+      return CatalogChangeResult.refused(
           Reason.BAD_REQUEST, "the tables of the replacement have changed: run the command again");
     }
     Catalog next = catalog;
-    for (TableSwap swap : swaps) {
+    for (RestoredTableSwap swap : swaps) {
       if (swap.isUndone(next)) {
         continue;
       }
@@ -267,7 +272,7 @@ final class TableRestores {
               ? TableRestore.isBeingRestored(swap.name())
               : swap.undoFault(next);
       if (fault != null) {
-        return Alteration.refused(Reason.BAD_REQUEST, fault);
+        return CatalogChangeResult.refused(Reason.BAD_REQUEST, fault);
       }
       Table restored = next.table(swap.name());
       if (restored != null) {
@@ -276,11 +281,12 @@ final class TableRestores {
       }
       Table previous = next.table(swap.kept());
       if (previous != null) {
-        Table marked = previous.with(UndoMark.recordIn(previous.spec(), entry.time().millis()));
+        Table marked =
+            previous.with(RestoreUndoMark.recordIn(previous.spec(), entry.time().millis()));
         next = TableRenames.renamed(next, entry, marked, swap.name());
       }
     }
-    return Alteration.applied(next);
+    return CatalogChangeResult.applied(next);
   }
 
   private static Catalog end(Catalog catalog, long version, List<TableId> tables) {

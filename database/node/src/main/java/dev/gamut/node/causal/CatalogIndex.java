@@ -16,9 +16,9 @@ import dev.gamut.model.TableId;
 import dev.gamut.model.TableIdentity;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.internal.CausalPast;
-import dev.gamut.model.internal.Origins;
+import dev.gamut.model.internal.ReplicaOrigins;
 import dev.gamut.model.internal.TableState;
-import dev.gamut.node.causal.Dependency.Scope;
+import dev.gamut.node.causal.CausalDependency.Scope;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
@@ -62,12 +62,12 @@ final class CatalogIndex {
 
   /// Returns false if the origin of a dot is newer than this catalog.
   boolean knows(Dot dot) {
-    return Origins.owner(dot.origin()) < catalog.counters().origin();
+    return ReplicaOrigins.owner(dot.origin()) < catalog.counters().origin();
   }
 
   /// Returns the partition whose replica assigned a dot, or null if it is not in [#partitions].
   @Nullable PartitionDescriptor partitionOf(Dot dot) {
-    return byOrigin.get(Origins.owner(dot.origin()));
+    return byOrigin.get(ReplicaOrigins.owner(dot.origin()));
   }
 
   TableSpec specOf(PartitionDescriptor partition) {

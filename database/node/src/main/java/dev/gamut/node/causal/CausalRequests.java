@@ -20,7 +20,7 @@ import dev.gamut.model.SessionMark;
 import dev.gamut.model.SessionNeed;
 import dev.gamut.model.WriteName;
 import dev.gamut.model.internal.CausalPast;
-import dev.gamut.node.causal.Dependency.Scope;
+import dev.gamut.node.causal.CausalDependency.Scope;
 import dev.gamut.node.shard.NodeContext;
 import dev.gamut.node.shard.Shard;
 import dev.gamut.node.strategy.leaderless.StoredDots;
@@ -172,7 +172,7 @@ public final class CausalRequests {
             .map(scope -> dependenciesOf(List.of(scope)))
             .reduce(CausalRequests::intersect)
             .orElse(SessionMark.NONE);
-    for (Dependency each : registry.current().pendingFor(nameOf(call))) {
+    for (CausalDependency each : registry.current().pendingFor(nameOf(call))) {
       attempts = attempts.and(new Dot(each.attempt(), 1));
       dots = dots.and(each.dot());
     }

@@ -7,8 +7,8 @@ import dev.gamut.base.Dot;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.WriteName;
-import dev.gamut.node.causal.Dependency.Scope;
-import dev.gamut.node.causal.Dependency.State;
+import dev.gamut.node.causal.CausalDependency.Scope;
+import dev.gamut.node.causal.CausalDependency.State;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -36,34 +36,34 @@ final class Dependencies {
   /// Orders dependencies by state, scope, origin and attempt. Two that differ only in the dot's
   /// sequence number compare as equal, because a dependency on a later dot of the same origin
   /// replaces the earlier one.
-  private static final Comparator<Dependency> BY_SCOPE =
-      Comparator.comparing(Dependency::state)
+  private static final Comparator<CausalDependency> BY_SCOPE =
+      Comparator.comparing(CausalDependency::state)
           .thenComparingInt(each -> each.scope().table())
           .thenComparing(each -> each.scope().key())
           .thenComparingLong(each -> each.dot().origin())
-          .thenComparingLong(Dependency::attempt);
+          .thenComparingLong(CausalDependency::attempt);
 
-  private static final Comparator<Dependency> IN_RANGE_ORDER =
-      Comparator.comparing(Dependency::state)
+  private static final Comparator<CausalDependency> IN_RANGE_ORDER =
+      Comparator.comparing(CausalDependency::state)
           .thenComparingInt(each -> each.scope().table())
           .thenComparing(each -> each.scope().keyIn(PartitionBy.RANGE))
           .thenComparing(BY_SCOPE);
 
-  private static final Comparator<Dependency> BY_DOT =
-      Comparator.comparing(Dependency::dot).thenComparing(BY_SCOPE);
+  private static final Comparator<CausalDependency> BY_DOT =
+      Comparator.comparing(CausalDependency::dot).thenComparing(BY_SCOPE);
 
-  private final NavigableMap<Long, Dependency> byPosition = new TreeMap<>();
-  private final NavigableMap<Dependency, Long> byScope = new TreeMap<>(BY_SCOPE);
-  private final NavigableSet<Dependency> inRangeOrder = new TreeSet<>(IN_RANGE_ORDER);
-  private final NavigableSet<Dependency> byDot = new TreeSet<>(BY_DOT);
-  private final Map<Integer, NavigableSet<Dependency>> activeByTable = new TreeMap<>();
-  private final Map<WriteName, Set<Dependency>> pendingByWrite = new HashMap<>();
+  private final NavigableMap<Long, CausalDependency> byPosition = new TreeMap<>();
+  private final NavigableMap<CausalDependency, Long> byScope = new TreeMap<>(BY_SCOPE);
+  private final NavigableSet<CausalDependency> inRangeOrder = new TreeSet<>(IN_RANGE_ORDER);
+  private final NavigableSet<CausalDependency> byDot = new TreeSet<>(BY_DOT);
+  private final Map<Integer, NavigableSet<CausalDependency>> activeByTable = new TreeMap<>();
+  private final Map<WriteName, Set<CausalDependency>> pendingByWrite = new HashMap<>();
   private Changes changes = new Changes();
   private long end;
 
   /// The causal dependencies that were added and removed between two points in time, without those
   /// that were both.
-  record Changes(Set<Dependency> added, Set<Dependency> removed) {
+  record Changes(Set<CausalDependency> added, Set<CausalDependency> removed) {
     Changes() {
       this(new LinkedHashSet<>(), new LinkedHashSet<>());
     }
@@ -87,7 +87,7 @@ final class Dependencies {
     return end;
   }
 
-  NavigableMap<Long, Dependency> byPosition() {
+  NavigableMap<Long, CausalDependency> byPosition() {
     return Collections.unmodifiableNavigableMap(byPosition);
   }
 
@@ -100,11 +100,11 @@ final class Dependencies {
 
   /// Adds a causal dependency, unless an existing one already implies it. Removes the dependencies
   /// of the same keys that the new one implies.
-  void add(Dependency next) {
+  void add(CausalDependency next) {
     Dot dot = next.dot();
     if (has(next)
         || has(next.withdrawn())
-        || enclosing(next.scope()).anyMatch(scope -> has(new Dependency(scope, dot)))) {
+        || enclosing(next.scope()).anyMatch(scope -> has(new CausalDependency(scope, dot)))) {
       return;
     }
     removeUpTo(dot, byScope.subMap(next, true, next, true).keySet());
@@ -124,8 +124,8 @@ final class Dependencies {
     }
   }
 
-  private boolean has(Dependency wanted) {
-    Dependency found = byScope.ceilingKey(wanted);
+  private boolean has(CausalDependency wanted) {
+    CausalDependency found = byScope.ceilingKey(wanted);
     return found != null
         && BY_SCOPE.compare(found, wanted) == 0
         && found.dot().compareTo(wanted.dot()) >= 0;
@@ -135,27 +135,28 @@ final class Dependencies {
     return Stream.of(scope, scope.wholeTable(), Scope.EVERYTHING);
   }
 
-  private Set<Dependency> range(State state, Scope scope, long firstOrigin, long lastOrigin) {
-    Dependency from = new Dependency(scope, new Dot(firstOrigin, 0), state, 0, WriteName.NONE);
-    Dependency to =
-        new Dependency(scope, new Dot(lastOrigin, 0), state, Long.MAX_VALUE, WriteName.NONE);
+  private Set<CausalDependency> range(State state, Scope scope, long firstOrigin, long lastOrigin) {
+    CausalDependency from =
+        new CausalDependency(scope, new Dot(firstOrigin, 0), state, 0, WriteName.NONE);
+    CausalDependency to =
+        new CausalDependency(scope, new Dot(lastOrigin, 0), state, Long.MAX_VALUE, WriteName.NONE);
     return byScope.subMap(from, true, to, true).keySet();
   }
 
   /// Returns a search key that sorts, in the order [#BY_DOT], before all dependencies on a dot.
-  private static Dependency bound(long origin, long sequence) {
-    return new Dependency(Scope.EVERYTHING, new Dot(origin, sequence));
+  private static CausalDependency bound(long origin, long sequence) {
+    return new CausalDependency(Scope.EVERYTHING, new Dot(origin, sequence));
   }
 
-  private void removeUpTo(Dot last, Set<Dependency> candidates) {
+  private void removeUpTo(Dot last, Set<CausalDependency> candidates) {
     removeIf(candidates, each -> each.dot().compareTo(last) <= 0);
   }
 
-  private void removeIf(Set<Dependency> candidates, Predicate<Dependency> condition) {
+  private void removeIf(Set<CausalDependency> candidates, Predicate<CausalDependency> condition) {
     candidates.stream().filter(condition).toList().forEach(this::remove);
   }
 
-  private void remove(Dependency old) {
+  private void remove(CausalDependency old) {
     byPosition.remove(requireNonNull(byScope.remove(old)));
     byDot.remove(old);
     inRangeOrder.remove(old);
@@ -168,18 +169,18 @@ final class Dependencies {
     }
   }
 
-  List<Dependency> pendingFor(WriteName write) {
+  List<CausalDependency> pendingFor(WriteName write) {
     return List.copyOf(pendingByWrite.getOrDefault(write, Set.of()));
   }
 
   void activate(WriteName write) {
-    List<Dependency> pending = pendingFor(write);
+    List<CausalDependency> pending = pendingFor(write);
     pending.forEach(this::remove);
-    pending.forEach(each -> add(new Dependency(each.scope(), each.dot())));
+    pending.forEach(each -> add(new CausalDependency(each.scope(), each.dot())));
   }
 
   void withdraw(WriteName write, long attempt) {
-    for (Dependency each : pendingFor(write)) {
+    for (CausalDependency each : pendingFor(write)) {
       if (each.attempt() == attempt) {
         remove(each);
         add(each.withdrawn());
@@ -198,22 +199,22 @@ final class Dependencies {
       return;
     }
     removeIf(byDot, each -> each.state() == State.WITHDRAWN);
-    Map<Group, List<Dependency>> groups = new LinkedHashMap<>();
-    for (Dependency each : byDot) {
+    Map<Group, List<CausalDependency>> groups = new LinkedHashMap<>();
+    for (CausalDependency each : byDot) {
       Group group = new Group(each.scope().wholeTable(), each.dot().origin());
       groups.computeIfAbsent(group, _ -> new ArrayList<>()).add(each);
     }
     if (groups.size() > capacity / 2) {
       removeIf(byDot, _ -> true);
-      add(new Dependency(Scope.EVERYTHING, wildcard.get()));
+      add(new CausalDependency(Scope.EVERYTHING, wildcard.get()));
       return;
     }
-    List<List<Dependency>> bySize = new ArrayList<>(groups.values());
+    List<List<CausalDependency>> bySize = new ArrayList<>(groups.values());
     bySize.sort(Comparator.comparingInt(List::size));
     while (byDot.size() > capacity / 2) {
-      List<Dependency> largest = bySize.removeLast();
+      List<CausalDependency> largest = bySize.removeLast();
       largest.forEach(this::remove);
-      add(new Dependency(largest.getLast().scope().wholeTable(), largest.getLast().dot()));
+      add(new CausalDependency(largest.getLast().scope().wholeTable(), largest.getLast().dot()));
     }
   }
 
@@ -221,7 +222,7 @@ final class Dependencies {
   /// not have reached a write quorum. For each origin, this is the last dot among the active
   /// dependencies of those keys.
   SessionMark of(Scope read) {
-    List<Dependency> inherited = activeAround(read);
+    List<CausalDependency> inherited = activeAround(read);
     if (read.key().isEmpty()) {
       activeByTable.forEach(
           (table, active) -> {
@@ -237,10 +238,11 @@ final class Dependencies {
   /// not have reached a write quorum. For each origin, this is the last dot among the active
   /// dependencies of those keys.
   SessionMark of(ScannedRange read) {
-    List<Dependency> inherited = activeAround(read.first().wholeTable());
-    NavigableSet<Dependency> sorted =
+    List<CausalDependency> inherited = activeAround(read.first().wholeTable());
+    NavigableSet<CausalDependency> sorted =
         read.order() == PartitionBy.HASH ? byScope.navigableKeySet() : inRangeOrder;
-    for (Dependency each : sorted.tailSet(new Dependency(read.first(), new Dot(0, 0)))) {
+    for (CausalDependency each :
+        sorted.tailSet(new CausalDependency(read.first(), new Dot(0, 0)))) {
       if (each.state() != State.ACTIVE || !read.endsAfter(each.scope())) {
         break;
       }
@@ -251,23 +253,23 @@ final class Dependencies {
     return markOf(inherited);
   }
 
-  private List<Dependency> activeAround(Scope inner) {
-    List<Dependency> found = new ArrayList<>();
+  private List<CausalDependency> activeAround(Scope inner) {
+    List<CausalDependency> found = new ArrayList<>();
     enclosing(inner).forEach(scope -> found.addAll(range(State.ACTIVE, scope, 0, Long.MAX_VALUE)));
     return found;
   }
 
-  private static SessionMark markOf(List<Dependency> all) {
+  private static SessionMark markOf(List<CausalDependency> all) {
     Map<Long, Dot> last = new TreeMap<>();
-    for (Dependency each : all) {
+    for (CausalDependency each : all) {
       last.merge(each.dot().origin(), each.dot(), BinaryOperator.maxBy(Dot::compareTo));
     }
     return new SessionMark(List.copyOf(last.values()));
   }
 
-  private static List<Dependency> lastOfEachOrigin(NavigableSet<Dependency> all) {
-    List<Dependency> found = new ArrayList<>();
-    Dependency last = all.isEmpty() ? null : all.last();
+  private static List<CausalDependency> lastOfEachOrigin(NavigableSet<CausalDependency> all) {
+    List<CausalDependency> found = new ArrayList<>();
+    CausalDependency last = all.isEmpty() ? null : all.last();
     for (; last != null; last = all.lower(bound(last.dot().origin(), 0))) {
       found.add(last);
     }
@@ -284,7 +286,7 @@ final class Dependencies {
   }
 
   boolean contains(Dot dot) {
-    Dependency found = byDot.ceiling(bound(dot.origin(), dot.sequence()));
+    CausalDependency found = byDot.ceiling(bound(dot.origin(), dot.sequence()));
     return found != null && found.dot().equals(dot);
   }
 
@@ -292,7 +294,7 @@ final class Dependencies {
   /// reached a write quorum: the first and last of each origin, and a bounded number between them.
   List<Dot> sampleDots() {
     List<Dot> dots = new ArrayList<>();
-    for (Dependency each : lastOfEachOrigin(byDot)) {
+    for (CausalDependency each : lastOfEachOrigin(byDot)) {
       Dot last = each.dot();
       Dot dot = requireNonNull(byDot.ceiling(bound(last.origin(), 0))).dot();
       long step = (last.sequence() - dot.sequence()) / SAMPLES_PER_ORIGIN.get() + 1;
@@ -311,7 +313,7 @@ final class Dependencies {
   /// unconfirmed dot.
   void removeConfirmed(Predicate<Dot> isConfirmed) {
     for (Dot dot : sampleDots()) {
-      Dependency each = byDot.ceiling(bound(dot.origin(), dot.sequence()));
+      CausalDependency each = byDot.ceiling(bound(dot.origin(), dot.sequence()));
       for (; each != null && isConfirmed.test(each.dot()); each = byDot.higher(each)) {
         remove(each);
       }

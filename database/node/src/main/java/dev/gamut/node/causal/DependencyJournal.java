@@ -4,10 +4,10 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.WriteName;
 import dev.gamut.model.internal.CausalPast;
-import dev.gamut.node.causal.Dependency.Scope;
-import dev.gamut.node.causal.Dependency.State;
+import dev.gamut.node.causal.CausalDependency.Scope;
+import dev.gamut.node.causal.CausalDependency.State;
 import dev.gamut.node.shard.Shard;
-import dev.gamut.storage.journal.DiskSpace;
+import dev.gamut.storage.journal.JournalDiskSpace;
 import dev.gamut.storage.journal.RecoveredGroup;
 import dev.gamut.storage.journal.RecoveredJournal;
 import java.util.HashMap;
@@ -34,7 +34,7 @@ final class DependencyJournal {
   /// have accumulated on a stalled or full disk.
   private static final Bytes UNKNOWN =
       DependencyPages.encode(
-          List.of(new Dependency(Scope.EVERYTHING, CausalPast.UNKNOWN.dots().getFirst())));
+          List.of(new CausalDependency(Scope.EVERYTHING, CausalPast.UNKNOWN.dots().getFirst())));
 
   private final Shard shard;
   private final int unknownPage;
@@ -103,7 +103,7 @@ final class DependencyJournal {
   /// Writes the given pages and all deferred ones, or defers them if the disk is stalled or full.
   void saveWhenPossible(Map<Integer, Bytes> pages) {
     unwritten.putAll(pages);
-    if (shard.appender().room() == DiskSpace.OPEN && shard.appender().isKeepingUp()) {
+    if (shard.appender().room() == JournalDiskSpace.OPEN && shard.appender().isKeepingUp()) {
       unwritten.forEach(this::write);
       unwritten.clear();
       excessBytes = 0;
@@ -138,10 +138,10 @@ final class DependencyJournal {
     pending.computeIfPresent(write, (_, count) -> count == 1 ? null : count - 1);
   }
 
-  private static List<WriteName> pendingIn(Set<Dependency> all) {
+  private static List<WriteName> pendingIn(Set<CausalDependency> all) {
     return all.stream()
         .filter(each -> each.state() == State.PENDING)
-        .map(Dependency::write)
+        .map(CausalDependency::write)
         .toList();
   }
 

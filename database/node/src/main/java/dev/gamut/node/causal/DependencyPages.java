@@ -7,7 +7,7 @@ import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
-import dev.gamut.node.causal.Dependency.State;
+import dev.gamut.node.causal.CausalDependency.State;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -25,9 +25,9 @@ final class DependencyPages {
   private static final Limit PAGE_COUNT_MAX = new Limit("causal.journal-page-count", 48, 4, 8);
   private static final int FORMAT = 1;
 
-  private final Map<Integer, List<Dependency>> pages = new HashMap<>();
-  private final Map<Dependency, Integer> pageOf = new HashMap<>();
-  private final Set<Dependency> obsolete = new LinkedHashSet<>();
+  private final Map<Integer, List<CausalDependency>> pages = new HashMap<>();
+  private final Map<CausalDependency, Integer> pageOf = new HashMap<>();
+  private final Set<CausalDependency> obsolete = new LinkedHashSet<>();
 
   /// The journal pages that accept no further dependencies, because they are full or reserved.
   private final BitSet closed = new BitSet();
@@ -46,10 +46,10 @@ final class DependencyPages {
   Map<Integer, Bytes> apply(Dependencies.Changes changes) {
     changes.removed().stream().filter(pageOf::containsKey).forEach(obsolete::add);
     Set<Integer> changed = new TreeSet<>();
-    for (Dependency each : changes.added()) {
+    for (CausalDependency each : changes.added()) {
       if (each.state() != State.WITHDRAWN && !obsolete.remove(each)) {
         int number = firstOpen();
-        List<Dependency> page = pages.computeIfAbsent(number, _ -> new ArrayList<>());
+        List<CausalDependency> page = pages.computeIfAbsent(number, _ -> new ArrayList<>());
         page.add(each);
         pageOf.put(each, number);
         closed.set(number, PAGE_COUNT_MAX.isReachedBy(page.size()));
@@ -63,7 +63,7 @@ final class DependencyPages {
   /// Call it only once the dependencies that replace them have been written.
   Map<Integer, Bytes> prune() {
     Set<Integer> changed = new TreeSet<>();
-    for (Dependency each : obsolete) {
+    for (CausalDependency each : obsolete) {
       int number = requireNonNull(pageOf.remove(each));
       requireNonNull(pages.get(number)).remove(each);
       closed.clear(number);
@@ -82,16 +82,16 @@ final class DependencyPages {
   }
 
   /// Returns `format u8 = 1 · dependencies`, or no bytes for an empty page.
-  static Bytes encode(List<Dependency> page) {
+  static Bytes encode(List<CausalDependency> page) {
     if (page.isEmpty()) {
       return Bytes.EMPTY;
     }
     ByteWriter out = new ByteWriter().u8(FORMAT);
-    Dependency.writeAll(out, page);
+    CausalDependency.writeAll(out, page);
     return out.take();
   }
 
-  static List<Dependency> decode(Bytes page) {
+  static List<CausalDependency> decode(Bytes page) {
     if (page.isEmpty()) {
       return List.of();
     }
@@ -101,7 +101,7 @@ final class DependencyPages {
       if (format != FORMAT) {
         throw new MalformedException("unsupported format " + format);
       }
-      return Dependency.readAll(in);
+      return CausalDependency.readAll(in);
     } catch (MalformedException e) {
       throw new IllegalStateException("the causal dependencies in the journal cannot be read", e);
     }

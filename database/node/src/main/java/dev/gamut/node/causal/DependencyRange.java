@@ -14,7 +14,7 @@ import java.util.Map;
 ///
 /// @param process a random number for the process that assigned the positions
 /// @param end that process's latest position
-record DependencyRange(long process, long from, long to, long end, List<Dependency> entries) {
+record DependencyRange(long process, long from, long to, long end, List<CausalDependency> entries) {
   private static final Limit TAIL_COUNT_MAX = new Limit("causal.dependencies", 96, 1, 6);
   private static final int COUNT_MAX = 8_192;
   private static final RarePath SHORT_RANGE = new RarePath("causal.short-range");
@@ -22,9 +22,9 @@ record DependencyRange(long process, long from, long to, long end, List<Dependen
   /// Returns the node's latest causal dependencies, which are sent at the start of every frame to a
   /// peer.
   static DependencyRange tail(long process, Dependencies all) {
-    List<Dependency> entries = new ArrayList<>();
+    List<CausalDependency> entries = new ArrayList<>();
     long from = 0;
-    for (Map.Entry<Long, Dependency> each : all.byPosition().descendingMap().entrySet()) {
+    for (Map.Entry<Long, CausalDependency> each : all.byPosition().descendingMap().entrySet()) {
       if (TAIL_COUNT_MAX.isReachedBy(entries.size())) {
         from = each.getKey();
         break;
@@ -36,9 +36,10 @@ record DependencyRange(long process, long from, long to, long end, List<Dependen
 
   /// Returns as many of the dependencies after a position as fit in a message.
   static DependencyRange after(long process, Dependencies all, long from) {
-    List<Dependency> entries = new ArrayList<>();
+    List<CausalDependency> entries = new ArrayList<>();
     long to = all.end();
-    for (Map.Entry<Long, Dependency> each : all.byPosition().tailMap(from, false).entrySet()) {
+    for (Map.Entry<Long, CausalDependency> each :
+        all.byPosition().tailMap(from, false).entrySet()) {
       if (entries.size() == COUNT_MAX || (entries.size() == 1 && SHORT_RANGE.isTaken())) {
         to = each.getKey() - 1;
         break;
@@ -49,11 +50,11 @@ record DependencyRange(long process, long from, long to, long end, List<Dependen
   }
 
   void write(ByteWriter out) {
-    Dependency.writeAll(out.varint(process).varint(from).varint(to).varint(end), entries);
+    CausalDependency.writeAll(out.varint(process).varint(from).varint(to).varint(end), entries);
   }
 
   static DependencyRange read(ByteReader in) throws MalformedException {
     return new DependencyRange(
-        in.varint(), in.varint(), in.varint(), in.varint(), Dependency.readAll(in));
+        in.varint(), in.varint(), in.varint(), in.varint(), CausalDependency.readAll(in));
   }
 }

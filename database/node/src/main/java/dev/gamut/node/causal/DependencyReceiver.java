@@ -31,7 +31,7 @@ final class DependencyReceiver {
   private final NodeId peer;
   private final DependencyNetwork network;
   private final LongSupplier nanos;
-  private final Consumer<List<Dependency>> onReceived;
+  private final Consumer<List<CausalDependency>> onReceived;
   private final Deque<Held> held = new ArrayDeque<>();
   private long heldBytes;
   private Progress progress = new Progress(0);
@@ -74,7 +74,7 @@ final class DependencyReceiver {
       NodeId peer,
       DependencyNetwork network,
       LongSupplier nanos,
-      Consumer<List<Dependency>> onReceived) {
+      Consumer<List<CausalDependency>> onReceived) {
     this.peer = peer;
     this.network = network;
     this.nanos = nanos;

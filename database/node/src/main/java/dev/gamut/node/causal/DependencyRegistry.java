@@ -6,8 +6,8 @@ import dev.gamut.base.Dot;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.WriteName;
-import dev.gamut.node.causal.Dependency.Scope;
-import dev.gamut.node.causal.Dependency.State;
+import dev.gamut.node.causal.CausalDependency.Scope;
+import dev.gamut.node.causal.CausalDependency.State;
 import dev.gamut.node.shard.NodeContext;
 import dev.gamut.node.shard.Shard;
 import dev.gamut.node.strategy.replica.PendingDependencies;
@@ -73,9 +73,9 @@ final class DependencyRegistry {
       return;
     }
     for (RecoveredGroup group : groups) {
-      for (Dependency each : DependencyPages.decode(group.state())) {
+      for (CausalDependency each : DependencyPages.decode(group.state())) {
         Dot dot = confirmations.dated(each.dot());
-        current.add(Dependency.of(each.scope(), dot, each.attempt(), each.write()));
+        current.add(CausalDependency.of(each.scope(), dot, each.attempt(), each.write()));
       }
     }
     publish(current.takeChanges(), (journal, all) -> journal.recover(groups, journals.size(), all));
@@ -116,12 +116,12 @@ final class DependencyRegistry {
   ///   0 if the write has already been applied
   void add(List<Scope> scopes, SessionMark remainder, long attempt, WriteName write) {
     for (Scope scope : scopes) {
-      remainder.dots().forEach(dot -> add(Dependency.of(scope, dot, attempt, write)));
+      remainder.dots().forEach(dot -> add(CausalDependency.of(scope, dot, attempt, write)));
     }
     announce();
   }
 
-  private void add(Dependency next) {
+  private void add(CausalDependency next) {
     current.add(withdrawn.contains(next.attempt()) ? next.withdrawn() : next);
     current.limitTo(CAPACITY, confirmations::wildcard);
   }
@@ -168,8 +168,8 @@ final class DependencyRegistry {
     };
   }
 
-  private void merge(List<Dependency> received) {
-    for (Dependency each : received) {
+  private void merge(List<CausalDependency> received) {
+    for (CausalDependency each : received) {
       if (each.state() == State.WITHDRAWN) {
         // A withdrawal is forwarded only if it cancels something here, so it cannot circulate.
         recordWithdrawal(each.write(), each.attempt());

@@ -3,7 +3,7 @@ package dev.gamut.node.causal;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Member;
-import dev.gamut.model.internal.SiteTolerance;
+import dev.gamut.model.internal.SiteFailureTolerance;
 import dev.gamut.node.shard.NodeContext;
 import java.util.HashMap;
 import java.util.List;
@@ -73,7 +73,7 @@ final class DependencySender {
   /// Returns whether a majority of the catalog's voters have this node's dependencies up to a
   /// position. Asks the remaining voters how far they have received them.
   boolean shareWithCatalog(long position) {
-    List<NodeId> voters = SiteTolerance.catalogVoters(node.catalog().get());
+    List<NodeId> voters = SiteFailureTolerance.catalogVoters(node.catalog().get());
     int informed = 0;
     for (NodeId voter : voters) {
       if (voter.equals(node.settings().self())

@@ -4,7 +4,7 @@ import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.model.Key;
 import dev.gamut.model.PartitionBy;
-import dev.gamut.node.causal.Dependency.Scope;
+import dev.gamut.node.causal.CausalDependency.Scope;
 import org.jspecify.annotations.Nullable;
 
 /// The range of keys that one page of a scan has read, used to find the dependencies that its

@@ -12,21 +12,21 @@ import dev.gamut.io.Connection;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.TableId;
 import dev.gamut.node.connection.ClientConnections.ConnectionHost;
-import dev.gamut.node.request.Access;
+import dev.gamut.node.request.RequestAuthorizer;
 import dev.gamut.node.request.RequestChain;
 import dev.gamut.node.request.RequestCounters;
 import dev.gamut.node.request.TableLatencies;
 import dev.gamut.node.strategy.replica.NodeCall;
-import dev.gamut.wire.LongTtls;
+import dev.gamut.wire.FrameSendTime;
+import dev.gamut.wire.LongTtlCompatibility;
 import dev.gamut.wire.MessageBatch;
 import dev.gamut.wire.NodeStatus;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Response;
 import dev.gamut.wire.Result;
-import dev.gamut.wire.SendTime;
-import dev.gamut.wire.SlowDetails;
-import dev.gamut.wire.SlowDetails.Wait;
+import dev.gamut.wire.SlowRequestDetails;
+import dev.gamut.wire.SlowRequestDetails.Wait;
 import org.jspecify.annotations.Nullable;
 
 /// Serves one client connection: decodes frames of requests, and sends the responses of each loop
@@ -53,20 +53,24 @@ public final class ClientConnection {
 
   private final ConnectionHost host;
   private final Connection connection;
-  private final Audit audit;
+  private final NodeAuditLog audit;
   private final ResponsesInTransit inTransit;
   private final MessageBatch out = new MessageBatch();
   private final DeferredReads deferred;
   private boolean closed;
 
-  /// Whether the client stamps its frames with a [SendTime], in which case responses get one too.
+  /// Whether the client stamps its frames with a [FrameSendTime], in which case responses get one
+  /// too.
   private boolean usesSendTime;
 
   /// Whether the unsent bytes exceeded [#UNREAD_BYTES_MAX] at the last check.
   private boolean isBacklogged;
 
   ClientConnection(
-      ConnectionHost host, Connection connection, Audit audit, ResponsesInTransit inTransit) {
+      ConnectionHost host,
+      Connection connection,
+      NodeAuditLog audit,
+      ResponsesInTransit inTransit) {
     this.inTransit = inTransit;
     this.host = host;
     this.audit = audit;
@@ -86,8 +90,8 @@ public final class ClientConnection {
     isBacklogged = connection.queuedBytes() > UNREAD_BYTES_MAX;
     host.load().wake();
     try {
-      long lateNanos = lateNanos(SendTime.of(frame));
-      ByteReader in = SendTime.messages(frame);
+      long lateNanos = lateNanos(FrameSendTime.of(frame));
+      ByteReader in = FrameSendTime.messages(frame);
       while (in.remaining() > 0) {
         Request request = Request.read(new ByteReader(MessageBatch.next(in)));
         arrive(lateNanos < LATE_NANOS_MIN ? request : request.late(lateNanos), lateNanos);
@@ -102,7 +106,7 @@ public final class ClientConnection {
   /// Returns how long a frame was in transit, including the time in this machine's buffers. After a
   /// pause, a node receives requests whose clients have already timed out.
   private long lateNanos(long sentAtNanos) {
-    if (sentAtNanos == SendTime.UNKNOWN) {
+    if (sentAtNanos == FrameSendTime.UNKNOWN) {
       return 0;
     }
     usesSendTime = true;
@@ -207,7 +211,7 @@ public final class ClientConnection {
     if (out.isEmpty()) {
       host.flushAtTurnEnd(this);
       if (usesSendTime) {
-        SendTime.write(out, host.monotonicNanos());
+        FrameSendTime.write(out, host.monotonicNanos());
       }
     }
     new Response(requestId, result, receipt).write(out.begin());
@@ -321,14 +325,14 @@ public final class ClientConnection {
       waitsSinceNanos = nowNanos;
     }
 
-    private SlowDetails details(@Nullable Receipt receipt, long nowNanos) {
+    private SlowRequestDetails details(@Nullable Receipt receipt, long nowNanos) {
       if (isAnsweredElsewhere) {
         longestWait = Wait.NODE;
         longestWaitNanos = nowNanos - startNanos;
       } else if (wait != null) {
         endWait(nowNanos);
       }
-      return new SlowDetails(
+      return new SlowRequestDetails(
           request.envelope().level(),
           receipt == null ? null : receipt.level(),
           longestWait,
@@ -365,7 +369,7 @@ public final class ClientConnection {
       if (!(result instanceof Result.ChangesResult)) {
         return null;
       }
-      Access access = host.chain().access();
+      RequestAuthorizer access = host.chain().access();
       Result.Refused refused = access.check(connection.caller(), received);
       return refused != null && refused.reason() == Result.Reason.FORBIDDEN
           ? access.response(request, refused)
@@ -376,9 +380,9 @@ public final class ClientConnection {
     /// contains item keys, which a caller that may see the status may not be allowed to read.
     private Result visible(Result result) {
       if (!(result instanceof Result.StatusResult(NodeStatus status))) {
-        return LongTtls.readable(result, request);
+        return LongTtlCompatibility.readable(result, request);
       }
-      Access access = host.chain().access();
+      RequestAuthorizer access = host.chain().access();
       String principal = received.envelope().principal();
       return new Result.StatusResult(access.visibleTo(connection.caller(), principal, status));
     }

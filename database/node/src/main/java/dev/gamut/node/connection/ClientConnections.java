@@ -16,7 +16,7 @@ public final class ClientConnections implements Connection.Handler {
       new Limit("connection.in-transit-bytes", 4 << 20, 1, 20);
 
   private final ConnectionHost host;
-  private final Audit audit;
+  private final NodeAuditLog audit;
   private final ResponsesInTransit inTransit = new ResponsesInTransit(IN_TRANSIT_BYTES_MAX.get());
   private final IdentityHashMap<Connection, ClientConnection> clients = new IdentityHashMap<>();
 
@@ -43,7 +43,7 @@ public final class ClientConnections implements Connection.Handler {
 
   public ClientConnections(ConnectionHost host) {
     this.host = host;
-    audit = new Audit(host::event, host::monotonicNanos);
+    audit = new NodeAuditLog(host::event, host::monotonicNanos);
   }
 
   public int count() {

@@ -5,7 +5,7 @@ import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
-import dev.gamut.model.internal.SiteTolerance;
+import dev.gamut.model.internal.SiteFailureTolerance;
 import dev.gamut.node.admission.AdmissionConfig;
 import dev.gamut.node.statemachine.ReplicaLimits;
 import dev.gamut.replication.leaderless.merkle.ConsistencyCheckConfig;
@@ -61,11 +61,11 @@ public record NodeSettings(
     GarbageCollectionConfig collecting,
     AdmissionConfig admission,
     boolean isOpen,
-    Bootstrap bootstrap,
+    ClusterBootstrapPolicy bootstrap,
     ClusterVersion supported) {
   /// The maximum number of nodes that vote in the catalog's Raft group. The others only receive its
   /// log.
-  public static final int CATALOG_VOTERS_MAX = SiteTolerance.CATALOG_VOTERS_MAX;
+  public static final int CATALOG_VOTERS_MAX = SiteFailureTolerance.CATALOG_VOTERS_MAX;
 
   /// The default for `replicasMax`, the average number of replicas per node. Three nodes with two
   /// cores and the default memory stay responsive with more replicas than this, but lose their
@@ -172,7 +172,7 @@ public record NodeSettings(
         GarbageCollectionConfig.defaults(),
         AdmissionConfig.defaults(),
         true,
-        Bootstrap.NEW_CLUSTER,
+        ClusterBootstrapPolicy.NEW_CLUSTER,
         ClusterVersion.LATEST);
   }
 }

@@ -6,7 +6,7 @@ import dev.gamut.node.strategy.replica.InternalCall;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
-import dev.gamut.wire.SlowDetails.Wait;
+import dev.gamut.wire.SlowRequestDetails.Wait;
 import org.jspecify.annotations.Nullable;
 
 /// A read that a follower serves if its data is recent enough. Otherwise, this node forwards it to

@@ -3,10 +3,10 @@ package dev.gamut.node.metrics;
 import dev.gamut.model.TableId;
 import dev.gamut.node.admission.LoadSampler.LoadMetrics;
 import dev.gamut.node.request.LoadSummary;
-import dev.gamut.node.request.Mode;
+import dev.gamut.node.request.NodeOperatingMode;
 import dev.gamut.node.request.RequestCounters;
 import dev.gamut.node.strategy.replica.ReplicaEvent;
-import dev.gamut.storage.journal.DiskSpace;
+import dev.gamut.storage.journal.JournalDiskSpace;
 import dev.gamut.wire.NodeStatus;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -26,8 +26,8 @@ import java.util.Map;
 /// @param figures further metrics of the replicas, by name
 /// @param tableEvents the event counts of each table in the catalog, including its removed replicas
 public record ShardMetrics(
-    Mode mode,
-    DiskSpace room,
+    NodeOperatingMode mode,
+    JournalDiskSpace room,
     RequestCounters requests,
     LoadSummary recent,
     long refused,

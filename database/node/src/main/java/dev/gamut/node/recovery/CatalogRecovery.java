@@ -12,14 +12,14 @@ import dev.gamut.io.Loop;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
 import dev.gamut.node.catalog.CatalogStateMachine;
-import dev.gamut.node.environment.Bootstrap;
+import dev.gamut.node.environment.ClusterBootstrapPolicy;
 import dev.gamut.node.environment.NodeSettings;
 import dev.gamut.node.shard.Shard;
 import dev.gamut.node.statemachine.AppliedPosition;
-import dev.gamut.node.statemachine.StateLoader;
+import dev.gamut.node.statemachine.StateMachineLoader;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.node.strategy.replica.Replica;
-import dev.gamut.node.strategy.replica.SilentReplica;
+import dev.gamut.node.strategy.replica.UnresponsiveReplicaStub;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.NodeStatus;
 import java.util.List;
@@ -58,7 +58,7 @@ public final class CatalogRecovery {
 
   /// The number of initial nodes up to which their empty disks do not prove that the cluster is
   /// new, because it may have grown since. With more initial nodes, they are a majority of the
-  /// catalog's voters, so the catalog would be lost in any case. See [Bootstrap].
+  /// catalog's voters, so the catalog would be lost in any case. See [ClusterBootstrapPolicy].
   private static final int FEW_FOUNDERS = 2;
 
   /// How long a node that starts without a data directory waits to be contacted by an existing
@@ -72,7 +72,7 @@ public final class CatalogRecovery {
 
   private final NodeId self;
   private final List<Member> members;
-  private final Bootstrap bootstrap;
+  private final ClusterBootstrapPolicy bootstrap;
   private final Supplier<Catalog> catalog;
   private final Shard first;
   private final RecoveredReplicas replicas;
@@ -258,7 +258,7 @@ public final class CatalogRecovery {
       }
       awaitLater(recovered);
     } else if (replicas.isOlder()) {
-      StateLoader.position(
+      StateMachineLoader.position(
           first.store(),
           CatalogStateMachine.descriptor(members),
           at -> first.run(() -> awaitTerm(at, recovered)));
@@ -291,7 +291,7 @@ public final class CatalogRecovery {
     Replica replica = first.replicas().get(PartitionId.CATALOG);
     if (replica != null
         && applied.term() == replica.status().term()
-        && (replica.status().leader() != null || replica instanceof SilentReplica)) {
+        && (replica.status().leader() != null || replica instanceof UnresponsiveReplicaStub)) {
       completeRecovery(recovered);
     } else {
       awaitLater(recovered);
@@ -366,7 +366,9 @@ public final class CatalogRecovery {
         // version must wait for the whole log.
         current = hasAppliedLog || catalog.get().clusterVersion().isAtLeast(ClusterVersion.V0_6);
       } else {
-        current = hasAppliedLog && (status.leader() != null || replica instanceof SilentReplica);
+        current =
+            hasAppliedLog
+                && (status.leader() != null || replica instanceof UnresponsiveReplicaStub);
       }
     }
     return current;

@@ -7,7 +7,7 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.node.shard.Shard;
-import dev.gamut.storage.journal.DiskSpace;
+import dev.gamut.storage.journal.JournalDiskSpace;
 import dev.gamut.storage.journal.RecoveredGroup;
 import java.util.Map;
 import java.util.Set;
@@ -128,7 +128,9 @@ final class DiskReports {
   }
 
   void runMaintenance() {
-    if (isChanged && first.appender().room() == DiskSpace.OPEN && first.appender().isKeepingUp()) {
+    if (isChanged
+        && first.appender().room() == JournalDiskSpace.OPEN
+        && first.appender().isKeepingUp()) {
       save(() -> {});
     }
   }

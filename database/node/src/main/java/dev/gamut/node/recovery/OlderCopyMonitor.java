@@ -41,9 +41,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// File system snapshots of a cluster are not simultaneous, so after a rollback of all nodes most
 /// appear outdated. That looks the same as if only some disks were reverted and the other nodes
-/// restarted. A node therefore first runs a [RollbackSurvey] if it appears outdated only by reports
-/// that its peers have read from their journals. [RecoveredReplicas] then lets just enough outdated
-/// replicas vote to form a majority that includes all intact ones.
+/// restarted. A node therefore first runs a [DiskRollbackSurvey] if it appears outdated only by
+/// reports that its peers have read from their journals. [RecoveredReplicas] then lets just enough
+/// outdated replicas vote to form a majority that includes all intact ones.
 ///
 /// Messages, and the store's record of a rollback, are:
 ///
@@ -96,7 +96,7 @@ public final class OlderCopyMonitor {
   /// peers. False until the generation is loaded, and while a new one is being saved.
   private boolean isIdentified;
 
-  private @Nullable RollbackSurvey survey;
+  private @Nullable DiskRollbackSurvey survey;
 
   /// The highest generation of this node's disk that a peer has reported. The generation rises
   /// whenever the node continues from an empty or outdated disk.
@@ -205,7 +205,7 @@ public final class OlderCopyMonitor {
   }
 
   /// Asks the members that have not confirmed this node's disk, or all of them during a
-  /// `RollbackSurvey`, for the latest state of it that they know. Called with every heartbeat.
+  /// `DiskRollbackSurvey`, for the latest state of it that they know. Called with every heartbeat.
   public void queryPeers() {
     if (survey != null && survey.isComplete(others(), first.monotonicNanos())) {
       recoverFromOlderCopy(survey.result());
@@ -354,7 +354,7 @@ public final class OlderCopyMonitor {
   /// while this process was running.
   private void superseded(NodeId from, JournalPosition later) {
     reportedGeneration = Math.max(reportedGeneration, later.generation());
-    recoverFromOlderCopy(new Rollback(List.of(), List.of(from)));
+    recoverFromOlderCopy(new DiskRollback(List.of(), List.of(from)));
   }
 
   private void contradicted(NodeId from, JournalPosition later, boolean isStored) {
@@ -362,10 +362,10 @@ public final class OlderCopyMonitor {
     if (startedEmpty || replicas.isOlder()) {
       supersede();
     } else if (!isStored) {
-      recoverFromOlderCopy(new Rollback(List.of(), List.of(from)));
+      recoverFromOlderCopy(new DiskRollback(List.of(), List.of(from)));
     } else {
       if (survey == null) {
-        survey = new RollbackSurvey(self, first.monotonicNanos());
+        survey = new DiskRollbackSurvey(self, first.monotonicNanos());
         admission.suspend();
         close();
       }
@@ -395,7 +395,7 @@ public final class OlderCopyMonitor {
     close();
   }
 
-  private void recoverFromOlderCopy(Rollback rollback) {
+  private void recoverFromOlderCopy(DiskRollback rollback) {
     String reason =
         "this node's disk was reverted to an older copy or has lost its latest writes: "
             + (rollback.witnesses().isEmpty() ? "another node" : rollback.witnesses().getFirst())
@@ -469,10 +469,10 @@ public final class OlderCopyMonitor {
   ///
   /// @param generation see [JournalPosition#generation]
   /// @param olderBelow leaderless replicas with an origin below this come from the older copy,
-  ///     until they are rebuilt; 0 while it is not known which replicas the node had
-  private record OlderCopyRecord(long generation, long olderBelow, Rollback rollback) {
+  ///   until they are rebuilt; 0 while it is not known which replicas the node had
+  private record OlderCopyRecord(long generation, long olderBelow, DiskRollback rollback) {
     static final long RECOVERING = 0;
-    private static final OlderCopyRecord NONE = new OlderCopyRecord(0, 1, Rollback.NONE);
+    private static final OlderCopyRecord NONE = new OlderCopyRecord(0, 1, DiskRollback.NONE);
 
     static OlderCopyRecord decode(@Nullable Bytes encoded) {
       if (encoded == null) {
@@ -481,7 +481,9 @@ public final class OlderCopyMonitor {
       try {
         ByteReader in = new ByteReader(encoded);
         return new OlderCopyRecord(
-            in.varint(), in.varint(), in.remaining() > 0 ? Rollback.read(in) : Rollback.NONE);
+            in.varint(),
+            in.varint(),
+            in.remaining() > 0 ? DiskRollback.read(in) : DiskRollback.NONE);
       } catch (MalformedException e) {
         throw new IllegalStateException("the note of an older copy cannot be read", e);
       }

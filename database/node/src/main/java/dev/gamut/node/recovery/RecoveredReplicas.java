@@ -44,7 +44,7 @@ public final class RecoveredReplicas {
   /// of the disk, and may lack writes.
   private long olderBelow;
 
-  private Rollback rollback = Rollback.NONE;
+  private DiskRollback rollback = DiskRollback.NONE;
 
   /// The origins of the leaderless replicas that this process has found to come from an older copy
   /// of the disk.
@@ -84,11 +84,11 @@ public final class RecoveredReplicas {
     olderBelow = Long.MAX_VALUE;
   }
 
-  void setRollback(Rollback rollback) {
+  void setRollback(DiskRollback rollback) {
     this.rollback = rollback;
   }
 
-  Rollback rollback() {
+  DiskRollback rollback() {
     return rollback;
   }
 

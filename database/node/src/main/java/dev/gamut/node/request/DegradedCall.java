@@ -7,10 +7,10 @@ import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.Replica;
 import dev.gamut.wire.ClientApi;
 import dev.gamut.wire.Envelope;
-import dev.gamut.wire.Intent;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.RedisItems;
 import dev.gamut.wire.Request;
+import dev.gamut.wire.RequestIntent;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.TableUse;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +49,7 @@ public final class DegradedCall {
   /// application.
   private static boolean isMaintenance(TableUse use) {
     return use.api() == ClientApi.NODE
-        || (use.intent() == Intent.INTERNAL && use.api() != ClientApi.REDIS);
+        || (use.intent() == RequestIntent.INTERNAL && use.api() != ClientApi.REDIS);
   }
 
   /// Returns the call, downgraded to an eventual read if the node is overloaded and the call's

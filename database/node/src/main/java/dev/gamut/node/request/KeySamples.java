@@ -4,8 +4,8 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.PartitionId;
 import dev.gamut.node.request.KeySampler.Sample;
 import dev.gamut.wire.KeyLoad;
-import dev.gamut.wire.LoadFigures;
-import dev.gamut.wire.LoadFigures.PartitionLoad;
+import dev.gamut.wire.NodeLoadMetrics;
+import dev.gamut.wire.NodeLoadMetrics.PartitionLoad;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -86,7 +86,7 @@ final class KeySamples {
   /// @param keysMax the approximate maximum number of keys to report
   void putInto(PartitionId partition, int keysMax, Map<String, Long> figures) {
     long percent = written < WRITES_MIN ? 0 : 100L * appended / written;
-    LoadFigures.put(
+    NodeLoadMetrics.put(
         partition,
         new PartitionLoad(perSecond(all.reads), perSecond(all.writes), percent),
         figures);

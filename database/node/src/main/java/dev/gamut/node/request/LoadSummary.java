@@ -2,8 +2,8 @@ package dev.gamut.node.request;
 
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.TableId;
-import dev.gamut.wire.LoadFigures;
-import dev.gamut.wire.LoadFigures.TableLoad;
+import dev.gamut.wire.NodeLoadMetrics;
+import dev.gamut.wire.NodeLoadMetrics.TableLoad;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -68,8 +68,8 @@ public final class LoadSummary {
 
   /// Adds this summary to the metrics of a node's status.
   public void putInto(Map<String, Long> figures) {
-    partitions.forEach((partition, answered) -> LoadFigures.put(partition, answered, figures));
-    tables.forEach((table, sum) -> LoadFigures.put(table, sum.load(), figures));
+    partitions.forEach((partition, answered) -> NodeLoadMetrics.put(partition, answered, figures));
+    tables.forEach((table, sum) -> NodeLoadMetrics.put(table, sum.load(), figures));
     int keysMax = Math.clamp(KEYS_MAX / Math.max(1, keys.size()), KEYS_MIN, KEYS_OF_PARTITION_MAX);
     keys.forEach((partition, samples) -> samples.putInto(partition, keysMax, figures));
   }

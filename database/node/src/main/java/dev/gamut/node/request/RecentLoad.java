@@ -105,7 +105,7 @@ public final class RecentLoad {
         Operation operation = request.operation();
         keys.addSample(
             request.envelope().partition(),
-            RequestKey.of(table, operation),
+            ReportedKeySelector.of(table, operation),
             operation.changes(),
             second);
       }

@@ -13,8 +13,8 @@ import dev.gamut.model.SessionNeed;
 import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableId;
 import dev.gamut.node.admission.Admission;
-import dev.gamut.node.admission.RefusalCounters;
-import dev.gamut.resilience.SharedCapacity;
+import dev.gamut.node.admission.RejectionCounters;
+import dev.gamut.resilience.FairShareBulkhead;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.Operation;
@@ -55,8 +55,8 @@ public final class RequestChain {
       List.of(this::authorize, this::checkLoad, this::validate, this::checkMode, this::admit);
   private final long budgetBytes;
   private final Admission admission;
-  private Access access;
-  private Mode mode = Mode.RECOVERING;
+  private RequestAuthorizer access;
+  private NodeOperatingMode mode = NodeOperatingMode.RECOVERING;
   private boolean isCatalogRecovering;
   private String journalFault = "";
   private long usedBytes;
@@ -65,7 +65,7 @@ public final class RequestChain {
 
   /// The bytes of requests in flight, by table. To avoid the cost of accounting, it omits the
   /// requests that were admitted while less than an eighth of the memory budget was in use.
-  private final SharedCapacity<TableId> tables;
+  private final FairShareBulkhead<TableId> tables;
 
   /// The table whose share of the memory budget the last admitted request counts against; null if
   /// the request was not counted for a table.
@@ -82,24 +82,24 @@ public final class RequestChain {
     ///
     /// @param caller the peer of the request's connection
     /// @param sizeBytes the request's charge against the budget
-    record Arrival(Caller caller, Mode mode, long sizeBytes) {}
+    record Arrival(Caller caller, NodeOperatingMode mode, long sizeBytes) {}
   }
 
   /// @param budgetBytes the limit for requests in flight; each priority may use a fraction of it
   /// @param admission rejects requests while the node is overloaded
   /// @param access the access rules that apply until the first catalog is applied
-  public RequestChain(long budgetBytes, Admission admission, Access access) {
+  public RequestChain(long budgetBytes, Admission admission, RequestAuthorizer access) {
     this.budgetBytes = budgetBytes;
     this.access = access;
     this.admission = admission;
-    this.tables = new SharedCapacity<>(Math.max(1, budgetBytes / 8 * 5));
+    this.tables = new FairShareBulkhead<>(Math.max(1, budgetBytes / 8 * 5));
   }
 
-  public Mode mode() {
+  public NodeOperatingMode mode() {
     return mode;
   }
 
-  public void enter(Mode next) {
+  public void enter(NodeOperatingMode next) {
     mode = next;
   }
 
@@ -109,16 +109,16 @@ public final class RequestChain {
     isCatalogRecovering = isRecovering;
   }
 
-  /// Sets the I/O error that rejections report in [Mode#UNWRITABLE].
+  /// Sets the I/O error that rejections report in [NodeOperatingMode#UNWRITABLE].
   public void journalFault(String fault) {
     journalFault = fault;
   }
 
-  public Access access() {
+  public RequestAuthorizer access() {
     return access;
   }
 
-  public void access(Access next) {
+  public void access(RequestAuthorizer next) {
     access = next;
   }
 
@@ -247,11 +247,11 @@ public final class RequestChain {
     if (refused == null) {
       return null;
     }
-    if (arrival.mode() == Mode.LOST && !(arrival.caller() instanceof Caller.Anybody)) {
+    if (arrival.mode() == NodeOperatingMode.LOST && !(arrival.caller() instanceof Caller.Anybody)) {
       return LOST;
     }
     // A recovering node may not know all users yet, or their latest privileges.
-    boolean mayLackUsers = arrival.mode() == Mode.RECOVERING || isCatalogRecovering;
+    boolean mayLackUsers = arrival.mode() == NodeOperatingMode.RECOVERING || isCatalogRecovering;
     return mayLackUsers && !(arrival.caller() instanceof Caller.Anybody)
         ? retryLater(Result.Reason.RECOVERING, "the node is recovering; retry shortly")
         : access.response(request, refused);
@@ -301,7 +301,7 @@ public final class RequestChain {
 
   private static Result.@Nullable Refused checkTransaction(
       Request request, TransactionRequest transactionRequest) {
-    String fault = WriteCheck.fault(transactionRequest, request.envelope().use());
+    String fault = WriteRequestValidator.fault(transactionRequest, request.envelope().use());
     if (fault != null
         || !(transactionRequest instanceof TransactionRequest.Submitted transaction)) {
       return badRequest(fault);
@@ -384,7 +384,7 @@ public final class RequestChain {
   private static boolean isStatusForOperator(Request request, Caller caller) {
     return request.operation() instanceof Operation.GetStatus
         && !(caller instanceof Caller.User)
-        && Access.isTrusted(request.envelope().principal());
+        && RequestAuthorizer.isTrusted(request.envelope().principal());
   }
 
   private Result.@Nullable Refused admit(Request request, Stage.Arrival arrival) {
@@ -402,7 +402,7 @@ public final class RequestChain {
     // passes when half of the share is free, so at most one such request is in flight.
     long needed = Math.min(arrival.sizeBytes(), share / 2);
     if (usedBytes + needed > share || BUDGET_FULL.isTaken()) {
-      admission.refused().add(priority, RefusalCounters.Cause.MEMORY, 1);
+      admission.refused().add(priority, RejectionCounters.Cause.MEMORY, 1);
       return retryLater(Result.Reason.OVERLOADED, "the node has too many requests in flight");
     }
     return chargeTable(request, arrival.sizeBytes());
@@ -423,7 +423,7 @@ public final class RequestChain {
       return null;
     }
     if (!tables.tryTake(table, sizeBytes)) {
-      admission.refused().add(priority, RefusalCounters.Cause.TABLE_MEMORY, 1);
+      admission.refused().add(priority, RejectionCounters.Cause.TABLE_MEMORY, 1);
       return retryLater(Result.Reason.OVERLOADED, "this table has too many requests in flight");
     }
     charged = table;

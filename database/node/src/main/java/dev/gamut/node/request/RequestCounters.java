@@ -44,7 +44,7 @@ public final class RequestCounters {
   private final long[] forwarded = new long[ForwardResult.values().length];
   private final TableLatencies times = new TableLatencies();
   private final RecentLoad recent = new RecentLoad();
-  private final TableUses uses = new TableUses();
+  private final TableUsageTracker uses = new TableUsageTracker();
 
   public RequestCounters() {
     for (int i = 0; i < durations.length; i++) {
@@ -75,7 +75,7 @@ public final class RequestCounters {
 
   /// Returns the record of which kinds of requests each table has served, which shows what a
   /// migration could break. It is empty in a [#copy] of these counters.
-  public TableUses uses() {
+  public TableUsageTracker uses() {
     return uses;
   }
 

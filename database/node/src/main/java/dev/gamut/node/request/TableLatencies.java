@@ -6,9 +6,9 @@ import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.internal.TableState;
 import dev.gamut.wire.Request;
-import dev.gamut.wire.SlowDetails;
 import dev.gamut.wire.SlowRequest;
-import dev.gamut.wire.SlowTable;
+import dev.gamut.wire.SlowRequestDetails;
+import dev.gamut.wire.SlowRequestTable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -61,9 +61,9 @@ public final class TableLatencies {
   /// @param endedNanos when it completed, on the monotonic clock
   public record Slow(
       TableId id,
-      SlowTable table,
+      SlowRequestTable table,
       SlowRequest request,
-      SlowDetails details,
+      SlowRequestDetails details,
       long nanos,
       long endedNanos) {}
 
@@ -96,7 +96,7 @@ public final class TableLatencies {
   public void slow(
       @Nullable TableId table,
       Request request,
-      SlowDetails details,
+      SlowRequestDetails details,
       long startNanos,
       long nowNanos) {
     TableSpec spec = table == null ? null : specs.get(table);
@@ -112,11 +112,11 @@ public final class TableLatencies {
         new SlowRequest(
             request.operation().kind(),
             request.envelope().partition(),
-            RequestKey.of(table, request.operation()).copy());
+            ReportedKeySelector.of(table, request.operation()).copy());
     // The status shows each operation and key once, so repetitions must not fill the list.
     slowest.removeIf(each -> each.request.equals(slow) && each.nanos < nanos);
     if (slowest.stream().noneMatch(each -> each.request.equals(slow))) {
-      SlowTable named = new SlowTable(visibleName(spec), spec.partitionBy());
+      SlowRequestTable named = new SlowRequestTable(visibleName(spec), spec.partitionBy());
       slowest.add(new Slow(table, named, slow, details, nanos, nowNanos));
       slowest.sort(Comparator.comparingLong(Slow::nanos).reversed());
       evict();

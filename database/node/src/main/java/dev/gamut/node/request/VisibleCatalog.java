@@ -21,7 +21,9 @@ public final class VisibleCatalog {
     String principal = request.envelope().principal();
     Catalog marked = NameGeneration.forClients(catalog.readableIn(request.envelope().use()));
     return Result.CatalogResult.of(
-        Access.isTrusted(principal) ? marked : marked.shownTo(catalog.users().get(principal)),
+        RequestAuthorizer.isTrusted(principal)
+            ? marked
+            : marked.shownTo(catalog.users().get(principal)),
         knownVersion);
   }
 }

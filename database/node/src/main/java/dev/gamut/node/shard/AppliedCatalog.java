@@ -7,8 +7,8 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
-import dev.gamut.node.request.Access;
 import dev.gamut.node.request.MigratedPartitions;
+import dev.gamut.node.request.RequestAuthorizer;
 import dev.gamut.wire.Request;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 /// first loop; each shard receives the table specifications for its own loop.
 public final class AppliedCatalog implements Supplier<Catalog> {
   private final boolean isOpen;
-  private Access access;
+  private RequestAuthorizer access;
   private MigratedPartitions migrated = MigratedPartitions.NONE;
-  private Consumer<Access> listener = _ -> {};
+  private Consumer<RequestAuthorizer> listener = _ -> {};
   private Consumer<Catalog> catalogListener = _ -> {};
   private Catalog catalog;
 
@@ -37,11 +37,11 @@ public final class AppliedCatalog implements Supplier<Catalog> {
   public AppliedCatalog(Catalog first, boolean isOpen) {
     this.catalog = first;
     this.isOpen = isOpen;
-    access = new Access(isOpen, first, List.of());
+    access = new RequestAuthorizer(isOpen, first, List.of());
   }
 
   /// Passes the access rules to a listener immediately and after every change, on the first loop.
-  public void onAccess(Consumer<Access> listener) {
+  public void onAccess(Consumer<RequestAuthorizer> listener) {
     this.listener = listener;
     listener.accept(access);
   }
@@ -89,7 +89,7 @@ public final class AppliedCatalog implements Supplier<Catalog> {
     Map<TableId, TableSpec> specs = new HashMap<>();
     next.tables().values().forEach(table -> specs.put(table.id(), table.spec()));
     List<@Nullable TableId> partitionTables = tablesOfPartitions(next);
-    Access granted = new Access(isOpen, next, partitionTables, migrated);
+    RequestAuthorizer granted = new RequestAuthorizer(isOpen, next, partitionTables, migrated);
     access = granted;
     listener.accept(granted);
     catalogListener.accept(next);

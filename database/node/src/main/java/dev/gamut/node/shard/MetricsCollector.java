@@ -5,7 +5,7 @@ import dev.gamut.model.TableId;
 import dev.gamut.node.metrics.ShardMetrics;
 import dev.gamut.node.request.RequestChain;
 import dev.gamut.node.request.RequestCounters;
-import dev.gamut.node.statemachine.DerivedEntries;
+import dev.gamut.node.statemachine.IndexAndExpiryEntries;
 import dev.gamut.node.statemachine.LocalIndexes;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.node.strategy.replica.Replica;
@@ -94,8 +94,8 @@ public final class MetricsCollector {
         .forEach(
             (partition, host) -> {
               LocalIndexes indexes = host.indexes();
-              for (DerivedEntries index :
-                  indexes == null ? List.<DerivedEntries>of() : indexes.all()) {
+              for (IndexAndExpiryEntries index :
+                  indexes == null ? List.<IndexAndExpiryEntries>of() : indexes.all()) {
                 if (!index.isBuilt()) {
                   String name = NodeStatus.buildingFigure(index.spec().id(), partition);
                   figures.put(name, index.itemCount());

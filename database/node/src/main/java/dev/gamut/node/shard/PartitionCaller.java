@@ -10,10 +10,10 @@ import dev.gamut.model.Priority;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableIdentity;
 import dev.gamut.model.internal.TableState;
-import dev.gamut.node.request.WriteCheck;
+import dev.gamut.node.request.WriteRequestValidator;
 import dev.gamut.node.statemachine.RequestFingerprints;
+import dev.gamut.node.strategy.replica.CrossPartitionSender;
 import dev.gamut.node.strategy.replica.InternalCall;
-import dev.gamut.node.strategy.replica.OtherPartitions;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Sends the transaction requests of a replica to the leaders of other partitions. It goes through
 /// the first loop, which owns the catalog and forwards requests.
-final class PartitionCaller implements OtherPartitions {
+final class PartitionCaller implements CrossPartitionSender {
   private static final RarePath PARTITION_UNKNOWN = new RarePath("shard.partition-unknown");
 
   private final NodeContext node;
@@ -128,7 +128,7 @@ final class PartitionCaller implements OtherPartitions {
           Result.Reason.NOT_FOUND, "a table in the transaction is not known to this node");
     }
     return isBatch
-        ? WriteCheck.checkBatchStep(step, table.spec())
-        : WriteCheck.checkStep(step, table.spec());
+        ? WriteRequestValidator.checkBatchStep(step, table.spec())
+        : WriteRequestValidator.checkStep(step, table.spec());
   }
 }

@@ -15,8 +15,8 @@ import dev.gamut.node.admission.Backpressure;
 import dev.gamut.node.environment.NodeSettings;
 import dev.gamut.node.statemachine.LocalIndexes;
 import dev.gamut.node.statemachine.ReplicaLimits;
+import dev.gamut.node.strategy.replica.CrossPartitionSender;
 import dev.gamut.node.strategy.replica.OpenViews;
-import dev.gamut.node.strategy.replica.OtherPartitions;
 import dev.gamut.node.strategy.replica.PendingDependencies;
 import dev.gamut.node.strategy.replica.Replica;
 import dev.gamut.node.strategy.replica.ReplicaEvent;
@@ -25,7 +25,7 @@ import dev.gamut.node.strategy.replica.ReplicaObserver;
 import dev.gamut.node.strategy.replica.StateMachineHost;
 import dev.gamut.node.strategy.replica.TransferProgress;
 import dev.gamut.storage.Store;
-import dev.gamut.storage.journal.DiskSpace;
+import dev.gamut.storage.journal.JournalDiskSpace;
 import dev.gamut.wire.CatalogChange;
 import java.util.List;
 import java.util.function.Consumer;
@@ -303,7 +303,7 @@ public final class PartitionHost implements ReplicaHost {
 
   @Override
   public boolean hasDiskSpace() {
-    return shard.appender().room() == DiskSpace.OPEN
+    return shard.appender().room() == JournalDiskSpace.OPEN
         && shard.appender().isKeepingUp()
         && !backpressure().isBacklogFull();
   }
@@ -368,7 +368,7 @@ public final class PartitionHost implements ReplicaHost {
   }
 
   @Override
-  public OtherPartitions others() {
+  public CrossPartitionSender others() {
     return new PartitionCaller(node, shard);
   }
 

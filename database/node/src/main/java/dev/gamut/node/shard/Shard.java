@@ -27,7 +27,7 @@ import dev.gamut.node.environment.NodeSettings;
 import dev.gamut.node.peer.OutgoingMessages;
 import dev.gamut.node.peer.PeerReachability;
 import dev.gamut.node.peer.PeerReleases;
-import dev.gamut.node.request.Access;
+import dev.gamut.node.request.RequestAuthorizer;
 import dev.gamut.node.request.RequestChain;
 import dev.gamut.node.request.RequestCounters;
 import dev.gamut.node.strategy.replica.NodeCall;
@@ -37,8 +37,8 @@ import dev.gamut.node.strategy.replica.ReplicaEvent;
 import dev.gamut.storage.BufferingStore;
 import dev.gamut.storage.Store;
 import dev.gamut.storage.StoreFailedException;
-import dev.gamut.storage.journal.Appender;
-import dev.gamut.storage.journal.DiskSpace;
+import dev.gamut.storage.journal.JournalAppender;
+import dev.gamut.storage.journal.JournalDiskSpace;
 import dev.gamut.storage.journal.JournalListener;
 import dev.gamut.storage.journal.JournalListener.SegmentPin;
 import java.util.ArrayList;
@@ -81,7 +81,7 @@ public final class Shard implements ConnectionHost {
   private Set<TableId> tracked = Set.of();
   private long trackingMillis;
   private TableHistory history = TableHistory.EMPTY;
-  private final ResourcePressure pressure;
+  private final ShardResourcePressure pressure;
   private final RecoveryMonitor recovery;
 
   private final long startedNanos;
@@ -132,15 +132,15 @@ public final class Shard implements ConnectionHost {
                 settings.requestBudgetBytes() / loops,
                 world.events()),
             now -> owner.loadChanged(this, now));
-    Appender appender = world.recovered().journal().appender(loop, new Listener());
+    JournalAppender appender = world.recovered().journal().appender(loop, new Listener());
     this.journal =
         new ShardJournal(appender, world.clock(), load.monitor().disk(), this::scheduleTurnEnd);
     this.chain =
         new RequestChain(
             settings.requestBudgetBytes() / loops,
             load.admission(),
-            new Access(settings.isOpen(), settings.firstCatalog(), List.of()));
-    this.pressure = new ResourcePressure(settings.dotLogBytes() / loops);
+            new RequestAuthorizer(settings.isOpen(), settings.firstCatalog(), List.of()));
+    this.pressure = new ShardResourcePressure(settings.dotLogBytes() / loops);
     this.diskSpace =
         new DiskSpaceMonitor(
             appender,
@@ -224,7 +224,7 @@ public final class Shard implements ConnectionHost {
     return journal;
   }
 
-  public Appender appender() {
+  public JournalAppender appender() {
     return journal.appender();
   }
 
@@ -256,7 +256,7 @@ public final class Shard implements ConnectionHost {
       Catalog catalog,
       Map<TableId, TableSpec> changed,
       List<@Nullable TableId> partitionTables,
-      Access access) {
+      RequestAuthorizer access) {
     chain.access(access);
     views.retain(partition -> access.tableOrSuccessor(partition) != null);
     releases.follow(catalog);
@@ -400,7 +400,7 @@ public final class Shard implements ConnectionHost {
   /// Receives the journal's events for this loop.
   private final class Listener implements JournalListener {
     @Override
-    public void diskSpaceChanged(DiskSpace space) {
+    public void diskSpaceChanged(JournalDiskSpace space) {
       Shard.this.diskSpace.notifyNode();
     }
 
@@ -431,13 +431,13 @@ public final class Shard implements ConnectionHost {
     return !diskSpace.storeFull.isEmpty();
   }
 
-  public ResourcePressure pressure() {
+  public ShardResourcePressure pressure() {
     return pressure;
   }
 
   /// Reports whether both the journal and the store have free space. Runs on the shard's loop.
   private static final class DiskSpaceMonitor {
-    private final Appender appender;
+    private final JournalAppender appender;
     private final Consumer<String> changed;
     private final Consumer<Throwable> fatal;
 
@@ -445,7 +445,8 @@ public final class Shard implements ConnectionHost {
     private String storeFull = "";
 
     /// @param changed receives which files are out of space, or an empty string if none are
-    DiskSpaceMonitor(Appender appender, Consumer<String> changed, Consumer<Throwable> fatal) {
+    DiskSpaceMonitor(
+        JournalAppender appender, Consumer<String> changed, Consumer<Throwable> fatal) {
       this.appender = appender;
       this.changed = changed;
       this.fatal = fatal;
@@ -465,8 +466,8 @@ public final class Shard implements ConnectionHost {
 
     /// Reports to the node whether the journal or the store is currently out of disk space.
     void notifyNode() {
-      DiskSpace space = appender.room();
-      String why = space == DiskSpace.OPEN ? storeFull : "journal: " + space;
+      JournalDiskSpace space = appender.room();
+      String why = space == JournalDiskSpace.OPEN ? storeFull : "journal: " + space;
       changed.accept(appender.fault().isEmpty() ? why : "journal: " + appender.fault());
     }
   }

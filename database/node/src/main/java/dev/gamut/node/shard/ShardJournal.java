@@ -5,9 +5,9 @@ import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.PartitionId;
 import dev.gamut.io.Clock;
-import dev.gamut.node.admission.DiskDelay;
-import dev.gamut.storage.journal.Appender;
-import dev.gamut.storage.journal.DiskSpace;
+import dev.gamut.node.admission.JournalLatencyMonitor;
+import dev.gamut.storage.journal.JournalAppender;
+import dev.gamut.storage.journal.JournalDiskSpace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -21,9 +21,9 @@ public final class ShardJournal {
 
   private static final RarePath STUCK = new RarePath("shard.stuck-journal");
 
-  private final Appender appender;
+  private final JournalAppender appender;
   private final Clock clock;
-  private final DiskDelay delay;
+  private final JournalLatencyMonitor delay;
   private final Runnable scheduleTurnEnd;
 
   /// A reused buffer in which each entry is encoded before the journal copies it.
@@ -35,21 +35,25 @@ public final class ShardJournal {
 
   /// @param delay measures how long batches wait for the disk
   /// @param scheduleTurnEnd schedules a call of [#commit] at the end of the loop iteration
-  ShardJournal(Appender appender, Clock clock, DiskDelay delay, Runnable scheduleTurnEnd) {
+  ShardJournal(
+      JournalAppender appender,
+      Clock clock,
+      JournalLatencyMonitor delay,
+      Runnable scheduleTurnEnd) {
     this.appender = appender;
     this.clock = clock;
     this.delay = delay;
     this.scheduleTurnEnd = scheduleTurnEnd;
   }
 
-  Appender appender() {
+  JournalAppender appender() {
     return appender;
   }
 
   boolean isStuck() {
-    DiskSpace space = appender.room();
-    return (space == DiskSpace.NONE && appender.pendingBytes() > STUCK_BYTES_MAX)
-        || (space != DiskSpace.OPEN && STUCK.isTaken());
+    JournalDiskSpace space = appender.room();
+    return (space == JournalDiskSpace.NONE && appender.pendingBytes() > STUCK_BYTES_MAX)
+        || (space != JournalDiskSpace.OPEN && STUCK.isTaken());
   }
 
   public void onceDurable(Runnable task) {

@@ -3,7 +3,7 @@ package dev.gamut.node.shard;
 import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
 import dev.gamut.io.Loop;
-import dev.gamut.node.admission.DiskDelay;
+import dev.gamut.node.admission.JournalLatencyMonitor;
 import dev.gamut.storage.BufferingStore;
 import dev.gamut.storage.Store;
 import java.util.List;
@@ -17,11 +17,11 @@ final class ShardStore implements Store {
 
   private final BufferingStore store;
   private final Loop loop;
-  private final Supplier<DiskDelay> disk;
+  private final Supplier<JournalLatencyMonitor> disk;
   private final Runnable endRead;
   private boolean isClosed;
 
-  ShardStore(BufferingStore store, Loop loop, Supplier<DiskDelay> disk) {
+  ShardStore(BufferingStore store, Loop loop, Supplier<JournalLatencyMonitor> disk) {
     this.disk = disk;
     this.endRead = () -> disk.get().endRead();
     this.store = store;

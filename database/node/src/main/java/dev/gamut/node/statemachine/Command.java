@@ -55,7 +55,7 @@ public record Command(
 
   /// Like format 6, but the stored outcome of a transaction's prepare step has timestamp 0. When a
   /// migration merges partitions, the coordinator's outcome for the same operation ID therefore
-  /// takes precedence over it, see [InheritedOutcome].
+  /// takes precedence over it, see [MigratedWriteOutcome].
   public static final int FORMAT_UNTIMED_PREPARE = 8;
 
   /// Like formats 6 and 7, for any catalog change. From the first such command on, the catalog
@@ -124,7 +124,7 @@ public record Command(
   /// fencing token, instead of evicting the lowest ones. A command without fencing tokens is
   /// returned unchanged. Requires cluster version 1.
   public Command retainingFences() {
-    return Fences.locksOf(operation).isEmpty()
+    return PartitionFencingTokens.locksOf(operation).isEmpty()
         ? this
         : new Command(epoch, id, operation, format, true);
   }

@@ -313,7 +313,7 @@ public final class ConflictLedger {
     }
     Bytes from = StoreKeys.conflict(descriptor, next - 1);
     Bytes to = StoreKeys.conflict(descriptor, watches.nextEntry() - 1);
-    StateLoader.page(
+    StateMachineLoader.page(
         store,
         new Store.Range(from, to, Integer.MAX_VALUE, Limits.PAGE_SIZE_MAX),
         page ->
@@ -492,7 +492,7 @@ public final class ConflictLedger {
   /// later.
   ///
   /// @param latest the latest write of each key. In a single-leader partition it is a delete, and
-  ///     is reported as the lost value's `winner`
+  ///   is reported as the lost value's `winner`
   Result withLaterWrites(Result.ConflictsResult page, Map<Bytes, Version> latest) {
     List<Result.ConflictEntry> entries = new ArrayList<>();
     for (Result.ConflictEntry entry : page.conflicts()) {

@@ -50,7 +50,7 @@ final class ConflictWatches {
 
   private boolean isChanged;
 
-  private record Generation(KeyFilter keys, RemovedWrites writes) {}
+  private record Generation(StoredBloomFilter keys, RemovedWrites writes) {}
 
   ConflictWatches(Store store, PartitionDescriptor descriptor, long filterBytes) {
     this.store = store;
@@ -60,7 +60,7 @@ final class ConflictWatches {
 
   private Generation generation(int number, long filterBytes) {
     return new Generation(
-        new KeyFilter(new ByteWriter().raw(stateKey).u8(number).u8(0).take(), filterBytes),
+        new StoredBloomFilter(new ByteWriter().raw(stateKey).u8(number).u8(0).take(), filterBytes),
         new RemovedWrites(store, new ByteWriter().raw(stateKey).u8(number).u8(1).take()));
   }
 
@@ -136,7 +136,7 @@ final class ConflictWatches {
           if (used == 0) {
             done.run();
           } else {
-            KeyFilter second = generations.getLast().keys();
+            StoredBloomFilter second = generations.getLast().keys();
             generations.getFirst().keys().load(store, () -> second.load(store, done));
           }
         });

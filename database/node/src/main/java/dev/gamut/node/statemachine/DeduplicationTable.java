@@ -316,7 +316,7 @@ public final class DeduplicationTable {
   /// with this one.
   void adopt(
       CallerWrites caller,
-      Function<CallerWrites.Write, InheritedOutcome> outcome,
+      Function<CallerWrites.Write, MigratedWriteOutcome> outcome,
       HybridTime expires) {
     ClientOutcomes known = new ClientOutcomes(caller.client());
     ClientOutcomes fingerprints = new ClientOutcomes(RequestFingerprints.client(caller.client()));
@@ -332,7 +332,7 @@ public final class DeduplicationTable {
   /// Several partitions together may have more outcomes of a client than one can retain. The oldest
   /// are then dropped until half of the capacity is free. A retry of such a write has an unknown
   /// outcome, and new writes succeed.
-  void adopt(ByteReader in, InheritedWrites.Rule rule) throws MalformedException {
+  void adopt(ByteReader in, MigratedWriteOutcomes.Rule rule) throws MalformedException {
     for (long id = in.varint(); id != 0; id = in.varint()) {
       HybridTime expires = new HybridTime(in.i64());
       long lowest = in.varint();
@@ -344,11 +344,12 @@ public final class DeduplicationTable {
       for (int i = 0; i < count; i++) {
         number += in.varint();
         int fingerprint = in.i32();
-        InheritedOutcome sent = new InheritedOutcome(Outcome.read(in), fingerprint);
+        MigratedWriteOutcome sent = new MigratedWriteOutcome(Outcome.read(in), fingerprint);
         Outcome known = client == null ? null : client.find(number);
-        InheritedOutcome next =
+        MigratedWriteOutcome next =
             rule.combine(
-                known == null ? null : new InheritedOutcome(known, fingerprint(id, number)), sent);
+                known == null ? null : new MigratedWriteOutcome(known, fingerprint(id, number)),
+                sent);
         if (next != null && (client == null || number >= client.lowestUnfinished())) {
           adopt(adopted, fingerprints, number, next);
         }
@@ -382,7 +383,7 @@ public final class DeduplicationTable {
       ClientOutcomes adoptedOutcomes,
       ClientOutcomes fingerprints,
       long number,
-      InheritedOutcome next) {
+      MigratedWriteOutcome next) {
     adoptedOutcomes.put(number, next.outcome(), _ -> {});
     long group = RequestFingerprints.number(number);
     Outcome adopted = fingerprints.find(group);

@@ -15,8 +15,9 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/// Reads and encodes the stored fencing tokens of a partition ([Fences]): a record `fence/` · lock
-/// for each lock, and a header under the empty name. Release 0.5.0 reads only format 1.
+/// Reads and encodes the stored fencing tokens of a partition ([PartitionFencingTokens]): a record
+/// `fence/` · lock for each lock, and a header under the empty name. Release 0.5.0 reads only
+/// format 1.
 ///
 ///     header   1 u8 · floor LEB128
 ///              2 u8 · floor LEB128 · highest token LEB128
@@ -113,7 +114,7 @@ public final class FenceRecords {
   /// Reads every stored fencing token. Use it only for a partition that still evicts tokens beyond
   /// a limit, as release 0.5.0 does, and so has few.
   void readAll(BiConsumer<String, Long> each, Runnable done) {
-    StateLoader.page(
+    StateMachineLoader.page(
         store,
         range(),
         page -> page.forEach(it -> visit(it.key(), it.value(), Position.START, each)),

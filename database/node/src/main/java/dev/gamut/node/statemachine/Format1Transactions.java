@@ -97,7 +97,7 @@ final class Format1Transactions {
   }
 
   /// Registers a prepared transaction from its stored record, whose format byte has been read.
-  Prepared load(ByteReader in) throws MalformedException {
+  PreparedTransaction load(ByteReader in) throws MalformedException {
     OperationId operation = OperationId.read(in);
     HybridTime time = new HybridTime(in.i64());
     if (!(TransactionRequest.read(in) instanceof TransactionRequest.Prepare request)) {
@@ -107,12 +107,12 @@ final class Format1Transactions {
     return locking(operation, time, request);
   }
 
-  /// Builds the [Prepared] record of a transaction with only what its locks need, and no values.
-  /// Format 1 does not record when the items that were read expire, so they are locked as if they
-  /// had expired, which also blocks readers.
-  static Prepared locking(
+  /// Builds the [PreparedTransaction] record of a transaction with only what its locks need, and no
+  /// values. Format 1 does not record when the items that were read expire, so they are locked as
+  /// if they had expired, which also blocks readers.
+  static PreparedTransaction locking(
       OperationId operation, HybridTime time, TransactionRequest.Prepare request) {
-    return new Prepared(
+    return new PreparedTransaction(
         operation,
         time,
         request.home(),

@@ -13,18 +13,21 @@ public final class ItemWriter {
   private final TableId table;
   private final LocalIndexes indexes;
   private final @Nullable ChangeFeed changes;
-  private final MigrationWatch watch;
+  private final MigrationRemovalRecorder watch;
 
   /// @param changes null if this writer does not record changes
   public ItemWriter(
-      TableId table, LocalIndexes indexes, @Nullable ChangeFeed changes, MigrationWatch watch) {
+      TableId table,
+      LocalIndexes indexes,
+      @Nullable ChangeFeed changes,
+      MigrationRemovalRecorder watch) {
     this.table = table;
     this.indexes = indexes;
     this.changes = changes;
     this.watch = watch;
   }
 
-  MigrationWatch watch() {
+  MigrationRemovalRecorder watch() {
     return watch;
   }
 

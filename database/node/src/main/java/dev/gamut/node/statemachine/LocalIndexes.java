@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// it has at that time, and then with every change.
 public final class LocalIndexes {
   private final PartitionDescriptor partition;
-  private final DerivedEntries expiry = DerivedEntries.ofExpiry();
-  private List<DerivedEntries> indexes = List.of();
+  private final IndexAndExpiryEntries expiry = IndexAndExpiryEntries.ofExpiry();
+  private List<IndexAndExpiryEntries> indexes = List.of();
 
   /// The ids of dropped indexes whose entries have yet to be deleted.
   private final List<Long> dropped = new ArrayList<>();
@@ -35,7 +35,7 @@ public final class LocalIndexes {
 
   /// The index that is being built; null if there is none. It may be dropped while the build waits
   /// for a page of items from the store.
-  private @Nullable DerivedEntries building;
+  private @Nullable IndexAndExpiryEntries building;
 
   /// A lower bound on the time at which the next item expires. The search for expired items is
   /// skipped until then.
@@ -68,13 +68,13 @@ public final class LocalIndexes {
 
   /// Sets the table's current indexes.
   public void define(List<IndexSpec> specs) {
-    List<DerivedEntries> next = new ArrayList<>();
+    List<IndexAndExpiryEntries> next = new ArrayList<>();
     for (IndexSpec spec : specs) {
-      DerivedEntries known = find(spec.id());
-      next.add(known == null ? DerivedEntries.of(spec) : known);
+      IndexAndExpiryEntries known = find(spec.id());
+      next.add(known == null ? IndexAndExpiryEntries.of(spec) : known);
       latestId = Math.max(latestId, spec.id());
     }
-    for (DerivedEntries index : indexes) {
+    for (IndexAndExpiryEntries index : indexes) {
       if (!next.contains(index)) {
         dropped.add(index.id());
       }
@@ -85,7 +85,7 @@ public final class LocalIndexes {
     }
   }
 
-  public List<DerivedEntries> all() {
+  public List<IndexAndExpiryEntries> all() {
     return indexes;
   }
 
@@ -95,8 +95,8 @@ public final class LocalIndexes {
     return id <= Math.max(knownId, latestId) && find(id) == null;
   }
 
-  public @Nullable DerivedEntries find(long id) {
-    for (DerivedEntries index : indexes) {
+  public @Nullable IndexAndExpiryEntries find(long id) {
+    for (IndexAndExpiryEntries index : indexes) {
       if (index.id() == id) {
         return index;
       }
@@ -121,7 +121,7 @@ public final class LocalIndexes {
     deleteDropped(batch);
     putNotes(encodedKey, expiry.entriesOf(after), batch);
     for (int i = 0; i < indexes.size(); i++) {
-      DerivedEntries index = indexes.get(i);
+      IndexAndExpiryEntries index = indexes.get(i);
       if (index.covers(encodedKey)) {
         changed(index, encodedKey, before, after, batch);
       }
@@ -129,13 +129,13 @@ public final class LocalIndexes {
   }
 
   private void changed(
-      DerivedEntries index,
+      IndexAndExpiryEntries index,
       Bytes encodedKey,
       @Nullable Item before,
       @Nullable Item after,
       Store.Batch batch) {
-    DerivedEntries.Entries old = index.entriesOf(before);
-    DerivedEntries.Entries next = index.entriesOf(after);
+    IndexAndExpiryEntries.Entries old = index.entriesOf(before);
+    IndexAndExpiryEntries.Entries next = index.entriesOf(after);
     for (Bytes entry : old.earlier().keySet()) {
       if (!next.earlier().containsKey(entry) && !Defect.LEAVE_INDEX_ENTRY.isPlanted()) {
         batch.delete(index.key(partition, entry, encodedKey));
@@ -152,15 +152,16 @@ public final class LocalIndexes {
   public void dismissNote(Bytes note, @Nullable Item item, long nowMillis, Store.Batch batch) {
     batch.delete(note);
     if (item != null) {
-      putNotes(encodedKeyOfNote(note), DerivedEntries.preciseNotesOf(item, nowMillis), batch);
+      putNotes(
+          encodedKeyOfNote(note), IndexAndExpiryEntries.preciseNotesOf(item, nowMillis), batch);
     }
   }
 
-  private void putNotes(Bytes encodedKey, DerivedEntries.Entries notes, Store.Batch batch) {
-    expiry.put(partition, notes, DerivedEntries.Entries.NONE, encodedKey, batch);
+  private void putNotes(Bytes encodedKey, IndexAndExpiryEntries.Entries notes, Store.Batch batch) {
+    expiry.put(partition, notes, IndexAndExpiryEntries.Entries.NONE, encodedKey, batch);
     for (Bytes note : notes.earlier().keySet()) {
-      nextExpiryMillis = Math.min(nextExpiryMillis, DerivedEntries.millisOf(note));
-      lowerFirstNote(DerivedEntries.millisOf(note));
+      nextExpiryMillis = Math.min(nextExpiryMillis, IndexAndExpiryEntries.millisOf(note));
+      lowerFirstNote(IndexAndExpiryEntries.millisOf(note));
     }
   }
 
@@ -178,8 +179,8 @@ public final class LocalIndexes {
   ///
   /// @param from the key at which to continue; null for the first page
   public Store.Range expiryNotes(@Nullable Bytes from, int countMax) {
-    Bytes all = StoreKeys.index(partition, DerivedEntries.EXPIRY);
-    Bytes first = Bytes.concat(all, DerivedEntries.noteAt(firstNoteMillis));
+    Bytes all = StoreKeys.index(partition, IndexAndExpiryEntries.EXPIRY);
+    Bytes first = Bytes.concat(all, IndexAndExpiryEntries.noteAt(firstNoteMillis));
     isReadingFirstNote = from == null;
     return new Store.Range(
         from == null ? first : from, StoreKeys.behind(all), countMax, Integer.MAX_VALUE);
@@ -213,7 +214,7 @@ public final class LocalIndexes {
   }
 
   private static long millisOf(Store.Entry note) {
-    return DerivedEntries.millisOf(StoreKeys.positionOf(note.key()));
+    return IndexAndExpiryEntries.millisOf(StoreKeys.positionOf(note.key()));
   }
 
   /// Returns the encoded key of the item that an expiry note refers to.
@@ -226,11 +227,11 @@ public final class LocalIndexes {
     return !dropped.isEmpty() || unbuilt() != null;
   }
 
-  private @Nullable DerivedEntries unbuilt() {
+  private @Nullable IndexAndExpiryEntries unbuilt() {
     if (!expiry.isBuilt()) {
       return expiry;
     }
-    for (DerivedEntries index : indexes) {
+    for (IndexAndExpiryEntries index : indexes) {
       if (!index.isBuilt()) {
         return index;
       }
@@ -268,7 +269,7 @@ public final class LocalIndexes {
   ///
   /// @param next the key of the next item; null at the end
   public void build(List<Store.Entry> items, @Nullable Bytes next, Store.Batch batch) {
-    DerivedEntries index = building;
+    IndexAndExpiryEntries index = building;
     if (index == null || !(index.isExpiry() || indexes.contains(index))) {
       return;
     }
@@ -280,8 +281,8 @@ public final class LocalIndexes {
     }
     for (Store.Entry entry : items) {
       Bytes encodedKey = StoreKeys.encodedKeyOf(entry.key());
-      DerivedEntries.Entries entries = index.entriesOf(ItemWriter.decode(entry.value()));
-      index.put(partition, entries, DerivedEntries.Entries.NONE, encodedKey, batch);
+      IndexAndExpiryEntries.Entries entries = index.entriesOf(ItemWriter.decode(entry.value()));
+      index.put(partition, entries, IndexAndExpiryEntries.Entries.NONE, encodedKey, batch);
     }
     Bytes encodedKey = next == null ? null : StoreKeys.encodedKeyOf(next);
     index.builtTo(encodedKey, index.itemCount() + items.size());
@@ -314,7 +315,7 @@ public final class LocalIndexes {
 
   private void load(Store.Entry record) {
     long id = StoreKeys.indexOfProgress(record.key());
-    DerivedEntries index = id == DerivedEntries.EXPIRY ? expiry : find(id);
+    IndexAndExpiryEntries index = id == IndexAndExpiryEntries.EXPIRY ? expiry : find(id);
     if (index == null) {
       dropped.add(id);
     } else {
@@ -356,7 +357,9 @@ public final class LocalIndexes {
   public static void deleteAll(PartitionDescriptor partition, Store.Batch batch) {
     Bytes all = StoreKeys.derived(partition);
     batch.deleteRange(all, StoreKeys.behind(all));
-    batch.put(StoreKeys.progress(partition, DerivedEntries.EXPIRY), DerivedEntries.NOTHING_BUILT);
+    batch.put(
+        StoreKeys.progress(partition, IndexAndExpiryEntries.EXPIRY),
+        IndexAndExpiryEntries.NOTHING_BUILT);
   }
 
   /// Returns a builder that derives the current indexes from a snapshot while it is installed.
@@ -367,16 +370,16 @@ public final class LocalIndexes {
   /// Derives index entries and expiry notes while a snapshot is installed.
   private static final class DerivedFromSnapshot implements SnapshotInstaller.Derived {
     private final PartitionDescriptor partition;
-    private final List<DerivedEntries> all = new ArrayList<>();
+    private final List<IndexAndExpiryEntries> all = new ArrayList<>();
     private final Bytes itemsFrom;
     private final Bytes itemsTo;
 
-    DerivedFromSnapshot(PartitionDescriptor partition, List<DerivedEntries> indexes) {
+    DerivedFromSnapshot(PartitionDescriptor partition, List<IndexAndExpiryEntries> indexes) {
       this.partition = partition;
       this.itemsFrom = StoreKeys.itemsFrom(partition);
       this.itemsTo = StoreKeys.itemsTo(partition);
-      all.add(DerivedEntries.ofExpiry());
-      indexes.forEach(index -> all.add(DerivedEntries.of(index.spec())));
+      all.add(IndexAndExpiryEntries.ofExpiry());
+      indexes.forEach(index -> all.add(IndexAndExpiryEntries.of(index.spec())));
     }
 
     @Override
@@ -393,14 +396,15 @@ public final class LocalIndexes {
       }
       Item item = ItemWriter.decode(entry.value());
       Bytes encodedKey = StoreKeys.encodedKeyOf(entry.key());
-      for (DerivedEntries each : all) {
-        each.put(partition, each.entriesOf(item), DerivedEntries.Entries.NONE, encodedKey, batch);
+      for (IndexAndExpiryEntries each : all) {
+        each.put(
+            partition, each.entriesOf(item), IndexAndExpiryEntries.Entries.NONE, encodedKey, batch);
       }
     }
 
     @Override
     public void finish(Store.Batch batch) {
-      for (DerivedEntries each : all) {
+      for (IndexAndExpiryEntries each : all) {
         each.builtTo(null, 0);
         each.putProgress(partition, batch);
       }

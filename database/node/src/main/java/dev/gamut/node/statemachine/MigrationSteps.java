@@ -13,7 +13,7 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.WriteName;
 import dev.gamut.model.internal.TableState;
-import dev.gamut.node.statemachine.InheritedWrites.Rule;
+import dev.gamut.node.statemachine.MigratedWriteOutcomes.Rule;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.FencePage.Position;
 import dev.gamut.wire.MigrationRequest;
@@ -50,9 +50,9 @@ public final class MigrationSteps {
   private final AppliedItems items;
   private final ItemWriter writer;
   private final DeduplicationTable outcomes;
-  private final Fences fences;
+  private final PartitionFencingTokens fences;
   private final Transactions transactions;
-  private final MigrationMarks marks;
+  private final ReplicaMigrationProgress marks;
 
   /// The cutover attempt from which this table, as the target of a migration, has all its items
   /// ([TableState#completeFromAttempt]). It comes from this node's catalog, and is not replicated.
@@ -65,7 +65,7 @@ public final class MigrationSteps {
       AppliedItems items,
       ItemWriter writer,
       DeduplicationTable outcomes,
-      Fences fences,
+      PartitionFencingTokens fences,
       Transactions transactions) {
     this.descriptor = descriptor;
     this.items = items;
@@ -73,7 +73,7 @@ public final class MigrationSteps {
     this.outcomes = outcomes;
     this.fences = fences;
     this.transactions = transactions;
-    this.marks = new MigrationMarks(descriptor);
+    this.marks = new ReplicaMigrationProgress(descriptor);
   }
 
   /// Updates what this class knows of the table's migration from a new specification in the
@@ -115,7 +115,8 @@ public final class MigrationSteps {
   /// if the table that this one replaced in a migration had already dropped the outcomes of the
   /// write's client as expired.
   public boolean mayBeEvicted(OperationId id) {
-    return outcomes.adopted(InheritedWrites.evictionOf(id)) != null && outcomes.stored(id) == null;
+    return outcomes.adopted(MigratedWriteOutcomes.evictionOf(id)) != null
+        && outcomes.stored(id) == null;
   }
 
   /// Returns whether all keys are locked for a cutover.
@@ -136,7 +137,7 @@ public final class MigrationSteps {
     losses = source;
   }
 
-  MigrationMarks marks() {
+  ReplicaMigrationProgress marks() {
     return marks;
   }
 
@@ -170,12 +171,12 @@ public final class MigrationSteps {
           adopt(adopted, entry, batch, () -> done.result(new Result.Missing()));
       case MigrationRequest.AdoptState(_, boolean isReordered, Bytes state) -> {
         Rule rule = isReordered ? Rule.OVERWRITE_WITHOUT_FINGERPRINTS : Rule.OVERWRITE;
-        InheritedWrites.adopt(state, rule, outcomes, in -> fences.adopt(in, batch));
+        MigratedWriteOutcomes.adopt(state, rule, outcomes, in -> fences.adopt(in, batch));
         done.result(new Result.Missing());
       }
       case MigrationRequest.MergeOutcomes(_, List<Bytes> pages) -> {
         for (Bytes page : pages) {
-          InheritedWrites.adopt(page, Rule.MERGE, outcomes, in -> fences.adopt(in, batch));
+          MigratedWriteOutcomes.adopt(page, Rule.MERGE, outcomes, in -> fences.adopt(in, batch));
         }
         done.result(new Result.Missing());
       }
@@ -221,7 +222,7 @@ public final class MigrationSteps {
       return UNFINISHED;
     }
     ByteWriter out = new ByteWriter().bytes(step.from().isNone() ? fences.toBytes() : Bytes.EMPTY);
-    InheritedWrites.writeEvictions(outcomes, version.time(), out);
+    MigratedWriteOutcomes.writeEvictions(outcomes, version.time(), out);
     WriteName next = outcomes.writeFrom(step.from(), step.sizeMax(), _ -> true, out);
     return new Result.MigrationState(out.take(), next, version);
   }
@@ -235,7 +236,7 @@ public final class MigrationSteps {
   private Result read(MigrationRequest.ReadOutcomes step, Version version) {
     Set<Outcome> omitted = new HashSet<>();
     long index = version.dot().sequence();
-    for (Prepared each : transactions.prepared()) {
+    for (PreparedTransaction each : transactions.prepared()) {
       if (each.attempt() != 0
           && outcomes.stored(each.operation()) instanceof Outcome.Applied stored) {
         omitted.add(stored);
@@ -243,7 +244,7 @@ public final class MigrationSteps {
       }
     }
     ByteWriter out = new ByteWriter().bytes(Bytes.EMPTY);
-    InheritedWrites.writeEvictions(outcomes, version.time(), out);
+    MigratedWriteOutcomes.writeEvictions(outcomes, version.time(), out);
     WriteName next =
         outcomes.writeFrom(
             step.from(),

@@ -35,9 +35,9 @@ public final class RedisLocks {
 
   private final boolean isOnlyPartition;
   private final AppliedItems items;
-  private final Fences fences;
+  private final PartitionFencingTokens fences;
 
-  RedisLocks(PartitionDescriptor descriptor, AppliedItems items, Fences fences) {
+  RedisLocks(PartitionDescriptor descriptor, AppliedItems items, PartitionFencingTokens fences) {
     this.isOnlyPartition = descriptor.from().isEmpty() && descriptor.to() == null;
     this.items = items;
     this.fences = fences;

@@ -31,7 +31,7 @@ public record ReplicaLimits(
   public static final ReplicaLimits DEFAULT =
       new ReplicaLimits(
           DeduplicationTable.PER_CLIENT_MAX,
-          Fences.COUNT_MAX,
+          PartitionFencingTokens.COUNT_MAX,
           ConflictLedger.Bounds.DEFAULT,
           new ConflictLedger.Bounds(30 * 24 * 3_600_000L, 32 << 10),
           1L << 30,

@@ -39,7 +39,7 @@ public final class RequestFingerprints {
 
   /// A fingerprint that matches any request. A migration that release 0.4.0 started stores it if
   /// the target table orders its keys differently, because requests then have other fingerprints.
-  /// Later migrations store it only with an unknown outcome, see [InheritedOutcome].
+  /// Later migrations store it only with an unknown outcome, see [MigratedWriteOutcome].
   static final int ANY = 2;
 
   private static final int GROUP = 6;
@@ -61,7 +61,7 @@ public final class RequestFingerprints {
   /// @param steps all steps of the transaction, as [Step#translate] returns them
   /// @param tables the identities of their tables
   public static List<Integer> ofTransaction(List<Step> steps, Collection<TableIdentity> tables) {
-    return InheritedTtls.forms(steps, tables).stream()
+    return RetryTtlVariants.forms(steps, tables).stream()
         .flatMap(form -> ofTransaction(form).stream())
         .distinct()
         .toList();

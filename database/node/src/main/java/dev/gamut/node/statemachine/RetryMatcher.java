@@ -68,7 +68,7 @@ public final class RetryMatcher {
   /// recognizes retries. The result has the fingerprint that the participant has stored for the
   /// transaction, if any. It is empty if that fingerprint is merely the checksum of the encoded
   /// request, which would no longer match a retry after a migration.
-  public List<Integer> fingerprintsOf(Prepared prepared) {
+  public List<Integer> fingerprintsOf(PreparedTransaction prepared) {
     int stored = outcomes.fingerprint(prepared.operation());
     return stored == RequestFingerprints.NONE || stored == prepared.request()
         ? List.of()
@@ -93,7 +93,7 @@ public final class RetryMatcher {
   private List<Operation> forms(Operation operation) {
     return identity == null
         ? List.of(operation)
-        : InheritedTtls.forms(operation, descriptor.table(), identity.ttls());
+        : RetryTtlVariants.forms(operation, descriptor.table(), identity.ttls());
   }
 
   /// Returns whether an outcome belongs to a transaction that committed before a migration which

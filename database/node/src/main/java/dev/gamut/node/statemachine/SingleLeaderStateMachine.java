@@ -53,14 +53,14 @@ public final class SingleLeaderStateMachine implements StateMachine {
   private final Store store;
   private final PartitionDescriptor descriptor;
   private final ConflictLedger ledger;
-  private final LossEvidence evidence;
+  private final FailoverLossClassifier evidence;
 
   /// The time and key of the most recent deletes. They show whether the key of a lost write was
   /// deleted later, in which case it should not be restored. The ledger also records deletes, but
   /// release 0.5.0 reads only these records.
-  private final LatestRecords deletes;
+  private final BoundedRecordSet deletes;
 
-  private final FormerLeaders formerLeaders;
+  private final FormerLeaderTracker formerLeaders;
   private Runnable onWritten = () -> {};
   private LossListener onLost = (_, _, _) -> {};
   private long lastTerm;
@@ -84,9 +84,9 @@ public final class SingleLeaderStateMachine implements StateMachine {
     this.descriptor = descriptor;
     this.table = table;
     this.acknowledgement = acknowledgement;
-    this.evidence = new LossEvidence(store, descriptor);
-    this.deletes = new LatestRecords(descriptor, "repeated/d", DELETES_MAX.getInt());
-    this.formerLeaders = new FormerLeaders(descriptor);
+    this.evidence = new FailoverLossClassifier(store, descriptor);
+    this.deletes = new BoundedRecordSet(descriptor, "repeated/d", DELETES_MAX.getInt());
+    this.formerLeaders = new FormerLeaderTracker(descriptor);
     this.ledger =
         new ConflictLedger(
             store,
@@ -100,7 +100,7 @@ public final class SingleLeaderStateMachine implements StateMachine {
     List<LossRange> ranges = acknowledgement.canLose() ? lossRanges(now.millis()) : List.of();
     return new LossSummary(
         ranges.stream().filter(range -> !range.isGone()).map(LossRange::node).toList(),
-        ranges.isEmpty() ? ledger.keepMillis() : FormerLeaders.LOST_DISK_RETENTION_MILLIS);
+        ranges.isEmpty() ? ledger.keepMillis() : FormerLeaderTracker.LOST_DISK_RETENTION_MILLIS);
   }
 
   public Acknowledgement acknowledgement() {
@@ -340,7 +340,7 @@ public final class SingleLeaderStateMachine implements StateMachine {
   public void load(Runnable done) {
     Runnable last =
         () ->
-            StateLoader.position(
+            StateMachineLoader.position(
                 store,
                 descriptor,
                 applied -> {
@@ -351,11 +351,11 @@ public final class SingleLeaderStateMachine implements StateMachine {
                   done.run();
                 });
     Runnable losses = () -> ledger.load(last);
-    evidence.load(() -> table.load(() -> LatestRecords.load(store, records(), losses)));
+    evidence.load(() -> table.load(() -> BoundedRecordSet.load(store, records(), losses)));
   }
 
-  private List<LatestRecords> records() {
-    List<LatestRecords> records = new ArrayList<>(evidence.records());
+  private List<BoundedRecordSet> records() {
+    List<BoundedRecordSet> records = new ArrayList<>(evidence.records());
     records.add(deletes);
     records.addAll(formerLeaders.records());
     return records;

@@ -61,7 +61,7 @@ public interface StateMachine {
 
   /// Passes `each` the write numbers that each client has used, for applications that manage their
   /// own operation IDs. The numbers of applied writes are listed under the client ID. Those of all
-  /// attempted writes are listed under the client ID plus [InheritedWrites#ATTEMPTED].
+  /// attempted writes are listed under the client ID plus [MigratedWriteOutcomes#ATTEMPTED].
   default void listSequences(BiConsumer<Long, SequenceWindow> each) {}
 
   /// Returns the local indexes and expiry notes, or null if this state machine has no items.

@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// All integers are big-endian, so the keys of a table, a key space and a partition are contiguous.
 /// The meta record of kind 5 in partition 0 records disk rollbacks. Each replica derives its own
-/// [DerivedEntries], which are never transferred. Key space 02 (history) is reserved but unused.
+/// [IndexAndExpiryEntries], which are never transferred. Key space 02 (history) is reserved but
+/// unused.
 public final class StoreKeys {
   private static final int FORMAT = 1;
   private static final int ITEMS = 1;

@@ -41,7 +41,7 @@ public final class TableStateMachine implements StateMachine {
   private final ReplicaLimits limits;
   private final DeduplicationTable outcomes;
   private final RetryMatcher retries;
-  private final Fences fences;
+  private final PartitionFencingTokens fences;
   private final ChangeFeed changes;
   private final ItemWriter writer;
   private final AppliedItems items;
@@ -58,13 +58,14 @@ public final class TableStateMachine implements StateMachine {
     this.store = store;
     this.changes = new ChangeFeed(store, descriptor, limits.changesBytes());
     this.writer =
-        new ItemWriter(descriptor.table(), indexes, changes, new MigrationWatch(store, descriptor));
+        new ItemWriter(
+            descriptor.table(), indexes, changes, new MigrationRemovalRecorder(store, descriptor));
     this.items = new AppliedItems(store, descriptor.table());
     this.descriptor = descriptor;
     this.limits = limits;
     this.outcomes =
         new DeduplicationTable(StoreKeys.protocol(descriptor), limits.unfinishedWrites());
-    this.fences = new Fences(store, descriptor, limits.fencedLocks());
+    this.fences = new PartitionFencingTokens(store, descriptor, limits.fencedLocks());
     this.transactions = new Transactions(descriptor, items, writer, outcomes, fences, limits);
     this.retries = transactions.retries();
     this.migration = new MigrationSteps(descriptor, items, writer, outcomes, fences, transactions);
@@ -253,7 +254,7 @@ public final class TableStateMachine implements StateMachine {
                   migration.itemsToRead(adopt.items());
               default -> List.of();
             });
-    List<Bytes> tokens = fences.keysToRead(Fences.locksOf(command.operation()));
+    List<Bytes> tokens = fences.keysToRead(PartitionFencingTokens.locksOf(command.operation()));
     return tokens.isEmpty() ? keys : Stream.concat(tokens.stream(), keys.stream()).toList();
   }
 
@@ -280,10 +281,11 @@ public final class TableStateMachine implements StateMachine {
   public void listSequences(BiConsumer<Long, SequenceWindow> each) {
     for (ClientOutcomes caller : outcomes.callers()) {
       each.accept(caller.id, caller.appliedWindow());
-      each.accept(InheritedWrites.ATTEMPTED + caller.id, caller.window());
+      each.accept(MigratedWriteOutcomes.ATTEMPTED + caller.id, caller.window());
     }
     if (outcomes.grantedMillis() > 0) {
-      each.accept(InheritedWrites.EVICTED_IDS, SequenceWindow.below(outcomes.grantedMillis() + 1));
+      each.accept(
+          MigratedWriteOutcomes.EVICTED_IDS, SequenceWindow.below(outcomes.grantedMillis() + 1));
     }
   }
 
@@ -316,7 +318,7 @@ public final class TableStateMachine implements StateMachine {
   public void load(Runnable done) {
     outcomes.clear();
     items.written();
-    StateLoader.load(
+    StateMachineLoader.load(
         store,
         outcomes,
         descriptor,

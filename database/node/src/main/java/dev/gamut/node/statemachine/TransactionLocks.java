@@ -4,7 +4,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.model.Key;
 import dev.gamut.node.apply.EvaluatedStep;
-import dev.gamut.wire.FeedEnd;
+import dev.gamut.wire.FeedEndRequest;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.ReadChangedKeys;
 import dev.gamut.wire.Result;
@@ -250,7 +250,7 @@ public final class TransactionLocks {
     boolean readsItems =
         !(operation instanceof Operation.ReadChanges
             || operation instanceof Operation.SnapshotOperation);
-    if (tableLockHolder != null && (readsItems || operation.equals(FeedEnd.REQUEST))) {
+    if (tableLockHolder != null && (readsItems || operation.equals(FeedEndRequest.REQUEST))) {
       found.add(tableLockHolder);
     }
     switch (operation) {

@@ -70,12 +70,14 @@ final class TransactionSteps {
 
   /// Returns the encoded keys of the items that [#judge] and [#write] may read for a request.
   List<Bytes> itemsToRead(
-      TransactionRequest request, Command command, Map<TransactionId, Prepared> prepared) {
+      TransactionRequest request,
+      Command command,
+      Map<TransactionId, PreparedTransaction> prepared) {
     return switch (request) {
       case TransactionRequest.Prepare prepare -> itemsToJudge(prepare.steps(), command);
       case TransactionRequest.Decide decide -> itemsToJudge(decide.steps(), command);
       case TransactionRequest.Finish(TransactionId id, boolean isCommitted) when isCommitted -> {
-        Prepared known = prepared.get(id);
+        PreparedTransaction known = prepared.get(id);
         yield known == null ? List.of() : itemsToReplace(known.steps());
       }
       default -> List.of();

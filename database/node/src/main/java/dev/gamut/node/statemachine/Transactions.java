@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
 /// Applies the transaction steps in a partition's log, see [TransactionRequest].
 ///
 /// Two kinds of records are replicated state, which is stored and included in snapshots. A
-/// [Prepared] record holds its locks until the coordinator has decided. A [CommitRecord] remains at
-/// the coordinator until all participants have finished. The outcome of a transaction is stored
-/// under its operation id, like that of any other write.
+/// [PreparedTransaction] record holds its locks until the coordinator has decided. A [CommitRecord]
+/// remains at the coordinator until all participants have finished. The outcome of a transaction is
+/// stored under its operation id, like that of any other write.
 ///
 /// A transaction is evaluated once, against the items at that time. The new values are stored, and
 /// written when it finishes. That cannot fail, because the locks have prevented conflicting
@@ -55,12 +55,12 @@ public final class Transactions {
   private final TransactionSteps steps;
   private final DeduplicationTable outcomes;
   private final RetryMatcher retries;
-  private final Fences fences;
+  private final PartitionFencingTokens fences;
   private final ReplicaLimits limits;
   private final RecentRemovals removals;
   private final Format1Transactions format1;
   private final TransactionLocks locks = new TransactionLocks();
-  private final TreeMap<TransactionId, Prepared> prepared = new TreeMap<>();
+  private final TreeMap<TransactionId, PreparedTransaction> prepared = new TreeMap<>();
   private final TreeMap<TransactionId, CommitRecord> decided = new TreeMap<>();
   private boolean isFormatKnown;
   private boolean isClosed;
@@ -71,7 +71,7 @@ public final class Transactions {
       AppliedItems items,
       ItemWriter writer,
       DeduplicationTable outcomes,
-      Fences fences,
+      PartitionFencingTokens fences,
       ReplicaLimits limits) {
     this.descriptor = descriptor;
     this.outcomes = outcomes;
@@ -160,7 +160,7 @@ public final class Transactions {
   }
 
   /// Returns the transactions that are prepared here and await their coordinator's decision.
-  public Collection<Prepared> prepared() {
+  public Collection<PreparedTransaction> prepared() {
     return prepared.values();
   }
 
@@ -205,7 +205,7 @@ public final class Transactions {
       case TransactionRequest.Finish(TransactionId transaction, boolean isCommitted) ->
           finish(transaction, isCommitted, entry, batch, done);
       case TransactionRequest.Release(TransactionId transaction, long attempt) -> {
-        Prepared known = prepared.get(transaction);
+        PreparedTransaction known = prepared.get(transaction);
         if (known == null || attempt == 0 || known.attempt() != attempt) {
           done.result(new Result.Missing());
         } else {
@@ -258,7 +258,7 @@ public final class Transactions {
           Version version = version(entry);
           if (!Defect.FORGET_WHAT_WAS_PREPARED.isPlanted()) {
             // Without a timestamp, this outcome never replaces the coordinator's decision when a
-            // migration merges them, see InheritedOutcome.
+            // migration merges them, see MigratedWriteOutcome.
             Version stored =
                 command.isUntimedPrepare() ? new Version(HybridTime.ZERO, version.dot()) : version;
             outcomes.remember(
@@ -274,8 +274,8 @@ public final class Transactions {
       Command command,
       LogEntry entry,
       Store.Batch batch) {
-    Prepared next =
-        new Prepared(
+    PreparedTransaction next =
+        new PreparedTransaction(
             command.id(),
             entry.time(),
             request.home(),
@@ -294,7 +294,7 @@ public final class Transactions {
             : Format1Transactions.locking(command.id(), entry.time(), request));
   }
 
-  private void add(Prepared next) {
+  private void add(PreparedTransaction next) {
     prepared.put(next.id(), next);
     locks.lock(next.id(), next.steps(), next.replacedBytes() > limits.replacedBytes());
   }
@@ -377,7 +377,7 @@ public final class Transactions {
       LogEntry entry,
       Store.Batch batch,
       StateMachine.Done done) {
-    Prepared known = prepared.get(id);
+    PreparedTransaction known = prepared.get(id);
     if (known == null || isDroppedAsForgotten(known, entry)) {
       DefensiveBranch.DUPLICATE_FINISH_IGNORED.taken();
       done.result(new Result.Missing());
@@ -401,7 +401,7 @@ public final class Transactions {
     }
   }
 
-  private boolean isDroppedAsForgotten(Prepared known, LogEntry entry) {
+  private boolean isDroppedAsForgotten(PreparedTransaction known, LogEntry entry) {
     return Defect.FINISH_UNLESS_FORGOTTEN.isPlanted()
         && outcomes.find(known.operation(), entry.time()) instanceof Outcome.Unknown;
   }
@@ -456,18 +456,18 @@ public final class Transactions {
     isFormatKnown = false;
     isClosed = false;
     isLoading = true;
-    StateLoader.page(
+    StateMachineLoader.page(
         store,
         range(PREPARED),
         this::loadPrepared,
         () ->
-            StateLoader.page(
+            StateMachineLoader.page(
                 store, range(DECIDED), this::loadDecided, () -> loadKnown(store, done)));
   }
 
   private void loadKnown(Store store, Runnable done) {
     isLoading = false;
-    StateLoader.page(store, range(KNOWN), this::loadKnown, done);
+    StateMachineLoader.page(store, range(KNOWN), this::loadKnown, done);
   }
 
   private void loadKnown(List<Store.Entry> records) {
@@ -482,7 +482,8 @@ public final class Transactions {
       add(
           switch (format) {
             case Format1Transactions.FORMAT -> format1.load(in);
-            case Prepared.FORMAT, Prepared.FORMAT_RELEASABLE -> Prepared.read(format, in);
+            case PreparedTransaction.FORMAT, PreparedTransaction.FORMAT_RELEASABLE ->
+                PreparedTransaction.read(format, in);
             default -> throw unknown(format);
           });
     }

@@ -9,17 +9,17 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.node.statemachine.AppliedPosition;
 import dev.gamut.node.statemachine.LocalIndexes;
-import dev.gamut.node.statemachine.StateLoader;
 import dev.gamut.node.statemachine.StateMachine;
+import dev.gamut.node.statemachine.StateMachineLoader;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.node.strategy.consensus.ConsensusStarter;
-import dev.gamut.node.strategy.consensus.TermReader;
+import dev.gamut.node.strategy.consensus.RaftTermReader;
 import dev.gamut.node.strategy.replica.Replica;
 import dev.gamut.node.strategy.replica.ReplicaDataRemoval;
 import dev.gamut.node.strategy.replica.ReplicaHost;
-import dev.gamut.node.strategy.replica.SilentReplica;
-import dev.gamut.node.strategy.replica.Strategy;
+import dev.gamut.node.strategy.replica.ReplicaStrategy;
 import dev.gamut.node.strategy.replica.StrategySettings;
+import dev.gamut.node.strategy.replica.UnresponsiveReplicaStub;
 import dev.gamut.storage.Store;
 import dev.gamut.storage.journal.RecoveredGroup;
 import java.util.function.Consumer;
@@ -37,7 +37,7 @@ public final class ReplicaStarter {
 
   /// Returns the term of an encoded log entry. The journal indexes these terms for [#start].
   public static long termOf(Bytes entry) {
-    return TermReader.termOf(entry);
+    return RaftTermReader.termOf(entry);
   }
 
   /// @param group the partition's state in the journal; null if there is none
@@ -56,7 +56,7 @@ public final class ReplicaStarter {
 
   /// @param done receives the replica, or null if this node cannot serve it
   public void start(StrategyKind kind, Consumer<@Nullable Replica> done) {
-    Strategy strategy = StrategyRegistry.of(kind);
+    ReplicaStrategy strategy = StrategyRegistry.of(kind);
     if (kind == StrategyKind.LOCAL && hasLeftoverData() && !descriptor.hasJoined(host.self())) {
       // An online migration has replaced the table, but this node's catalog does not show it yet.
       done.accept(null);
@@ -134,27 +134,31 @@ public final class ReplicaStarter {
     }
   }
 
-  private Strategy.Recovered recovered(AppliedPosition applied, @Nullable Bytes installing) {
-    return new Strategy.Recovered(host, descriptor, machine, group, settings, applied, installing);
+  private ReplicaStrategy.Recovered recovered(AppliedPosition applied, @Nullable Bytes installing) {
+    return new ReplicaStrategy.Recovered(
+        host, descriptor, machine, group, settings, applied, installing);
   }
 
-  private void load(Strategy strategy, Consumer<@Nullable Replica> done) {
+  private void load(ReplicaStrategy strategy, Consumer<@Nullable Replica> done) {
     host.store()
         .get(
             StoreKeys.installing(descriptor.id()),
             mark ->
                 machine.load(
                     () ->
-                        StateLoader.position(
+                        StateMachineLoader.position(
                             host.store(),
                             descriptor,
                             position -> start(strategy, recovered(position, mark), done))));
   }
 
   private void start(
-      Strategy strategy, Strategy.Recovered replica, Consumer<@Nullable Replica> done) {
+      ReplicaStrategy strategy,
+      ReplicaStrategy.Recovered replica,
+      Consumer<@Nullable Replica> done) {
     if (group != null && group.damaged() && descriptor.isOnlyReplica(host.self())) {
-      String reason = group.isLost() ? SilentReplica.LOST : SilentReplica.UNREADABLE;
+      String reason =
+          group.isLost() ? UnresponsiveReplicaStub.LOST : UnresponsiveReplicaStub.UNREADABLE;
       strategy.startDamaged(replica, reason, done);
     } else {
       strategy.start(replica, done);

@@ -162,8 +162,8 @@ final class AdmissionTest {
 
   @Test
   void whoeverIsRefusedOftenIsToldToComeBackLater() {
-    assertEquals(50, TableRequests.busy(0.5).retryAfterMillis());
-    assertEquals(1_000, TableRequests.busy(0).retryAfterMillis());
+    assertEquals(50, TableRequestLimiter.busy(0.5).retryAfterMillis());
+    assertEquals(1_000, TableRequestLimiter.busy(0).retryAfterMillis());
   }
 
   /// A loop may be late because its code is not compiled yet, or because others have the processor.

@@ -42,13 +42,13 @@ final class PlacementTest {
     return Catalog.first(new UUID(1, 2), members);
   }
 
-  private static Alteration create(Catalog catalog, TableSpec spec) {
+  private static CatalogChangeResult create(Catalog catalog, TableSpec spec) {
     return alter(catalog, new CatalogChange.CreateTable(spec.forMembers(catalog.members())));
   }
 
-  private static Alteration alter(Catalog catalog, CatalogChange change) {
+  private static CatalogChangeResult alter(Catalog catalog, CatalogChange change) {
     long index = catalog.version() + 1;
-    return Alteration.of(
+    return CatalogChangeResult.of(
         catalog, new LogEntry(index, 1, HybridTime.ofMillis(index), Bytes.EMPTY), change);
   }
 

@@ -45,7 +45,7 @@ abstract class RebalancingScenario {
 
   Result.@Nullable Refused make(CatalogChange change) {
     LogEntry entry = new LogEntry(++version, 1, HybridTime.ofMillis(1), Bytes.EMPTY);
-    Alteration made = Alteration.of(catalog, entry, change);
+    CatalogChangeResult made = CatalogChangeResult.of(catalog, entry, change);
     if (made.refused() == null) {
       catalog = requireNonNull(made.catalog());
     }

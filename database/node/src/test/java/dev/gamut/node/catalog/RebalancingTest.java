@@ -71,7 +71,7 @@ final class RebalancingTest extends RebalancingScenario {
   /// The answer to a change was lost, somebody thought better of it, and then it is sent again.
   @Test
   void aRepetitionDoesNotUndoWhatWasDecidedSince() {
-    RecentDecisions decisions = new RecentDecisions();
+    CatalogRetryFilter decisions = new CatalogRetryFilter();
     NodeId fourth = add("n4:1");
     CatalogChange drain = new CatalogChange.SetMemberState(fourth, Member.State.DRAINING);
     decisions.follow(catalog, 0);

@@ -83,9 +83,10 @@ final class ReplicaAssignmentsTest {
   @Test
   void everythingIsPendingOnANewNodeUntilItIsRemoved() {
     var add = new CatalogChange.AddMember(FOURTH, "d:1", "", "");
-    catalog = ReplicaAssignments.track(catalog, ClusterMembers.add(catalog, 1, add), true);
+    catalog = ReplicaAssignments.track(catalog, CatalogMemberChanges.add(catalog, 1, add), true);
     assertEquals(Map.of(FOURTH, origin()), catalog.pending().fromOrigins());
-    catalog = ReplicaAssignments.track(catalog, ClusterMembers.remove(catalog, 2, FOURTH), true);
+    catalog =
+        ReplicaAssignments.track(catalog, CatalogMemberChanges.remove(catalog, 2, FOURTH), true);
     assertEquals(Map.of(), catalog.pending().fromOrigins());
   }
 }

@@ -314,7 +314,7 @@ final class ReplicaMovesTest {
     create(StrategyKind.LEADERLESS, true);
     NodeId handoff = partition().peers().fallbacks().getFirst();
     assertTrue(refusal(handoff, home(0)).contains("has no replica"));
-    catalog = ClusterMembers.set(catalog, ++version, handoff, Member.State.DRAINING);
+    catalog = CatalogMemberChanges.set(catalog, ++version, handoff, Member.State.DRAINING);
     long origin = partition().originOf(handoff);
     begin(handoff, home(0), false);
     assertFalse(partition().peers().fallbacks().contains(handoff));

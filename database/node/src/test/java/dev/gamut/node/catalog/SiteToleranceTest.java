@@ -11,7 +11,7 @@ import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Member;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableSpec;
-import dev.gamut.model.internal.SiteTolerance;
+import dev.gamut.model.internal.SiteFailureTolerance;
 import dev.gamut.model.lock.LocksTable;
 import dev.gamut.wire.CatalogChange;
 import java.time.Duration;
@@ -111,9 +111,9 @@ final class SiteToleranceTest extends RebalancingScenario {
     if (siteCount >= 3) {
       found(sites);
       upgrade();
-      assertTrue(SiteTolerance.isAchievable(catalog, 3), sites);
+      assertTrue(SiteFailureTolerance.isAchievable(catalog, 3), sites);
       for (int count = 3; count <= 5; count++) {
-        if (SiteTolerance.isAchievable(catalog, count)) {
+        if (SiteFailureTolerance.isAchievable(catalog, count)) {
           assertNull(
               make(
                   new CatalogChange.CreateTable(
@@ -162,7 +162,7 @@ final class SiteToleranceTest extends RebalancingScenario {
   }
 
   private void assertTolerant() {
-    assertTolerant(SiteTolerance.catalogVoters(catalog));
+    assertTolerant(SiteFailureTolerance.catalogVoters(catalog));
     catalog.partitions().values().forEach(partition -> assertTolerant(partition.replicas()));
   }
 

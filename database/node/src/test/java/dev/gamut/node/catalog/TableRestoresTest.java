@@ -33,10 +33,10 @@ import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSettings;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
-import dev.gamut.model.internal.TableSwap;
-import dev.gamut.model.internal.UndoMark;
+import dev.gamut.model.internal.RestoreUndoMark;
+import dev.gamut.model.internal.RestoredTableSwap;
 import dev.gamut.node.peer.PeerReleases;
-import dev.gamut.node.request.RestoreCheck;
+import dev.gamut.node.request.RestoredTableRequestCheck;
 import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Envelope;
@@ -71,7 +71,7 @@ final class TableRestoresTest {
   private @Nullable Reason apply(CatalogChange change) {
     index++;
     LogEntry entry = new LogEntry(index, 1, HybridTime.ofMillis(1_000 + index), Bytes.EMPTY);
-    Alteration result = Alteration.of(catalog, entry, change);
+    CatalogChangeResult result = CatalogChangeResult.of(catalog, entry, change);
     Result.Refused refused = result.refused();
     if (refused != null) {
       return refused.reason();
@@ -103,7 +103,7 @@ final class TableRestoresTest {
         requireNonNull(NameGeneration.forClients(known).table(id)).partitions().getFirst();
     Envelope envelope = Envelope.own(Priority.INTERACTIVE, 1, routed.id(), routed.epoch());
     Result.Refused refused =
-        RestoreCheck.check(
+        RestoredTableRequestCheck.check(
             new Request(envelope, operation),
             routed,
             table -> requireNonNull(catalog.table(table)).spec());
@@ -154,7 +154,8 @@ final class TableRestoresTest {
     assertEquals(sample, previous.get("swappedOut"));
     assertEquals("1004", previous.get("undoneAt"));
     assertEquals(
-        new TableSwap(3, 1003, "a", "a-before-restore", "id/a"), TableSwap.thatPublished(restored));
+        new RestoredTableSwap(3, 1003, "a", "a-before-restore", "id/a"),
+        RestoredTableSwap.thatPublished(restored));
     TableSpec reverting = TableCopy.reverting(spec("a"), new TableId(300));
     assertEquals("300", reverting.settings().more().get("reverts"));
     assertTrue(TableCopy.reverts(reverting, new TableId(300)));
@@ -165,11 +166,11 @@ final class TableRestoresTest {
     PartitionId partition = new PartitionId(7);
     ChangePosition plain = ChangePosition.of(new TableId(3)).with(partition, Bytes.utf8("p"));
     String sample = "1OZ4RAEDAgAIAewHAAAAAAAHAXA";
-    assertEquals(sample, UndoMark.marked(plain, 1004).toString());
+    assertEquals(sample, RestoreUndoMark.marked(plain, 1004).toString());
     ChangePosition parsed = ChangePosition.parse(sample).of(partition);
-    assertFalse(UndoMark.invalidates(parsed, 1004));
-    assertTrue(UndoMark.invalidates(parsed, 1005));
-    assertTrue(UndoMark.invalidates(plain, 1004));
+    assertFalse(RestoreUndoMark.invalidates(parsed, 1004));
+    assertTrue(RestoreUndoMark.invalidates(parsed, 1005));
+    assertTrue(RestoreUndoMark.invalidates(plain, 1004));
   }
 
   @Test

@@ -14,7 +14,7 @@ import dev.gamut.model.SessionMark;
 import dev.gamut.model.SessionNeed;
 import dev.gamut.model.WriteName;
 import dev.gamut.model.internal.CausalPast;
-import dev.gamut.node.causal.Dependency.Scope;
+import dev.gamut.node.causal.CausalDependency.Scope;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +30,7 @@ final class DependenciesTest {
 
   private final Dependencies all = new Dependencies();
 
-  private static List<Dependency> overflow(IntFunction<Dependency> entry) {
+  private static List<CausalDependency> overflow(IntFunction<CausalDependency> entry) {
     Dependencies full = new Dependencies();
     IntStream.rangeClosed(2, 12).mapToObj(entry).forEach(full::add);
     full.limitTo(10, () -> WILDCARD);
@@ -40,26 +40,27 @@ final class DependenciesTest {
   @Test
   void tooManyEntriesAreReplacedByOneThatImpliesThem() {
     assertEquals(
-        List.of(new Dependency(KEY.wholeTable(), new Dot(5, 12))),
-        overflow(i -> Dependency.of(Scope.of(3, Key.of("k" + i)), new Dot(5, i), i % 2, WRITE)));
+        List.of(new CausalDependency(KEY.wholeTable(), new Dot(5, 12))),
+        overflow(
+            i -> CausalDependency.of(Scope.of(3, Key.of("k" + i)), new Dot(5, i), i % 2, WRITE)));
     assertEquals(
-        List.of(new Dependency(Scope.EVERYTHING, WILDCARD)),
-        overflow(i -> new Dependency(Scope.of(i, Key.of("k1")), DOT)));
+        List.of(new CausalDependency(Scope.EVERYTHING, WILDCARD)),
+        overflow(i -> new CausalDependency(Scope.of(i, Key.of("k1")), DOT)));
   }
 
   @Test
   void theOnlyEntryOfAnOriginStaysExact() {
-    Dependency only = new Dependency(KEY, new Dot(6, 1));
+    CausalDependency only = new CausalDependency(KEY, new Dot(6, 1));
     assertEquals(
-        List.of(only, new Dependency(KEY.wholeTable(), DOT)),
-        overflow(i -> i == 2 ? only : new Dependency(Scope.of(3, Key.of("k" + i)), DOT)));
+        List.of(only, new CausalDependency(KEY.wholeTable(), DOT)),
+        overflow(i -> i == 2 ? only : new CausalDependency(Scope.of(3, Key.of("k" + i)), DOT)));
   }
 
   @Test
   void aWithdrawalCancelsOnlyTheCopiesOfItsOwnAttempt() {
-    Dependency first = Dependency.of(KEY, new Dot(5, 8), 1, WRITE);
+    CausalDependency first = CausalDependency.of(KEY, new Dot(5, 8), 1, WRITE);
     all.add(first);
-    all.add(Dependency.of(KEY, DOT, 2, WRITE));
+    all.add(CausalDependency.of(KEY, DOT, 2, WRITE));
     all.withdraw(WRITE, 1);
     all.add(first);
     all.activate(WRITE);
@@ -69,7 +70,7 @@ final class DependenciesTest {
   @Test
   void confirmedDotsAreRemovedAlthoughFewAreSampled() {
     for (int i = 1; i <= 2000; i++) {
-      all.add(new Dependency(Scope.of(3, Key.of("k" + i)), new Dot(5 + i % 2, i)));
+      all.add(new CausalDependency(Scope.of(3, Key.of("k" + i)), new Dot(5 + i % 2, i)));
     }
     assertEquals(2 * 92, all.sampleDots().size());
     all.removeConfirmed(dot -> dot.sequence() <= 1500);
@@ -80,8 +81,8 @@ final class DependenciesTest {
   @Test
   void aPageKeepsAReplacedEntryUntilItIsPruned() {
     DependencyPages pages = new DependencyPages();
-    Dependency pending = Dependency.of(KEY, DOT, 9, WRITE);
-    Dependency active = new Dependency(KEY, DOT);
+    CausalDependency pending = CausalDependency.of(KEY, DOT, 9, WRITE);
+    CausalDependency active = new CausalDependency(KEY, DOT);
     all.add(pending);
     pages.apply(all.takeChanges());
     all.activate(WRITE);
@@ -93,8 +94,8 @@ final class DependenciesTest {
 
   @Test
   void theJournalFormatIsStable() {
-    List<Dependency> sample =
-        List.of(Dependency.of(new Scope(3, Bytes.utf8("k")), DOT, 9, WRITE).withdrawn());
+    List<CausalDependency> sample =
+        List.of(CausalDependency.of(new Scope(3, Bytes.utf8("k")), DOT, 9, WRITE).withdrawn());
     Bytes golden = Bytes.wrap(HexFormat.of().parseHex("010103016b050709040201"));
     assertEquals(golden, DependencyPages.encode(sample));
     assertEquals(sample, DependencyPages.decode(golden));
@@ -124,12 +125,12 @@ final class DependenciesTest {
 
   @Test
   void aDotIsInheritedOnlyOnceItsOwnWriteIsApplied() {
-    Dependency pending = Dependency.of(KEY, DOT, 9, WRITE);
+    CausalDependency pending = CausalDependency.of(KEY, DOT, 9, WRITE);
     all.add(pending);
     all.activate(new WriteName(4, 3));
     assertEquals(SessionMark.NONE, all.of(KEY));
     all.activate(WRITE);
     all.add(pending);
-    assertEquals(List.of(new Dependency(KEY, DOT)), List.copyOf(all.byPosition().values()));
+    assertEquals(List.of(new CausalDependency(KEY, DOT)), List.copyOf(all.byPosition().values()));
   }
 }

@@ -10,7 +10,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.io.Network;
 import dev.gamut.model.Key;
 import dev.gamut.model.SessionMark;
-import dev.gamut.node.causal.Dependency.Scope;
+import dev.gamut.node.causal.CausalDependency.Scope;
 import dev.gamut.testing.Cases;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +44,7 @@ final class DependencyReceiverTest {
 
   private void write(int keys, long sequence) {
     for (int key = 1; key <= keys; key++) {
-      sent.add(new Dependency(Scope.of(3, Key.of("k" + key)), new Dot(5, sequence)));
+      sent.add(new CausalDependency(Scope.of(3, Key.of("k" + key)), new Dot(5, sequence)));
     }
   }
 

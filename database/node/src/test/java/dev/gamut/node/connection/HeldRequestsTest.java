@@ -21,15 +21,15 @@ import dev.gamut.node.Requests;
 import dev.gamut.node.admission.AdmissionConfig;
 import dev.gamut.node.admission.Backpressure;
 import dev.gamut.node.admission.LoadSampler;
-import dev.gamut.node.request.Access;
-import dev.gamut.node.request.Mode;
+import dev.gamut.node.request.NodeOperatingMode;
+import dev.gamut.node.request.RequestAuthorizer;
 import dev.gamut.node.request.RequestChain;
 import dev.gamut.node.request.RequestCounters;
 import dev.gamut.node.strategy.replica.NodeCall;
+import dev.gamut.wire.FrameSendTime;
 import dev.gamut.wire.MessageBatch;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
-import dev.gamut.wire.SendTime;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -51,18 +51,19 @@ final class HeldRequestsTest implements ClientConnections.ConnectionHost, Connec
   private final Catalog catalog =
       Catalog.first(new UUID(0, 1), List.of(new Member(SELF, "n1:1", "")));
   private final RequestChain chain =
-      new RequestChain(BUDGET_BYTES, load.admission(), new Access(true, catalog, List.of()));
+      new RequestChain(
+          BUDGET_BYTES, load.admission(), new RequestAuthorizer(true, catalog, List.of()));
   private final RequestCounters requests = new RequestCounters();
   private final ClientConnection client =
       new ClientConnection(
-          this, this, new Audit(_ -> {}, () -> 0), new ResponsesInTransit(BUDGET_BYTES));
+          this, this, new NodeAuditLog(_ -> {}, () -> 0), new ResponsesInTransit(BUDGET_BYTES));
   private final List<NodeCall> routed = new ArrayList<>();
   private long lastId;
   private long nowNanos;
 
   @BeforeEach
   void sendUntilOneIsHeld() {
-    chain.enter(Mode.NORMAL);
+    chain.enter(NodeOperatingMode.NORMAL);
     load.admission().apply(Arrays.asList(null, new TableId(1)));
     while (load.admission().held() == 0) {
       put("v");
@@ -86,7 +87,7 @@ final class HeldRequestsTest implements ClientConnections.ConnectionHost, Connec
     long delayNanos = Request.SENT_AGAIN_NANOS * 2 / 3;
     nowNanos = delayNanos;
     MessageBatch batch = new MessageBatch();
-    SendTime.write(batch, 0);
+    FrameSendTime.write(batch, 0);
     send(batch, Requests.put(PLACE, "v"));
     nowNanos += delayNanos;
     loop.runUntil(() -> routed.size() == 2, SECOND);

@@ -22,8 +22,8 @@ import dev.gamut.node.Requests;
 import dev.gamut.node.admission.AdmissionConfig;
 import dev.gamut.node.admission.Backpressure;
 import dev.gamut.node.admission.LoadSampler;
-import dev.gamut.node.request.Access;
-import dev.gamut.node.request.Mode;
+import dev.gamut.node.request.NodeOperatingMode;
+import dev.gamut.node.request.RequestAuthorizer;
 import dev.gamut.node.request.RequestChain;
 import dev.gamut.node.request.RequestCounters;
 import dev.gamut.node.strategy.replica.NodeCall;
@@ -51,14 +51,14 @@ final class ResponsesInTransitTest implements ClientConnections.ConnectionHost, 
   private final Catalog catalog =
       Catalog.first(new UUID(0, 1), List.of(new Member(SELF, "n1:1", "")));
   private final RequestChain chain =
-      new RequestChain(16 << 20, load.admission(), new Access(true, catalog, List.of()));
+      new RequestChain(16 << 20, load.admission(), new RequestAuthorizer(true, catalog, List.of()));
   private final RequestCounters requests = new RequestCounters();
   private final List<NodeCall> routed = new ArrayList<>();
   private long sentBytes;
 
   @Test
   void onlyAFewLargeValuesWaitForTheLoopAndTheOtherReadsAreRepeated() {
-    chain.enter(Mode.NORMAL);
+    chain.enter(NodeOperatingMode.NORMAL);
     ClientConnections connections = new ClientConnections(this);
     connections.opened(this);
     MessageBatch batch = new MessageBatch();

@@ -40,10 +40,10 @@ final class DiskReportsTest {
 
   @Test
   void theFormatOfARollbackIsStable() throws MalformedException {
-    Rollback rollback = new Rollback(List.of(new NodeId(2)), List.of(new NodeId(3)));
+    DiskRollback rollback = new DiskRollback(List.of(new NodeId(2)), List.of(new NodeId(3)));
     ByteWriter out = new ByteWriter();
     rollback.write(out);
     assertEquals(bytes("01020103"), out.take());
-    assertEquals(rollback, Rollback.read(new ByteReader(bytes("01020103"))));
+    assertEquals(rollback, DiskRollback.read(new ByteReader(bytes("01020103"))));
   }
 }

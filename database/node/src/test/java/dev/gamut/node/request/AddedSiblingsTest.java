@@ -44,14 +44,14 @@ final class AddedSiblingsTest {
     MigrationRequest request = request(adopted(1), parts.getLast());
 
     Result.Refused rejection =
-        requireNonNull(RestoreCheck.checkVersion(request, ClusterVersion.V0_5));
+        requireNonNull(RestoredTableRequestCheck.checkVersion(request, ClusterVersion.V0_5));
     assertEquals(Result.Refused.forNow(Result.Reason.RECOVERING, rejection.message()), rejection);
-    assertNull(RestoreCheck.checkVersion(request, ClusterVersion.V0_6));
+    assertNull(RestoredTableRequestCheck.checkVersion(request, ClusterVersion.V0_6));
   }
 
   @Test
   void anItemThatFitsIntoOneRequestIsAdoptedDuringTheUpgrade() {
     MigrationRequest request = request(adopted(3).split().getFirst(), new Adopted(KEY, null));
-    assertNull(RestoreCheck.checkVersion(request, ClusterVersion.V0_5));
+    assertNull(RestoredTableRequestCheck.checkVersion(request, ClusterVersion.V0_5));
   }
 }

@@ -18,8 +18,8 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.KeyLoad;
-import dev.gamut.wire.LoadFigures.PartitionLoad;
-import dev.gamut.wire.LoadSplit;
+import dev.gamut.wire.LoadBasedSplit;
+import dev.gamut.wire.NodeLoadMetrics.PartitionLoad;
 import dev.gamut.wire.NodeStatus;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
@@ -161,7 +161,7 @@ final class KeySamplerTest {
       int number = Math.max(one, random.below(10_000));
       ask("user-" + (10_000 + number), i % 2 == 0, i * SECOND / 20_000);
     }
-    List<Bytes> cuts = LoadSplit.cuts(keys(10 * SECOND - 1), 4);
+    List<Bytes> cuts = LoadBasedSplit.cuts(keys(10 * SECOND - 1), 4);
     assertEquals(3, cuts.size());
     String middle = cuts.get(1).toUtf8();
     assertTrue(

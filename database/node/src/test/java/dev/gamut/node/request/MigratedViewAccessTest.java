@@ -55,7 +55,7 @@ final class MigratedViewAccessTest {
       migrated = migrated.follow(catalog(table), catalog(successor));
       table = successor;
     }
-    Access access = new Access(false, catalog(table), List.of(), migrated);
+    RequestAuthorizer access = new RequestAuthorizer(false, catalog(table), List.of(), migrated);
     Request read =
         new Request(
             Envelope.own(Priority.INTERACTIVE, 1, PartitionId.CATALOG, 0),

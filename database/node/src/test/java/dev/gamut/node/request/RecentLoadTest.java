@@ -10,8 +10,8 @@ import dev.gamut.model.OperationId;
 import dev.gamut.model.Priority;
 import dev.gamut.model.TableId;
 import dev.gamut.wire.Envelope;
-import dev.gamut.wire.LoadFigures;
-import dev.gamut.wire.LoadFigures.TableLoad;
+import dev.gamut.wire.NodeLoadMetrics;
+import dev.gamut.wire.NodeLoadMetrics.TableLoad;
 import dev.gamut.wire.NodeStatus;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
@@ -55,7 +55,7 @@ final class RecentLoadTest {
   }
 
   private long refusedUntil(long millis) {
-    return LoadFigures.refusedPerSecond(status(millis), TABLE);
+    return NodeLoadMetrics.refusedPerSecond(status(millis), TABLE);
   }
 
   private static void assertNear(long micros, long told) {
@@ -67,34 +67,34 @@ final class RecentLoadTest {
   @ValueSource(longs = {0, 5_000, -5_000, -1_000_000_000, 1_000_000_000_000L})
   void ratesAreThoseOfTheLastWholeSecond(long begin) {
     answer(3, 1, begin + 100);
-    assertEquals(0, LoadFigures.perSecond(status(begin + 999), TABLE));
+    assertEquals(0, NodeLoadMetrics.perSecond(status(begin + 999), TABLE));
     answer(2, 1, begin + 999);
-    assertEquals(5, LoadFigures.perSecond(status(begin + 1_000), TABLE));
+    assertEquals(5, NodeLoadMetrics.perSecond(status(begin + 1_000), TABLE));
     answer(9, 1, begin + 1_500);
-    assertEquals(5, LoadFigures.perSecond(status(begin + 1_999), PARTITION));
-    assertEquals(9, LoadFigures.perSecond(status(begin + 2_000), PARTITION));
-    assertEquals(9, LoadFigures.perSecond(status(begin + 2_999)));
-    assertEquals(0, LoadFigures.perSecond(status(begin + 3_000)));
+    assertEquals(5, NodeLoadMetrics.perSecond(status(begin + 1_999), PARTITION));
+    assertEquals(9, NodeLoadMetrics.perSecond(status(begin + 2_000), PARTITION));
+    assertEquals(9, NodeLoadMetrics.perSecond(status(begin + 2_999)));
+    assertEquals(0, NodeLoadMetrics.perSecond(status(begin + 3_000)));
   }
 
   @Test
   void aSecondWithoutRequestsIsNotSkipped() {
     answer(3, 1, 100);
     answer(1, 1, 2_100);
-    assertEquals(0, LoadFigures.perSecond(status(2_200), TABLE));
-    assertEquals(0, LoadFigures.perSecond(status(2_200), PARTITION));
+    assertEquals(0, NodeLoadMetrics.perSecond(status(2_200), TABLE));
+    assertEquals(0, NodeLoadMetrics.perSecond(status(2_200), PARTITION));
   }
 
   @Test
   void percentilesAreOfTheLastFiveToTenSeconds() {
     answer(99, 1, 100);
     answer(2, 100, 200);
-    assertNear(1_000, LoadFigures.p50Micros(status(300), TABLE));
-    assertNear(100_000, LoadFigures.p99Micros(status(300), TABLE));
+    assertNear(1_000, NodeLoadMetrics.p50Micros(status(300), TABLE));
+    assertNear(100_000, NodeLoadMetrics.p99Micros(status(300), TABLE));
     answer(1, 1, 5_000);
-    assertNear(100_000, LoadFigures.p99Micros(status(9_999), TABLE));
-    assertNear(1_000, LoadFigures.p99Micros(status(10_000), TABLE));
-    assertEquals(0, LoadFigures.p99Micros(status(15_000), TABLE));
+    assertNear(100_000, NodeLoadMetrics.p99Micros(status(9_999), TABLE));
+    assertNear(1_000, NodeLoadMetrics.p99Micros(status(10_000), TABLE));
+    assertEquals(0, NodeLoadMetrics.p99Micros(status(15_000), TABLE));
   }
 
   @Test
@@ -134,6 +134,6 @@ final class RecentLoadTest {
   void aDroppedTableIsForgotten() {
     answer(5, 1, 0);
     load.retainTables(Set.of());
-    assertEquals(0, LoadFigures.perSecond(status(1_000), TABLE));
+    assertEquals(0, NodeLoadMetrics.perSecond(status(1_000), TABLE));
   }
 }

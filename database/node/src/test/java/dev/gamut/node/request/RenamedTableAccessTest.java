@@ -57,9 +57,9 @@ final class RenamedTableAccessTest {
         Catalog.first(new UUID(0, 1), List.of(new Member(NODE, "n1:1", "n1:2")))
             .with(1, table, Catalog.Counters.FIRST)
             .with(1, new User("shop", User.digest("shop"), Map.of("stock", Right.WRITE)));
-    Access access = new Access(false, catalog, Arrays.asList(null, TABLE));
+    RequestAuthorizer access = new RequestAuthorizer(false, catalog, Arrays.asList(null, TABLE));
     RequestChain chain = new RequestChain(1 << 20, new Admission(AdmissionConfig.off()), access);
-    chain.enter(Mode.NORMAL);
+    chain.enter(NodeOperatingMode.NORMAL);
     for (Operation operation : OPERATIONS) {
       Request request =
           new Request(Envelope.own(Priority.INTERACTIVE, 1, PARTITION, epoch), operation);

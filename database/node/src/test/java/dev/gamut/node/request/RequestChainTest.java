@@ -28,7 +28,7 @@ import dev.gamut.model.Value;
 import dev.gamut.node.Requests;
 import dev.gamut.node.admission.Admission;
 import dev.gamut.node.admission.AdmissionConfig;
-import dev.gamut.node.admission.RefusalCounters;
+import dev.gamut.node.admission.RejectionCounters;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
@@ -44,8 +44,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class RequestChainTest {
-  private static final Access OPEN =
-      new Access(
+  private static final RequestAuthorizer OPEN =
+      new RequestAuthorizer(
           true,
           Catalog.first(new UUID(0, 1), List.of(new Member(new NodeId(1), "n1:1", "n1:2"))),
           List.of());
@@ -71,13 +71,13 @@ final class RequestChainTest {
     return Requests.to(new PartitionId(1)).named(Requests.name(7, 1, 1));
   }
 
-  private static RequestChain chain(Mode mode, long budgetBytes) {
+  private static RequestChain chain(NodeOperatingMode mode, long budgetBytes) {
     RequestChain chain = new RequestChain(budgetBytes, new Admission(AdmissionConfig.off()), OPEN);
     chain.enter(mode);
     return chain;
   }
 
-  private static Result.@Nullable Refused admit(Mode mode, Request request) {
+  private static Result.@Nullable Refused admit(NodeOperatingMode mode, Request request) {
     return chain(mode, 16 << 20).admit(Caller.ANYBODY, request);
   }
 
@@ -89,7 +89,7 @@ final class RequestChainTest {
     return there;
   }
 
-  private static List<Operation> passing(Mode mode) {
+  private static List<Operation> passing(NodeOperatingMode mode) {
     List<Operation> passing = new ArrayList<>();
     for (Operation operation : ALL) {
       if (admit(mode, request().asks(operation)) == null) {
@@ -106,7 +106,7 @@ final class RequestChainTest {
     Condition broken = new Condition.ValueIs(new Value(Value.Kind.DOCUMENT, Bytes.utf8("{broken")));
     for (Condition read : List.of(ALWAYS, fence, broken)) {
       Step step = new Step(0, new TableId(1), PLACE, read, null);
-      String fault = WriteCheck.fault(new TransactionRequest.Commit(List.of(step)), 0);
+      String fault = WriteRequestValidator.fault(new TransactionRequest.Commit(List.of(step)), 0);
       assertEquals(read.equals(ALWAYS), fault == null, String.valueOf(fault));
     }
   }
@@ -114,19 +114,20 @@ final class RequestChainTest {
   @Test
   void aNodeRecoversBeforeItServes() {
     RequestChain chain = new RequestChain(1 << 20, new Admission(AdmissionConfig.off()), OPEN);
-    assertEquals(Mode.RECOVERING, chain.mode());
+    assertEquals(NodeOperatingMode.RECOVERING, chain.mode());
     assertRefused(Result.Reason.RECOVERING, chain.admit(Caller.ANYBODY, request().asks(GET)));
   }
 
   @Test
   void eachModePassesWhatItSays() {
-    assertEquals(ALL, passing(Mode.NORMAL));
-    assertEquals(ALL, passing(Mode.CATCHING_UP));
-    assertEquals(List.of(GET, SCAN, DELETE, DROP, GRANT, STATUS, CATALOG), passing(Mode.FULL));
-    assertEquals(passing(Mode.FULL), passing(Mode.CATCHING_UP_READ_ONLY));
-    assertEquals(List.of(STATUS, CATALOG), passing(Mode.RECOVERING));
-    assertEquals(List.of(STATUS, CATALOG), passing(Mode.DRAINING));
-    assertEquals(List.of(STATUS), passing(Mode.LOST));
+    assertEquals(ALL, passing(NodeOperatingMode.NORMAL));
+    assertEquals(ALL, passing(NodeOperatingMode.CATCHING_UP));
+    assertEquals(
+        List.of(GET, SCAN, DELETE, DROP, GRANT, STATUS, CATALOG), passing(NodeOperatingMode.FULL));
+    assertEquals(passing(NodeOperatingMode.FULL), passing(NodeOperatingMode.CATCHING_UP_READ_ONLY));
+    assertEquals(List.of(STATUS, CATALOG), passing(NodeOperatingMode.RECOVERING));
+    assertEquals(List.of(STATUS, CATALOG), passing(NodeOperatingMode.DRAINING));
+    assertEquals(List.of(STATUS), passing(NodeOperatingMode.LOST));
   }
 
   @Test
@@ -141,7 +142,7 @@ final class RequestChainTest {
               new TransactionRequest.Prepare(new PartitionId(2), 0, steps),
               new TransactionRequest.Decide(steps))) {
         Result.Refused refused =
-            admit(Mode.FULL, request().asks(new Operation.OfTransaction(each)));
+            admit(NodeOperatingMode.FULL, request().asks(new Operation.OfTransaction(each)));
         assertEquals(
             write.equals(PUT) ? Result.Reason.READ_ONLY : null,
             refused == null ? null : refused.reason());
@@ -160,7 +161,7 @@ final class RequestChainTest {
           new Step(1, new TableId(1), other, ALWAYS, new Operation.Put(other, ALWAYS, replies, 0));
       Operation batch =
           new Operation.OfTransaction(new TransactionRequest.Batch(List.of(delete, put)));
-      Result.Refused refused = admit(Mode.FULL, request().asks(batch));
+      Result.Refused refused = admit(NodeOperatingMode.FULL, request().asks(batch));
       assertEquals(
           excess == 0 ? null : Result.Reason.READ_ONLY, refused == null ? null : refused.reason());
     }
@@ -175,14 +176,19 @@ final class RequestChainTest {
           new Operation.OfTransaction(
               new TransactionRequest.Batch(
                   List.of(new Step(0, new TableId(1), encodedKey, ALWAYS, put))));
-      Result.Refused refused = admit(Mode.FULL, request().asks(batch));
+      Result.Refused refused = admit(NodeOperatingMode.FULL, request().asks(batch));
       assertEquals(Result.Reason.READ_ONLY, refused == null ? null : refused.reason());
     }
   }
 
   @Test
   void aRefusalByModeNamesItAndSaysWhenToComeBack() {
-    for (Mode mode : List.of(Mode.FULL, Mode.RECOVERING, Mode.DRAINING, Mode.LOST)) {
+    for (NodeOperatingMode mode :
+        List.of(
+            NodeOperatingMode.FULL,
+            NodeOperatingMode.RECOVERING,
+            NodeOperatingMode.DRAINING,
+            NodeOperatingMode.LOST)) {
       Result.Reason reason =
           switch (mode) {
             case FULL, UNWRITABLE, CATCHING_UP_READ_ONLY -> Result.Reason.READ_ONLY;
@@ -200,12 +206,13 @@ final class RequestChainTest {
   void aLostNodeNeitherAcceptsNorDeniesAUser() {
     Bytes known = User.digest("known");
     Catalog catalog = Catalog.first(new UUID(1, 1), List.of(new Member(new NodeId(1), "a:1", "")));
-    Access access =
-        new Access(false, catalog.with(1, new User("ann", known, new TreeMap<>())), List.of());
+    RequestAuthorizer access =
+        new RequestAuthorizer(
+            false, catalog.with(1, new User("ann", known, new TreeMap<>())), List.of());
     RequestChain chain = new RequestChain(1 << 20, new Admission(AdmissionConfig.off()), access);
-    chain.enter(Mode.NORMAL);
+    chain.enter(NodeOperatingMode.NORMAL);
     assertNull(chain.admit(new Caller.User(known), request().asks(STATUS)));
-    chain.enter(Mode.LOST);
+    chain.enter(NodeOperatingMode.LOST);
     for (Bytes token : List.of(known, User.digest("created later"))) {
       for (Operation operation : ALL) {
         assertRefused(
@@ -216,7 +223,7 @@ final class RequestChainTest {
 
   @Test
   void degradedModesKeepEveryStageBeforeThem() {
-    for (Mode mode : Mode.values()) {
+    for (NodeOperatingMode mode : NodeOperatingMode.values()) {
       assertRefused(Result.Reason.FORBIDDEN, admit(mode, request().by("alice").asks(STATUS)));
       assertRefused(
           Result.Reason.BAD_REQUEST, admit(mode, request().named(OperationId.NONE).asks(DELETE)));
@@ -227,18 +234,19 @@ final class RequestChainTest {
   void whoeverClaimsANameIsNotBelieved() {
     for (Operation operation : ALL) {
       Request claimed = request().by("alice").asks(operation);
-      assertRefused(Result.Reason.FORBIDDEN, admit(Mode.NORMAL, claimed));
-      assertNull(admit(Mode.NORMAL, request().asks(operation)), operation::toString);
+      assertRefused(Result.Reason.FORBIDDEN, admit(NodeOperatingMode.NORMAL, claimed));
+      assertNull(admit(NodeOperatingMode.NORMAL, request().asks(operation)), operation::toString);
     }
   }
 
   @Test
   void aWriteNeedsAnOperationIdAndAReadNeedsNone() {
     Requests nameless = request().named(OperationId.NONE);
-    assertRefused(Result.Reason.BAD_REQUEST, admit(Mode.NORMAL, nameless.asks(PUT)));
-    assertRefused(Result.Reason.BAD_REQUEST, admit(Mode.NORMAL, nameless.asks(DELETE)));
-    assertNull(admit(Mode.NORMAL, nameless.asks(GET)));
-    assertNull(admit(Mode.NORMAL, nameless.asks(SCAN, Level.eventual())));
+    assertRefused(Result.Reason.BAD_REQUEST, admit(NodeOperatingMode.NORMAL, nameless.asks(PUT)));
+    assertRefused(
+        Result.Reason.BAD_REQUEST, admit(NodeOperatingMode.NORMAL, nameless.asks(DELETE)));
+    assertNull(admit(NodeOperatingMode.NORMAL, nameless.asks(GET)));
+    assertNull(admit(NodeOperatingMode.NORMAL, nameless.asks(SCAN, Level.eventual())));
   }
 
   /// The locks of two that have no name would be taken for those of one.
@@ -247,8 +255,9 @@ final class RequestChainTest {
     Step step = new Step(0, new TableId(1), PLACE, ALWAYS, null);
     Operation commit = new Operation.OfTransaction(new TransactionRequest.Commit(List.of(step)));
     Requests nameless = request().named(OperationId.NONE);
-    assertRefused(Result.Reason.BAD_REQUEST, admit(Mode.NORMAL, nameless.asks(commit)));
-    assertNull(admit(Mode.NORMAL, request().asks(commit)));
+    assertRefused(
+        Result.Reason.BAD_REQUEST, admit(NodeOperatingMode.NORMAL, nameless.asks(commit)));
+    assertNull(admit(NodeOperatingMode.NORMAL, request().asks(commit)));
   }
 
   private static Operation putOf(int size, Condition condition) {
@@ -258,7 +267,7 @@ final class RequestChainTest {
   @Test
   void requestsLargerThanTheBudgetOfALoopPassOneAtATime() {
     Request large = request().asks(putOf(100_000, ALWAYS));
-    RequestChain chain = chain(Mode.NORMAL, 64 << 10);
+    RequestChain chain = chain(NodeOperatingMode.NORMAL, 64 << 10);
     assertNull(chain.admit(Caller.ANYBODY, large));
     assertRefused(Result.Reason.OVERLOADED, chain.admit(Caller.ANYBODY, large));
     chain.release(large, null);
@@ -268,7 +277,7 @@ final class RequestChainTest {
   @Test
   void aRequestThatAlmostFillsItsShareDoesNotWaitForAnIdleLoop() {
     Request large = request().of(Priority.BATCH).asks(putOf(100_000, ALWAYS));
-    RequestChain chain = chain(Mode.NORMAL, 2 * RequestChain.weigh(large) + 2);
+    RequestChain chain = chain(NodeOperatingMode.NORMAL, 2 * RequestChain.weigh(large) + 2);
     assertNull(chain.admit(Caller.ANYBODY, request().asks(GET)));
     assertNull(chain.admit(Caller.ANYBODY, large));
     assertRefused(Result.Reason.OVERLOADED, chain.admit(Caller.ANYBODY, large));
@@ -277,10 +286,11 @@ final class RequestChainTest {
   @Test
   void aValueAtTheLimitPassesAndOneByteMoreDoesNot() {
     int max = Limits.VALUE_SIZE_MAX;
-    assertNull(admit(Mode.NORMAL, request().asks(putOf(max, ALWAYS))));
+    assertNull(admit(NodeOperatingMode.NORMAL, request().asks(putOf(max, ALWAYS))));
     Result.Refused refused =
         assertRefused(
-            Result.Reason.BAD_REQUEST, admit(Mode.NORMAL, request().asks(putOf(max + 1, ALWAYS))));
+            Result.Reason.BAD_REQUEST,
+            admit(NodeOperatingMode.NORMAL, request().asks(putOf(max + 1, ALWAYS))));
     assertTrue(refused.message().contains("1048577 bytes"), refused.message());
     assertTrue(!refused.reason().isRetryable(), "would be tried again for ever");
   }
@@ -290,9 +300,10 @@ final class RequestChainTest {
     int max = Limits.VALUE_SIZE_MAX;
     Condition large = new Condition.ValueIs(Value.bytes(Bytes.wrap(new byte[max])));
     Condition tooLarge = new Condition.ValueIs(Value.bytes(Bytes.wrap(new byte[max + 1])));
-    assertNull(admit(Mode.NORMAL, request().asks(putOf(1, large))));
+    assertNull(admit(NodeOperatingMode.NORMAL, request().asks(putOf(1, large))));
     assertRefused(
-        Result.Reason.BAD_REQUEST, admit(Mode.NORMAL, request().asks(putOf(1, tooLarge))));
+        Result.Reason.BAD_REQUEST,
+        admit(NodeOperatingMode.NORMAL, request().asks(putOf(1, tooLarge))));
   }
 
   /// Whoever sends it: what is replicated once can be refused no more.
@@ -300,19 +311,20 @@ final class RequestChainTest {
   void aDocumentThatIsNoJsonIsRefusedBeforeItIsProposed() {
     Value good = Value.document("{\"a\": 1}");
     Value bad = Value.document("hello {");
-    assertNull(admit(Mode.NORMAL, request().asks(new Operation.Put(PLACE, ALWAYS, good))));
+    assertNull(
+        admit(NodeOperatingMode.NORMAL, request().asks(new Operation.Put(PLACE, ALWAYS, good))));
     Result.Refused refused =
         assertRefused(
             Result.Reason.BAD_REQUEST,
-            admit(Mode.NORMAL, request().asks(new Operation.Put(PLACE, ALWAYS, bad))));
+            admit(NodeOperatingMode.NORMAL, request().asks(new Operation.Put(PLACE, ALWAYS, bad))));
     assertTrue(refused.message().contains("not a JSON document: at byte 0"), refused.message());
     Condition expected = new Condition.ValueIs(bad);
     assertRefused(
         Result.Reason.BAD_REQUEST,
-        admit(Mode.NORMAL, request().asks(new Operation.Put(PLACE, expected, good))));
+        admit(NodeOperatingMode.NORMAL, request().asks(new Operation.Put(PLACE, expected, good))));
     assertRefused(
         Result.Reason.BAD_REQUEST,
-        admit(Mode.NORMAL, request().asks(new Operation.Delete(PLACE, expected))));
+        admit(NodeOperatingMode.NORMAL, request().asks(new Operation.Delete(PLACE, expected))));
   }
 
   @Test
@@ -320,20 +332,21 @@ final class RequestChainTest {
     // The worst key is all zeros: each is escaped to two bytes.
     Bytes zeros = Bytes.wrap(new byte[Limits.KEY_SIZE_MAX]);
     Bytes longest = Key.of(zeros).encodedKey(PartitionBy.HASH);
-    assertNull(admit(Mode.NORMAL, request().asks(new Operation.Get(longest))));
+    assertNull(admit(NodeOperatingMode.NORMAL, request().asks(new Operation.Get(longest))));
     Bytes longer = Bytes.wrap(new byte[longest.length() + 1]);
     assertRefused(
-        Result.Reason.BAD_REQUEST, admit(Mode.NORMAL, request().asks(new Operation.Get(longer))));
+        Result.Reason.BAD_REQUEST,
+        admit(NodeOperatingMode.NORMAL, request().asks(new Operation.Get(longer))));
     assertRefused(
         Result.Reason.BAD_REQUEST,
-        admit(Mode.NORMAL, request().asks(new Operation.Delete(longer, ALWAYS))));
+        admit(NodeOperatingMode.NORMAL, request().asks(new Operation.Delete(longer, ALWAYS))));
   }
 
   @Test
   void whatIsUnderWayCountsUntilItIsReleased() {
     Request put = request().asks(PUT);
     long weight = RequestChain.weigh(put);
-    RequestChain chain = chain(Mode.NORMAL, 16 * weight);
+    RequestChain chain = chain(NodeOperatingMode.NORMAL, 16 * weight);
     int passed = 0;
     while (chain.admit(Caller.ANYBODY, put) == null) {
       passed++;
@@ -351,7 +364,7 @@ final class RequestChainTest {
 
   @Test
   void whatWasRefusedWeighsNothing() {
-    RequestChain chain = chain(Mode.DRAINING, 16 << 20);
+    RequestChain chain = chain(NodeOperatingMode.DRAINING, 16 << 20);
     assertNotNull(chain.admit(Caller.ANYBODY, request().asks(PUT)));
     assertEquals(0, chain.usedBytes());
   }
@@ -361,7 +374,7 @@ final class RequestChainTest {
     Request unit = request().asks(GET);
     long weight = RequestChain.weigh(unit);
     for (Priority priority : Priority.values()) {
-      RequestChain chain = chain(Mode.NORMAL, 8 * weight);
+      RequestChain chain = chain(NodeOperatingMode.NORMAL, 8 * weight);
       Request asked = request().of(priority).asks(GET);
       int passed = 0;
       while (chain.admit(Caller.ANYBODY, asked) == null) {
@@ -390,7 +403,7 @@ final class RequestChainTest {
     Request hanging = Requests.to(new PartitionId(1)).asks(GET);
     Request other = Requests.to(new PartitionId(2)).asks(GET);
     RequestChain chain = new RequestChain(1_000 * RequestChain.weigh(hanging), admission, OPEN);
-    chain.enter(Mode.NORMAL);
+    chain.enter(NodeOperatingMode.NORMAL);
     List<@Nullable TableId> charged = new ArrayList<>();
     while (chain.admit(Caller.ANYBODY, hanging) == null) {
       charged.add(chain.charged());
@@ -401,7 +414,7 @@ final class RequestChainTest {
       charged.add(chain.charged());
     }
     assertEquals(
-        1, admission.refused().count(Priority.INTERACTIVE, RefusalCounters.Cause.TABLE_MEMORY));
+        1, admission.refused().count(Priority.INTERACTIVE, RejectionCounters.Cause.TABLE_MEMORY));
     for (int i = 0; i < charged.size(); i++) {
       chain.release(i < charged.size() - 100 ? hanging : other, charged.get(i));
     }

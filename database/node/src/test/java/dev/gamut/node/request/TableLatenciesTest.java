@@ -18,10 +18,10 @@ import dev.gamut.wire.NodeStatus;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.OperationKind;
 import dev.gamut.wire.Request;
-import dev.gamut.wire.SlowDetails;
-import dev.gamut.wire.SlowDetails.Wait;
 import dev.gamut.wire.SlowRequest;
-import dev.gamut.wire.SlowTable;
+import dev.gamut.wire.SlowRequestDetails;
+import dev.gamut.wire.SlowRequestDetails.Wait;
+import dev.gamut.wire.SlowRequestTable;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -35,8 +35,9 @@ final class TableLatenciesTest {
   private static final long MILLI = 1_000_000;
   private static final long MINUTE = 60_000 * MILLI;
 
-  private static final SlowDetails DETAILS =
-      new SlowDetails(Level.parse("linearizable<50ms | eventual"), null, Wait.REPLICAS, 9_000);
+  private static final SlowRequestDetails DETAILS =
+      new SlowRequestDetails(
+          Level.parse("linearizable<50ms | eventual"), null, Wait.REPLICAS, 9_000);
 
   private final TableLatencies times = new TableLatencies();
 
@@ -75,7 +76,7 @@ final class TableLatenciesTest {
     Map<String, Long> figures = new TreeMap<>();
     DETAILS.putInto(first, figures);
     NodeStatus status = new NodeStatus(new NodeId(1), "serving", 1, 1, List.of(), figures);
-    assertEquals(Map.of(first.figure(), DETAILS), SlowDetails.of(status));
+    assertEquals(Map.of(first.figure(), DETAILS), SlowRequestDetails.of(status));
     assertNull(SlowRequest.of(figures.keySet().iterator().next()), "to earlier releases");
     assertNull(SlowRequest.of("slow/of-a-later-release/1/"));
     get(1, "late", 12, 11 * MINUTE);
@@ -110,8 +111,8 @@ final class TableLatenciesTest {
     times.slowest().getFirst().table().putInto(new PartitionId(1), figures);
     NodeStatus status = new NodeStatus(new NodeId(1), "serving", 1, 1, List.of(), figures);
     assertEquals(
-        Map.of(new PartitionId(1), new SlowTable("table1", PartitionBy.HASH)),
-        SlowTable.of(status));
+        Map.of(new PartitionId(1), new SlowRequestTable("table1", PartitionBy.HASH)),
+        SlowRequestTable.of(status));
   }
 
   @Test

@@ -7,7 +7,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.model.Level;
 import dev.gamut.model.LevelOffer;
 import dev.gamut.model.PartitionDescriptor;
-import dev.gamut.node.shard.ResourcePressure.DotLogBudget;
+import dev.gamut.node.shard.ShardResourcePressure.DotLogBudget;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.Replica;
 import dev.gamut.wire.NodeStatus;

@@ -203,7 +203,7 @@ final class DeduplicationTableTest {
       ByteWriter out = new ByteWriter();
       assertTrue(
           known.outcomes.writeFrom(WriteName.NONE, Integer.MAX_VALUE, _ -> true, out).isNone());
-      merged.outcomes.adopt(new ByteReader(out.take()), InheritedWrites.Rule.MERGE);
+      merged.outcomes.adopt(new ByteReader(out.take()), MigratedWriteOutcomes.Rule.MERGE);
       merged.save();
     }
     merged.restart();

@@ -57,7 +57,7 @@ final class LocalIndexesTest {
   @Test
   void anIndexOfAnEarlierReleaseGetsItsMarkersOnceWhileItServes() {
     LocalIndexes indexes = new LocalIndexes(PARTITION, List.of(FIRST), 5);
-    DerivedEntries index = indexes.all().getFirst();
+    IndexAndExpiryEntries index = indexes.all().getFirst();
     index.load(Bytes.wrap(HexFormat.of().parseHex("010107")));
     assertTrue(index.isBuilt() && indexes.hasWork());
 

@@ -129,7 +129,7 @@ final class LossLimitsTest {
   }
 
   private int spilledKeys() {
-    return store.look(new LossEvidence(store, DESCRIPTOR).range()).entries().size();
+    return store.look(new FailoverLossClassifier(store, DESCRIPTOR).range()).entries().size();
   }
 
   @Test

@@ -103,7 +103,7 @@ final class ReleasedPrepareTest {
 
   private static boolean hasPrepare(Result.MigrationState page) {
     DeduplicationTable copy = new DeduplicationTable(Bytes.EMPTY);
-    InheritedWrites.adopt(page.state(), InheritedWrites.Rule.MERGE, copy, _ -> {});
+    MigratedWriteOutcomes.adopt(page.state(), MigratedWriteOutcomes.Rule.MERGE, copy, _ -> {});
     return copy.stored(name(1)) != null;
   }
 

@@ -152,7 +152,7 @@ final class SameLogTest {
     /// Ends as by `kill -9`, and begins with what is on disk. Returns how much of the log that has.
     private int restart(RandomSource by) {
       applier.close();
-      List<IndexSpec> known = indexes.all().stream().map(DerivedEntries::spec).toList();
+      List<IndexSpec> known = indexes.all().stream().map(IndexAndExpiryEntries::spec).toList();
       store.crash(by);
       store = store.reopen(loop);
       buffer = newBuffer();

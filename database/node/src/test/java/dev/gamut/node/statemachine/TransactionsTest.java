@@ -25,7 +25,7 @@ import dev.gamut.model.TableId;
 import dev.gamut.model.Value;
 import dev.gamut.node.Requests;
 import dev.gamut.node.strategy.Asked;
-import dev.gamut.node.strategy.replica.Refusals;
+import dev.gamut.node.strategy.replica.ReplicaErrorResponses;
 import dev.gamut.storage.MemoryStore;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.Operation;
@@ -160,10 +160,10 @@ final class TransactionsTest {
   @Test
   void aDecisionOverridesAPrepareWhenTheirPartitionsMerge() {
     Outcome decided = new Outcome.Applied(new Version(HybridTime.ofMillis(1), new Dot(6, 1)));
-    InheritedOutcome decision = new InheritedOutcome(decided, REQUEST);
+    MigratedWriteOutcome decision = new MigratedWriteOutcome(decided, REQUEST);
     index = 100;
-    InheritedOutcome prepared =
-        new InheritedOutcome(storedPrepare(Command.FORMAT_UNTIMED_PREPARE), REQUEST);
+    MigratedWriteOutcome prepared =
+        new MigratedWriteOutcome(storedPrepare(Command.FORMAT_UNTIMED_PREPARE), REQUEST);
     assertEquals(decision, decision.merge(prepared));
     assertEquals(decision, prepared.merge(decision));
   }
@@ -329,7 +329,8 @@ final class TransactionsTest {
   private @Nullable Result beforeLog(OperationId id, TransactionRequest request) {
     Operation operation = new Operation.OfTransaction(request);
     Request asked = Requests.to(DESCRIPTOR.id()).named(id).asks(operation);
-    return Refusals.beforeLog(machine, new Asked(asked, new ArrayList<>()), 0, Stream::empty, 0);
+    return ReplicaErrorResponses.beforeLog(
+        machine, new Asked(asked, new ArrayList<>()), 0, Stream::empty, 0);
   }
 
   /// Golden bytes: later releases read them.

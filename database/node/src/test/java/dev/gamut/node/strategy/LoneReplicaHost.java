@@ -14,8 +14,8 @@ import dev.gamut.io.StepLoop;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.OperationId;
 import dev.gamut.node.admission.Backpressure;
+import dev.gamut.node.strategy.replica.CrossPartitionSender;
 import dev.gamut.node.strategy.replica.OpenViews;
-import dev.gamut.node.strategy.replica.OtherPartitions;
 import dev.gamut.node.strategy.replica.Replica;
 import dev.gamut.node.strategy.replica.ReplicaEvent;
 import dev.gamut.node.strategy.replica.ReplicaHost;
@@ -66,7 +66,7 @@ public final class LoneReplicaHost implements ReplicaHost {
   public final List<CatalogChange.ReplicaChange> suggested = new ArrayList<>();
   public final List<String> lost = new ArrayList<>();
   public final List<String> events = new ArrayList<>();
-  public OtherPartitions others = new NoOthers();
+  public CrossPartitionSender others = new NoOthers();
 
   /// A message that left.
   public record Sent(NodeId to, Bytes body) {
@@ -79,7 +79,7 @@ public final class LoneReplicaHost implements ReplicaHost {
     }
   }
 
-  private static final class NoOthers implements OtherPartitions {
+  private static final class NoOthers implements CrossPartitionSender {
     @Override
     public void send(
         PartitionId partition,
@@ -328,7 +328,7 @@ public final class LoneReplicaHost implements ReplicaHost {
   }
 
   @Override
-  public OtherPartitions others() {
+  public CrossPartitionSender others() {
     return others;
   }
 

@@ -1,8 +1,8 @@
 package dev.gamut.redis.cluster;
 
 import dev.gamut.base.Buggify.Limit;
-import dev.gamut.redis.executor.SessionId;
-import dev.gamut.redis.executor.Task;
+import dev.gamut.redis.executor.ExecutorSessionId;
+import dev.gamut.redis.executor.RedisExecutorTask;
 import dev.gamut.redis.protocol.Resp;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,11 +22,11 @@ final class Attachment {
   /// Smaller replies are bounded by their number.
   static final Limit COUNTED_BYTES_MIN = new Limit("redis.counted-reply-bytes", 4 << 10, 64, 500);
 
-  final SessionId session;
+  final ExecutorSessionId session;
   final long number;
 
   /// The blocking commands without a reply, and the numbers of those that must stop waiting.
-  final Map<Long, Task> blocking = new HashMap<>();
+  final Map<Long, RedisExecutorTask> blocking = new HashMap<>();
 
   final Set<Long> cancelled = new HashSet<>();
 
@@ -41,20 +41,20 @@ final class Attachment {
   /// acknowledged.
   private final Map<Long, Long> failed = new HashMap<>();
 
-  private final Map<Long, List<Task>> deferred = new LinkedHashMap<>();
+  private final Map<Long, List<RedisExecutorTask>> deferred = new LinkedHashMap<>();
 
   private record Unacknowledged(long connection, long bytes, boolean isPop) {}
 
-  Attachment(SessionId session, long number) {
+  Attachment(ExecutorSessionId session, long number) {
     this.session = session;
     this.number = number;
   }
 
-  boolean hasFailed(Task task) {
+  boolean hasFailed(RedisExecutorTask task) {
     return !failed.isEmpty() && failed.containsKey(task.connection);
   }
 
-  private boolean isThrottled(Task task) {
+  private boolean isThrottled(RedisExecutorTask task) {
     return !unacknowledged.isEmpty()
         && (TOTAL_BYTES_MAX.isExceededBy(totalBytes)
             || (TOTAL_BYTES_MAX.isExceededBy(poppedBytes) && task.pops(Resp.array()))
@@ -63,7 +63,7 @@ final class Attachment {
   }
 
   /// Holds a task back if its connection is throttled, and returns whether it did.
-  boolean defer(Task task) {
+  boolean defer(RedisExecutorTask task) {
     boolean waits =
         isThrottled(task) || (!deferred.isEmpty() && deferred.containsKey(task.connection));
     if (waits) {
@@ -72,7 +72,7 @@ final class Attachment {
     return waits;
   }
 
-  void replied(Task task, Resp reply, boolean isFailure) {
+  void replied(RedisExecutorTask task, Resp reply, boolean isFailure) {
     if (task.mayBlock()) {
       blocking.remove(task.number);
       cancelled.remove(task.number);
@@ -99,7 +99,7 @@ final class Attachment {
   }
 
   /// Returns the deferred tasks that may now run.
-  List<Task> acknowledge(List<Long> numbers) {
+  List<RedisExecutorTask> acknowledge(List<Long> numbers) {
     if (!failed.isEmpty()) {
       failed.values().removeAll(numbers);
     }
@@ -109,7 +109,7 @@ final class Attachment {
         count(removed, -removed.bytes());
       }
     }
-    List<Task> resumed = new ArrayList<>();
+    List<RedisExecutorTask> resumed = new ArrayList<>();
     deferred.values().removeIf(tasks -> !isThrottled(tasks.getFirst()) && resumed.addAll(tasks));
     return resumed;
   }

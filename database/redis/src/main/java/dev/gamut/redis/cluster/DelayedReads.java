@@ -4,7 +4,7 @@ import dev.gamut.base.Buggify.Limit;
 import dev.gamut.model.Right;
 import dev.gamut.model.Table;
 import dev.gamut.redis.command.Job;
-import dev.gamut.redis.executor.DirectRead;
+import dev.gamut.redis.executor.RedisDirectRead;
 import dev.gamut.redis.protocol.Resp;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -12,16 +12,19 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Answers the reads that wait too long for their executor, by a [DirectRead]. An executor takes
-/// time to fail over, and stalls while the table accepts no writes, as a `sync` table does without
-/// one of its replicas. The executor keeps the reads too, and the first reply counts.
-final class DelayedReads extends FallbackReads {
+/// Answers the reads that wait too long for their executor, by a [RedisDirectRead]. An executor
+/// takes time to fail over, and stalls while the table accepts no writes, as a `sync` table does
+/// without one of its replicas. The executor keeps the reads too, and the first reply counts.
+final class DelayedReads extends RedisFallbackReads {
   private static final Limit BATCH_COUNT_MAX = new Limit("redis.delayed-read-count", 32, 1, 3);
 
   private boolean isBusy;
 
   DelayedReads(
-      RedisService service, String table, Forwarder forwarder, Collection<Ticket> tickets) {
+      RedisService service,
+      String table,
+      Forwarder forwarder,
+      Collection<SubmittedRedisJob> tickets) {
     super(service, table, forwarder, tickets);
   }
 
@@ -37,13 +40,13 @@ final class DelayedReads extends FallbackReads {
             || tickets.stream()
                 .takeWhile(each -> each.submittedNanos - dueNanos < 0)
                 .anyMatch(each -> each.awaitsReply() && each.isRepeatableRead());
-    List<Ticket> batch = isDue ? nextBatch() : List.of();
+    List<SubmittedRedisJob> batch = isDue ? nextBatch() : List.of();
     if (batch.isEmpty()) {
       return;
     }
     isBusy = true;
     List<Job> jobs = batch.stream().map(each -> each.job).toList();
-    DirectRead read = new DirectRead(host, service.commands, service.tuning, current);
+    RedisDirectRead read = new RedisDirectRead(host, service.commands, service.tuning, current);
     MemoryReserve.Claim claim = service.memoryReserve().newClaim();
     host.steps()
         .start(
@@ -60,11 +63,11 @@ final class DelayedReads extends FallbackReads {
   }
 
   /// Returns reads that follow only other reads of their pipeline, subject to flow control.
-  private List<Ticket> nextBatch() {
+  private List<SubmittedRedisJob> nextBatch() {
     Set<Long> excluded = writingConnections();
-    List<Ticket> batch = new ArrayList<>();
+    List<SubmittedRedisJob> batch = new ArrayList<>();
     long heldBytes = 0;
-    for (Ticket ticket : tickets) {
+    for (SubmittedRedisJob ticket : tickets) {
       Resp held = ticket.held;
       if (held != null && !ticket.mayPop()) {
         heldBytes += held.weight();
@@ -87,7 +90,7 @@ final class DelayedReads extends FallbackReads {
   /// Returns the connections whose reads could see a later write of their own pipeline.
   private Set<Long> writingConnections() {
     Set<Long> connections = new HashSet<>();
-    for (Ticket ticket : tickets) {
+    for (SubmittedRedisJob ticket : tickets) {
       if (ticket.awaitsReply()
           && (ticket.isSent || ticket.isInDoubt)
           && !ticket.isRepeatableRead()) {
@@ -98,11 +101,11 @@ final class DelayedReads extends FallbackReads {
   }
 
   /// Skips a pipeline that the executor has begun to answer, because its replies can be newer.
-  private void answer(List<Ticket> batch, List<Resp> replies) {
+  private void answer(List<SubmittedRedisJob> batch, List<Resp> replies) {
     Set<Long> excluded = writingConnections();
     Set<Long> answered = new HashSet<>();
     for (int i = 0; i < replies.size(); i++) {
-      Ticket ticket = batch.get(i);
+      SubmittedRedisJob ticket = batch.get(i);
       if (!ticket.awaitsReply() || excluded.contains(ticket.connection)) {
         excluded.add(ticket.connection);
       } else {

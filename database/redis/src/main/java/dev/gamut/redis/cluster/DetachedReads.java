@@ -5,10 +5,10 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Version;
 import dev.gamut.model.Right;
 import dev.gamut.model.Table;
-import dev.gamut.redis.Privileges;
+import dev.gamut.redis.RedisPrivilegeErrors;
 import dev.gamut.redis.command.Job;
 import dev.gamut.redis.command.WouldBlock;
-import dev.gamut.redis.executor.DirectRead;
+import dev.gamut.redis.executor.RedisDirectRead;
 import dev.gamut.redis.protocol.RedisError;
 import dev.gamut.redis.protocol.Resp;
 import java.util.Collection;
@@ -21,16 +21,19 @@ import java.util.Set;
 
 /// Answers the reads that [DelayedReads] must not share with an executor, while there is none:
 /// `WATCH`, a read-only `EXEC` after it, `XREAD BLOCK`, and scripts that turn out not to write.
-/// Each takes a [DirectRead] of its own, and a blocked one polls.
-final class DetachedReads extends FallbackReads {
+/// Each takes a [RedisDirectRead] of its own, and a blocked one polls.
+final class DetachedReads extends RedisFallbackReads {
   private static final Limit RUNNING_COUNT_MAX = new Limit("redis.detached-read-count", 8, 1, 1);
   private static final long GRACE_NANOS = 1_000_000_000L;
   private static final long WATCH_NANOS = 4_000_000_000L;
 
-  private final Set<Ticket> running = new HashSet<>();
+  private final Set<SubmittedRedisJob> running = new HashSet<>();
 
   DetachedReads(
-      RedisService service, String table, Forwarder forwarder, Collection<Ticket> tickets) {
+      RedisService service,
+      String table,
+      Forwarder forwarder,
+      Collection<SubmittedRedisJob> tickets) {
     super(service, table, forwarder, tickets);
   }
 
@@ -42,7 +45,7 @@ final class DetachedReads extends FallbackReads {
     }
     long now = host.nanos();
     long dueNanos = now - executorWaitNanos();
-    for (Ticket ticket : candidates()) {
+    for (SubmittedRedisJob ticket : candidates()) {
       if (!forwarder.route.isDetachedSince(dueNanos) && ticket.submittedNanos - dueNanos >= 0) {
         continue;
       }
@@ -59,11 +62,11 @@ final class DetachedReads extends FallbackReads {
   }
 
   /// Returns the possible reads that lead their pipelines, unless a later write may have run.
-  private List<Ticket> candidates() {
-    Map<Long, Ticket> firsts = new LinkedHashMap<>();
+  private List<SubmittedRedisJob> candidates() {
+    Map<Long, SubmittedRedisJob> firsts = new LinkedHashMap<>();
     Set<Long> writing = new HashSet<>();
     long heldBytes = 0;
-    for (Ticket ticket : tickets) {
+    for (SubmittedRedisJob ticket : tickets) {
       Resp held = ticket.held == null || ticket.mayPop() ? null : ticket.held;
       heldBytes += held == null ? 0 : held.weight();
       if (held != null || ticket.awaitsReply()) {
@@ -85,13 +88,13 @@ final class DetachedReads extends FallbackReads {
         .toList();
   }
 
-  private void run(Ticket ticket, Table current) {
+  private void run(SubmittedRedisJob ticket, Table current) {
     Job job = ticket.job;
     RedisError writeDenial =
         host.may(ticket.principal, Right.WRITE, table)
             ? null
-            : Privileges.denial(ticket.principal, Right.WRITE, table);
-    DirectRead read = new DirectRead(host, service.commands, service.tuning, current);
+            : RedisPrivilegeErrors.denial(ticket.principal, Right.WRITE, table);
+    RedisDirectRead read = new RedisDirectRead(host, service.commands, service.tuning, current);
     MemoryReserve.Claim claim = service.memoryReserve().newClaim();
     host.steps()
         .start(
@@ -108,22 +111,23 @@ final class DetachedReads extends FallbackReads {
             });
   }
 
-  private void complete(Ticket ticket, DirectRead.Result result) {
+  private void complete(SubmittedRedisJob ticket, RedisDirectRead.Result result) {
     switch (result) {
-      case DirectRead.Result.Replied(Resp reply) when needsTracking(ticket.job, reply) -> {
+      case RedisDirectRead.Result.Replied(Resp reply) when needsTracking(ticket.job, reply) -> {
         long lastNanos = ticket.submittedNanos + host.withRoundTrips(WATCH_NANOS, 16);
         long delayNanos = Math.max(0, lastNanos - host.nanos());
         ticket.nextReadNanos += delayNanos;
         host.loop().schedule(host.nanos() + delayNanos, () -> answer(ticket, reply));
       }
-      case DirectRead.Result.Replied(Resp reply) -> answer(ticket, reply);
-      case DirectRead.Result.Blocked _ when ticket.isCancelled -> answer(ticket, Resp.NIL_ARRAY);
-      case DirectRead.Result.Blocked(WouldBlock.Wait wait) -> {
+      case RedisDirectRead.Result.Replied(Resp reply) -> answer(ticket, reply);
+      case RedisDirectRead.Result.Blocked _ when ticket.isCancelled ->
+          answer(ticket, Resp.NIL_ARRAY);
+      case RedisDirectRead.Result.Blocked(WouldBlock.Wait wait) -> {
         ticket.waitingNanos = host.nanos();
         forwarder.await(ticket, wait.words(), wait.timeoutMillis());
       }
-      case DirectRead.Result.NeedsExecutor _ -> ticket.hasEffects = true;
-      case DirectRead.Result.Failed _ -> {}
+      case RedisDirectRead.Result.NeedsExecutor _ -> ticket.hasEffects = true;
+      case RedisDirectRead.Result.Failed _ -> {}
     }
   }
 
@@ -137,7 +141,7 @@ final class DetachedReads extends FallbackReads {
                 each -> each.version().equals(Version.NONE) || !each.streamDigest().isEmpty());
   }
 
-  private void answer(Ticket ticket, Resp reply) {
+  private void answer(SubmittedRedisJob ticket, Resp reply) {
     if (candidates().contains(ticket)) {
       forwarder.answerRead(ticket, reply);
       forwarder.resubmit(Set.of(ticket.connection));

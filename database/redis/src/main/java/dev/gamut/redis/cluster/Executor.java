@@ -8,10 +8,10 @@ import dev.gamut.model.Table;
 import dev.gamut.redis.RedisHost;
 import dev.gamut.redis.command.Job;
 import dev.gamut.redis.command.WouldBlock;
-import dev.gamut.redis.executor.Engine;
-import dev.gamut.redis.executor.Output;
-import dev.gamut.redis.executor.SessionId;
-import dev.gamut.redis.executor.Task;
+import dev.gamut.redis.executor.ExecutorSessionId;
+import dev.gamut.redis.executor.RedisExecutionEngine;
+import dev.gamut.redis.executor.RedisExecutorTask;
+import dev.gamut.redis.executor.RedisTaskOutput;
 import dev.gamut.redis.protocol.Resp;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -25,8 +25,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The ordered executor of one database, as it runs on the event loop of its partition's leader. It
-/// queues the jobs of all gateways, hands them to the [Engine] one group at a time, and sends the
-/// replies. Jobs that arrive during a commit form the next group.
+/// queues the jobs of all gateways, hands them to the [RedisExecutionEngine] one group at a time,
+/// and sends the replies. Jobs that arrive during a commit form the next group.
 final class Executor {
   private static final Limit GROUP_COUNT_MAX = new Limit("redis.group-count", 4_096, 1, 4);
   private static final long MAINTENANCE_NANOS = 200_000_000;
@@ -43,11 +43,11 @@ final class Executor {
 
   private final RedisHost host;
   private final Peers peers;
-  private final Executors owner;
-  private final Engine engine;
+  private final RedisExecutorRegistry owner;
+  private final RedisExecutionEngine engine;
   private final Map<NodeId, Attachment> attachments = new TreeMap<>();
   private final ArrayDeque<Queued> queue = new ArrayDeque<>();
-  private List<Engine.Control> controls = new ArrayList<>();
+  private List<RedisExecutionEngine.Control> controls = new ArrayList<>();
   private boolean isStarted;
   private boolean isRunning = true;
   private boolean isScheduled;
@@ -60,9 +60,14 @@ final class Executor {
 
   private @Nullable NodeId successor;
 
-  private record Queued(Attachment from, Task task) {}
+  private record Queued(Attachment from, RedisExecutorTask task) {}
 
-  Executor(RedisHost host, Peers peers, Executors owner, Table table, Engine engine) {
+  Executor(
+      RedisHost host,
+      Peers peers,
+      RedisExecutorRegistry owner,
+      Table table,
+      RedisExecutionEngine engine) {
     this.host = host;
     this.peers = peers;
     this.owner = owner;
@@ -84,7 +89,9 @@ final class Executor {
               if (isStarted) {
                 announce(peers::broadcast);
                 announce(message -> owner.monitor.started(host.self(), message));
-                attachments.values().forEach(each -> send(each, new Message.Opened(each.number)));
+                attachments
+                    .values()
+                    .forEach(each -> send(each, new RedisPeerMessage.Opened(each.number)));
               }
               if (isRecovery && attachments.isEmpty()) {
                 stopReason = "the executor has finished a large commit";
@@ -94,20 +101,22 @@ final class Executor {
   }
 
   /// Sends the announcement for an [ExecutorMonitor], once all nodes make them.
-  void announce(Consumer<Message.Started> to) {
+  void announce(Consumer<RedisPeerMessage.Started> to) {
     if (isStarted && host.catalog().clusterVersion().isAtLeast(ClusterVersion.V0_6)) {
-      to.accept(new Message.Started(table.name(), engine.takeover()));
+      to.accept(new RedisPeerMessage.Started(table.name(), engine.takeover()));
     }
   }
 
-  void attach(NodeId node, Message.Open open) {
+  void attach(NodeId node, RedisPeerMessage.Open open) {
     detach(node);
     Attachment attachment =
-        new Attachment(new SessionId(node, open.incarnation()), open.attachment());
+        new Attachment(new ExecutorSessionId(node, open.incarnation()), open.attachment());
     attachments.put(node, attachment);
-    controls.add(new Engine.Control.Attach(attachment.session, new HashSet<>(open.outstanding())));
+    controls.add(
+        new RedisExecutionEngine.Control.Attach(
+            attachment.session, new HashSet<>(open.outstanding())));
     if (isStarted && stopReason == null) {
-      send(attachment, new Message.Opened(attachment.number));
+      send(attachment, new RedisPeerMessage.Opened(attachment.number));
     }
   }
 
@@ -115,40 +124,40 @@ final class Executor {
     Attachment attachment = attachments.remove(node);
     if (attachment != null) {
       queue.removeIf(each -> each.from().equals(attachment));
-      controls.add(new Engine.Control.Detach(attachment.session));
+      controls.add(new RedisExecutionEngine.Control.Detach(attachment.session));
     }
   }
 
   /// Returns whether the message belongs to this executor.
-  boolean receive(NodeId node, Message.ToExecutor message) {
+  boolean receive(NodeId node, RedisPeerMessage.ToExecutor message) {
     Attachment from = attachments.get(node);
     if (from == null || from.number != message.attachment()) {
       return false;
     }
     switch (message) {
-      case Message.Run run -> enqueue(from, run);
-      case Message.Cancel(_, long number) -> {
-        Task task = from.blocking.get(number);
+      case RedisPeerMessage.Run run -> enqueue(from, run);
+      case RedisPeerMessage.Cancel(_, long number) -> {
+        RedisExecutorTask task = from.blocking.get(number);
         if (task != null) {
           from.cancelled.add(number);
-          controls.add(new Engine.Control.Cancel(task));
+          controls.add(new RedisExecutionEngine.Control.Cancel(task));
         }
       }
-      case Message.Done(_, List<Long> numbers) -> {
-        controls.add(new Engine.Control.Acknowledge(from.session, numbers));
+      case RedisPeerMessage.Done(_, List<Long> numbers) -> {
+        controls.add(new RedisExecutionEngine.Control.Acknowledge(from.session, numbers));
         from.acknowledge(numbers)
             .reversed()
             .forEach(task -> queue.addFirst(new Queued(from, task)));
       }
-      case Message.Close _, Message.Open _ -> detach(node);
+      case RedisPeerMessage.Close _, RedisPeerMessage.Open _ -> detach(node);
     }
     runSoon();
     return true;
   }
 
-  private void enqueue(Attachment from, Message.Run run) {
-    Task task =
-        new Task(
+  private void enqueue(Attachment from, RedisPeerMessage.Run run) {
+    RedisExecutorTask task =
+        new RedisExecutorTask(
             from.session,
             run.number(),
             run.connection(),
@@ -172,7 +181,7 @@ final class Executor {
     }
   }
 
-  private void skip(Attachment from, Task task) {
+  private void skip(Attachment from, RedisExecutorTask task) {
     reply(from, task, task.isResent ? SKIPPED_IN_DOUBT : SKIPPED, true);
   }
 
@@ -210,12 +219,13 @@ final class Executor {
     List<Queued> taken = maintains ? List.of() : take();
     if (!maintains
         && taken.isEmpty()
-        && controls.stream().noneMatch(each -> each instanceof Engine.Control.Cancel)) {
+        && controls.stream()
+            .noneMatch(each -> each instanceof RedisExecutionEngine.Control.Cancel)) {
       return;
     }
     MemoryReserve.Claim claim = owner.reserve.newClaim();
-    Engine.Group group =
-        new Engine.Group(
+    RedisExecutionEngine.Group group =
+        new RedisExecutionEngine.Group(
             current,
             controls,
             taken.stream().map(Queued::task).toList(),
@@ -251,7 +261,7 @@ final class Executor {
   /// @param recipients the attachments when the group started; a later one gets its replies by
   ///   resending
   private void finish(
-      Engine.Result result, List<Queued> taken, Map<NodeId, Attachment> recipients) {
+      RedisExecutionEngine.Result result, List<Queued> taken, Map<NodeId, Attachment> recipients) {
     isRunning = false;
     hasBacklog = result.hasBacklog();
     List<Queued> unstarted = result.isInDoubt() ? List.copyOf(queue) : List.of();
@@ -267,11 +277,11 @@ final class Executor {
     result.published().forEach(owner.broker::publish);
     boolean hasFailures = false;
     List<Queued> woken = new ArrayList<>();
-    for (Output output : result.outputs()) {
+    for (RedisTaskOutput output : result.outputs()) {
       Attachment to = recipients.get(output.task().session.node());
       if (to != null && isAttached(to)) {
         send(to, output, woken);
-        hasFailures |= output instanceof Output.Replied replied && replied.isFailure();
+        hasFailures |= output instanceof RedisTaskOutput.Replied replied && replied.isFailure();
       }
     }
     // They have waited longer than any queued task, which must not take their elements.
@@ -297,32 +307,34 @@ final class Executor {
     return attachment.equals(attachments.get(attachment.session.node()));
   }
 
-  private void send(Attachment to, Output output, List<Queued> woken) {
+  private void send(Attachment to, RedisTaskOutput output, List<Queued> woken) {
     switch (output) {
-      case Output.Replied(Task task, Resp reply, boolean isFailure) ->
+      case RedisTaskOutput.Replied(RedisExecutorTask task, Resp reply, boolean isFailure) ->
           reply(to, task, reply, isFailure);
-      case Output.Blocked(Task task, WouldBlock.Wait details) ->
+      case RedisTaskOutput.Blocked(RedisExecutorTask task, WouldBlock.Wait details) ->
           send(
               to,
-              new Message.Blocked(
+              new RedisPeerMessage.Blocked(
                   to.number, task.number, details.timeoutMillis(), details.words()));
-      case Output.Woken(Task task, Job job) -> woken.add(new Queued(to, task.resume(job)));
+      case RedisTaskOutput.Woken(RedisExecutorTask task, Job job) ->
+          woken.add(new Queued(to, task.resume(job)));
     }
   }
 
-  private void reply(Attachment to, Task task, Resp reply, boolean isFailure) {
+  private void reply(Attachment to, RedisExecutorTask task, Resp reply, boolean isFailure) {
     to.replied(task, reply, isFailure);
-    send(to, new Message.Replied(to.number, task.number, reply, isFailure));
+    send(to, new RedisPeerMessage.Replied(to.number, task.number, reply, isFailure));
   }
 
-  private void send(Attachment to, Message message) {
+  private void send(Attachment to, RedisPeerMessage message) {
     peers.send(to.session.node(), message);
   }
 
   private void end(String reason, boolean isInDoubt, List<Queued> unstarted) {
     isRunning = true;
     if (isStarted) {
-      Message.Handover handover = new Message.Handover(table.name(), isInDoubt, engine.handover());
+      RedisPeerMessage.Handover handover =
+          new RedisPeerMessage.Handover(table.name(), isInDoubt, engine.handover());
       owner.handedOver(host.self(), handover);
       peers.broadcast(handover);
     }
@@ -332,7 +344,7 @@ final class Executor {
               .filter(it -> it.from().equals(to))
               .map(it -> it.task().number)
               .toList();
-      send(to, new Message.Moved(to.number, successor, reason, isInDoubt, numbers));
+      send(to, new RedisPeerMessage.Moved(to.number, successor, reason, isInDoubt, numbers));
     }
     owner.ended(this);
   }

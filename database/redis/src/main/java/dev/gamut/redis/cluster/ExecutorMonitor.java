@@ -11,9 +11,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Disconnects the subscribers that may have missed messages of an executor to which no [Route] of
-/// this node was attached. Executors announce their start and end to all nodes. Messages can be
-/// missing if:
+/// Disconnects the subscribers that may have missed messages of an executor to which no
+/// [RedisExecutorRoute] of this node was attached. Executors announce their start and end to all
+/// nodes. Messages can be missing if:
 ///
 /// - a link breaks between the two announcements;
 /// - an executor ends with a commit in doubt; or
@@ -24,7 +24,7 @@ final class ExecutorMonitor {
 
   private final RedisHost host;
   private final Peers peers;
-  private final Broker broker;
+  private final PubSubBroker broker;
   private final Map<String, History> tables = new TreeMap<>();
 
   private static final class History {
@@ -40,7 +40,7 @@ final class ExecutorMonitor {
   /// When an announcement could last have been lost.
   private @Nullable Long outageNanos;
 
-  ExecutorMonitor(RedisHost host, Peers peers, Broker broker) {
+  ExecutorMonitor(RedisHost host, Peers peers, PubSubBroker broker) {
     this.host = host;
     this.peers = peers;
     this.broker = broker;
@@ -50,7 +50,7 @@ final class ExecutorMonitor {
     return tables.computeIfAbsent(table, _ -> new History());
   }
 
-  void started(NodeId node, Message.Started message) {
+  void started(NodeId node, RedisPeerMessage.Started message) {
     long now = host.nanos();
     History history = historyOf(message.table());
     history.running.forEach(each -> history.supersededNanos.putIfAbsent(each, now));
@@ -69,12 +69,12 @@ final class ExecutorMonitor {
     }
   }
 
-  private boolean followsKnownExecutor(Message.Started message) {
+  private boolean followsKnownExecutor(RedisPeerMessage.Started message) {
     WatchHandover last = historyOf(message.table()).handover;
     return last == null ? message.takeover().isFirst() : message.takeover().directlyFollows(last);
   }
 
-  void stopped(NodeId node, Message.Handover message) {
+  void stopped(NodeId node, RedisPeerMessage.Handover message) {
     History history = historyOf(message.table());
     history.handover = message.watches();
     end(history, node, message.isInDoubt());
@@ -99,7 +99,7 @@ final class ExecutorMonitor {
       if (table != null
           && table.isCut()
           && table.partitions().getFirst().replicas().stream()
-              .anyMatch(node -> peers.isDownFor(node, Route.CUT_OFF_NANOS))) {
+              .anyMatch(node -> peers.isDownFor(node, RedisExecutorRoute.CUT_OFF_NANOS))) {
         outageNanos = host.nanos();
       }
     }

@@ -23,7 +23,7 @@ import java.util.Set;
 
 /// Sends the jobs of this node's connections for one database to its executor, in order, and sends
 /// those without a reply again after a failover. An executor recognizes them by their numbers.
-final class Forwarder implements Route.Listener {
+final class Forwarder implements RedisExecutorRoute.Listener {
   private static final Limit WINDOW_BYTES =
       new Limit("redis.forwarder-window-bytes", 8 << 20, 1, 2_000);
 
@@ -38,7 +38,7 @@ final class Forwarder implements Route.Listener {
   private static final Limit ACKNOWLEDGE_NANOS =
       new Limit("redis.acknowledge-nanos", 20_000_000, 0, 100_000_000);
 
-  final Route route;
+  final RedisExecutorRoute route;
 
   private final RedisService service;
   private final RedisHost host;
@@ -48,18 +48,18 @@ final class Forwarder implements Route.Listener {
   private final DetachedReads detached;
 
   /// All unfinished jobs by number, in order.
-  private final Map<Long, Ticket> tickets = new LinkedHashMap<>();
+  private final Map<Long, SubmittedRedisJob> tickets = new LinkedHashMap<>();
 
-  private final SequencedSet<Ticket> unsent = new LinkedHashSet<>();
+  private final SequencedSet<SubmittedRedisJob> unsent = new LinkedHashSet<>();
   private long sentBytes;
 
   /// The blocked commands that wait for the table to be created.
-  private final SequencedSet<Ticket> parked = new LinkedHashSet<>();
+  private final SequencedSet<SubmittedRedisJob> parked = new LinkedHashSet<>();
 
   /// The connections with a failed job that is not released yet, and how many those are.
   private final Map<Long, Integer> failed = new HashMap<>();
 
-  private final Set<Ticket> failures = new HashSet<>();
+  private final Set<SubmittedRedisJob> failures = new HashSet<>();
 
   private List<Long> done = new ArrayList<>();
   private boolean isAcknowledgmentScheduled;
@@ -68,13 +68,13 @@ final class Forwarder implements Route.Listener {
     this.service = service;
     this.host = service.host;
     this.table = table;
-    this.route = new Route(host, service.peers, service.identity, table, this);
+    this.route = new RedisExecutorRoute(host, service.peers, service.identity, table, this);
     this.missing = new MissingTable(service, table, this);
     this.reads = new DelayedReads(service, table, this, tickets.values());
     this.detached = new DetachedReads(service, table, this, tickets.values());
   }
 
-  void submit(Ticket ticket) {
+  void submit(SubmittedRedisJob ticket) {
     ticket.number = service.identity.nextNumber();
     ticket.submittedNanos = host.nanos();
     ticket.waitingNanos = ticket.submittedNanos;
@@ -92,15 +92,15 @@ final class Forwarder implements Route.Listener {
     }
   }
 
-  private boolean hasFailed(Ticket ticket) {
+  private boolean hasFailed(SubmittedRedisJob ticket) {
     return !failed.isEmpty() && failed.containsKey(ticket.connection);
   }
 
-  List<Ticket> unsent() {
+  List<SubmittedRedisJob> unsent() {
     return List.copyOf(unsent);
   }
 
-  boolean isUnsent(Ticket ticket) {
+  boolean isUnsent(SubmittedRedisJob ticket) {
     return unsent.contains(ticket);
   }
 
@@ -142,7 +142,7 @@ final class Forwarder implements Route.Listener {
     unsent.stream()
         .filter(each -> each.isInDoubt && each.mayWrite())
         .forEach(each -> writers.add(each.connection));
-    for (Ticket ticket : unsent()) {
+    for (SubmittedRedisJob ticket : unsent()) {
       if (ticket.isInDoubt && writers.contains(ticket.connection)) {
         fail(ticket, "the table was converted");
       } else if (unsent.remove(ticket)) {
@@ -152,7 +152,7 @@ final class Forwarder implements Route.Listener {
     }
   }
 
-  private void send(Ticket ticket) {
+  private void send(SubmittedRedisJob ticket) {
     acknowledge();
     NodeId executor = requireNonNull(route.executor());
     if (!executor.equals(host.self())) {
@@ -161,7 +161,7 @@ final class Forwarder implements Route.Listener {
     ticket.isSent = true;
     sentBytes += ticket.weight;
     route.send(
-        new Message.Run(
+        new RedisPeerMessage.Run(
             route.attachment(),
             ticket.number,
             ticket.connection,
@@ -185,7 +185,7 @@ final class Forwarder implements Route.Listener {
 
   private void expire() {
     long now = host.nanos();
-    for (Ticket ticket : unsent()) {
+    for (SubmittedRedisJob ticket : unsent()) {
       long limit =
           ticket.isInDoubt
               ? Math.min(host.withRoundTrips(DOUBT_NANOS, 20), DOUBT_NANOS_MAX)
@@ -199,7 +199,7 @@ final class Forwarder implements Route.Listener {
   }
 
   /// Gives up a job that no executor has, and the later jobs of its connection.
-  void fail(Ticket ticket, String reason) {
+  void fail(SubmittedRedisJob ticket, String reason) {
     if (ticket.isAbandoned || !unsent.contains(ticket)) {
       return;
     }
@@ -214,15 +214,15 @@ final class Forwarder implements Route.Listener {
       ticket.isAbandoned = true;
       ticket.isCancelled = true;
       ticket.stopTimer();
-      ticket.listener.replied(error, Ticket.Hold.FAILURE);
+      ticket.listener.replied(error, SubmittedRedisJob.Hold.FAILURE);
     } else {
       unsent.remove(ticket);
-      hold(ticket, error, Ticket.Hold.FAILURE);
+      hold(ticket, error, SubmittedRedisJob.Hold.FAILURE);
     }
   }
 
   /// Gives up a job whose table was dropped, so that no element is left to restore.
-  void drop(Ticket ticket) {
+  void drop(SubmittedRedisJob ticket) {
     fail(ticket, "the table was dropped");
     if (unsent.remove(ticket)) {
       finish(ticket);
@@ -230,14 +230,14 @@ final class Forwarder implements Route.Listener {
   }
 
   /// Answers a job that needs no executor.
-  void answer(Ticket ticket, Resp reply) {
+  void answer(SubmittedRedisJob ticket, Resp reply) {
     unsent.remove(ticket);
     boolean isFailure = reply instanceof Resp.Fault(String text) && text.startsWith("TRYAGAIN");
-    hold(ticket, reply, isFailure ? Ticket.Hold.FAILURE : Ticket.Hold.NONE);
+    hold(ticket, reply, isFailure ? SubmittedRedisJob.Hold.FAILURE : SubmittedRedisJob.Hold.NONE);
   }
 
   /// Answers a read in place of the executor.
-  void answerRead(Ticket ticket, Resp reply) {
+  void answerRead(SubmittedRedisJob ticket, Resp reply) {
     withdraw(ticket);
     hold(ticket, reply, holdOf(ticket, reply));
   }
@@ -245,7 +245,7 @@ final class Forwarder implements Route.Listener {
   /// Sends the remaining jobs of some connections under new numbers, because the executor may have
   /// run them before the reads that [#answerRead] has answered. Only reads may have been sent.
   void resubmit(Set<Long> connections) {
-    for (Ticket ticket : List.copyOf(tickets.values())) {
+    for (SubmittedRedisJob ticket : List.copyOf(tickets.values())) {
       if (connections.contains(ticket.connection) && ticket.awaitsReply()) {
         withdraw(ticket);
         retire(ticket.number);
@@ -258,21 +258,21 @@ final class Forwarder implements Route.Listener {
     proceed();
   }
 
-  private void withdraw(Ticket ticket) {
+  private void withdraw(SubmittedRedisJob ticket) {
     unsent.remove(ticket);
     sentBytes -= ticket.isSent ? ticket.weight : 0;
     ticket.isSent = false;
   }
 
-  private void hold(Ticket ticket, Resp reply, Ticket.Hold hold) {
+  private void hold(SubmittedRedisJob ticket, Resp reply, SubmittedRedisJob.Hold hold) {
     ticket.stopTimer();
-    if (hold == Ticket.Hold.NONE) {
+    if (hold == SubmittedRedisJob.Hold.NONE) {
       finish(ticket);
     } else {
       ticket.held = reply;
     }
     boolean isFirstFailure =
-        hold == Ticket.Hold.FAILURE
+        hold == SubmittedRedisJob.Hold.FAILURE
             && failures.add(ticket)
             && failed.merge(ticket.connection, 1, Integer::sum) == 1;
     if (isFirstFailure) {
@@ -287,12 +287,12 @@ final class Forwarder implements Route.Listener {
     }
   }
 
-  void receive(Message.ToGateway message) {
+  void receive(RedisPeerMessage.ToGateway message) {
     switch (message) {
-      case Message.Opened _ -> route.opened();
-      case Message.Moved moved -> moved(moved);
-      case Message.Replied replied -> {
-        Ticket ticket = tickets.get(replied.number());
+      case RedisPeerMessage.Opened _ -> route.opened();
+      case RedisPeerMessage.Moved moved -> moved(moved);
+      case RedisPeerMessage.Replied replied -> {
+        SubmittedRedisJob ticket = tickets.get(replied.number());
         if (ticket != null && ticket.isSent) {
           replied(ticket, replied);
         } else if (ticket == null) {
@@ -300,8 +300,8 @@ final class Forwarder implements Route.Listener {
           retire(replied.number());
         }
       }
-      case Message.Blocked blocked -> {
-        Ticket ticket = tickets.get(blocked.number());
+      case RedisPeerMessage.Blocked blocked -> {
+        SubmittedRedisJob ticket = tickets.get(blocked.number());
         if (ticket != null && ticket.isSent) {
           blocked(ticket, blocked);
         }
@@ -314,10 +314,11 @@ final class Forwarder implements Route.Listener {
 
   /// Keeps unstarted scripts free of doubt, for [DetachedReads]. That shortens their timeout, which
   /// would also fail the earlier jobs of their pipeline, so there must be none in doubt.
-  private void moved(Message.Moved moved) {
+  private void moved(RedisPeerMessage.Moved moved) {
     Set<Long> unstarted = new HashSet<>(moved.unstarted());
     Set<Long> inDoubt = new HashSet<>();
-    for (Ticket ticket : unstarted.isEmpty() ? List.<Ticket>of() : tickets.values()) {
+    for (SubmittedRedisJob ticket :
+        unstarted.isEmpty() ? List.<SubmittedRedisJob>of() : tickets.values()) {
       if (unstarted.contains(ticket.number)
           && !ticket.isInDoubt
           && ticket.job.commands().stream().anyMatch(each -> each.command().isScript())
@@ -331,24 +332,27 @@ final class Forwarder implements Route.Listener {
     route.moved(moved);
   }
 
-  private void replied(Ticket ticket, Message.Replied message) {
+  private void replied(SubmittedRedisJob ticket, RedisPeerMessage.Replied message) {
     Resp reply = message.reply();
     sentBytes -= ticket.isBlocked ? 0 : ticket.weight;
     ticket.isSent = false;
 
-    hold(ticket, reply, message.isFailure() ? Ticket.Hold.FAILURE : holdOf(ticket, reply));
+    hold(
+        ticket,
+        reply,
+        message.isFailure() ? SubmittedRedisJob.Hold.FAILURE : holdOf(ticket, reply));
   }
 
-  private static Ticket.Hold holdOf(Ticket ticket, Resp reply) {
+  private static SubmittedRedisJob.Hold holdOf(SubmittedRedisJob ticket, Resp reply) {
     if (BlockingCommands.Taken.by(ticket.job, reply) != BlockingCommands.Taken.NOTHING) {
-      return Ticket.Hold.DELIVERY;
+      return SubmittedRedisJob.Hold.DELIVERY;
     }
     return Attachment.COUNTED_BYTES_MIN.isReachedBy(reply.weight())
-        ? Ticket.Hold.FLOW
-        : Ticket.Hold.NONE;
+        ? SubmittedRedisJob.Hold.FLOW
+        : SubmittedRedisJob.Hold.NONE;
   }
 
-  private void blocked(Ticket ticket, Message.Blocked message) {
+  private void blocked(SubmittedRedisJob ticket, RedisPeerMessage.Blocked message) {
     sentBytes -= ticket.isBlocked ? 0 : ticket.weight;
     ticket.isBlocked = true;
     ticket.isInDoubt = false;
@@ -356,7 +360,7 @@ final class Forwarder implements Route.Listener {
   }
 
   /// Makes a command wait that blocks while the table does not exist.
-  void park(Ticket ticket, WouldBlock.Wait wait) {
+  void park(SubmittedRedisJob ticket, WouldBlock.Wait wait) {
     if (ticket.isCancelled) {
       answer(ticket, Resp.NIL_ARRAY);
     } else {
@@ -367,7 +371,7 @@ final class Forwarder implements Route.Listener {
   }
 
   /// Records that a command is blocked, and starts its timeout.
-  void await(Ticket ticket, List<Bytes> words, long timeoutMillis) {
+  void await(SubmittedRedisJob ticket, List<Bytes> words, long timeoutMillis) {
     ticket.job = service.commands.job(words);
     if (ticket.timer == null && timeoutMillis > 0 && timeoutMillis < Limits.TTL_MILLIS_MAX) {
       ticket.timer =
@@ -377,17 +381,17 @@ final class Forwarder implements Route.Listener {
     ticket.listener.blocked();
   }
 
-  void cancel(Ticket ticket) {
+  void cancel(SubmittedRedisJob ticket) {
     if (parked.remove(ticket)) {
       answer(ticket, Resp.NIL_ARRAY);
     }
     if (ticket.isSent && !ticket.isCancelled) {
-      route.send(new Message.Cancel(route.attachment(), ticket.number));
+      route.send(new RedisPeerMessage.Cancel(route.attachment(), ticket.number));
     }
     ticket.isCancelled = true;
   }
 
-  void release(Ticket ticket, boolean wasDelivered) {
+  void release(SubmittedRedisJob ticket, boolean wasDelivered) {
     Resp reply = ticket.held;
     if (reply == null) {
       return;
@@ -406,11 +410,12 @@ final class Forwarder implements Route.Listener {
     } else {
       ticket.isRequeued = true;
       Job push = taken.undo(reply, service.commands);
-      new Requeue(host, this, ticket, push, reply.weight(), () -> finish(ticket)).submit();
+      new BlockingPopRequeue(host, this, ticket, push, reply.weight(), () -> finish(ticket))
+          .submit();
     }
   }
 
-  private void finish(Ticket ticket) {
+  private void finish(SubmittedRedisJob ticket) {
     ticket.stopTimer();
     ticket.isFinished = true;
     retire(ticket.number);
@@ -435,7 +440,7 @@ final class Forwarder implements Route.Listener {
 
   private void acknowledge() {
     if (!done.isEmpty() && route.executor() != null) {
-      route.send(new Message.Done(route.attachment(), done));
+      route.send(new RedisPeerMessage.Done(route.attachment(), done));
       done = new ArrayList<>();
     }
   }
@@ -462,7 +467,7 @@ final class Forwarder implements Route.Listener {
   public void closed(boolean isInDoubt, long sinceNanos) {
     unsent.clear();
     parked.clear();
-    for (Ticket ticket : tickets.values()) {
+    for (SubmittedRedisJob ticket : tickets.values()) {
       if (ticket.isSent && !ticket.isInDoubt) {
         ticket.waitingNanos = isInDoubt || ticket.isBlocked ? sinceNanos : ticket.waitingNanos;
       }

@@ -53,7 +53,7 @@ final class Link {
   private int idleTicks;
   private int stalledTicks;
 
-  private final ArrayDeque<Message> queued = new ArrayDeque<>();
+  private final ArrayDeque<RedisPeerMessage> queued = new ArrayDeque<>();
   private long queuedBytes;
   private Bytes unsent = Bytes.EMPTY;
   private final ArrayDeque<Bytes> unacknowledged = new ArrayDeque<>();
@@ -89,7 +89,7 @@ final class Link {
   }
 
   /// Queues a message for the next [#flush]. It is dropped if the link is down.
-  void send(Message message) {
+  void send(RedisPeerMessage message) {
     if (isUp) {
       queued.add(message);
       queuedBytes += message.weight();
@@ -118,10 +118,10 @@ final class Link {
   private Bytes encodeQueued() {
     ByteWriter out = new ByteWriter(256);
     while (!CHUNK_BYTES.isReachedBy(out.size()) && !queued.isEmpty()) {
-      Message message = queued.remove();
+      RedisPeerMessage message = queued.remove();
       queuedBytes -= message.weight();
       int start = out.size();
-      MessageCodec.write(message, out.i32(0));
+      RedisPeerMessageCodec.write(message, out.i32(0));
       out.patchI32(start, out.size() - start - Integer.BYTES);
     }
     return out.take();

@@ -9,15 +9,15 @@ import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.Right;
 import dev.gamut.model.TableSpec;
-import dev.gamut.redis.Privileges;
 import dev.gamut.redis.RedisHost;
-import dev.gamut.redis.command.CommandTable;
-import dev.gamut.redis.command.Execution;
+import dev.gamut.redis.RedisPrivilegeErrors;
 import dev.gamut.redis.command.Job;
+import dev.gamut.redis.command.RedisCommandContext;
+import dev.gamut.redis.command.RedisCommandTable;
 import dev.gamut.redis.command.WouldBlock;
-import dev.gamut.redis.data.Database;
-import dev.gamut.redis.data.ItemSource;
-import dev.gamut.redis.data.Keyspace;
+import dev.gamut.redis.data.RedisDatabaseInfo;
+import dev.gamut.redis.data.RedisItemSource;
+import dev.gamut.redis.data.RedisKeyspace;
 import dev.gamut.redis.protocol.AttemptAborted;
 import dev.gamut.redis.protocol.Resp;
 import java.util.Iterator;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// Handles the jobs of a database whose table the local catalog lacks. It confirms that the table
 /// does not exist, answers from an empty keyspace, and creates the table for the first job that
 /// writes or watches. A blocked command does not, or an idle worker would recreate a dropped table,
-/// and neither does a [Requeue].
+/// and neither does a [BlockingPopRequeue].
 final class MissingTable {
   private static final long TIMEOUT_NANOS = 5_000_000_000L;
   private static final long CREATE_NANOS = 15_000_000_000L;
@@ -38,7 +38,7 @@ final class MissingTable {
 
   private final RedisService service;
   private final RedisHost host;
-  private final CommandTable commands;
+  private final RedisCommandTable commands;
   private final String table;
   private final Forwarder forwarder;
   private boolean isBusy;
@@ -63,7 +63,7 @@ final class MissingTable {
       return;
     }
     isBusy = true;
-    List<Ticket> waiting = forwarder.unsent();
+    List<SubmittedRedisJob> waiting = forwarder.unsent();
     host.call(
         RedisHost.NODE,
         new Call.GetTable(table, host.withRoundTrips(TIMEOUT_NANOS, 6)),
@@ -93,18 +93,19 @@ final class MissingTable {
     record NeedsTable() implements Trial {}
   }
 
-  private void answer(Iterator<Ticket> waiting) {
+  private void answer(Iterator<SubmittedRedisJob> waiting) {
     while (waiting.hasNext()) {
-      Ticket ticket = waiting.next();
+      SubmittedRedisJob ticket = waiting.next();
       if (!forwarder.isUnsent(ticket)) {
         continue;
       }
-      if (ticket.listener instanceof Requeue) {
-        forwarder.answer(ticket, Requeue.TABLE_GONE);
+      if (ticket.listener instanceof BlockingPopRequeue) {
+        forwarder.answer(ticket, BlockingPopRequeue.TABLE_GONE);
       } else if (ticket.isInDoubt) {
         forwarder.drop(ticket);
       } else if (!host.may(ticket.principal, Right.READ, table)) {
-        forwarder.answer(ticket, Privileges.denial(ticket.principal, Right.READ, table).answer());
+        forwarder.answer(
+            ticket, RedisPrivilegeErrors.denial(ticket.principal, Right.READ, table).answer());
       } else {
         run(ticket, () -> answer(waiting));
         return;
@@ -114,7 +115,7 @@ final class MissingTable {
   }
 
   /// Runs a job beside the event loop, as an executor does.
-  private void run(Ticket ticket, Runnable next) {
+  private void run(SubmittedRedisJob ticket, Runnable next) {
     Job job = ticket.job;
     RandomSource random = RandomSource.seeded(host.entropy().nextLong());
     MemoryReserve.Claim claim = service.memoryReserve().newClaim();
@@ -147,11 +148,13 @@ final class MissingTable {
 
   private Trial runOnEmpty(Job job, RandomSource random, MemoryReserve.Claim claim) {
     TableSpec spec = specification();
-    Database database =
-        new Database(spec, null, false, Database.Layout.DEFAULT, service.tuning.commandBytes());
-    Keyspace keys =
-        new Keyspace(database, host.clock(spec), new NoItems(claim), random, host.meter());
-    Execution execution = new Execution(keys, commands, Execution.Environment.NONE, null);
+    RedisDatabaseInfo database =
+        new RedisDatabaseInfo(
+            spec, null, false, RedisDatabaseInfo.Layout.DEFAULT, service.tuning.commandBytes());
+    RedisKeyspace keys =
+        new RedisKeyspace(database, host.clock(spec), new NoItems(claim), random, host.meter());
+    RedisCommandContext execution =
+        new RedisCommandContext(keys, commands, RedisCommandContext.Environment.NONE, null);
     try {
       Resp reply = execution.run(job);
       return keys.changeCount() == 0 && execution.published().isEmpty()
@@ -168,11 +171,11 @@ final class MissingTable {
   }
 
   private TableSpec specification() {
-    return Database.defaultTable(table, host.catalog());
+    return RedisDatabaseInfo.defaultTable(table, host.catalog());
   }
 
   /// @param onError returns the job's reply if the table cannot be created
-  private void create(Ticket ticket, UnaryOperator<Resp> onError) {
+  private void create(SubmittedRedisJob ticket, UnaryOperator<Resp> onError) {
     host.call(
         ticket.principal,
         new Call.CreateTable(specification(), host.withRoundTrips(CREATE_NANOS, 10)),
@@ -188,7 +191,7 @@ final class MissingTable {
         });
   }
 
-  private record NoItems(MemoryReserve.Claim claim) implements ItemSource {
+  private record NoItems(MemoryReserve.Claim claim) implements RedisItemSource {
     @Override
     public Item.@Nullable Sibling get(Key key) {
       return null;

@@ -7,7 +7,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
 import dev.gamut.redis.RedisHost;
-import dev.gamut.redis.command.CommandTable;
+import dev.gamut.redis.command.RedisCommandTable;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
@@ -20,12 +20,12 @@ final class Peers implements Link.Listener {
   static final long TICK_NANOS = 100_000_000;
 
   private final RedisHost host;
-  private final CommandTable commands;
+  private final RedisCommandTable commands;
   private final Listener listener;
   private final Map<NodeId, Link> links = new TreeMap<>();
-  private final ArrayDeque<Message> toSelf = new ArrayDeque<>();
+  private final ArrayDeque<RedisPeerMessage> toSelf = new ArrayDeque<>();
 
-  /// What waits for each [Message.Synced] of a link, in order.
+  /// What waits for each [RedisPeerMessage.Synced] of a link, in order.
   private final Map<NodeId, ArrayDeque<LongConsumer>> syncs = new TreeMap<>();
 
   private boolean isFlushScheduled;
@@ -37,10 +37,10 @@ final class Peers implements Link.Listener {
     /// @param heardNanos when the peer was last heard
     void broken(NodeId peer, long heardNanos);
 
-    void received(NodeId peer, Message message);
+    void received(NodeId peer, RedisPeerMessage message);
   }
 
-  Peers(RedisHost host, CommandTable commands, Listener listener) {
+  Peers(RedisHost host, RedisCommandTable commands, Listener listener) {
     this.host = host;
     this.commands = commands;
     this.listener = listener;
@@ -60,7 +60,7 @@ final class Peers implements Link.Listener {
   }
 
   /// Sends a message, which is dropped if the link is down.
-  void send(NodeId to, Message message) {
+  void send(NodeId to, RedisPeerMessage message) {
     if (to.equals(host.self())) {
       toSelf.add(message);
     } else {
@@ -70,7 +70,7 @@ final class Peers implements Link.Listener {
   }
 
   /// Sends a message to every other node that is connected.
-  void broadcast(Message message) {
+  void broadcast(RedisPeerMessage message) {
     links.values().forEach(link -> link.send(message));
     flushSoon();
   }
@@ -83,11 +83,11 @@ final class Peers implements Link.Listener {
     }
   }
 
-  /// Calls back once a node has applied all earlier messages, with [Message.Synced#quietNanos]; or
-  /// with [Long#MAX_VALUE] if its link breaks first.
+  /// Calls back once a node has applied all earlier messages, with
+  /// [RedisPeerMessage.Synced#quietNanos]; or with [Long#MAX_VALUE] if its link breaks first.
   void sync(NodeId peer, LongConsumer done) {
     syncs.computeIfAbsent(peer, _ -> new ArrayDeque<>()).add(done);
-    send(peer, new Message.Sync());
+    send(peer, new RedisPeerMessage.Sync());
   }
 
   /// Calls back once every connected node has applied all earlier messages, or is disconnected.
@@ -170,8 +170,8 @@ final class Peers implements Link.Listener {
 
   @Override
   public void received(Link link, ByteReader encoded) throws MalformedException {
-    Message message = MessageCodec.read(encoded, commands);
-    if (message instanceof Message.Synced(long quietNanos)) {
+    RedisPeerMessage message = RedisPeerMessageCodec.read(encoded, commands);
+    if (message instanceof RedisPeerMessage.Synced(long quietNanos)) {
       ArrayDeque<LongConsumer> waiting = syncs.get(link.peer);
       if (waiting == null || waiting.isEmpty()) {
         throw new MalformedException("an unrequested confirmation");

@@ -10,9 +10,9 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.model.Member;
 import dev.gamut.model.Table;
 import dev.gamut.redis.RedisHost;
-import dev.gamut.redis.Tuning;
-import dev.gamut.redis.command.CommandTable;
-import dev.gamut.redis.command.Publication;
+import dev.gamut.redis.RedisSizeLimits;
+import dev.gamut.redis.command.PubSubMessage;
+import dev.gamut.redis.command.RedisCommandTable;
 import dev.gamut.redis.command.ScriptCache;
 import dev.gamut.redis.protocol.RedisError;
 import dev.gamut.redis.protocol.Resp;
@@ -41,16 +41,16 @@ public final class RedisService {
   public static final String DEFAULT_MASTER = "mymaster";
 
   final RedisHost host;
-  final CommandTable commands;
+  final RedisCommandTable commands;
   final Peers peers;
-  final GatewayIdentity identity;
-  final Tuning tuning;
-  final PeerScripts scripts;
+  final RedisGatewayIdentity identity;
+  final RedisSizeLimits tuning;
+  final PeerScriptTransfer scripts;
 
   private final int port;
   private final List<String> databases;
-  private final Broker broker;
-  private final Executors executors;
+  private final PubSubBroker broker;
+  private final RedisExecutorRegistry executors;
   private final Map<String, Forwarder> forwarders = new LinkedHashMap<>();
   private final Map<NodeId, Integer> ports = new TreeMap<>();
 
@@ -65,17 +65,21 @@ public final class RedisService {
   /// @param port this node's Redis port; 0 if it has none
   /// @param databases the tables that its clients can select
   public RedisService(
-      RedisHost host, CommandTable commands, Tuning tuning, int port, List<String> databases) {
+      RedisHost host,
+      RedisCommandTable commands,
+      RedisSizeLimits tuning,
+      int port,
+      List<String> databases) {
     this.host = host;
     this.commands = commands;
     this.port = port;
     this.tuning = tuning;
     this.databases = List.copyOf(databases);
-    this.identity = new GatewayIdentity(host.entropy());
+    this.identity = new RedisGatewayIdentity(host.entropy());
     this.peers = new Peers(host, commands, new PeerListener());
-    this.scripts = new PeerScripts(peers);
-    this.broker = new Broker(host, peers);
-    this.executors = new Executors(host, peers, commands, broker, tuning);
+    this.scripts = new PeerScriptTransfer(peers);
+    this.broker = new PubSubBroker(host, peers);
+    this.executors = new RedisExecutorRegistry(host, peers, commands, broker, tuning);
     databases.forEach(table -> forwarders.put(table, new Forwarder(this, table)));
     ports.put(host.self(), port);
   }
@@ -124,19 +128,19 @@ public final class RedisService {
 
   /// Executes a job after the earlier ones of its connection and database. A connection must not
   /// submit a job behind one that may block until that has its reply.
-  public void submit(Ticket ticket) {
+  public void submit(SubmittedRedisJob ticket) {
     forwarder(ticket.table).submit(ticket);
   }
 
   /// Makes a blocking command reply as if it had timed out, unless it has been served.
-  public void cancel(Ticket ticket) {
+  public void cancel(SubmittedRedisJob ticket) {
     forwarder(ticket.table).cancel(ticket);
   }
 
   /// Ends the hold on a reply.
   ///
   /// @param wasDelivered whether the client has received the reply
-  public void release(Ticket ticket, boolean wasDelivered) {
+  public void release(SubmittedRedisJob ticket, boolean wasDelivered) {
     forwarder(ticket.table).release(ticket, wasDelivered);
   }
 
@@ -144,18 +148,19 @@ public final class RedisService {
     return executors.reserve;
   }
 
-  public Broker broker() {
+  public PubSubBroker broker() {
     return broker;
   }
 
   /// May be called from any thread.
-  public Subscriptions subscriptions() {
+  public PubSubSubscriptions subscriptions() {
     return broker.subscriptions;
   }
 
   /// Adds a script to the caches of the other nodes, or empties them if it is null.
   public void shareScript(@Nullable Bytes text, Runnable done) {
-    peers.broadcast(text == null ? new Message.FlushScripts() : new Message.LoadScript(text));
+    peers.broadcast(
+        text == null ? new RedisPeerMessage.FlushScripts() : new RedisPeerMessage.LoadScript(text));
     if (text == null) {
       scripts.releaseAll();
     }
@@ -163,7 +168,7 @@ public final class RedisService {
   }
 
   void announceDelivery(long number) {
-    Message.Delivered pop = new Message.Delivered(identity.incarnation, number);
+    RedisPeerMessage.Delivered pop = new RedisPeerMessage.Delivered(identity.incarnation, number);
     executors.delivered(pop);
     peers.broadcast(pop);
   }
@@ -199,7 +204,7 @@ public final class RedisService {
             Text.format(
                 "%s %s %d %s %d", name, former.host(), former.port(), master.host(), master.port());
         broker.announce(
-            name, new Publication("", Bytes.utf8("+switch-master"), Bytes.utf8(event), false));
+            name, new PubSubMessage("", Bytes.utf8("+switch-master"), Bytes.utf8(event), false));
       }
     }
     return master;
@@ -222,14 +227,15 @@ public final class RedisService {
   private final class PeerListener implements Peers.Listener {
     @Override
     public void established(NodeId peer, long downNanos) {
-      peers.send(peer, new Message.Hello(port));
+      peers.send(peer, new RedisPeerMessage.Hello(port));
       executors.established(peer);
       broker.established(peer, downNanos);
       ScriptCache.Snapshot cached = commands.scripts().cache().snapshot();
       for (ScriptCache.Entry each : cached.entries()) {
-        peers.send(peer, new Message.CachedScript(each.script().text(), each.loadedMicros()));
+        peers.send(
+            peer, new RedisPeerMessage.CachedScript(each.script().text(), each.loadedMicros()));
       }
-      peers.send(peer, new Message.LastScriptFlush(cached.flushedMicros()));
+      peers.send(peer, new RedisPeerMessage.LastScriptFlush(cached.flushedMicros()));
     }
 
     @Override
@@ -242,11 +248,11 @@ public final class RedisService {
     }
 
     @Override
-    public void received(NodeId peer, Message message) {
+    public void received(NodeId peer, RedisPeerMessage message) {
       switch (message) {
-        case Message.Run run -> executors.receive(peer, scripts.pin(peer, run));
-        case Message.ToExecutor request -> executors.receive(peer, request);
-        case Message.ToGateway response -> {
+        case RedisPeerMessage.Run run -> executors.receive(peer, scripts.pin(peer, run));
+        case RedisPeerMessage.ToExecutor request -> executors.receive(peer, request);
+        case RedisPeerMessage.ToGateway response -> {
           for (Forwarder each : forwarders.values()) {
             if (each.route.attachment() == response.attachment()) {
               each.receive(response);
@@ -254,26 +260,29 @@ public final class RedisService {
             }
           }
         }
-        case Message.Hello(int itsPort) -> ports.put(peer, itsPort);
-        case Message.Subscribed change -> broker.subscriptions.change(peer, change);
-        case Message.Publish(Publication publication) -> broker.deliver(publication);
-        case Message.LoadScript(Bytes text) -> ifCompiles(() -> commands.scripts().load(text));
-        case Message.CachedScript(Bytes text, long micros) ->
+        case RedisPeerMessage.Hello(int itsPort) -> ports.put(peer, itsPort);
+        case RedisPeerMessage.Subscribed change -> broker.subscriptions.change(peer, change);
+        case RedisPeerMessage.Publish(PubSubMessage publication) -> broker.deliver(publication);
+        case RedisPeerMessage.LoadScript(Bytes text) ->
+            ifCompiles(() -> commands.scripts().load(text));
+        case RedisPeerMessage.CachedScript(Bytes text, long micros) ->
             ifCompiles(
                 () -> commands.scripts().cache().merge(commands.scripts().compile(text), micros));
-        case Message.LastScriptFlush(long micros) -> commands.scripts().cache().mergeFlush(micros);
-        case Message.Handover handover -> executors.handedOver(peer, handover);
-        case Message.Started started -> executors.monitor.started(peer, started);
-        case Message.FlushScripts() -> {
+        case RedisPeerMessage.LastScriptFlush(long micros) ->
+            commands.scripts().cache().mergeFlush(micros);
+        case RedisPeerMessage.Handover handover -> executors.handedOver(peer, handover);
+        case RedisPeerMessage.Started started -> executors.monitor.started(peer, started);
+        case RedisPeerMessage.FlushScripts() -> {
           commands.scripts().flush();
           scripts.releaseAll();
         }
-        case Message.PinScript(Bytes text) ->
+        case RedisPeerMessage.PinScript(Bytes text) ->
             ifCompiles(() -> scripts.pinned(peer, commands.scripts().load(text)));
-        case Message.ReleaseScripts() -> scripts.released(peer);
-        case Message.Delivered pop -> executors.delivered(pop);
-        case Message.Sync() -> peers.send(peer, new Message.Synced(broker.quietNanos()));
-        case Message.Synced _ -> {}
+        case RedisPeerMessage.ReleaseScripts() -> scripts.released(peer);
+        case RedisPeerMessage.Delivered pop -> executors.delivered(pop);
+        case RedisPeerMessage.Sync() ->
+            peers.send(peer, new RedisPeerMessage.Synced(broker.quietNanos()));
+        case RedisPeerMessage.Synced _ -> {}
       }
     }
 

@@ -2,9 +2,9 @@ package dev.gamut.redis.command;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.redis.command.RedisCommand.Keys;
-import dev.gamut.redis.data.Keyspace;
+import dev.gamut.redis.data.RedisKeyspace;
 import dev.gamut.redis.data.RedisValue;
-import dev.gamut.redis.protocol.Arguments;
+import dev.gamut.redis.protocol.RedisArguments;
 import dev.gamut.redis.protocol.RedisError;
 import dev.gamut.redis.protocol.Resp;
 import java.util.Arrays;
@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 final class BitCommands {
   private BitCommands() {}
 
-  static void addTo(CommandTable table) {
+  static void addTo(RedisCommandTable table) {
     table.read("getbit", 3, Keys.ONE, BitCommands::getBit);
     table.write("setbit", 4, Keys.ONE, BitCommands::setBit);
     table.read("bitcount", -2, Keys.ONE, BitCommands::countBits);
@@ -26,7 +26,7 @@ final class BitCommands {
     table.read("bitfield_ro", -2, Keys.ONE, (keys, in) -> BitField.run(keys, in, false));
   }
 
-  private static long bitOffset(Arguments in) {
+  private static long bitOffset(RedisArguments in) {
     String otherwise = "bit offset is not an integer or out of range";
     long offset = in.nextAtLeast(0, otherwise);
     RedisError.require(offset < 1L << Integer.SIZE, otherwise);
@@ -45,41 +45,43 @@ final class BitCommands {
     return (byteOf(held, bit) & mask(bit)) != 0;
   }
 
-  private static Resp getBit(Keyspace keys, Arguments in) {
+  private static Resp getBit(RedisKeyspace keys, RedisArguments in) {
     Bytes key = in.next();
     long bit = bitOffset(in);
-    return Resp.of(isSet(StringParts.orEmpty(keys, key), bit));
+    return Resp.of(isSet(SubstringCommands.orEmpty(keys, key), bit));
   }
 
-  private static Resp setBit(Keyspace keys, Arguments in) {
+  private static Resp setBit(RedisKeyspace keys, RedisArguments in) {
     Bytes key = in.next();
     long bit = bitOffset(in);
     String otherwise = "bit is not an integer or out of range";
     long value = in.nextAtLeast(0, otherwise);
     RedisError.require(value <= 1, otherwise);
-    Bytes held = StringParts.orEmpty(keys, key);
+    Bytes held = SubstringCommands.orEmpty(keys, key);
     int after = value == 1 ? byteOf(held, bit) | mask(bit) : byteOf(held, bit) & ~mask(bit);
     if (bit / Byte.SIZE >= held.length() || isSet(held, bit) != (value == 1)) {
-      StringParts.overwrite(keys, key, bit / Byte.SIZE, Bytes.wrap(new byte[] {(byte) after}));
+      SubstringCommands.overwrite(
+          keys, key, bit / Byte.SIZE, Bytes.wrap(new byte[] {(byte) after}));
     }
     return Resp.of(isSet(held, bit));
   }
 
-  private static Resp countBits(Keyspace keys, Arguments in) {
-    Bytes held = StringParts.orEmpty(keys, in.next());
+  private static Resp countBits(RedisKeyspace keys, RedisArguments in) {
+    Bytes held = SubstringCommands.orEmpty(keys, in.next());
     boolean isPart = in.hasNext();
     long first = isPart ? in.nextInteger() : 0;
     long last = isPart ? in.nextInteger() : -1;
     int unit = !in.take("byte") && in.take("bit") ? 1 : Byte.SIZE;
     in.end();
-    StringParts.Span span = StringParts.Span.of(first, last, held.length() * (Byte.SIZE / unit));
+    SubstringCommands.Span span =
+        SubstringCommands.Span.of(first, last, held.length() * (Byte.SIZE / unit));
     return Resp.of(
         IntStream.range(span.from() * unit, span.to() * unit)
             .filter(bit -> isSet(held, bit))
             .count());
   }
 
-  private static Resp findBit(Keyspace keys, Arguments in) {
+  private static Resp findBit(RedisKeyspace keys, RedisArguments in) {
     Bytes key = in.next();
     long wanted = in.nextInteger();
     RedisError.require(wanted == 0 || wanted == 1, "The bit argument must be 1 or 0.");
@@ -93,8 +95,8 @@ final class BitCommands {
     int unit = !in.take("byte") && in.take("bit") ? 1 : Byte.SIZE;
     in.end();
     int size = held.length() * (Byte.SIZE / unit);
-    StringParts.Span span =
-        StringParts.Span.of(first < 0 ? Math.max(0, size + first) : first, last, size);
+    SubstringCommands.Span span =
+        SubstringCommands.Span.of(first < 0 ? Math.max(0, size + first) : first, last, size);
     // Without an end, the string continues with zeros.
     int end = span.to() * unit + (hasEnd || span.to() == 0 ? 0 : 1);
     return Resp.of(
@@ -104,7 +106,7 @@ final class BitCommands {
             .orElse(-1));
   }
 
-  private static Resp combine(Keyspace keys, Arguments in) {
+  private static Resp combine(RedisKeyspace keys, RedisArguments in) {
     String name = in.nextWord();
     IntBinaryOperator operator =
         switch (name) {
@@ -117,7 +119,8 @@ final class BitCommands {
     RedisError.require(
         !name.equals("not") || in.left() == 1,
         "BITOP NOT must be called with a single source key.");
-    List<Bytes> sources = in.rest().stream().map(key -> StringParts.orEmpty(keys, key)).toList();
+    List<Bytes> sources =
+        in.rest().stream().map(key -> SubstringCommands.orEmpty(keys, key)).toList();
     byte[] result = new byte[sources.stream().mapToInt(Bytes::length).max().orElse(0)];
     Arrays.fill(result, (byte) (name.equals("and") || name.equals("not") ? -1 : 0));
     for (Bytes source : sources) {

@@ -2,10 +2,10 @@ package dev.gamut.redis.command;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.model.Limits;
-import dev.gamut.redis.data.Keyspace;
-import dev.gamut.redis.protocol.Arguments;
-import dev.gamut.redis.protocol.Numbers;
+import dev.gamut.redis.data.RedisKeyspace;
+import dev.gamut.redis.protocol.RedisArguments;
 import dev.gamut.redis.protocol.RedisError;
+import dev.gamut.redis.protocol.RedisNumbers;
 import dev.gamut.redis.protocol.Resp;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -22,7 +22,7 @@ record BitField(
       Pattern.compile("i([1-9]|[1-5]\\d|6[0-4])|u([1-9]|[1-5]\\d|6[0-3])");
   private static final String BAD_OFFSET = "bit offset is not an integer or out of range";
 
-  static Resp run(Keyspace keys, Arguments in, boolean mayWrite) {
+  static Resp run(RedisKeyspace keys, RedisArguments in, boolean mayWrite) {
     Bytes key = in.next();
     List<BitField> fields = readAll(in);
     long end =
@@ -33,7 +33,7 @@ record BitField(
             .orElse(0);
     RedisError.require(mayWrite || end == 0, "BITFIELD_RO only supports the GET subcommand");
     RedisError.require(end <= Limits.VALUE_SIZE_MAX, "string exceeds maximum allowed size (1 MiB)");
-    Bytes held = StringParts.orEmpty(keys, key);
+    Bytes held = SubstringCommands.orEmpty(keys, key);
     byte[] bytes = Arrays.copyOf(held.toByteArray(), (int) Math.max(end, held.length()));
     List<Resp> replies = new ArrayList<>();
     boolean isChanged = end > held.length();
@@ -48,7 +48,7 @@ record BitField(
     return Resp.array(replies);
   }
 
-  private static List<BitField> readAll(Arguments in) {
+  private static List<BitField> readAll(RedisArguments in) {
     List<BitField> fields = new ArrayList<>();
     String overflow = "wrap";
     while (in.hasNext()) {
@@ -82,7 +82,7 @@ record BitField(
 
   private static long offset(Bytes word, int width) {
     boolean isIndex = !word.isEmpty() && word.get(0) == '#';
-    long number = Numbers.integer(word.slice(isIndex ? 1 : 0, word.length()), BAD_OFFSET);
+    long number = RedisNumbers.integer(word.slice(isIndex ? 1 : 0, word.length()), BAD_OFFSET);
     int unit = isIndex ? width : 1;
     RedisError.require(number >= 0 && number < (1L << Integer.SIZE) / unit, BAD_OFFSET);
     return number * unit;

@@ -2,11 +2,11 @@ package dev.gamut.redis.command;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.redis.command.RedisCommand.Keys;
-import dev.gamut.redis.data.Keyspace;
-import dev.gamut.redis.data.Scored;
-import dev.gamut.redis.protocol.Arguments;
-import dev.gamut.redis.protocol.Numbers;
+import dev.gamut.redis.data.RedisKeyspace;
+import dev.gamut.redis.data.ScoredMember;
+import dev.gamut.redis.protocol.RedisArguments;
 import dev.gamut.redis.protocol.RedisError;
+import dev.gamut.redis.protocol.RedisNumbers;
 import dev.gamut.redis.protocol.Resp;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +15,7 @@ import java.util.List;
 public final class BlockingCommands {
   private BlockingCommands() {}
 
-  static void addTo(CommandTable table) {
+  static void addTo(RedisCommandTable table) {
     table.add("blpop", -3, true, Keys.ALL_BUT_LAST, (of, in) -> popList(of, in, false));
     table.add("brpop", -3, true, Keys.ALL_BUT_LAST, (of, in) -> popList(of, in, true));
     table.add("bzpopmin", -3, true, Keys.ALL_BUT_LAST, (of, in) -> popSortedSet(of, in, false));
@@ -27,17 +27,18 @@ public final class BlockingCommands {
   }
 
   private static long timeoutMillis(Bytes word) {
-    double millis = Numbers.real(word, "timeout is not a float or out of range") * 1_000;
+    double millis = RedisNumbers.real(word, "timeout is not a float or out of range") * 1_000;
     RedisError.require(millis > -1, "timeout is negative");
     RedisError.require(millis < 0x1p62, "timeout is out of range");
     return (long) Math.ceil(millis);
   }
 
-  private static WouldBlock block(List<Bytes> keys, String type, long timeoutMillis, Arguments in) {
+  private static WouldBlock block(
+      List<Bytes> keys, String type, long timeoutMillis, RedisArguments in) {
     return new WouldBlock(new WouldBlock.Wait(keys, type, timeoutMillis, in.words()));
   }
 
-  private static Resp popList(Execution execution, Arguments in, boolean isRight) {
+  private static Resp popList(RedisCommandContext execution, RedisArguments in, boolean isRight) {
     List<Bytes> names = in.next(in.left() - 1L);
     long timeout = timeoutMillis(in.next());
     for (Bytes key : execution.candidates(names)) {
@@ -49,11 +50,12 @@ public final class BlockingCommands {
     throw block(names, "list", timeout, in);
   }
 
-  private static Resp popSortedSet(Execution execution, Arguments in, boolean isGreatest) {
+  private static Resp popSortedSet(
+      RedisCommandContext execution, RedisArguments in, boolean isGreatest) {
     List<Bytes> names = in.next(in.left() - 1L);
     long timeout = timeoutMillis(in.next());
     for (Bytes key : execution.candidates(names)) {
-      List<Scored> taken = SortedSetCommands.take(execution.keys(), key, isGreatest, 1);
+      List<ScoredMember> taken = SortedSetCommands.take(execution.keys(), key, isGreatest, 1);
       if (!taken.isEmpty()) {
         return Resp.array(
             Resp.of(key),
@@ -64,11 +66,14 @@ public final class BlockingCommands {
     throw block(names, "zset", timeout, in);
   }
 
-  private static Resp popMany(Execution execution, Arguments in, boolean isList) {
+  private static Resp popMany(RedisCommandContext execution, RedisArguments in, boolean isList) {
     Bytes time = in.next();
-    MultiPop all = isList ? MultiPop.read(in, "left", "right") : MultiPop.read(in, "min", "max");
+    MultiPopArguments all =
+        isList
+            ? MultiPopArguments.read(in, "left", "right")
+            : MultiPopArguments.read(in, "min", "max");
     long timeout = timeoutMillis(time);
-    MultiPop pop = all.of(execution.candidates(all.keys()));
+    MultiPopArguments pop = all.of(execution.candidates(all.keys()));
     Resp reply =
         isList
             ? ListCommands.popFirstOf(execution.keys(), pop)
@@ -79,7 +84,7 @@ public final class BlockingCommands {
     return reply;
   }
 
-  private static Resp move(Keyspace keys, Arguments in, boolean hasSides) {
+  private static Resp move(RedisKeyspace keys, RedisArguments in, boolean hasSides) {
     Bytes from = in.next();
     Bytes to = in.next();
     boolean isFromRight = !hasSides || ListCommands.isRight(in);
@@ -122,7 +127,7 @@ public final class BlockingCommands {
         case "brpop" -> RIGHT;
         case "bzpopmin", "bzpopmax", "bzmpop" -> SORTED_SET;
         case "blmpop" ->
-            Arguments.word(words.get(Math.min(words.size() - 1, 3 + job.keys().size())))
+            RedisArguments.word(words.get(Math.min(words.size() - 1, 3 + job.keys().size())))
                     .equals("left")
                 ? LEFT
                 : RIGHT;
@@ -131,7 +136,7 @@ public final class BlockingCommands {
     }
 
     /// Returns the command that restores the elements, for a reply that no client has received.
-    public Job undo(Resp reply, CommandTable table) {
+    public Job undo(Resp reply, RedisCommandTable table) {
       List<Resp> parts = ((Resp.Aggregate) reply).parts();
       if (this == SORTED_SET) {
         return table.job(addAgain(parts));
@@ -161,7 +166,7 @@ public final class BlockingCommands {
               : List.of(Resp.array(parts.subList(1, 3)));
       for (Resp each : pairs) {
         List<Resp> pair = ((Resp.Aggregate) each).parts();
-        words.add(Bytes.utf8(Numbers.text(((Resp.Real) pair.getLast()).value())));
+        words.add(Bytes.utf8(RedisNumbers.text(((Resp.Real) pair.getLast()).value())));
         words.add(((Resp.Bulk) pair.getFirst()).bytes());
       }
       return words;

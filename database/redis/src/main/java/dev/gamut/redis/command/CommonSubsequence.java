@@ -2,8 +2,8 @@ package dev.gamut.redis.command;
 
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
-import dev.gamut.redis.data.Keyspace;
-import dev.gamut.redis.protocol.Arguments;
+import dev.gamut.redis.data.RedisKeyspace;
+import dev.gamut.redis.protocol.RedisArguments;
 import dev.gamut.redis.protocol.RedisError;
 import dev.gamut.redis.protocol.Resp;
 import java.util.ArrayList;
@@ -67,7 +67,7 @@ final class CommonSubsequence {
     return matches;
   }
 
-  static Resp answer(Keyspace keys, Arguments in) {
+  static Resp answer(RedisKeyspace keys, RedisArguments in) {
     Bytes one = Objects.requireNonNullElse(keys.string(in.next()), Bytes.EMPTY);
     Bytes other = Objects.requireNonNullElse(keys.string(in.next()), Bytes.EMPTY);
     Set<String> flags = new HashSet<>();

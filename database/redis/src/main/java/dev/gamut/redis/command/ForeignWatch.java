@@ -17,7 +17,7 @@ import java.util.List;
 /// A watched key of another database. It becomes a condition of the commit.
 ///
 /// @param version [Version#NONE] if the key is missing
-/// @param streamDigest see [dev.gamut.redis.data.ItemFormat#streamDigest]
+/// @param streamDigest see [dev.gamut.redis.data.RedisItemFormat#streamDigest]
 public record ForeignWatch(String table, Bytes key, Version version, Bytes streamDigest) {
   /// Returns whether the key is a stream, whose version also changes when a consumer group reads.
   private boolean isStream() {

@@ -2,12 +2,12 @@ package dev.gamut.redis.command;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.redis.command.RedisCommand.Keys;
-import dev.gamut.redis.data.Dictionary;
-import dev.gamut.redis.data.Keyspace;
+import dev.gamut.redis.data.RedisDictionary;
+import dev.gamut.redis.data.RedisKeyspace;
 import dev.gamut.redis.data.RedisValue;
-import dev.gamut.redis.protocol.Arguments;
-import dev.gamut.redis.protocol.Numbers;
+import dev.gamut.redis.protocol.RedisArguments;
 import dev.gamut.redis.protocol.RedisError;
+import dev.gamut.redis.protocol.RedisNumbers;
 import dev.gamut.redis.protocol.Resp;
 import java.math.BigDecimal;
 import java.util.Collection;
@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 final class HashCommands {
   private HashCommands() {}
 
-  static void addTo(CommandTable table) {
+  static void addTo(RedisCommandTable table) {
     table.write("hset", -4, Keys.ONE, (keys, in) -> Resp.of(set(keys, in)));
     table.write("hmset", -4, Keys.ONE, HashCommands::setMany);
     table.write("hsetnx", 4, Keys.ONE, HashCommands::setIfAbsent);
@@ -58,7 +58,7 @@ final class HashCommands {
     table.read("hscan", -3, Keys.ONE, HashCommands::scan);
   }
 
-  private static Dictionary fields(Keyspace keys, Arguments in) {
+  private static RedisDictionary fields(RedisKeyspace keys, RedisArguments in) {
     return keys.hash(in.next()).fields();
   }
 
@@ -68,7 +68,7 @@ final class HashCommands {
   }
 
   /// Returns how many fields are new.
-  private static long set(Keyspace keys, Arguments in) {
+  private static long set(RedisKeyspace keys, RedisArguments in) {
     Bytes key = in.next();
     in.requirePairs();
     RedisValue.Hash hash = keys.hash(key);
@@ -83,12 +83,12 @@ final class HashCommands {
     return hash.fields().size() - before;
   }
 
-  private static Resp setMany(Keyspace keys, Arguments in) {
+  private static Resp setMany(RedisKeyspace keys, RedisArguments in) {
     var _ = set(keys, in);
     return Resp.OK;
   }
 
-  private static Resp setIfAbsent(Keyspace keys, Arguments in) {
+  private static Resp setIfAbsent(RedisKeyspace keys, RedisArguments in) {
     Bytes key = in.next();
     RedisValue.Hash hash = keys.hash(key);
     Bytes field = in.next();
@@ -100,7 +100,7 @@ final class HashCommands {
     return Resp.of(isNew);
   }
 
-  private static Resp delete(Keyspace keys, Arguments in) {
+  private static Resp delete(RedisKeyspace keys, RedisArguments in) {
     Bytes key = in.next();
     RedisValue.Hash hash = keys.hash(key);
     long before = hash.size();
@@ -113,61 +113,65 @@ final class HashCommands {
     return Resp.of(before - hash.fields().size());
   }
 
-  private static Resp add(Keyspace keys, Arguments in) {
+  private static Resp add(RedisKeyspace keys, RedisArguments in) {
     Bytes key = in.next();
     Bytes field = in.next();
     long amount = in.nextInteger();
     RedisValue.Hash hash = keys.hash(key);
     Bytes held = hash.fields().get(field);
     long sum =
-        Numbers.sum(
-            held == null ? 0 : Numbers.integer(held, "hash value is not an integer"), amount);
-    hash.fields().put(field, Numbers.bytes(sum));
+        RedisNumbers.sum(
+            held == null ? 0 : RedisNumbers.integer(held, "hash value is not an integer"), amount);
+    hash.fields().put(field, RedisNumbers.bytes(sum));
     keys.update(key, hash);
     return Resp.of(sum);
   }
 
-  private static Resp addDecimal(Keyspace keys, Arguments in) {
+  private static Resp addDecimal(RedisKeyspace keys, RedisArguments in) {
     Bytes key = in.next();
     Bytes field = in.next();
     Bytes said = in.next();
     RedisError.require(
-        Double.isFinite(Numbers.real(said, Numbers.NO_FLOAT)), "value is NaN or Infinity");
-    BigDecimal amount = Numbers.decimal(said, Numbers.NO_FLOAT);
+        Double.isFinite(RedisNumbers.real(said, RedisNumbers.NO_FLOAT)),
+        "value is NaN or Infinity");
+    BigDecimal amount = RedisNumbers.decimal(said, RedisNumbers.NO_FLOAT);
     RedisValue.Hash hash = keys.hash(key);
     Bytes held = hash.fields().get(field);
     Bytes sum =
-        Numbers.sum(
-            held == null ? BigDecimal.ZERO : Numbers.decimal(held, "hash value is not a float"),
+        RedisNumbers.sum(
+            held == null
+                ? BigDecimal.ZERO
+                : RedisNumbers.decimal(held, "hash value is not a float"),
             amount);
     hash.fields().put(field, sum);
     keys.update(key, hash);
     return Resp.of(sum);
   }
 
-  private static Resp getMany(Keyspace keys, Arguments in) {
-    Dictionary fields = fields(keys, in);
+  private static Resp getMany(RedisKeyspace keys, RedisArguments in) {
+    RedisDictionary fields = fields(keys, in);
     List<Bytes> wanted = in.rest();
     fields.prefetch(wanted);
     return Resp.array(wanted.stream().map(field -> Resp.of(fields.get(field))).toList());
   }
 
-  private static Resp pick(Keyspace keys, Arguments in) {
+  private static Resp pick(RedisKeyspace keys, RedisArguments in) {
     Bytes key = in.next();
     if (!in.hasNext()) {
-      return RandomPicks.one(keys, keys.hash(key).fields());
+      return RandomElementSelector.one(keys, keys.hash(key).fields());
     }
-    long count = RandomPicks.count(in);
+    long count = RandomElementSelector.count(in);
     boolean withValues = in.take("withvalues");
     in.end();
-    List<Map.Entry<Bytes, Bytes>> picked = RandomPicks.of(keys, keys.hash(key).fields(), count);
+    List<Map.Entry<Bytes, Bytes>> picked =
+        RandomElementSelector.of(keys, keys.hash(key).fields(), count);
     return withValues
         ? pairs(Resp.Shape.PAIRS, picked)
         : Resp.strings(Resp.Shape.ARRAY, picked.stream().map(Map.Entry::getKey).toList());
   }
 
-  private static Resp scan(Keyspace keys, Arguments in) {
-    Dictionary fields = fields(keys, in);
+  private static Resp scan(RedisKeyspace keys, RedisArguments in) {
+    RedisDictionary fields = fields(keys, in);
     return ScanOptions.read(in).scan(fields::scan, true);
   }
 }

@@ -5,10 +5,10 @@ import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.Version;
-import dev.gamut.redis.data.Elements;
-import dev.gamut.redis.data.ItemSource;
-import dev.gamut.redis.data.KeySlot;
-import dev.gamut.redis.data.Keyspace;
+import dev.gamut.redis.data.CollectionElements;
+import dev.gamut.redis.data.RedisItemSource;
+import dev.gamut.redis.data.RedisKeyState;
+import dev.gamut.redis.data.RedisKeyspace;
 import dev.gamut.redis.protocol.AttemptAborted;
 import dev.gamut.redis.protocol.RedisError;
 import dev.gamut.redis.protocol.Resp;
@@ -21,7 +21,7 @@ public sealed interface Job {
   /// Runs the job, and returns its reply. It may run several times, and on any node.
   ///
   /// @throws WouldBlock if it is a command that has to wait
-  Resp run(Execution execution);
+  Resp run(RedisCommandContext execution);
 
   /// Returns the job's commands.
   List<Command> commands();
@@ -40,7 +40,7 @@ public sealed interface Job {
   /// One command.
   record Command(RedisCommand command, List<Bytes> words) implements Job {
     @Override
-    public Resp run(Execution execution) {
+    public Resp run(RedisCommandContext execution) {
       return execution.run(command, words);
     }
 
@@ -62,8 +62,8 @@ public sealed interface Job {
 
   /// The state of a key when it was watched.
   ///
-  /// @param mark see [Execution.Environment#mark]
-  /// @param streamDigest see [KeySlot#streamDigest]; only [Watch#result] sets it
+  /// @param mark see [RedisCommandContext.Environment#mark]
+  /// @param streamDigest see [RedisKeyState#streamDigest]; only [Watch#result] sets it
   record Watched(Bytes key, Version version, long mark, Bytes streamDigest) {
     public Watched(Bytes key, Version version, long mark) {
       this(key, version, mark, Bytes.EMPTY);
@@ -79,8 +79,8 @@ public sealed interface Job {
       return new Watched(key, Version.read(in), mark);
     }
 
-    private WatchState state(Execution execution) {
-      KeySlot slot = execution.keys().slot(key);
+    private WatchState state(RedisCommandContext execution) {
+      RedisKeyState slot = execution.keys().slot(key);
       if (slot.isTouched()) {
         return WatchState.CHANGED;
       }
@@ -100,14 +100,14 @@ public sealed interface Job {
   /// follow a write of its keys in the same attempt.
   record Watch(List<Bytes> keys) implements Job {
     @Override
-    public Resp run(Execution execution) {
+    public Resp run(RedisCommandContext execution) {
       execution.keys().prefetch(keys);
 
       ByteWriter out = new ByteWriter();
       out.list(
           keys,
           key -> {
-            KeySlot slot = execution.keys().slot(key);
+            RedisKeyState slot = execution.keys().slot(key);
             long mark = slot.exists() && !slot.isStream() ? 0 : execution.environment().mark(key);
             new Watched(key, slot.version(), mark).write(out);
           });
@@ -150,8 +150,8 @@ public sealed interface Job {
     }
 
     @Override
-    public Resp run(Execution execution) {
-      Keyspace keys = execution.keys();
+    public Resp run(RedisCommandContext execution) {
+      RedisKeyspace keys = execution.keys();
       keys.prefetch(
           Stream.concat(
                   watched.stream().map(Watched::key),
@@ -169,15 +169,15 @@ public sealed interface Job {
                 + " or too many keys are watched: repeat the transaction from WATCH");
       }
       List<Resp> replies = new ArrayList<>(commands.size());
-      ItemSource.NotRead missed = null;
+      RedisItemSource.NotRead missed = null;
       for (Command each : commands) {
         try {
           replies.add(execution.runNested(each.command(), each.words()));
           keys.charge(replies.getLast().weight());
-        } catch (ItemSource.NotRead e) {
+        } catch (RedisItemSource.NotRead e) {
           // The other commands continue, so that all missing items are fetched together.
           missed = e;
-        } catch (RuntimeException | Elements.Inconsistent | AttemptAborted e) {
+        } catch (RuntimeException | CollectionElements.Inconsistent | AttemptAborted e) {
           if (missed == null) {
             throw e;
           }
@@ -211,7 +211,7 @@ public sealed interface Job {
   }
 
   /// Decodes a job.
-  static Job read(ByteReader in, CommandTable table) throws MalformedException {
+  static Job read(ByteReader in, RedisCommandTable table) throws MalformedException {
     int kind = in.u8();
     return switch (kind) {
       case 1 -> readCommand(in, table);
@@ -226,7 +226,8 @@ public sealed interface Job {
   }
 
   /// A command that only a later release has replies with an error.
-  private static Command readCommand(ByteReader in, CommandTable table) throws MalformedException {
+  private static Command readCommand(ByteReader in, RedisCommandTable table)
+      throws MalformedException {
     // Values are copied, because a cached slice would retain its whole message.
     List<Bytes> words = in.list(1, each -> each.bytes().copy());
     if (words.isEmpty()) {

@@ -3,15 +3,15 @@ package dev.gamut.redis.command;
 import dev.gamut.base.Bytes;
 import dev.gamut.model.Value;
 import dev.gamut.redis.command.RedisCommand.Keys;
-import dev.gamut.redis.data.ItemFormat;
-import dev.gamut.redis.data.Keyspace;
 import dev.gamut.redis.data.ListValue;
+import dev.gamut.redis.data.RedisItemFormat;
+import dev.gamut.redis.data.RedisKeyspace;
 import dev.gamut.redis.data.RedisValue;
 import dev.gamut.redis.data.SortedSetValue;
 import dev.gamut.redis.data.StreamValue;
-import dev.gamut.redis.protocol.Arguments;
-import dev.gamut.redis.protocol.Numbers;
+import dev.gamut.redis.protocol.RedisArguments;
 import dev.gamut.redis.protocol.RedisError;
+import dev.gamut.redis.protocol.RedisNumbers;
 import dev.gamut.redis.protocol.Resp;
 import java.util.HashSet;
 import java.util.List;
@@ -23,7 +23,7 @@ import java.util.function.UnaryOperator;
 final class KeyCommands {
   private KeyCommands() {}
 
-  static void addTo(CommandTable table) {
+  static void addTo(RedisCommandTable table) {
     table.write("del", -2, Keys.ALL, (keys, in) -> count(in.rest(), keys::delete));
     table.write("unlink", -2, Keys.ALL, (keys, in) -> count(in.rest(), keys::delete));
     table.read(
@@ -36,15 +36,17 @@ final class KeyCommands {
     table.write("rename", 3, Keys.TWO, (keys, in) -> rename(keys, in, true) ? Resp.OK : Resp.NIL);
     table.write("renamenx", 3, Keys.TWO, (keys, in) -> Resp.of(rename(keys, in, false)));
     table.write("copy", -3, Keys.TWO, KeyCommands::copy);
-    table.write("expire", -3, Keys.ONE, (keys, in) -> expire(keys, in, Expiry.EX));
-    table.write("pexpire", -3, Keys.ONE, (keys, in) -> expire(keys, in, Expiry.PX));
-    table.write("expireat", -3, Keys.ONE, (keys, in) -> expire(keys, in, Expiry.EXAT));
-    table.write("pexpireat", -3, Keys.ONE, (keys, in) -> expire(keys, in, Expiry.PXAT));
+    table.write("expire", -3, Keys.ONE, (keys, in) -> expire(keys, in, RedisExpiryOption.EX));
+    table.write("pexpire", -3, Keys.ONE, (keys, in) -> expire(keys, in, RedisExpiryOption.PX));
+    table.write("expireat", -3, Keys.ONE, (keys, in) -> expire(keys, in, RedisExpiryOption.EXAT));
+    table.write("pexpireat", -3, Keys.ONE, (keys, in) -> expire(keys, in, RedisExpiryOption.PXAT));
     table.write("persist", 2, Keys.ONE, (keys, in) -> Resp.of(keys.persist(in.next())));
-    table.read("ttl", 2, Keys.ONE, (keys, in) -> end(keys, in.next(), Expiry.EX));
-    table.read("pttl", 2, Keys.ONE, (keys, in) -> end(keys, in.next(), Expiry.PX));
-    table.read("expiretime", 2, Keys.ONE, (keys, in) -> end(keys, in.next(), Expiry.EXAT));
-    table.read("pexpiretime", 2, Keys.ONE, (keys, in) -> end(keys, in.next(), Expiry.PXAT));
+    table.read("ttl", 2, Keys.ONE, (keys, in) -> end(keys, in.next(), RedisExpiryOption.EX));
+    table.read("pttl", 2, Keys.ONE, (keys, in) -> end(keys, in.next(), RedisExpiryOption.PX));
+    table.read(
+        "expiretime", 2, Keys.ONE, (keys, in) -> end(keys, in.next(), RedisExpiryOption.EXAT));
+    table.read(
+        "pexpiretime", 2, Keys.ONE, (keys, in) -> end(keys, in.next(), RedisExpiryOption.PXAT));
   }
 
   /// For how many words something was done, or holds.
@@ -56,23 +58,23 @@ final class KeyCommands {
     return Resp.of(count);
   }
 
-  private static Resp type(Keyspace keys, Arguments in) {
+  private static Resp type(RedisKeyspace keys, RedisArguments in) {
     RedisValue value = keys.get(in.next());
     return new Resp.Status(value == null ? "none" : value.type());
   }
 
   /// Each type has one form here: the names are those of the general forms in Redis.
-  private static Resp encoding(Keyspace keys, Arguments in) {
+  private static Resp encoding(RedisKeyspace keys, RedisArguments in) {
     if (in.take("refcount")) {
       return keys.slot(in.next()).exists() ? Resp.of(1) : Resp.NIL;
     }
     if (!in.take("encoding")) {
-      throw NotOffered.subcommand("object", in.nextWord());
+      throw UnsupportedCommands.subcommand("object", in.nextWord());
     }
     return switch (keys.get(in.next())) {
       case null -> Resp.NIL;
       case RedisValue.Scalar(Value held) ->
-          Resp.text(Numbers.integerOrNull(held.bytes()) == null ? "raw" : "int");
+          Resp.text(RedisNumbers.integerOrNull(held.bytes()) == null ? "raw" : "int");
       case RedisValue.Hash _, RedisValue.Members _ -> Resp.text("hashtable");
       case SortedSetValue _ -> Resp.text("skiplist");
       case ListValue _ -> Resp.text("quicklist");
@@ -81,16 +83,16 @@ final class KeyCommands {
   }
 
   /// Bytes of the key and its item before compression, without the elements of a large collection.
-  private static Resp size(Keyspace keys, Arguments in) {
+  private static Resp size(RedisKeyspace keys, RedisArguments in) {
     if (!in.take("usage")) {
-      throw NotOffered.subcommand("memory", in.nextWord());
+      throw UnsupportedCommands.subcommand("memory", in.nextWord());
     }
     Bytes key = in.next();
     RedisValue value = keys.get(key);
-    return value == null ? Resp.NIL : Resp.of((long) key.length() + ItemFormat.sizeOf(value));
+    return value == null ? Resp.NIL : Resp.of((long) key.length() + RedisItemFormat.sizeOf(value));
   }
 
-  private static boolean rename(Keyspace keys, Arguments in, boolean replaces) {
+  private static boolean rename(RedisKeyspace keys, RedisArguments in, boolean replaces) {
     Bytes from = in.next();
     Bytes to = in.next();
     RedisError.require(keys.get(from) != null, "no such key");
@@ -100,7 +102,7 @@ final class KeyCommands {
     return transfer(keys, from, to, replaces, value -> value) && keys.delete(from);
   }
 
-  private static Resp copy(Keyspace keys, Arguments in) {
+  private static Resp copy(RedisKeyspace keys, RedisArguments in) {
     Bytes from = in.next();
     Bytes to = in.next();
     boolean replaces = in.take("replace");
@@ -114,7 +116,7 @@ final class KeyCommands {
   }
 
   private static boolean transfer(
-      Keyspace keys, Bytes from, Bytes to, boolean replaces, UnaryOperator<RedisValue> how) {
+      RedisKeyspace keys, Bytes from, Bytes to, boolean replaces, UnaryOperator<RedisValue> how) {
     RedisValue value = keys.get(from);
     if (value == null || (!replaces && keys.get(to) != null)) {
       return false;
@@ -128,11 +130,11 @@ final class KeyCommands {
     return true;
   }
 
-  private static Resp expire(Keyspace keys, Arguments in, Expiry expiry) {
+  private static Resp expire(RedisKeyspace keys, RedisArguments in, RedisExpiryOption expiry) {
     Bytes key = in.next();
     Bytes time = in.next();
     Set<String> flags = expiryFlags(in);
-    long wanted = expiry.deadline(Numbers.integer(time, Numbers.NO_INTEGER), keys, in);
+    long wanted = expiry.deadline(RedisNumbers.integer(time, RedisNumbers.NO_INTEGER), keys, in);
     RedisValue value = keys.get(key);
     long now = keys.slot(key).deadline();
     boolean isLeft =
@@ -147,10 +149,10 @@ final class KeyCommands {
     return Resp.of(!isLeft);
   }
 
-  private static Set<String> expiryFlags(Arguments in) {
+  private static Set<String> expiryFlags(RedisArguments in) {
     Set<String> flags = new HashSet<>();
     for (Bytes option : in.rest()) {
-      String flag = Arguments.word(option);
+      String flag = RedisArguments.word(option);
       RedisError.require(
           List.of("nx", "xx", "gt", "lt").contains(flag), "Unsupported option " + option);
       flags.add(flag);
@@ -164,7 +166,7 @@ final class KeyCommands {
     return flags;
   }
 
-  private static Resp end(Keyspace keys, Bytes key, Expiry form) {
+  private static Resp end(RedisKeyspace keys, Bytes key, RedisExpiryOption form) {
     if (!keys.slot(key).exists()) {
       return Resp.of(-2);
     }

@@ -3,11 +3,11 @@ package dev.gamut.redis.command;
 import dev.gamut.base.Bytes;
 import dev.gamut.model.Key;
 import dev.gamut.redis.command.RedisCommand.Keys;
-import dev.gamut.redis.data.KeyListing;
-import dev.gamut.redis.data.Keyspace;
+import dev.gamut.redis.data.RedisKeyListing;
+import dev.gamut.redis.data.RedisKeyspace;
 import dev.gamut.redis.data.RedisValue;
-import dev.gamut.redis.protocol.Glob;
 import dev.gamut.redis.protocol.RedisError;
+import dev.gamut.redis.protocol.RedisGlobPattern;
 import dev.gamut.redis.protocol.Resp;
 import dev.gamut.wire.RequestRules;
 import java.nio.ByteBuffer;
@@ -21,20 +21,21 @@ import java.util.Objects;
 final class KeyListCommands {
   private KeyListCommands() {}
 
-  static void addTo(CommandTable table) {
+  static void addTo(RedisCommandTable table) {
     table.read(
         "keys",
         2,
         Keys.NONE,
-        (keys, in) -> Resp.strings(Resp.Shape.ARRAY, matching(keys, new Glob(in.next()))));
+        (keys, in) ->
+            Resp.strings(Resp.Shape.ARRAY, matching(keys, new RedisGlobPattern(in.next()))));
     table.read("scan", -2, Keys.NONE, (keys, in) -> scan(keys, ScanOptions.read(in)));
     table.read("dbsize", 1, Keys.NONE, (keys, _) -> count(keys));
     table.read("randomkey", 1, Keys.NONE, (keys, _) -> pick(keys));
   }
 
-  private static List<Bytes> matching(Keyspace keys, Glob pattern) {
+  private static List<Bytes> matching(RedisKeyspace keys, RedisGlobPattern pattern) {
     List<Bytes> found = new ArrayList<>();
-    KeyListing.forEach(
+    RedisKeyListing.forEach(
         keys,
         key -> {
           if (pattern.matches(key)) {
@@ -45,17 +46,17 @@ final class KeyListCommands {
     return found;
   }
 
-  private static Resp count(Keyspace keys) {
+  private static Resp count(RedisKeyspace keys) {
     long[] count = {0};
-    KeyListing.forEach(keys, _ -> count[0]++);
+    RedisKeyListing.forEach(keys, _ -> count[0]++);
     return Resp.of(count[0]);
   }
 
-  private static Resp pick(Keyspace keys) {
+  private static Resp pick(RedisKeyspace keys) {
     Bytes from = Key.encodedToken(keys.random().nextLong());
     for (int ends = 0; ends < 2; ) {
       keys.checkTime();
-      KeyListing.Page page = KeyListing.page(keys, from, 16);
+      RedisKeyListing.Page page = RedisKeyListing.page(keys, from, 16);
       if (!page.keys().isEmpty()) {
         return Resp.of(page.keys().get(keys.random().below(page.keys().size())));
       }
@@ -65,7 +66,7 @@ final class KeyListCommands {
     return Resp.NIL;
   }
 
-  private static Resp scan(Keyspace keys, ScanOptions options) {
+  private static Resp scan(RedisKeyspace keys, ScanOptions options) {
     RequestRules.Rejection rejection = RequestRules.hashCursor(keys.database().table());
     if (rejection != null) {
       throw RedisError.of(rejection.response().message());
@@ -74,7 +75,7 @@ final class KeyListCommands {
     Bytes from = Key.encodedToken(options.cursor() << ScanOptions.CURSOR_SHIFT);
     long cursor;
     do {
-      KeyListing.Page page = KeyListing.page(keys, from, options.pageCount());
+      RedisKeyListing.Page page = RedisKeyListing.page(keys, from, options.pageCount());
       found.addAll(page.keys());
       from = page.next();
       cursor =

@@ -3,9 +3,9 @@ package dev.gamut.redis.command;
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.redis.command.RedisCommand.Keys;
-import dev.gamut.redis.data.Keyspace;
 import dev.gamut.redis.data.ListValue;
-import dev.gamut.redis.protocol.Arguments;
+import dev.gamut.redis.data.RedisKeyspace;
+import dev.gamut.redis.protocol.RedisArguments;
 import dev.gamut.redis.protocol.RedisError;
 import dev.gamut.redis.protocol.Resp;
 import java.util.ArrayList;
@@ -18,7 +18,7 @@ final class ListCommands {
 
   private ListCommands() {}
 
-  static void addTo(CommandTable table) {
+  static void addTo(RedisCommandTable table) {
     for (boolean isRight : List.of(false, true)) {
       String side = isRight ? "r" : "l";
       table.write(
@@ -33,7 +33,7 @@ final class ListCommands {
         "lmpop",
         -4,
         Keys.COUNTED,
-        (keys, in) -> popFirstOf(keys, MultiPop.read(in, "left", "right")));
+        (keys, in) -> popFirstOf(keys, MultiPopArguments.read(in, "left", "right")));
     table.write(
         "rpoplpush", 3, Keys.TWO, (keys, in) -> move(keys, in.next(), in.next(), true, false));
     table.write(
@@ -51,28 +51,28 @@ final class ListCommands {
     table.read("lpos", -3, Keys.ONE, ListCommands::positions);
   }
 
-  static boolean isRight(Arguments in) {
+  static boolean isRight(RedisArguments in) {
     boolean isRight = in.take("right");
     RedisError.requireSyntax(isRight || in.take("left"));
     return isRight;
   }
 
-  private static long push(Keyspace keys, Bytes key, boolean isRight, List<Bytes> values) {
+  private static long push(RedisKeyspace keys, Bytes key, boolean isRight, List<Bytes> values) {
     ListValue list = keys.list(key);
     list.insert(isRight ? list.size() : 0, isRight ? values : values.reversed());
     keys.update(key, list);
     return list.size();
   }
 
-  private static Resp pushIfExists(Keyspace keys, Arguments in, boolean isRight) {
+  private static Resp pushIfExists(RedisKeyspace keys, RedisArguments in, boolean isRight) {
     Bytes key = in.next();
     return Resp.of(keys.list(key).isEmpty() ? 0 : push(keys, key, isRight, in.rest()));
   }
 
   /// Removes and returns elements from one end, the outermost first.
-  static List<Bytes> take(Keyspace keys, Bytes key, boolean isRight, long count) {
+  static List<Bytes> take(RedisKeyspace keys, Bytes key, boolean isRight, long count) {
     ListValue list = keys.list(key);
-    Ranks ranks = new Ranks(0, list.size()).limit(0, count, isRight);
+    RankRange ranks = new RankRange(0, list.size()).limit(0, count, isRight);
     List<Bytes> taken = list.range(ranks.from(), ranks.to());
     if (!taken.isEmpty()) {
       list.removeRange(ranks.from(), ranks.to());
@@ -81,7 +81,7 @@ final class ListCommands {
     return isRight ? taken.reversed() : taken;
   }
 
-  private static Resp pop(Keyspace keys, Arguments in, boolean isRight) {
+  private static Resp pop(RedisKeyspace keys, RedisArguments in, boolean isRight) {
     Bytes key = in.next();
     if (in.left() > 1) {
       throw RedisError.arity(in.command());
@@ -95,7 +95,7 @@ final class ListCommands {
     return isCounted ? Resp.strings(Resp.Shape.ARRAY, taken) : Resp.of(taken.getFirst());
   }
 
-  static Resp popFirstOf(Keyspace keys, MultiPop pop) {
+  static Resp popFirstOf(RedisKeyspace keys, MultiPopArguments pop) {
     for (Bytes key : pop.keys()) {
       List<Bytes> taken = take(keys, key, pop.isFromEnd(), pop.count());
       if (!taken.isEmpty()) {
@@ -105,7 +105,8 @@ final class ListCommands {
     return Resp.NIL_ARRAY;
   }
 
-  static Resp move(Keyspace keys, Bytes from, Bytes to, boolean isFromRight, boolean isToRight) {
+  static Resp move(
+      RedisKeyspace keys, Bytes from, Bytes to, boolean isFromRight, boolean isToRight) {
     ListValue source = keys.list(from);
     if (source.isEmpty()) {
       return Resp.NIL;
@@ -120,19 +121,19 @@ final class ListCommands {
   }
 
   /// Returns the position of an index that may count from the end, or -1 if it is out of range.
-  private static long position(ListValue list, Arguments in) {
+  private static long position(ListValue list, RedisArguments in) {
     long index = in.nextInteger();
     long position = index < 0 ? list.size() + index : index;
     return position >= 0 && position < list.size() ? position : -1;
   }
 
-  private static Resp get(Keyspace keys, Arguments in) {
+  private static Resp get(RedisKeyspace keys, RedisArguments in) {
     ListValue list = keys.list(in.next());
     long position = list.isEmpty() ? -1 : position(list, in);
     return position < 0 ? Resp.NIL : Resp.of(list.range(position, position + 1).getFirst());
   }
 
-  private static Resp set(Keyspace keys, Arguments in) {
+  private static Resp set(RedisKeyspace keys, RedisArguments in) {
     Bytes key = in.next();
     ListValue list = keys.list(key);
     RedisError.require(!list.isEmpty(), "no such key");
@@ -144,15 +145,15 @@ final class ListCommands {
     return Resp.OK;
   }
 
-  private static Resp range(Keyspace keys, Arguments in) {
+  private static Resp range(RedisKeyspace keys, RedisArguments in) {
     Bytes key = in.next();
-    Ranks ranks = Ranks.of(in.nextInteger(), in.nextInteger(), keys.list(key).size());
+    RankRange ranks = RankRange.of(in.nextInteger(), in.nextInteger(), keys.list(key).size());
     return Resp.strings(Resp.Shape.ARRAY, keys.list(key).range(ranks.from(), ranks.to()));
   }
 
-  private static Resp trim(Keyspace keys, Arguments in) {
+  private static Resp trim(RedisKeyspace keys, RedisArguments in) {
     Bytes key = in.next();
-    Ranks kept = Ranks.of(in.nextInteger(), in.nextInteger(), keys.list(key).size());
+    RankRange kept = RankRange.of(in.nextInteger(), in.nextInteger(), keys.list(key).size());
     ListValue list = keys.list(key);
     if (kept.size() == 0) {
       keys.delete(key);
@@ -170,19 +171,19 @@ final class ListCommands {
   /// @param length how many elements to compare at most
   private static List<Long> search(
       ListValue list, Bytes value, boolean isFromEnd, long count, long length) {
-    Ranks all = new Ranks(0, list.size()).limit(0, length, isFromEnd);
+    RankRange all = new RankRange(0, list.size()).limit(0, length, isFromEnd);
     List<Long> found = new ArrayList<>();
     for (long offset = 0;
         offset < all.size() && found.size() < count;
         offset += SEARCH_COUNT.getInt()) {
-      Ranks part = all.limit(offset, SEARCH_COUNT.getInt(), isFromEnd);
+      RankRange part = all.limit(offset, SEARCH_COUNT.getInt(), isFromEnd);
       List<Long> positions = list.indexesOf(value, part.from(), part.to());
       found.addAll(isFromEnd ? positions.reversed() : positions);
     }
     return found.subList(0, (int) Math.min(count, found.size()));
   }
 
-  private static Resp insert(Keyspace keys, Arguments in) {
+  private static Resp insert(RedisKeyspace keys, RedisArguments in) {
     Bytes key = in.next();
     boolean isAfter = in.take("after");
     RedisError.requireSyntax(isAfter || in.take("before"));
@@ -196,7 +197,7 @@ final class ListCommands {
     return Resp.of(list.size());
   }
 
-  private static Resp remove(Keyspace keys, Arguments in) {
+  private static Resp remove(RedisKeyspace keys, RedisArguments in) {
     Bytes key = in.next();
     long count = Math.max(in.nextInteger(), -Long.MAX_VALUE);
     ListValue list = keys.list(key);
@@ -210,7 +211,7 @@ final class ListCommands {
     return Resp.of(found.size());
   }
 
-  private static Resp positions(Keyspace keys, Arguments in) {
+  private static Resp positions(RedisKeyspace keys, RedisArguments in) {
     Bytes key = in.next();
     Bytes value = in.next();
     long rank = 1;
@@ -236,7 +237,7 @@ final class ListCommands {
     return count >= 0 ? Resp.array(found) : found.isEmpty() ? Resp.NIL : found.getFirst();
   }
 
-  private static long rank(Arguments in) {
+  private static long rank(RedisArguments in) {
     long rank = in.nextInteger();
     RedisError.require(
         rank != Long.MIN_VALUE,

@@ -2,9 +2,9 @@ package dev.gamut.redis.command;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.model.Limits;
-import dev.gamut.redis.protocol.Arguments;
-import dev.gamut.redis.protocol.Numbers;
+import dev.gamut.redis.protocol.RedisArguments;
 import dev.gamut.redis.protocol.RedisError;
+import dev.gamut.redis.protocol.RedisNumbers;
 import dev.gamut.redis.protocol.Resp;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +25,7 @@ public record RedisCommand(
   /// The implementation of a command.
   public interface Body {
     /// @throws RedisError before anything is changed
-    Resp run(Execution execution, Arguments arguments);
+    Resp run(RedisCommandContext execution, RedisArguments arguments);
   }
 
   /// Which words are keys.
@@ -55,7 +55,7 @@ public record RedisCommand(
       for (int i = first; first > 0 && i <= end; i += step) {
         keys.add(words.get(i));
       }
-      Long count = countAt == 0 ? null : Numbers.integerOrNull(words.get(countAt));
+      Long count = countAt == 0 ? null : RedisNumbers.integerOrNull(words.get(countAt));
       if (count != null && count > 0 && count < words.size() - countAt) {
         keys.addAll(words.subList(countAt + 1, countAt + 1 + count.intValue()));
       }

@@ -57,9 +57,9 @@ public final class ScriptCache {
     Entry own = entries.get(script.name());
     if (loadedMicros > (own == null ? flushedMicros : own.loadedMicros())) {
       entries.put(script.name(), new Entry(script, loadedMicros));
-      totalSize += own == null ? Scripts.sizeOf(script) : 0;
+      totalSize += own == null ? LuaScriptCommands.sizeOf(script) : 0;
       while (totalSize > TOTAL_SIZE_MAX) {
-        totalSize -= Scripts.sizeOf(entries.pollFirstEntry().getValue().script());
+        totalSize -= LuaScriptCommands.sizeOf(entries.pollFirstEntry().getValue().script());
       }
     }
   }
@@ -69,6 +69,7 @@ public final class ScriptCache {
     advanceTo(micros);
     flushedMicros = Math.max(flushedMicros, micros);
     entries.values().removeIf(each -> each.loadedMicros() <= flushedMicros);
-    totalSize = entries.values().stream().mapToLong(each -> Scripts.sizeOf(each.script())).sum();
+    totalSize =
+        entries.values().stream().mapToLong(each -> LuaScriptCommands.sizeOf(each.script())).sum();
   }
 }

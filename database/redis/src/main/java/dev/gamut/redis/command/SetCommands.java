@@ -2,12 +2,12 @@ package dev.gamut.redis.command;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.redis.command.RedisCommand.Keys;
-import dev.gamut.redis.data.Dictionary;
-import dev.gamut.redis.data.Keyspace;
+import dev.gamut.redis.data.RedisDictionary;
+import dev.gamut.redis.data.RedisKeyspace;
 import dev.gamut.redis.data.RedisValue;
-import dev.gamut.redis.protocol.Arguments;
-import dev.gamut.redis.protocol.Numbers;
+import dev.gamut.redis.protocol.RedisArguments;
 import dev.gamut.redis.protocol.RedisError;
+import dev.gamut.redis.protocol.RedisNumbers;
 import dev.gamut.redis.protocol.Resp;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -28,10 +28,10 @@ final class SetCommands {
 
   /// Computes members from sets.
   private interface Operator {
-    Collection<Bytes> apply(List<Dictionary> sets);
+    Collection<Bytes> apply(List<RedisDictionary> sets);
   }
 
-  static void addTo(CommandTable table) {
+  static void addTo(RedisCommandTable table) {
     table.write("sadd", -3, Keys.ONE, (keys, in) -> change(keys, in, true));
     table.write("srem", -3, Keys.ONE, (keys, in) -> change(keys, in, false));
     table.write("spop", -2, Keys.ONE, SetCommands::pop);
@@ -50,7 +50,7 @@ final class SetCommands {
         table, "sdiff", sets -> filter(sets.getFirst(), sets.subList(1, sets.size()), false));
   }
 
-  private static void addOperator(CommandTable table, String name, Operator operator) {
+  private static void addOperator(RedisCommandTable table, String name, Operator operator) {
     table.read(name, -2, Keys.ALL, (keys, in) -> reply(operator.apply(sets(keys, in.rest()))));
     table.write(
         name + "store",
@@ -75,7 +75,7 @@ final class SetCommands {
     }
     Map<Long, Bytes> sorted = new TreeMap<>();
     for (Bytes member : members) {
-      Long number = Numbers.integerOrNull(member);
+      Long number = RedisNumbers.integerOrNull(member);
       if (number == null) {
         return members;
       }
@@ -84,43 +84,45 @@ final class SetCommands {
     return sorted.values();
   }
 
-  private static Dictionary.Page inReplyOrder(Dictionary.Page page) {
+  private static RedisDictionary.Page inReplyOrder(RedisDictionary.Page page) {
     List<Bytes> members = page.entries().stream().map(Map.Entry::getKey).toList();
-    return new Dictionary.Page(
+    return new RedisDictionary.Page(
         inReplyOrder(members).stream().map(each -> Map.entry(each, Bytes.EMPTY)).toList(),
         page.cursor());
   }
 
-  private static List<Dictionary> sets(Keyspace keys, List<Bytes> names) {
+  private static List<RedisDictionary> sets(RedisKeyspace keys, List<Bytes> names) {
     return names.stream().map(name -> keys.set(name).members()).toList();
   }
 
-  private static Collection<Bytes> union(List<Dictionary> sets) {
+  private static Collection<Bytes> union(List<RedisDictionary> sets) {
     Set<Bytes> members = new LinkedHashSet<>();
     sets.stream().distinct().forEach(set -> members.addAll(set.fields()));
     return members;
   }
 
-  private static Collection<Bytes> intersection(List<Dictionary> sets) {
-    Dictionary smallest = Collections.min(sets, Comparator.comparingLong(Dictionary::size));
+  private static Collection<Bytes> intersection(List<RedisDictionary> sets) {
+    RedisDictionary smallest =
+        Collections.min(sets, Comparator.comparingLong(RedisDictionary::size));
     return filter(smallest, sets.stream().filter(set -> !set.equals(smallest)).toList(), true);
   }
 
   /// Returns the members of one set that all others have, or that none has.
-  private static List<Bytes> filter(Dictionary first, List<Dictionary> others, boolean areCommon) {
+  private static List<Bytes> filter(
+      RedisDictionary first, List<RedisDictionary> others, boolean areCommon) {
     List<Bytes> members = new ArrayList<>(first.fields());
-    for (Dictionary other : new LinkedHashSet<>(others)) {
+    for (RedisDictionary other : new LinkedHashSet<>(others)) {
       other.prefetch(members);
       members.removeIf(member -> other.contains(member) != areCommon);
     }
     return members;
   }
 
-  private static Dictionary members(Keyspace keys, Arguments in) {
+  private static RedisDictionary members(RedisKeyspace keys, RedisArguments in) {
     return keys.set(in.next()).members();
   }
 
-  private static Resp change(Keyspace keys, Arguments in, boolean adds) {
+  private static Resp change(RedisKeyspace keys, RedisArguments in, boolean adds) {
     Bytes key = in.next();
     RedisValue.Members set = keys.set(key);
     long before = set.size();
@@ -139,11 +141,13 @@ final class SetCommands {
     return Resp.of(Math.abs(set.size() - before));
   }
 
-  private static List<Bytes> picks(Keyspace keys, RedisValue.Members set, long count) {
-    return RandomPicks.of(keys, set.members(), count).stream().map(Map.Entry::getKey).toList();
+  private static List<Bytes> picks(RedisKeyspace keys, RedisValue.Members set, long count) {
+    return RandomElementSelector.of(keys, set.members(), count).stream()
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
-  private static Resp pop(Keyspace keys, Arguments in) {
+  private static Resp pop(RedisKeyspace keys, RedisArguments in) {
     Bytes key = in.next();
     boolean isCounted = in.hasNext();
     long count = isCounted ? in.nextAtLeast(0, "value is out of range, must be positive") : 1;
@@ -160,7 +164,7 @@ final class SetCommands {
         : Resp.of(picked.isEmpty() ? null : picked.getFirst());
   }
 
-  private static Resp move(Keyspace keys, Arguments in) {
+  private static Resp move(RedisKeyspace keys, RedisArguments in) {
     Bytes from = in.next();
     Bytes to = in.next();
     Bytes member = in.next();
@@ -181,30 +185,30 @@ final class SetCommands {
     return Resp.of(isThere);
   }
 
-  private static Resp containsEach(Keyspace keys, Arguments in) {
-    Dictionary members = members(keys, in);
+  private static Resp containsEach(RedisKeyspace keys, RedisArguments in) {
+    RedisDictionary members = members(keys, in);
     List<Bytes> wanted = in.rest();
     members.prefetch(wanted);
     return Resp.array(wanted.stream().map(each -> Resp.of(members.contains(each))).toList());
   }
 
-  private static Resp pick(Keyspace keys, Arguments in) {
+  private static Resp pick(RedisKeyspace keys, RedisArguments in) {
     Bytes key = in.next();
     if (!in.hasNext()) {
-      return RandomPicks.one(keys, keys.set(key).members());
+      return RandomElementSelector.one(keys, keys.set(key).members());
     }
-    long count = RandomPicks.count(in);
+    long count = RandomElementSelector.count(in);
     in.end();
     return Resp.strings(Resp.Shape.ARRAY, picks(keys, keys.set(key), count));
   }
 
-  private static Resp scan(Keyspace keys, Arguments in) {
-    Dictionary members = members(keys, in);
+  private static Resp scan(RedisKeyspace keys, RedisArguments in) {
+    RedisDictionary members = members(keys, in);
     return ScanOptions.read(in)
         .scan((cursor, count) -> inReplyOrder(members.scan(cursor, count)), false);
   }
 
-  private static Resp countCommon(Keyspace keys, Arguments in) {
+  private static Resp countCommon(RedisKeyspace keys, RedisArguments in) {
     long count = in.nextAtLeast(1, "numkeys should be greater than 0");
     RedisError.require(count <= in.left(), "Number of keys can't be greater than number of args");
     List<Bytes> names = in.next(count);
@@ -213,7 +217,7 @@ final class SetCommands {
   }
 
   /// Reads the end of `SINTERCARD` and `ZINTERCARD`.
-  static long limit(Arguments in) {
+  static long limit(RedisArguments in) {
     long limit = 0;
     while (in.take("limit")) {
       limit = in.nextAtLeast(0, "LIMIT can't be negative");

@@ -6,15 +6,15 @@ import dev.gamut.base.Bytes;
 import dev.gamut.model.Limits;
 import dev.gamut.model.Value;
 import dev.gamut.redis.command.RedisCommand.Keys;
-import dev.gamut.redis.data.Dictionary;
-import dev.gamut.redis.data.Keyspace;
 import dev.gamut.redis.data.ListValue;
+import dev.gamut.redis.data.RedisDictionary;
+import dev.gamut.redis.data.RedisKeyspace;
 import dev.gamut.redis.data.RedisValue;
-import dev.gamut.redis.data.Scored;
+import dev.gamut.redis.data.ScoredMember;
 import dev.gamut.redis.data.SortedSetValue;
-import dev.gamut.redis.protocol.Arguments;
-import dev.gamut.redis.protocol.Numbers;
+import dev.gamut.redis.protocol.RedisArguments;
 import dev.gamut.redis.protocol.RedisError;
+import dev.gamut.redis.protocol.RedisNumbers;
 import dev.gamut.redis.protocol.Resp;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /// One execution of `SORT` or `SORT_RO`.
 final class SortCommand {
-  private final Keyspace keys;
+  private final RedisKeyspace keys;
   private final List<Bytes> getPatterns = new ArrayList<>();
   private @Nullable Bytes byPattern;
   private @Nullable Bytes destination;
@@ -37,16 +37,16 @@ final class SortCommand {
   /// An element with what it is sorted by.
   private record Weighted(Bytes element, @Nullable Bytes text, double number) {}
 
-  private SortCommand(Keyspace keys) {
+  private SortCommand(RedisKeyspace keys) {
     this.keys = keys;
   }
 
-  static void addTo(CommandTable table) {
+  static void addTo(RedisCommandTable table) {
     table.write("sort", -2, Keys.ONE, (keys, in) -> new SortCommand(keys).run(in, true));
     table.read("sort_ro", -2, Keys.ONE, (keys, in) -> new SortCommand(keys).run(in, false));
   }
 
-  private void readOptions(Arguments in, boolean mayStore) {
+  private void readOptions(RedisArguments in, boolean mayStore) {
     while (in.hasNext()) {
       String option = in.nextWord();
       switch (option) {
@@ -68,7 +68,7 @@ final class SortCommand {
     }
   }
 
-  private Resp run(Arguments in, boolean mayStore) {
+  private Resp run(RedisArguments in, boolean mayStore) {
     Bytes key = in.next();
     readOptions(in, mayStore);
     RedisValue value = keys.get(key);
@@ -76,16 +76,16 @@ final class SortCommand {
         switch (value) {
           case null -> List.of();
           case ListValue list -> list.range(0, list.size());
-          case RedisValue.Members(Dictionary members) ->
+          case RedisValue.Members(RedisDictionary members) ->
               members.fields().stream().sorted().toList();
-          case SortedSetValue set -> set.all().stream().map(Scored::member).toList();
+          case SortedSetValue set -> set.all().stream().map(ScoredMember::member).toList();
           default -> throw RedisError.wrongType();
         };
     if (byPattern == null || star(byPattern) >= 0) {
       elements = sorted(elements);
     }
-    Ranks ranks =
-        new Ranks(0, elements.size()).limit(offset, count < 0 ? elements.size() : count, false);
+    RankRange ranks =
+        new RankRange(0, elements.size()).limit(offset, count < 0 ? elements.size() : count, false);
     List<@Nullable Bytes> result = new ArrayList<>();
     for (Bytes element :
         (isDescending ? elements.reversed() : elements)
@@ -117,7 +117,7 @@ final class SortCommand {
               element,
               isAlphabetic ? text : null,
               isNumber
-                  ? Numbers.real(
+                  ? RedisNumbers.real(
                       requireNonNull(text), "One or more scores can't be converted into double")
                   : 0));
     }
@@ -149,7 +149,7 @@ final class SortCommand {
             Bytes.concat(pattern.slice(0, star), element),
             pattern.slice(star + 1, isField ? arrow : pattern.length()));
     return switch (key.isEmpty() || key.length() > Limits.KEY_SIZE_MAX ? null : keys.get(key)) {
-      case RedisValue.Hash(Dictionary fields) when isField ->
+      case RedisValue.Hash(RedisDictionary fields) when isField ->
           fields.get(pattern.slice(arrow + 2, pattern.length()));
       case RedisValue.Scalar(Value stored) when !isField -> stored.bytes();
       case null, default -> null;

@@ -3,14 +3,14 @@ package dev.gamut.redis.command;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
 import dev.gamut.redis.command.RedisCommand.Keys;
-import dev.gamut.redis.data.Dictionary;
-import dev.gamut.redis.data.Keyspace;
+import dev.gamut.redis.data.RedisDictionary;
+import dev.gamut.redis.data.RedisKeyspace;
 import dev.gamut.redis.data.RedisValue;
-import dev.gamut.redis.data.Scored;
+import dev.gamut.redis.data.ScoredMember;
 import dev.gamut.redis.data.SortedSetValue;
-import dev.gamut.redis.protocol.Arguments;
-import dev.gamut.redis.protocol.Numbers;
+import dev.gamut.redis.protocol.RedisArguments;
 import dev.gamut.redis.protocol.RedisError;
+import dev.gamut.redis.protocol.RedisNumbers;
 import dev.gamut.redis.protocol.Resp;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -31,13 +31,13 @@ final class SortedSetAlgebra {
   }
 
   private final Kind kind;
-  private final Keyspace keys;
+  private final RedisKeyspace keys;
   private final List<RedisValue> sources = new ArrayList<>();
   private final double[] weights;
   private DoubleBinaryOperator aggregate = Double::sum;
   private boolean withScores;
 
-  private SortedSetAlgebra(Kind kind, Keyspace keys, Arguments in) {
+  private SortedSetAlgebra(Kind kind, RedisKeyspace keys, RedisArguments in) {
     this.kind = kind;
     this.keys = keys;
     long count = in.nextInteger();
@@ -52,7 +52,7 @@ final class SortedSetAlgebra {
     Arrays.fill(weights, 1);
   }
 
-  static void addTo(CommandTable table) {
+  static void addTo(RedisCommandTable table) {
     for (Kind kind : Kind.values()) {
       String name = "z" + Text.label(kind);
       table.read(name, -3, Keys.COUNTED, (keys, in) -> read(kind, keys, in));
@@ -61,41 +61,41 @@ final class SortedSetAlgebra {
     table.read("zintercard", -3, Keys.COUNTED, SortedSetAlgebra::countCommon);
   }
 
-  private List<Scored> all(RedisValue source) {
+  private List<ScoredMember> all(RedisValue source) {
     keys.charge(100 * source.size());
-    return source instanceof RedisValue.Members(Dictionary members)
-        ? members.fields().stream().map(member -> new Scored(member, 1)).toList()
+    return source instanceof RedisValue.Members(RedisDictionary members)
+        ? members.fields().stream().map(member -> new ScoredMember(member, 1)).toList()
         : ((SortedSetValue) source).all();
   }
 
   /// Returns those of the wanted members that a source has.
-  private static List<Scored> lookUp(RedisValue source, List<Bytes> wanted) {
-    if (source instanceof RedisValue.Members(Dictionary members)) {
+  private static List<ScoredMember> lookUp(RedisValue source, List<Bytes> wanted) {
+    if (source instanceof RedisValue.Members(RedisDictionary members)) {
       members.prefetch(wanted);
       return wanted.stream()
           .filter(members::contains)
-          .map(member -> new Scored(member, 1))
+          .map(member -> new ScoredMember(member, 1))
           .toList();
     }
     SortedSetValue set = (SortedSetValue) source;
     set.prefetch(wanted);
-    List<Scored> found = new ArrayList<>();
+    List<ScoredMember> found = new ArrayList<>();
     for (Bytes member : wanted) {
       Double score = set.score(member);
       if (score != null) {
-        found.add(new Scored(member, score));
+        found.add(new ScoredMember(member, score));
       }
     }
     return found;
   }
 
-  private static Resp read(Kind kind, Keyspace keys, Arguments in) {
+  private static Resp read(Kind kind, RedisKeyspace keys, RedisArguments in) {
     SortedSetAlgebra algebra = new SortedSetAlgebra(kind, keys, in);
     algebra.readOptions(in, false);
-    return Scored.answer(algebra.result().all(), algebra.withScores);
+    return ScoredMember.answer(algebra.result().all(), algebra.withScores);
   }
 
-  private static Resp store(Kind kind, Keyspace keys, Arguments in) {
+  private static Resp store(Kind kind, RedisKeyspace keys, RedisArguments in) {
     Bytes destination = in.next();
     SortedSetAlgebra algebra = new SortedSetAlgebra(kind, keys, in);
     algebra.readOptions(in, true);
@@ -104,16 +104,16 @@ final class SortedSetAlgebra {
     return Resp.of(result.size());
   }
 
-  private static Resp countCommon(Keyspace keys, Arguments in) {
+  private static Resp countCommon(RedisKeyspace keys, RedisArguments in) {
     SortedSetAlgebra algebra = new SortedSetAlgebra(Kind.INTER, keys, in);
     return Resp.of(Math.min(SetCommands.limit(in), algebra.result().size()));
   }
 
-  private void readOptions(Arguments in, boolean stores) {
+  private void readOptions(RedisArguments in, boolean stores) {
     while (in.hasNext()) {
       if (kind != Kind.DIFF && in.take("weights")) {
         List<Bytes> said = in.next(weights.length);
-        Arrays.setAll(weights, i -> Numbers.real(said.get(i), "weight value is not a float"));
+        Arrays.setAll(weights, i -> RedisNumbers.real(said.get(i), "weight value is not a float"));
       } else if (kind != Kind.DIFF && in.take("aggregate")) {
         aggregate =
             switch (in.nextWord()) {
@@ -136,18 +136,18 @@ final class SortedSetAlgebra {
             ? Collections.min(sources, Comparator.comparingLong(RedisValue::size))
             : sources.getFirst();
     List<Bytes> candidates =
-        kind == Kind.UNION ? List.of() : all(base).stream().map(Scored::member).toList();
+        kind == Kind.UNION ? List.of() : all(base).stream().map(ScoredMember::member).toList();
     Map<Bytes, Double> result = new LinkedHashMap<>();
     for (int i = 0; i < sources.size(); i++) {
       keys.checkTime();
-      List<Scored> found =
+      List<ScoredMember> found =
           kind == Kind.UNION || (i == 0 && kind == Kind.DIFF)
               ? all(sources.get(i))
               : lookUp(sources.get(i), candidates);
       if (kind == Kind.INTER) {
-        candidates = found.stream().map(Scored::member).toList();
+        candidates = found.stream().map(ScoredMember::member).toList();
       }
-      for (Scored each : found) {
+      for (ScoredMember each : found) {
         if (kind == Kind.DIFF && i > 0) {
           result.remove(each.member());
         } else {
@@ -163,7 +163,7 @@ final class SortedSetAlgebra {
     }
     return SortedSetValue.of(
         result.entrySet().stream()
-            .map(each -> new Scored(each.getKey(), each.getValue()))
+            .map(each -> new ScoredMember(each.getKey(), each.getValue()))
             .toList());
   }
 

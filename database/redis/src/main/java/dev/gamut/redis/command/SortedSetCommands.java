@@ -2,12 +2,12 @@ package dev.gamut.redis.command;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.redis.command.RedisCommand.Keys;
-import dev.gamut.redis.data.Keyspace;
-import dev.gamut.redis.data.Scored;
+import dev.gamut.redis.data.RedisKeyspace;
+import dev.gamut.redis.data.ScoredMember;
 import dev.gamut.redis.data.SortedSetValue;
-import dev.gamut.redis.protocol.Arguments;
-import dev.gamut.redis.protocol.Numbers;
+import dev.gamut.redis.protocol.RedisArguments;
 import dev.gamut.redis.protocol.RedisError;
+import dev.gamut.redis.protocol.RedisNumbers;
 import dev.gamut.redis.protocol.Resp;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -22,14 +22,17 @@ final class SortedSetCommands {
 
   private SortedSetCommands() {}
 
-  static void addTo(CommandTable table) {
+  static void addTo(RedisCommandTable table) {
     table.write("zadd", -4, Keys.ONE, (keys, in) -> add(keys, in.next(), flags(in), in));
     table.write("zincrby", 4, Keys.ONE, (keys, in) -> add(keys, in.next(), Set.of("incr"), in));
     table.write("zrem", -3, Keys.ONE, SortedSetCommands::remove);
     table.write("zpopmin", -2, Keys.ONE, (keys, in) -> pop(keys, in, false));
     table.write("zpopmax", -2, Keys.ONE, (keys, in) -> pop(keys, in, true));
     table.write(
-        "zmpop", -4, Keys.COUNTED, (keys, in) -> popFirstOf(keys, MultiPop.read(in, "min", "max")));
+        "zmpop",
+        -4,
+        Keys.COUNTED,
+        (keys, in) -> popFirstOf(keys, MultiPopArguments.read(in, "min", "max")));
     table.read("zcard", 2, Keys.ONE, (keys, in) -> Resp.of(keys.sortedSet(in.next()).size()));
     table.read("zscore", 3, Keys.ONE, (keys, in) -> score(keys.sortedSet(in.next()), in.next()));
     table.read("zmscore", -3, Keys.ONE, SortedSetCommands::scores);
@@ -41,7 +44,7 @@ final class SortedSetCommands {
     table.read("zscan", -3, Keys.ONE, SortedSetCommands::scan);
   }
 
-  private static Set<String> flags(Arguments in) {
+  private static Set<String> flags(RedisArguments in) {
     Set<String> flags = new HashSet<>();
     for (int before = -1; before != in.left(); ) {
       before = in.left();
@@ -60,24 +63,24 @@ final class SortedSetCommands {
     return flags;
   }
 
-  private static Resp add(Keyspace keys, Bytes key, Set<String> flags, Arguments in) {
-    List<Scored> said = new ArrayList<>();
+  private static Resp add(RedisKeyspace keys, Bytes key, Set<String> flags, RedisArguments in) {
+    List<ScoredMember> said = new ArrayList<>();
     while (in.hasNext()) {
-      double score = Numbers.real(in.next(), Numbers.NO_FLOAT);
-      said.add(new Scored(in.next(), score));
+      double score = RedisNumbers.real(in.next(), RedisNumbers.NO_FLOAT);
+      said.add(new ScoredMember(in.next(), score));
     }
     SortedSetValue set = keys.sortedSet(key);
-    set.prefetchForUpdate(said.stream().map(Scored::member).toList(), said);
+    set.prefetchForUpdate(said.stream().map(ScoredMember::member).toList(), said);
     long before = set.size();
     int changed = 0;
     Resp last = Resp.NIL;
-    for (Scored each : said) {
+    for (ScoredMember each : said) {
       Double old = set.score(each.member());
       Double score = scoreAfter(old, each.score(), flags);
       if (score != null) {
         if (old == null || old.doubleValue() != score) {
           changed++;
-          set.put(new Scored(each.member(), score));
+          set.put(new ScoredMember(each.member(), score));
         }
         last = new Resp.Real(score);
       }
@@ -105,7 +108,7 @@ final class SortedSetCommands {
     return isLeft ? null : score;
   }
 
-  private static Resp remove(Keyspace keys, Arguments in) {
+  private static Resp remove(RedisKeyspace keys, RedisArguments in) {
     Bytes key = in.next();
     SortedSetValue set = keys.sortedSet(key);
     long before = set.size();
@@ -119,11 +122,11 @@ final class SortedSetCommands {
   }
 
   /// Removes and returns the members with the lowest or highest scores.
-  static List<Scored> take(Keyspace keys, Bytes key, boolean isGreatest, long count) {
+  static List<ScoredMember> take(RedisKeyspace keys, Bytes key, boolean isGreatest, long count) {
     SortedSetValue set = keys.sortedSet(key);
     long taken = Math.min(count, set.size());
     long from = isGreatest ? set.size() - taken : 0;
-    List<Scored> found = set.range(from, from + taken);
+    List<ScoredMember> found = set.range(from, from + taken);
     if (taken > 0) {
       set.removeRange(from, from + taken);
       keys.update(key, set);
@@ -131,18 +134,20 @@ final class SortedSetCommands {
     return isGreatest ? found.reversed() : found;
   }
 
-  private static Resp pop(Keyspace keys, Arguments in, boolean isGreatest) {
+  private static Resp pop(RedisKeyspace keys, RedisArguments in, boolean isGreatest) {
     Bytes key = in.next();
     boolean isCounted = in.hasNext();
     long count = isCounted ? in.nextAtLeast(0, "value is out of range, must be positive") : 1;
     in.end();
-    List<Scored> taken = take(keys, key, isGreatest, count);
-    return isCounted || taken.isEmpty() ? Scored.answer(taken, true) : taken.getFirst().answer();
+    List<ScoredMember> taken = take(keys, key, isGreatest, count);
+    return isCounted || taken.isEmpty()
+        ? ScoredMember.answer(taken, true)
+        : taken.getFirst().answer();
   }
 
-  static Resp popFirstOf(Keyspace keys, MultiPop pop) {
+  static Resp popFirstOf(RedisKeyspace keys, MultiPopArguments pop) {
     for (Bytes name : pop.keys()) {
-      List<Scored> taken = take(keys, name, pop.isFromEnd(), pop.count());
+      List<ScoredMember> taken = take(keys, name, pop.isFromEnd(), pop.count());
       if (!taken.isEmpty()) {
         return Resp.array(
             Resp.of(name), Resp.array(taken.stream().map(each -> each.answer()).toList()));
@@ -156,7 +161,7 @@ final class SortedSetCommands {
     return score == null ? Resp.NIL : new Resp.Real(score);
   }
 
-  private static Resp scores(Keyspace keys, Arguments in) {
+  private static Resp scores(RedisKeyspace keys, RedisArguments in) {
     SortedSetValue set = keys.sortedSet(in.next());
     List<Bytes> members = in.rest();
     set.prefetch(members);
@@ -168,19 +173,19 @@ final class SortedSetCommands {
     if (score == null) {
       return Resp.NIL;
     }
-    long rank = set.rank(new Scored(member, score));
+    long rank = set.rank(new ScoredMember(member, score));
     return Resp.of(isReversed ? set.size() - 1 - rank : rank);
   }
 
-  private static List<Scored> picks(Keyspace keys, Bytes key, long count) {
+  private static List<ScoredMember> picks(RedisKeyspace keys, Bytes key, long count) {
     SortedSetValue set = keys.sortedSet(key);
     keys.charge(100 * Math.min(set.size(), Math.abs(count)));
-    return RandomPicks.ranks(keys.random(), set.size(), count).stream()
+    return RandomElementSelector.ranks(keys.random(), set.size(), count).stream()
         .map(rank -> set.range(rank, rank + 1).getFirst())
         .toList();
   }
 
-  private static Resp pick(Keyspace keys, Arguments in) {
+  private static Resp pick(RedisKeyspace keys, RedisArguments in) {
     Bytes key = in.next();
     if (!in.hasNext()) {
       return picks(keys, key, 1).stream()
@@ -188,13 +193,13 @@ final class SortedSetCommands {
           .findAny()
           .orElse(Resp.NIL);
     }
-    long count = RandomPicks.count(in);
+    long count = RandomElementSelector.count(in);
     boolean withScores = in.take("withscores");
     in.end();
-    return Scored.answer(picks(keys, key, count), withScores);
+    return ScoredMember.answer(picks(keys, key, count), withScores);
   }
 
-  private static Resp scan(Keyspace keys, Arguments in) {
+  private static Resp scan(RedisKeyspace keys, RedisArguments in) {
     SortedSetValue set = keys.sortedSet(in.next());
     return ScanOptions.read(in).scan(set::scan, true);
   }

@@ -3,12 +3,12 @@ package dev.gamut.redis.command;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
 import dev.gamut.redis.command.RedisCommand.Keys;
-import dev.gamut.redis.data.Keyspace;
-import dev.gamut.redis.data.Scored;
+import dev.gamut.redis.data.RedisKeyspace;
+import dev.gamut.redis.data.ScoredMember;
 import dev.gamut.redis.data.SortedSetValue;
-import dev.gamut.redis.protocol.Arguments;
-import dev.gamut.redis.protocol.Numbers;
+import dev.gamut.redis.protocol.RedisArguments;
 import dev.gamut.redis.protocol.RedisError;
+import dev.gamut.redis.protocol.RedisNumbers;
 import dev.gamut.redis.protocol.Resp;
 import java.util.List;
 import java.util.function.ToLongFunction;
@@ -27,7 +27,7 @@ final class SortedSetRanges {
 
   /// Finds a range in a sorted set.
   private interface Range {
-    Ranks of(SortedSetValue set);
+    RankRange of(SortedSetValue set);
   }
 
   /// What a command says beside its two ends.
@@ -46,7 +46,7 @@ final class SortedSetRanges {
       this.isReversed = isReversed;
     }
 
-    By read(Arguments in, boolean stores) {
+    By read(RedisArguments in, boolean stores) {
       boolean isGeneral = by == null;
       while (in.hasNext()) {
         if (!stores && in.take("withscores")) {
@@ -77,7 +77,7 @@ final class SortedSetRanges {
 
   private SortedSetRanges() {}
 
-  static void addTo(CommandTable table) {
+  static void addTo(RedisCommandTable table) {
     table.read("zrange", -4, Keys.ONE, (keys, in) -> read(keys, in, new Options(null, false)));
     table.read("zrevrange", -4, Keys.ONE, (keys, in) -> read(keys, in, new Options(By.RANK, true)));
     table.write("zrangestore", -5, Keys.TWO, SortedSetRanges::store);
@@ -100,21 +100,21 @@ final class SortedSetRanges {
         (keys, in) -> Resp.of(between(keys, in.next(), in, By.LEX).size()));
   }
 
-  private static Resp read(Keyspace keys, Arguments in, Options options) {
-    List<Scored> found = select(keys, in, options, false);
-    return Scored.answer(found, options.withScores);
+  private static Resp read(RedisKeyspace keys, RedisArguments in, Options options) {
+    List<ScoredMember> found = select(keys, in, options, false);
+    return ScoredMember.answer(found, options.withScores);
   }
 
-  private static Resp store(Keyspace keys, Arguments in) {
+  private static Resp store(RedisKeyspace keys, RedisArguments in) {
     Bytes destination = in.next();
-    List<Scored> found = select(keys, in, new Options(null, false), true);
+    List<ScoredMember> found = select(keys, in, new Options(null, false), true);
     keys.replace(destination, SortedSetValue.of(found));
     return Resp.of(found.size());
   }
 
-  private static Resp remove(Keyspace keys, Arguments in, By by) {
+  private static Resp remove(RedisKeyspace keys, RedisArguments in, By by) {
     Bytes key = in.next();
-    Ranks ranks = between(keys, key, in, by);
+    RankRange ranks = between(keys, key, in, by);
     SortedSetValue set = keys.sortedSet(key);
     if (ranks.size() == set.size()) {
       keys.delete(key);
@@ -125,11 +125,12 @@ final class SortedSetRanges {
     return Resp.of(ranks.size());
   }
 
-  private static Ranks between(Keyspace keys, Bytes key, Arguments in, By by) {
+  private static RankRange between(RedisKeyspace keys, Bytes key, RedisArguments in, By by) {
     return range(by, in.next(), in.next()).of(keys.sortedSet(key));
   }
 
-  private static List<Scored> select(Keyspace keys, Arguments in, Options options, boolean stores) {
+  private static List<ScoredMember> select(
+      RedisKeyspace keys, RedisArguments in, Options options, boolean stores) {
     Bytes key = in.next();
     Bytes first = in.next();
     Bytes last = in.next();
@@ -137,9 +138,9 @@ final class SortedSetRanges {
     Range range =
         options.isReversed && by != By.RANK ? range(by, last, first) : range(by, first, last);
     SortedSetValue set = keys.sortedSet(key);
-    Ranks ranks = range.of(set);
+    RankRange ranks = range.of(set);
     if (options.isReversed && by == By.RANK) {
-      ranks = new Ranks(set.size() - ranks.to(), set.size() - ranks.from());
+      ranks = new RankRange(set.size() - ranks.to(), set.size() - ranks.from());
     }
     ranks =
         ranks.limit(
@@ -147,27 +148,27 @@ final class SortedSetRanges {
             options.count < 0 ? ranks.size() : options.count,
             options.isReversed);
     keys.charge(100 * Math.max(0, ranks.size() - UNCHARGED_COUNT));
-    List<Scored> found = set.range(ranks.from(), ranks.to());
+    List<ScoredMember> found = set.range(ranks.from(), ranks.to());
     return options.isReversed ? found.reversed() : found;
   }
 
   private static Range range(By by, Bytes least, Bytes most) {
     if (by == By.RANK) {
-      long first = Numbers.integer(least, Numbers.NO_INTEGER);
-      long last = Numbers.integer(most, Numbers.NO_INTEGER);
-      return set -> Ranks.of(first, last, set.size());
+      long first = RedisNumbers.integer(least, RedisNumbers.NO_INTEGER);
+      long last = RedisNumbers.integer(most, RedisNumbers.NO_INTEGER);
+      return set -> RankRange.of(first, last, set.size());
     }
     ToLongFunction<SortedSetValue> from =
         by == By.SCORE ? scoreEnd(least, false) : lexEnd(least, false);
     ToLongFunction<SortedSetValue> to = by == By.SCORE ? scoreEnd(most, true) : lexEnd(most, true);
-    return set -> new Ranks(from.applyAsLong(set), to.applyAsLong(set));
+    return set -> new RankRange(from.applyAsLong(set), to.applyAsLong(set));
   }
 
   /// Returns a function that finds the rank at which a range starts or ends.
   private static ToLongFunction<SortedSetValue> scoreEnd(Bytes word, boolean isUpper) {
     boolean isOpen = !word.isEmpty() && word.get(0) == '(';
     double end =
-        Numbers.real(word.slice(isOpen ? 1 : 0, word.length()), "min or max is not a float");
+        RedisNumbers.real(word.slice(isOpen ? 1 : 0, word.length()), "min or max is not a float");
     return set -> set.countBelow(end, isUpper != isOpen);
   }
 

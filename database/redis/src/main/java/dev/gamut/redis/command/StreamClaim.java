@@ -3,11 +3,11 @@ package dev.gamut.redis.command;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
 import dev.gamut.redis.command.RedisCommand.Keys;
-import dev.gamut.redis.data.ConsumerGroup;
-import dev.gamut.redis.data.Keyspace;
+import dev.gamut.redis.data.RedisKeyspace;
+import dev.gamut.redis.data.StreamConsumerGroup;
 import dev.gamut.redis.data.StreamId;
 import dev.gamut.redis.data.StreamValue;
-import dev.gamut.redis.protocol.Arguments;
+import dev.gamut.redis.protocol.RedisArguments;
 import dev.gamut.redis.protocol.RedisError;
 import dev.gamut.redis.protocol.Resp;
 import java.util.ArrayList;
@@ -24,9 +24,9 @@ final class StreamClaim {
   /// `XAUTOCLAIM` examines at most this many pending entries for each that it may claim.
   private static final int ATTEMPTS_PER_ENTRY = 10;
 
-  private final Keyspace keys;
-  private final GroupCommands.Target target;
-  private final ConsumerGroup group;
+  private final RedisKeyspace keys;
+  private final StreamGroupCommands.Target target;
+  private final StreamConsumerGroup group;
   private final Bytes consumer;
   private final long idleMinMillis;
   private final List<Resp> claimed = new ArrayList<>();
@@ -38,9 +38,9 @@ final class StreamClaim {
 
   private boolean isIdOnly;
 
-  private StreamClaim(Keyspace keys, Arguments in) {
+  private StreamClaim(RedisKeyspace keys, RedisArguments in) {
     this.keys = keys;
-    this.target = GroupCommands.Target.read(keys, in);
+    this.target = StreamGroupCommands.Target.read(keys, in);
     this.group = target.group();
     this.consumer = in.next();
     this.idleMinMillis =
@@ -49,18 +49,18 @@ final class StreamClaim {
     this.deliveryMillis = keys.nowMillis();
   }
 
-  static void addTo(CommandTable table) {
+  static void addTo(RedisCommandTable table) {
     table.write("xclaim", -6, Keys.ONE, (keys, in) -> new StreamClaim(keys, in).claimNamed(in));
     table.write("xautoclaim", -6, Keys.ONE, (keys, in) -> new StreamClaim(keys, in).claimNext(in));
   }
 
-  private Resp claimNamed(Arguments in) {
+  private Resp claimNamed(RedisArguments in) {
     List<Bytes> rest = in.words().subList(in.words().size() - in.left(), in.words().size());
     List<StreamId> ids =
         StreamCommands.ids(
             in.next(
                 rest.stream()
-                    .takeWhile(word -> ID.matcher(Arguments.word(word)).matches())
+                    .takeWhile(word -> ID.matcher(RedisArguments.word(word)).matches())
                     .count()));
     boolean isForced = false;
     StreamId last = StreamId.MIN;
@@ -86,7 +86,7 @@ final class StreamClaim {
       group.moveTo(last, group.entriesRead());
     }
     for (StreamId id : ids) {
-      ConsumerGroup.Delivery pending = group.pending(id);
+      StreamConsumerGroup.Delivery pending = group.pending(id);
       if (pending != null || isForced) {
         claim(id, pending);
       }
@@ -95,7 +95,7 @@ final class StreamClaim {
     return Resp.array(claimed);
   }
 
-  private Resp claimNext(Arguments in) {
+  private Resp claimNext(RedisArguments in) {
     StreamId next = StreamCommands.bound(in.nextWord(), false);
     long count = 100;
     while (in.hasNext()) {
@@ -108,12 +108,12 @@ final class StreamClaim {
       }
     }
     long attempts = count * ATTEMPTS_PER_ENTRY;
-    Iterator<ConsumerGroup.Delivery> pending =
+    Iterator<StreamConsumerGroup.Delivery> pending =
         group.find(next, StreamId.MAX, attempts + 1, _ -> true).iterator();
     for (;
         attempts > 0 && claimed.size() + deleted.size() < count && pending.hasNext();
         attempts--) {
-      ConsumerGroup.Delivery each = pending.next();
+      StreamConsumerGroup.Delivery each = pending.next();
       claim(each.id(), each);
     }
     save(false);
@@ -124,7 +124,7 @@ final class StreamClaim {
   }
 
   /// @param pending null to add the entry to the pending ones
-  private void claim(StreamId id, ConsumerGroup.@Nullable Delivery pending) {
+  private void claim(StreamId id, StreamConsumerGroup.@Nullable Delivery pending) {
     StreamValue.Entry entry = target.stream().get(id);
     if (entry == null) {
       if (group.acknowledge(id)) {
@@ -137,7 +137,7 @@ final class StreamClaim {
               ? deliveryCount
               : (pending == null ? 1 : pending.count()) + (isIdOnly ? 0 : 1);
       group.deliver(
-          new ConsumerGroup.Delivery(
+          new StreamConsumerGroup.Delivery(
               id, group.touch(consumer, keys.nowMillis()), deliveryMillis, count));
       claimed.add(isIdOnly ? id.reply() : entry.reply());
     }

@@ -2,10 +2,10 @@ package dev.gamut.redis.command;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.redis.command.RedisCommand.Keys;
-import dev.gamut.redis.data.Keyspace;
+import dev.gamut.redis.data.RedisKeyspace;
 import dev.gamut.redis.data.StreamId;
 import dev.gamut.redis.data.StreamValue;
-import dev.gamut.redis.protocol.Arguments;
+import dev.gamut.redis.protocol.RedisArguments;
 import dev.gamut.redis.protocol.RedisError;
 import dev.gamut.redis.protocol.Resp;
 import java.util.List;
@@ -18,7 +18,7 @@ final class StreamCommands {
 
   private StreamCommands() {}
 
-  static void addTo(CommandTable table) {
+  static void addTo(RedisCommandTable table) {
     table.write("xadd", -5, Keys.ONE, StreamCommands::add);
     table.write("xtrim", -4, Keys.ONE, StreamCommands::trim);
     table.write("xdel", -3, Keys.ONE, StreamCommands::delete);
@@ -35,7 +35,7 @@ final class StreamCommands {
     table.read("xrevrange", -4, Keys.ONE, (keys, in) -> range(keys, in, true));
   }
 
-  private static Resp add(Keyspace keys, Arguments in) {
+  private static Resp add(RedisKeyspace keys, RedisArguments in) {
     Bytes key = in.next();
     StreamTrim trim = new StreamTrim();
     boolean creates = true;
@@ -94,7 +94,7 @@ final class StreamCommands {
     return id;
   }
 
-  private static Resp trim(Keyspace keys, Arguments in) {
+  private static Resp trim(RedisKeyspace keys, RedisArguments in) {
     Bytes key = in.next();
     StreamTrim trim = new StreamTrim();
     while (in.hasNext()) {
@@ -112,10 +112,10 @@ final class StreamCommands {
   }
 
   static List<StreamId> ids(List<Bytes> words) {
-    return words.stream().map(word -> StreamId.parse(Arguments.word(word), 0)).toList();
+    return words.stream().map(word -> StreamId.parse(RedisArguments.word(word), 0)).toList();
   }
 
-  private static Resp delete(Keyspace keys, Arguments in) {
+  private static Resp delete(RedisKeyspace keys, RedisArguments in) {
     Bytes key = in.next();
     StreamValue stream = keys.stream(key);
     if (stream == null) {
@@ -138,7 +138,7 @@ final class StreamCommands {
     return Resp.of(before - stream.size());
   }
 
-  private static Resp setId(Keyspace keys, Arguments in) {
+  private static Resp setId(RedisKeyspace keys, RedisArguments in) {
     Bytes key = in.next();
     StreamId last = StreamId.parse(in.nextWord(), 0);
     long added = -1;
@@ -189,7 +189,7 @@ final class StreamCommands {
     return isUpper ? id.previous() : id.next();
   }
 
-  private static Resp range(Keyspace keys, Arguments in, boolean isReversed) {
+  private static Resp range(RedisKeyspace keys, RedisArguments in, boolean isReversed) {
     Bytes key = in.next();
     String first = in.nextWord();
     String second = in.nextWord();
@@ -204,8 +204,8 @@ final class StreamCommands {
     if (stream == null || count == 0) {
       return stream == null ? Resp.array() : Resp.NIL_ARRAY;
     }
-    Ranks ranks =
-        new Ranks(stream.countBelow(from, false), stream.countBelow(to, true))
+    RankRange ranks =
+        new RankRange(stream.countBelow(from, false), stream.countBelow(to, true))
             .limit(0, count, isReversed);
     List<StreamValue.Entry> found = stream.range(ranks.from(), ranks.to());
     return reply(isReversed ? found.reversed() : found);

@@ -2,11 +2,11 @@ package dev.gamut.redis.command;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.redis.command.RedisCommand.Keys;
-import dev.gamut.redis.data.ConsumerGroup;
-import dev.gamut.redis.data.Keyspace;
+import dev.gamut.redis.data.RedisKeyspace;
+import dev.gamut.redis.data.StreamConsumerGroup;
 import dev.gamut.redis.data.StreamId;
 import dev.gamut.redis.data.StreamValue;
-import dev.gamut.redis.protocol.Arguments;
+import dev.gamut.redis.protocol.RedisArguments;
 import dev.gamut.redis.protocol.RedisError;
 import dev.gamut.redis.protocol.Resp;
 import java.util.ArrayList;
@@ -22,7 +22,7 @@ final class StreamInfo {
 
   private StreamInfo() {}
 
-  static void addTo(CommandTable table) {
+  static void addTo(RedisCommandTable table) {
     table.read("xinfo", -2, Keys.SECOND, StreamInfo::run);
   }
 
@@ -35,7 +35,7 @@ final class StreamInfo {
         && !id.isAfter(deleted);
   }
 
-  /// Returns how many entries were added up to an ID, or [ConsumerGroup#UNKNOWN].
+  /// Returns how many entries were added up to an ID, or [StreamConsumerGroup#UNKNOWN].
   static long entriesUpTo(StreamValue stream, StreamId id) {
     StreamValue.Counters counters = stream.counters();
     if (counters.added() == 0
@@ -45,29 +45,29 @@ final class StreamInfo {
     }
     StreamId first = stream.firstId();
     if (id.isAfter(first) || hasDeletionsFrom(stream, first)) {
-      return ConsumerGroup.UNKNOWN;
+      return StreamConsumerGroup.UNKNOWN;
     }
     return counters.added() - stream.size() + (id.equals(first) ? 1 : 0);
   }
 
-  private static Resp lag(StreamValue stream, ConsumerGroup group) {
+  private static Resp lag(StreamValue stream, StreamConsumerGroup group) {
     long added = stream.counters().added();
     boolean isCounted =
         added > 0
-            && group.entriesRead() != ConsumerGroup.UNKNOWN
+            && group.entriesRead() != StreamConsumerGroup.UNKNOWN
             && !hasDeletionsFrom(stream, group.lastDelivered());
     long read = isCounted ? group.entriesRead() : entriesUpTo(stream, group.lastDelivered());
-    return read == ConsumerGroup.UNKNOWN ? Resp.NIL : Resp.of(added - read);
+    return read == StreamConsumerGroup.UNKNOWN ? Resp.NIL : Resp.of(added - read);
   }
 
-  private static Resp run(Keyspace keys, Arguments in) {
+  private static Resp run(RedisKeyspace keys, RedisArguments in) {
     String subcommand = in.nextWord();
     int arity =
         switch (subcommand) {
           case "stream" -> -3;
           case "groups" -> 3;
           case "consumers" -> 4;
-          default -> throw NotOffered.subcommand("xinfo", subcommand);
+          default -> throw UnsupportedCommands.subcommand("xinfo", subcommand);
         };
     RedisCommand.requireArity("xinfo|" + subcommand, arity, in.words());
     Bytes key = in.next();
@@ -89,7 +89,7 @@ final class StreamInfo {
                       .reply());
       default ->
           each(
-              GroupCommands.require(stream, key, in.next()).members(),
+              StreamGroupCommands.require(stream, key, in.next()).members(),
               member ->
                   new StreamInfo()
                       .put("name", Resp.of(member.name()))
@@ -99,7 +99,7 @@ final class StreamInfo {
     };
   }
 
-  private static Resp stream(StreamValue stream, Arguments in) {
+  private static Resp stream(StreamValue stream, RedisArguments in) {
     boolean isFull = in.take("full");
     long given = isFull && in.take("count") ? in.nextInteger() : FULL_COUNT;
     in.end();
@@ -126,7 +126,7 @@ final class StreamInfo {
         .reply();
   }
 
-  private static Resp fullGroup(StreamValue stream, ConsumerGroup group, long count) {
+  private static Resp fullGroup(StreamValue stream, StreamConsumerGroup group, long count) {
     return new StreamInfo()
         .put("name", Resp.of(group.name()))
         .putPosition(stream, group)
@@ -145,8 +145,9 @@ final class StreamInfo {
         .reply();
   }
 
-  private static Resp fullConsumer(ConsumerGroup group, ConsumerGroup.Member member, long count) {
-    List<ConsumerGroup.Delivery> pending =
+  private static Resp fullConsumer(
+      StreamConsumerGroup group, StreamConsumerGroup.Member member, long count) {
+    List<StreamConsumerGroup.Delivery> pending =
         group.find(
             StreamId.MIN,
             StreamId.MAX,
@@ -168,11 +169,13 @@ final class StreamInfo {
     return Resp.array(all.stream().map(reply).toList());
   }
 
-  private StreamInfo putPosition(StreamValue stream, ConsumerGroup group) {
+  private StreamInfo putPosition(StreamValue stream, StreamConsumerGroup group) {
     return put("last-delivered-id", group.lastDelivered().reply())
         .put(
             "entries-read",
-            group.entriesRead() == ConsumerGroup.UNKNOWN ? Resp.NIL : Resp.of(group.entriesRead()))
+            group.entriesRead() == StreamConsumerGroup.UNKNOWN
+                ? Resp.NIL
+                : Resp.of(group.entriesRead()))
         .put("lag", lag(stream, group));
   }
 

@@ -4,11 +4,11 @@ import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.redis.command.RedisCommand.Keys;
-import dev.gamut.redis.data.ConsumerGroup;
-import dev.gamut.redis.data.Keyspace;
+import dev.gamut.redis.data.RedisKeyspace;
+import dev.gamut.redis.data.StreamConsumerGroup;
 import dev.gamut.redis.data.StreamId;
 import dev.gamut.redis.data.StreamValue;
-import dev.gamut.redis.protocol.Arguments;
+import dev.gamut.redis.protocol.RedisArguments;
 import dev.gamut.redis.protocol.RedisError;
 import dev.gamut.redis.protocol.Resp;
 import java.util.ArrayList;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /// One execution of `XREAD` or `XREADGROUP`.
 final class StreamRead {
-  private final Keyspace keys;
+  private final RedisKeyspace keys;
   private final boolean isOfGroup;
   private long count = Long.MAX_VALUE;
 
@@ -29,17 +29,17 @@ final class StreamRead {
   private Bytes consumerName = Bytes.EMPTY;
   private boolean needsAcknowledgment = true;
 
-  private StreamRead(Keyspace keys, boolean isOfGroup) {
+  private StreamRead(RedisKeyspace keys, boolean isOfGroup) {
     this.keys = keys;
     this.isOfGroup = isOfGroup;
   }
 
-  static void addTo(CommandTable table) {
+  static void addTo(RedisCommandTable table) {
     table.read("xread", -4, Keys.NONE, (keys, in) -> new StreamRead(keys, false).run(in));
     table.write("xreadgroup", -7, Keys.NONE, (keys, in) -> new StreamRead(keys, true).run(in));
   }
 
-  private void readOptions(Arguments in) {
+  private void readOptions(RedisArguments in) {
     while (in.left() < 2 || !in.take("streams")) {
       String option = in.nextWord();
       RedisError.require(
@@ -71,7 +71,7 @@ final class StreamRead {
     RedisError.require(!isOfGroup || groupName != null, "Missing GROUP option for XREADGROUP");
   }
 
-  private Resp run(Arguments in) {
+  private Resp run(RedisArguments in) {
     readOptions(in);
     List<Bytes> names = in.next(in.left() / 2);
     names.forEach(RedisCommand::requireValid);
@@ -125,7 +125,8 @@ final class StreamRead {
   }
 
   private List<StreamValue.Entry> entriesAfter(StreamValue stream, StreamId id) {
-    Ranks ranks = new Ranks(stream.countBelow(id, true), stream.size()).limit(0, count, false);
+    RankRange ranks =
+        new RankRange(stream.countBelow(id, true), stream.size()).limit(0, count, false);
     return stream.range(ranks.from(), ranks.to());
   }
 
@@ -139,13 +140,13 @@ final class StreamRead {
       List<StreamValue.Entry> entries = entriesAfter(stream, requireNonNull(after));
       return entries.isEmpty() ? null : StreamCommands.reply(entries);
     }
-    ConsumerGroup group = requireNonNull(stream.groups().get(groupName));
+    StreamConsumerGroup group = requireNonNull(stream.groups().get(groupName));
     List<StreamValue.Entry> entries =
         after == null ? entriesAfter(stream, group.lastDelivered()) : List.of();
     if (after == null && entries.isEmpty()) {
       return null;
     }
-    ConsumerGroup.Member member = group.touch(consumerName, keys.nowMillis());
+    StreamConsumerGroup.Member member = group.touch(consumerName, keys.nowMillis());
     entries.forEach(entry -> deliver(stream, group, member, entry.id()));
     Resp reply =
         after == null ? StreamCommands.reply(entries) : history(stream, group, member, after);
@@ -154,26 +155,34 @@ final class StreamRead {
   }
 
   private void deliver(
-      StreamValue stream, ConsumerGroup group, ConsumerGroup.Member member, StreamId id) {
+      StreamValue stream,
+      StreamConsumerGroup group,
+      StreamConsumerGroup.Member member,
+      StreamId id) {
     boolean isCounted =
-        group.entriesRead() != ConsumerGroup.UNKNOWN && !StreamInfo.hasDeletionsFrom(stream, id);
+        group.entriesRead() != StreamConsumerGroup.UNKNOWN
+            && !StreamInfo.hasDeletionsFrom(stream, id);
     group.moveTo(id, isCounted ? group.entriesRead() + 1 : StreamInfo.entriesUpTo(stream, id));
     if (needsAcknowledgment) {
-      group.deliver(new ConsumerGroup.Delivery(id, member, keys.nowMillis(), 1));
+      group.deliver(new StreamConsumerGroup.Delivery(id, member, keys.nowMillis(), 1));
     }
   }
 
   private Resp history(
-      StreamValue stream, ConsumerGroup group, ConsumerGroup.Member member, StreamId after) {
+      StreamValue stream,
+      StreamConsumerGroup group,
+      StreamConsumerGroup.Member member,
+      StreamId after) {
     List<Resp> replies = new ArrayList<>();
     long wanted = after.equals(StreamId.MAX) ? 0 : Math.min(count, member.pendingCount());
-    for (ConsumerGroup.Delivery each :
+    for (StreamConsumerGroup.Delivery each :
         group.find(after.next(), StreamId.MAX, wanted, it -> it.owner().equals(member))) {
       StreamValue.Entry entry = stream.get(each.id());
       replies.add(entry == null ? Resp.array(each.id().reply(), Resp.NIL_ARRAY) : entry.reply());
       if (entry != null) {
         group.deliver(
-            new ConsumerGroup.Delivery(each.id(), member, keys.nowMillis(), each.count() + 1));
+            new StreamConsumerGroup.Delivery(
+                each.id(), member, keys.nowMillis(), each.count() + 1));
       }
     }
     return Resp.array(replies);

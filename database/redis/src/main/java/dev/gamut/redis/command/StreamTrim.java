@@ -2,7 +2,7 @@ package dev.gamut.redis.command;
 
 import dev.gamut.redis.data.StreamId;
 import dev.gamut.redis.data.StreamValue;
-import dev.gamut.redis.protocol.Arguments;
+import dev.gamut.redis.protocol.RedisArguments;
 import dev.gamut.redis.protocol.RedisError;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +17,7 @@ final class StreamTrim {
   private long limit = -1;
 
   /// Reads the next option, and returns whether it was one of these.
-  boolean take(Arguments in) {
+  boolean take(RedisArguments in) {
     if (in.left() < 2) {
       return false;
     }

@@ -3,11 +3,11 @@ package dev.gamut.redis.command;
 import dev.gamut.base.Bytes;
 import dev.gamut.model.Value;
 import dev.gamut.redis.command.RedisCommand.Keys;
-import dev.gamut.redis.data.Keyspace;
+import dev.gamut.redis.data.RedisKeyspace;
 import dev.gamut.redis.data.RedisValue;
-import dev.gamut.redis.protocol.Arguments;
-import dev.gamut.redis.protocol.Numbers;
+import dev.gamut.redis.protocol.RedisArguments;
 import dev.gamut.redis.protocol.RedisError;
+import dev.gamut.redis.protocol.RedisNumbers;
 import dev.gamut.redis.protocol.Resp;
 import java.math.BigDecimal;
 import java.util.HashSet;
@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
 final class StringCommands {
   private StringCommands() {}
 
-  static void addTo(CommandTable table) {
+  static void addTo(RedisCommandTable table) {
     table.read("get", 2, Keys.ONE, (keys, in) -> Resp.of(keys.string(in.next())));
     table.read("mget", -2, Keys.ALL, StringCommands::getMany);
     table.write("set", -3, Keys.ONE, StringCommands::set);
-    table.write("setex", 4, Keys.ONE, (keys, in) -> setExpiring(keys, in, Expiry.EX));
-    table.write("psetex", 4, Keys.ONE, (keys, in) -> setExpiring(keys, in, Expiry.PX));
+    table.write("setex", 4, Keys.ONE, (keys, in) -> setExpiring(keys, in, RedisExpiryOption.EX));
+    table.write("psetex", 4, Keys.ONE, (keys, in) -> setExpiring(keys, in, RedisExpiryOption.PX));
     table.write("setnx", 3, Keys.ONE, (keys, in) -> Resp.of(setMany(keys, in, true)));
     table.write("msetnx", -3, Keys.PAIRS, (keys, in) -> Resp.of(setMany(keys, in, true)));
     table.write(
@@ -40,7 +40,7 @@ final class StringCommands {
     table.write("incrbyfloat", 3, Keys.ONE, StringCommands::addDecimal);
   }
 
-  private static Resp getMany(Keyspace keys, Arguments in) {
+  private static Resp getMany(RedisKeyspace keys, RedisArguments in) {
     return Resp.array(
         in.rest().stream()
             .map(
@@ -54,14 +54,14 @@ final class StringCommands {
   /// The options of `SET` and `GETEX`.
   private static final class Options {
     private final Set<String> flags = new HashSet<>();
-    private @Nullable Expiry expiry;
+    private @Nullable RedisExpiryOption expiry;
     private Bytes time = Bytes.EMPTY;
 
     /// @param noExpiry the flag that does not go with a time
-    Options(Arguments in, String noExpiry, List<String> others) {
+    Options(RedisArguments in, String noExpiry, List<String> others) {
       while (in.hasNext()) {
         String option = in.nextWord();
-        Expiry named = Expiry.named(option);
+        RedisExpiryOption named = RedisExpiryOption.named(option);
         if (named == null) {
           RedisError.requireSyntax(option.equals(noExpiry) || others.contains(option));
           flags.add(option);
@@ -79,12 +79,12 @@ final class StringCommands {
     }
 
     /// 0 for none.
-    long deadline(Keyspace keys, Arguments in) {
+    long deadline(RedisKeyspace keys, RedisArguments in) {
       return expiry == null ? 0 : expiry.positiveDeadline(time, keys, in);
     }
   }
 
-  private static Resp set(Keyspace keys, Arguments in) {
+  private static Resp set(RedisKeyspace keys, RedisArguments in) {
     Bytes key = in.next();
     RedisValue value = RedisValue.Scalar.of(in.next());
     Options options = new Options(in, "keepttl", List.of("nx", "xx", "get"));
@@ -104,7 +104,7 @@ final class StringCommands {
     return answer;
   }
 
-  private static Resp setExpiring(Keyspace keys, Arguments in, Expiry expiry) {
+  private static Resp setExpiring(RedisKeyspace keys, RedisArguments in, RedisExpiryOption expiry) {
     Bytes key = in.next();
     long deadline = expiry.positiveDeadline(in.next(), keys, in);
     keys.replace(key, RedisValue.Scalar.of(in.next()), deadline);
@@ -112,7 +112,7 @@ final class StringCommands {
   }
 
   /// Whether they were set.
-  private static boolean setMany(Keyspace keys, Arguments in, boolean ifAbsent) {
+  private static boolean setMany(RedisKeyspace keys, RedisArguments in, boolean ifAbsent) {
     in.requirePairs();
     List<Bytes> pairs = in.rest();
     for (int i = 0; ifAbsent && i < pairs.size(); i += 2) {
@@ -126,21 +126,21 @@ final class StringCommands {
     return true;
   }
 
-  private static Resp getAndSet(Keyspace keys, Arguments in) {
+  private static Resp getAndSet(RedisKeyspace keys, RedisArguments in) {
     Bytes key = in.next();
     Bytes old = keys.string(key);
     keys.replace(key, RedisValue.Scalar.of(in.next()));
     return Resp.of(old);
   }
 
-  private static Resp getAndDelete(Keyspace keys, Arguments in) {
+  private static Resp getAndDelete(RedisKeyspace keys, RedisArguments in) {
     Bytes key = in.next();
     Bytes old = keys.string(key);
     keys.delete(key);
     return Resp.of(old);
   }
 
-  private static Resp getAndExpire(Keyspace keys, Arguments in) {
+  private static Resp getAndExpire(RedisKeyspace keys, RedisArguments in) {
     Bytes key = in.next();
     Options options = new Options(in, "persist", List.of());
     Bytes held = keys.string(key);
@@ -158,18 +158,21 @@ final class StringCommands {
     return -amount;
   }
 
-  private static Resp add(Keyspace keys, Bytes key, long amount) {
+  private static Resp add(RedisKeyspace keys, Bytes key, long amount) {
     Bytes held = keys.string(key);
-    long sum = Numbers.sum(held == null ? 0 : Numbers.integer(held, Numbers.NO_INTEGER), amount);
-    keys.update(key, Numbers.bytes(sum));
+    long sum =
+        RedisNumbers.sum(
+            held == null ? 0 : RedisNumbers.integer(held, RedisNumbers.NO_INTEGER), amount);
+    keys.update(key, RedisNumbers.bytes(sum));
     return Resp.of(sum);
   }
 
-  private static Resp addDecimal(Keyspace keys, Arguments in) {
+  private static Resp addDecimal(RedisKeyspace keys, RedisArguments in) {
     Bytes key = in.next();
     Bytes held = keys.string(key);
-    BigDecimal before = held == null ? BigDecimal.ZERO : Numbers.decimal(held, Numbers.NO_FLOAT);
-    Bytes sum = Numbers.sum(before, Numbers.decimal(in.next(), Numbers.NO_FLOAT));
+    BigDecimal before =
+        held == null ? BigDecimal.ZERO : RedisNumbers.decimal(held, RedisNumbers.NO_FLOAT);
+    Bytes sum = RedisNumbers.sum(before, RedisNumbers.decimal(in.next(), RedisNumbers.NO_FLOAT));
     keys.update(key, sum);
     return Resp.of(sum);
   }

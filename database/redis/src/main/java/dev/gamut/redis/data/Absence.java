@@ -4,8 +4,8 @@ import dev.gamut.base.HybridTime;
 import dev.gamut.base.Version;
 import dev.gamut.model.Receipt;
 
-/// What a read with [dev.gamut.wire.Intent#REVALIDATE] or [dev.gamut.wire.Intent#WATCH] reports
-/// about a missing key.
+/// What a read with [dev.gamut.wire.RequestIntent#REVALIDATE] or
+/// [dev.gamut.wire.RequestIntent#WATCH] reports about a missing key.
 ///
 /// @param position of the partition's log at the read
 /// @param lastWrite of the key; without a timestamp, only an upper bound

@@ -28,7 +28,7 @@ public final class CollectionCopy {
 
   /// Returns the original ID, as it appears in sort keys.
   public String source() {
-    return InternalKeys.hex(original.id());
+    return RedisInternalKeys.hex(original.id());
   }
 
   /// Returns the [#source] to which an internal item belongs, or an empty string.
@@ -41,26 +41,26 @@ public final class CollectionCopy {
 
   /// Returns the key of the copy's registry entry.
   public Key registryKey() {
-    return InternalKeys.registryOf(id);
+    return RedisInternalKeys.registryOf(id);
   }
 
   /// Returns a registry entry that the executor recognizes as a copy.
   public static Value registryValue(Key owner) {
-    return Value.bytes(new RegistryEntry(owner.partitionKey(), 0, 0).encode());
+    return Value.bytes(new CollectionRegistryEntry(owner.partitionKey(), 0, 0).encode());
   }
 
   /// Counts an item of the original, and returns its key in the copy; null if it is not copied.
   public @Nullable Key add(Key internal) {
-    if (internal.equals(InternalKeys.registryOf(original.id()))) {
+    if (internal.equals(RedisInternalKeys.registryOf(original.id()))) {
       hasRegistryEntry = true;
       return null;
     }
-    String prefix = InternalKeys.elementsOf(id);
+    String prefix = RedisInternalKeys.elementsOf(id);
     String name = internal.sortKey().toUtf8().substring(prefix.length());
     if (name.startsWith("e") || name.startsWith("f")) {
       elementCount++;
     }
-    return InternalKeys.of(prefix + name);
+    return RedisInternalKeys.of(prefix + name);
   }
 
   /// Returns whether all elements were added, and the registry entry, which an export lists last.

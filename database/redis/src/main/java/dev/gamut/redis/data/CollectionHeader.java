@@ -24,10 +24,10 @@ import tools.jackson.core.ObjectReadContext;
 /// stream adds `last`, `added` and `deleted` and, from cluster version 1, `revision`, which is 0 if
 /// absent.
 ///
-/// @param next see [Elements#takeNumber]
+/// @param next see [CollectionElements#takeNumber]
 /// @param counters null unless it is a stream
 /// @param revision counts the commits that have changed a stream for `WATCH`, so that its
-///   [ItemFormat#streamDigest] never recurs; 0 for other types
+///   [RedisItemFormat#streamDigest] never recurs; 0 for other types
 record CollectionHeader(
     String type,
     long id,
@@ -39,7 +39,7 @@ record CollectionHeader(
   private static final int START_OFFSET_MAX = 16;
   private static final List<String> TYPES = List.of("hash", "set", "zset", "list", "stream");
 
-  static CollectionHeader of(RedisValue value, Elements elements) {
+  static CollectionHeader of(RedisValue value, CollectionElements elements) {
     return new CollectionHeader(
         value.type(),
         elements.id(),
@@ -53,8 +53,8 @@ record CollectionHeader(
     return new CollectionHeader(type, id, count, next, counters, revision + 1);
   }
 
-  RedisValue open(Keyspace keys, Bytes key) {
-    Elements elements = new Elements(keys, id, key, next);
+  RedisValue open(RedisKeyspace keys, Bytes key) {
+    CollectionElements elements = new CollectionElements(keys, id, key, next);
     return switch (type) {
       case "hash" -> new RedisValue.Hash(new StoredDictionary(elements, count));
       case "set" -> new RedisValue.Members(new StoredDictionary(elements, count));
@@ -79,7 +79,7 @@ record CollectionHeader(
         "{\"@redis\":{\"format\":1,\"type\":\""
             + type
             + "\",\"id\":\""
-            + InternalKeys.hex(id)
+            + RedisInternalKeys.hex(id)
             + "\",\"count\":"
             + count
             + ",\"next\":"
@@ -96,7 +96,7 @@ record CollectionHeader(
       return null;
     }
     try (JsonParser in =
-        ItemFormat.JSON.createParser(
+        RedisItemFormat.JSON.createParser(
             ObjectReadContext.empty(), bytes.array(), bytes.offset(), bytes.length())) {
       if (in.nextToken() != JsonToken.START_OBJECT
           || !"@redis".equals(in.nextName())

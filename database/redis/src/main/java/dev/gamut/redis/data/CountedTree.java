@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The root keeps its page number. A page is removed when it becomes empty, and is never merged.
 final class CountedTree {
-  private final Elements elements;
+  private final CollectionElements elements;
   private final long root;
   private long size;
 
   /// A page and the rank of its first entry.
   private record Placed(long number, long rank) {}
 
-  CountedTree(Elements elements, long root, long size) {
+  CountedTree(CollectionElements elements, long root, long size) {
     this.elements = elements;
     this.root = root;
     this.size = size;

@@ -8,7 +8,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// A dictionary that is stored in one document, in the order of insertion.
-final class InlineDictionary implements Dictionary {
+final class InlineDictionary implements RedisDictionary {
   private final Map<Bytes, Bytes> fields = new LinkedHashMap<>();
   private long bytes;
 

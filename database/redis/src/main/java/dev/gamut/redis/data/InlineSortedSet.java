@@ -1,7 +1,7 @@
 package dev.gamut.redis.data;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.redis.protocol.Numbers;
+import dev.gamut.redis.protocol.RedisNumbers;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,14 +14,14 @@ final class InlineSortedSet implements SortedSetValue {
   private long bytes;
 
   /// Null after a change, until the order is needed.
-  private @Nullable List<Scored> sorted;
+  private @Nullable List<ScoredMember> sorted;
 
-  private List<Scored> sorted() {
+  private List<ScoredMember> sorted() {
     if (sorted == null) {
       sorted =
           scores.entrySet().stream()
-              .map(each -> new Scored(each.getKey(), each.getValue()))
-              .sorted(Scored.ORDER)
+              .map(each -> new ScoredMember(each.getKey(), each.getValue()))
+              .sorted(ScoredMember.ORDER)
               .toList();
     }
     return sorted;
@@ -38,7 +38,7 @@ final class InlineSortedSet implements SortedSetValue {
   }
 
   @Override
-  public void put(Scored scored) {
+  public void put(ScoredMember scored) {
     bytes += scores.put(scored.member(), scored.score()) == null ? scored.member().length() : 0;
     sorted = null;
   }
@@ -52,8 +52,8 @@ final class InlineSortedSet implements SortedSetValue {
   }
 
   @Override
-  public long rank(Scored scored) {
-    return TreePage.countBelow(sorted(), each -> Scored.ORDER.compare(each, scored) < 0);
+  public long rank(ScoredMember scored) {
+    return TreePage.countBelow(sorted(), each -> ScoredMember.ORDER.compare(each, scored) < 0);
   }
 
   @Override
@@ -69,7 +69,7 @@ final class InlineSortedSet implements SortedSetValue {
   }
 
   @Override
-  public List<Scored> range(long from, long to) {
+  public List<ScoredMember> range(long from, long to) {
     return from < to ? sorted().subList((int) from, (int) to) : List.of();
   }
 
@@ -82,13 +82,13 @@ final class InlineSortedSet implements SortedSetValue {
   public void prefetch(List<Bytes> members) {}
 
   @Override
-  public void prefetchForUpdate(List<Bytes> members, List<Scored> added) {}
+  public void prefetchForUpdate(List<Bytes> members, List<ScoredMember> added) {}
 
   @Override
-  public Dictionary.Page scan(long cursor, int count) {
-    return new Dictionary.Page(
+  public RedisDictionary.Page scan(long cursor, int count) {
+    return new RedisDictionary.Page(
         sorted().stream()
-            .map(each -> Map.entry(each.member(), Bytes.utf8(Numbers.text(each.score()))))
+            .map(each -> Map.entry(each.member(), Bytes.utf8(RedisNumbers.text(each.score()))))
             .toList(),
         0);
   }

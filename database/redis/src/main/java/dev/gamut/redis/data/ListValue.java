@@ -31,7 +31,7 @@ public sealed interface ListValue extends RedisValue permits InlineList, StoredL
   List<Long> indexesOf(Bytes value, long from, long to);
 
   @Override
-  default RedisValue copyTo(Elements target) {
+  default RedisValue copyTo(CollectionElements target) {
     StoredList copy = new StoredList(target, 0);
     var _ = target.takeNumber();
     copy.insert(0, range(0, size()));

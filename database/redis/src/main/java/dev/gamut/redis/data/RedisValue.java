@@ -2,12 +2,12 @@ package dev.gamut.redis.data;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.model.Value;
-import dev.gamut.redis.protocol.Numbers;
+import dev.gamut.redis.protocol.RedisNumbers;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
 /// The value of a Redis key. Commands change collections in place. A small collection is one
-/// document; a large one is a header document and its [Elements].
+/// document; a large one is a header document and its [CollectionElements].
 public sealed interface RedisValue
     permits RedisValue.Scalar,
         RedisValue.Hash,
@@ -27,7 +27,7 @@ public sealed interface RedisValue
   }
 
   /// Returns the items of a large collection, or null if the value is one item.
-  default @Nullable Elements elements() {
+  default @Nullable CollectionElements elements() {
     return null;
   }
 
@@ -42,13 +42,13 @@ public sealed interface RedisValue
   }
 
   /// Returns a copy that is stored in new, empty items.
-  RedisValue copyTo(Elements target);
+  RedisValue copyTo(CollectionElements target);
 
   /// A string: bytes, a number, or a document that another interface has written.
   record Scalar(Value stored) implements RedisValue {
     /// An integer is stored as a document, to which the other interfaces can add as well.
     public static Scalar of(Bytes bytes) {
-      boolean isNumber = Numbers.integerOrNull(bytes) != null;
+      boolean isNumber = RedisNumbers.integerOrNull(bytes) != null;
       return new Scalar(new Value(isNumber ? Value.Kind.DOCUMENT : Value.Kind.BYTES, bytes));
     }
 
@@ -73,13 +73,13 @@ public sealed interface RedisValue
     }
 
     @Override
-    public RedisValue copyTo(Elements target) {
+    public RedisValue copyTo(CollectionElements target) {
       return this;
     }
   }
 
   /// A hash.
-  record Hash(Dictionary fields) implements RedisValue {
+  record Hash(RedisDictionary fields) implements RedisValue {
     @Override
     public String type() {
       return "hash";
@@ -91,7 +91,7 @@ public sealed interface RedisValue
     }
 
     @Override
-    public @Nullable Elements elements() {
+    public @Nullable CollectionElements elements() {
       return fields instanceof StoredDictionary stored ? stored.elements() : null;
     }
 
@@ -101,16 +101,16 @@ public sealed interface RedisValue
     }
 
     @Override
-    public RedisValue copyTo(Elements target) {
+    public RedisValue copyTo(CollectionElements target) {
       return new Hash(StoredDictionary.copyOf(fields, target));
     }
   }
 
   /// A set.
-  record Members(Dictionary members) implements RedisValue {
+  record Members(RedisDictionary members) implements RedisValue {
     /// Returns a set with these members.
     public static Members of(Collection<Bytes> all) {
-      Dictionary members = new InlineDictionary();
+      RedisDictionary members = new InlineDictionary();
       all.forEach(member -> members.put(member, Bytes.EMPTY));
       return new Members(members);
     }
@@ -126,7 +126,7 @@ public sealed interface RedisValue
     }
 
     @Override
-    public @Nullable Elements elements() {
+    public @Nullable CollectionElements elements() {
       return members instanceof StoredDictionary stored ? stored.elements() : null;
     }
 
@@ -136,7 +136,7 @@ public sealed interface RedisValue
     }
 
     @Override
-    public RedisValue copyTo(Elements target) {
+    public RedisValue copyTo(CollectionElements target) {
       return new Members(StoredDictionary.copyOf(members, target));
     }
   }

@@ -5,10 +5,10 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A sorted set. Ranks count from 0 in the order of [Scored#ORDER].
+/// A sorted set. Ranks count from 0 in the order of [ScoredMember#ORDER].
 public sealed interface SortedSetValue extends RedisValue permits InlineSortedSet, StoredSortedSet {
   /// Returns a sorted set with these members.
-  static SortedSetValue of(Collection<Scored> all) {
+  static SortedSetValue of(Collection<ScoredMember> all) {
     SortedSetValue set = new InlineSortedSet();
     all.forEach(set::put);
     return set;
@@ -23,13 +23,13 @@ public sealed interface SortedSetValue extends RedisValue permits InlineSortedSe
   @Nullable Double score(Bytes member);
 
   /// Adds a member, or changes its score.
-  void put(Scored scored);
+  void put(ScoredMember scored);
 
   /// Removes a member, and returns whether it existed.
   boolean remove(Bytes member);
 
   /// Returns the number of members that sort before this one.
-  long rank(Scored scored);
+  long rank(ScoredMember scored);
 
   /// Returns the number of members with a lower score, or also the same if `isInclusive`.
   long countBelow(double score, boolean isInclusive);
@@ -39,7 +39,7 @@ public sealed interface SortedSetValue extends RedisValue permits InlineSortedSe
   long countBelow(Bytes member, boolean isInclusive);
 
   /// Returns the members from one rank to before another.
-  List<Scored> range(long from, long to);
+  List<ScoredMember> range(long from, long to);
 
   /// Removes the members from one rank to before another.
   void removeRange(long from, long to);
@@ -48,18 +48,18 @@ public sealed interface SortedSetValue extends RedisValue permits InlineSortedSe
   void prefetch(List<Bytes> members);
 
   /// Fetches at once what adding or removing these members needs.
-  void prefetchForUpdate(List<Bytes> members, List<Scored> added);
+  void prefetchForUpdate(List<Bytes> members, List<ScoredMember> added);
 
   /// Returns about `count` members from a cursor on, with their scores as text.
-  Dictionary.Page scan(long cursor, int count);
+  RedisDictionary.Page scan(long cursor, int count);
 
   /// Returns all members in order.
-  default List<Scored> all() {
+  default List<ScoredMember> all() {
     return range(0, size());
   }
 
   @Override
-  default RedisValue copyTo(Elements target) {
+  default RedisValue copyTo(CollectionElements target) {
     return StoredSortedSet.copyOf(all(), target);
   }
 }

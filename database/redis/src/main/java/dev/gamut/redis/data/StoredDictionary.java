@@ -15,31 +15,31 @@ import org.jspecify.annotations.Nullable;
 
 /// A dictionary with one item per field. An item is named by the digest of its field, because a
 /// field can be longer than a key. The leading bits of a digest are also a scan cursor.
-final class StoredDictionary implements Dictionary {
+final class StoredDictionary implements RedisDictionary {
   static final int DIGEST_SIZE = 16;
 
   private static final byte FIELD = 'f';
-  private static final Bytes FIRST = Elements.name(FIELD, Bytes.EMPTY);
+  private static final Bytes FIRST = CollectionElements.name(FIELD, Bytes.EMPTY);
   private static final Limit SAMPLE_COUNT_MIN = new Limit("redis.sample-count", 16, 1, 3);
 
   /// A cursor has as many bits as a JavaScript number holds.
   private static final int CURSOR_SHIFT = Long.SIZE - 53;
 
-  private final Elements elements;
+  private final CollectionElements elements;
   private long size;
 
-  StoredDictionary(Elements elements, long size) {
+  StoredDictionary(CollectionElements elements, long size) {
     this.elements = elements;
     this.size = size;
   }
 
-  static StoredDictionary copyOf(Dictionary other, Elements elements) {
+  static StoredDictionary copyOf(RedisDictionary other, CollectionElements elements) {
     StoredDictionary copy = new StoredDictionary(elements, 0);
     other.entries().forEach(each -> copy.put(each.getKey(), each.getValue()));
     return copy;
   }
 
-  Elements elements() {
+  CollectionElements elements() {
     return elements;
   }
 
@@ -48,7 +48,7 @@ final class StoredDictionary implements Dictionary {
   }
 
   private static Bytes name(Bytes field) {
-    return Elements.name(FIELD, digest(field));
+    return CollectionElements.name(FIELD, digest(field));
   }
 
   private static Map.Entry<Bytes, Bytes> read(ByteReader in) throws MalformedException {
@@ -68,7 +68,7 @@ final class StoredDictionary implements Dictionary {
 
   /// Returns the field that has a digest. It must exist.
   Bytes fieldOf(Bytes digest) {
-    return elements.require(Elements.name(FIELD, digest), ByteReader::bytes);
+    return elements.require(CollectionElements.name(FIELD, digest), ByteReader::bytes);
   }
 
   @Override
@@ -95,7 +95,7 @@ final class StoredDictionary implements Dictionary {
 
   /// Removes the field that has a digest, without reading it. It must exist.
   void removeExisting(Bytes digest) {
-    elements.remove(Elements.name(FIELD, digest));
+    elements.remove(CollectionElements.name(FIELD, digest));
     size--;
   }
 
@@ -107,7 +107,7 @@ final class StoredDictionary implements Dictionary {
   }
 
   void prefetchDigests(List<Bytes> digests) {
-    elements.prefetch(digests.stream().map(each -> Elements.name(FIELD, each)).toList());
+    elements.prefetch(digests.stream().map(each -> CollectionElements.name(FIELD, each)).toList());
   }
 
   private List<Map.Entry<Bytes, Bytes>> decode(List<Map.Entry<Bytes, Bytes>> items) {
@@ -121,7 +121,7 @@ final class StoredDictionary implements Dictionary {
     List<Map.Entry<Bytes, Bytes>> items =
         elements.scan(FIRST, Math.clamp(size + 1, 1, Integer.MAX_VALUE));
     if (items.size() != size) {
-      throw new Elements.Inconsistent(
+      throw new CollectionElements.Inconsistent(
           items.size() > size
               ? "it has more than its " + size + " elements"
               : "it has " + items.size() + " of " + size + " elements");
@@ -137,7 +137,7 @@ final class StoredDictionary implements Dictionary {
   @Override
   public Page scan(long cursor, int count) {
     List<Map.Entry<Bytes, Bytes>> items =
-        elements.scan(Elements.name(FIELD, cursor << CURSOR_SHIFT), count + 1);
+        elements.scan(CollectionElements.name(FIELD, cursor << CURSOR_SHIFT), count + 1);
     if (items.size() <= count) {
       return new Page(decode(items), 0);
     }
@@ -153,7 +153,7 @@ final class StoredDictionary implements Dictionary {
     int wanted =
         (int) Math.min(size, Math.clamp(count, SAMPLE_COUNT_MIN.getInt(), Integer.MAX_VALUE));
     List<Map.Entry<Bytes, Bytes>> items =
-        new ArrayList<>(elements.scan(Elements.name(FIELD, random.nextLong()), wanted));
+        new ArrayList<>(elements.scan(CollectionElements.name(FIELD, random.nextLong()), wanted));
     items.addAll(elements.scan(FIRST, wanted - items.size()));
     return decode(items);
   }

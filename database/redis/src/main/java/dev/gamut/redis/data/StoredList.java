@@ -14,16 +14,16 @@ import java.util.stream.IntStream;
 final class StoredList implements ListValue {
   private static final byte ELEMENT = 'e';
 
-  private final Elements elements;
+  private final CollectionElements elements;
   private final CountedTree order;
 
-  StoredList(Elements elements, long size) {
+  StoredList(CollectionElements elements, long size) {
     this.elements = elements;
     this.order = new CountedTree(elements, 0, size);
   }
 
   private static Bytes name(Bytes entry) {
-    return Elements.name(ELEMENT, entry.slice(0, Long.BYTES));
+    return CollectionElements.name(ELEMENT, entry.slice(0, Long.BYTES));
   }
 
   private List<Bytes> values(List<Bytes> entries) {
@@ -33,7 +33,7 @@ final class StoredList implements ListValue {
   }
 
   @Override
-  public Elements elements() {
+  public CollectionElements elements() {
     return elements;
   }
 

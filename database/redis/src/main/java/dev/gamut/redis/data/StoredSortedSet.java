@@ -1,7 +1,7 @@
 package dev.gamut.redis.data;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.redis.protocol.Numbers;
+import dev.gamut.redis.protocol.RedisNumbers;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,20 +19,20 @@ final class StoredSortedSet implements SortedSetValue {
   /// Members of at least this size are abbreviated, to exactly this size.
   private static final int ABBREVIATED_SIZE = PREFIX_SIZE + StoredDictionary.DIGEST_SIZE;
 
-  private final Elements elements;
+  private final CollectionElements elements;
   private final StoredDictionary members;
   private final CountedTree order;
 
-  StoredSortedSet(Elements elements, long size) {
+  StoredSortedSet(CollectionElements elements, long size) {
     this.elements = elements;
     this.members = new StoredDictionary(elements, size);
     this.order = new CountedTree(elements, 0, size);
   }
 
-  static StoredSortedSet copyOf(List<Scored> sorted, Elements target) {
+  static StoredSortedSet copyOf(List<ScoredMember> sorted, CollectionElements target) {
     var _ = target.takeNumber();
     StoredSortedSet copy = new StoredSortedSet(target, 0);
-    for (Scored each : sorted) {
+    for (ScoredMember each : sorted) {
       copy.members.put(each.member(), bytes(each.score()));
       copy.order.insert(copy.order.size(), entry(each));
     }
@@ -47,7 +47,7 @@ final class StoredSortedSet implements SortedSetValue {
     return ByteBuffer.wrap(entry.array()).getDouble(entry.offset());
   }
 
-  private static Bytes entry(Scored scored) {
+  private static Bytes entry(ScoredMember scored) {
     Bytes member = scored.member();
     return Bytes.concat(
         bytes(scored.score()),
@@ -82,7 +82,7 @@ final class StoredSortedSet implements SortedSetValue {
     return memberOf(entry).compareTo(member);
   }
 
-  private Predicate<Bytes> isBefore(Scored scored) {
+  private Predicate<Bytes> isBefore(ScoredMember scored) {
     return entry ->
         scoreOf(entry) == scored.score()
             ? compareMember(entry, scored.member()) < 0
@@ -90,7 +90,7 @@ final class StoredSortedSet implements SortedSetValue {
   }
 
   @Override
-  public Elements elements() {
+  public CollectionElements elements() {
     return elements;
   }
 
@@ -106,7 +106,7 @@ final class StoredSortedSet implements SortedSetValue {
   }
 
   @Override
-  public void put(Scored scored) {
+  public void put(ScoredMember scored) {
     var _ = remove(scored.member());
     order.insert(rank(scored), entry(scored));
     members.put(scored.member(), bytes(scored.score()));
@@ -116,14 +116,14 @@ final class StoredSortedSet implements SortedSetValue {
   public boolean remove(Bytes member) {
     Double score = score(member);
     if (score != null) {
-      long rank = rank(new Scored(member, score));
+      long rank = rank(new ScoredMember(member, score));
       removeRange(rank, rank + 1);
     }
     return score != null;
   }
 
   @Override
-  public long rank(Scored scored) {
+  public long rank(ScoredMember scored) {
     return order.countBelow(isBefore(scored));
   }
 
@@ -139,14 +139,16 @@ final class StoredSortedSet implements SortedSetValue {
   }
 
   @Override
-  public List<Scored> range(long from, long to) {
+  public List<ScoredMember> range(long from, long to) {
     List<Bytes> entries = order.range(from, to);
     members.prefetchDigests(
         entries.stream()
             .filter(StoredSortedSet::isAbbreviated)
             .map(StoredSortedSet::digestOf)
             .toList());
-    return entries.stream().map(entry -> new Scored(memberOf(entry), scoreOf(entry))).toList();
+    return entries.stream()
+        .map(entry -> new ScoredMember(memberOf(entry), scoreOf(entry)))
+        .toList();
   }
 
   @Override
@@ -160,27 +162,28 @@ final class StoredSortedSet implements SortedSetValue {
   }
 
   @Override
-  public void prefetchForUpdate(List<Bytes> wanted, List<Scored> added) {
+  public void prefetchForUpdate(List<Bytes> wanted, List<ScoredMember> added) {
     members.prefetch(wanted);
     List<Predicate<Bytes>> searches = new ArrayList<>();
     added.forEach(each -> searches.add(isBefore(each)));
     for (Bytes member : wanted) {
       Double score = score(member);
       if (score != null) {
-        searches.add(isBefore(new Scored(member, score)));
+        searches.add(isBefore(new ScoredMember(member, score)));
       }
     }
     order.prefetch(searches);
   }
 
   @Override
-  public Dictionary.Page scan(long cursor, int count) {
-    Dictionary.Page page = members.scan(cursor, count);
-    return new Dictionary.Page(
+  public RedisDictionary.Page scan(long cursor, int count) {
+    RedisDictionary.Page page = members.scan(cursor, count);
+    return new RedisDictionary.Page(
         page.entries().stream()
             .map(
                 each ->
-                    Map.entry(each.getKey(), Bytes.utf8(Numbers.text(scoreOf(each.getValue())))))
+                    Map.entry(
+                        each.getKey(), Bytes.utf8(RedisNumbers.text(scoreOf(each.getValue())))))
             .toList(),
         page.cursor());
   }

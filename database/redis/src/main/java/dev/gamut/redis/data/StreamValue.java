@@ -14,15 +14,15 @@ import org.jspecify.annotations.Nullable;
 /// other collections, it keeps its key when it has no entries.
 public final class StreamValue implements RedisValue {
   private static final byte ENTRY = 'e';
-  private static final Bytes GROUPS = Elements.name('g', Bytes.EMPTY);
+  private static final Bytes GROUPS = CollectionElements.name('g', Bytes.EMPTY);
 
-  private final Elements elements;
+  private final CollectionElements elements;
   private final CountedTree ids;
   private final long revision;
   private Counters counters;
 
   /// Null until they are read.
-  private @Nullable NavigableMap<Bytes, ConsumerGroup> groups;
+  private @Nullable NavigableMap<Bytes, StreamConsumerGroup> groups;
 
   /// @param fields names and values in turn
   public record Entry(StreamId id, List<Bytes> fields) {
@@ -38,14 +38,14 @@ public final class StreamValue implements RedisValue {
   /// @param maxDeleted the highest ID that `XDEL` has deleted
   public record Counters(StreamId last, long added, StreamId maxDeleted) {}
 
-  StreamValue(Elements elements, long size, Counters counters, long revision) {
+  StreamValue(CollectionElements elements, long size, Counters counters, long revision) {
     this.elements = elements;
     this.ids = new CountedTree(elements, 0, size);
     this.counters = counters;
     this.revision = revision;
   }
 
-  static StreamValue empty(Elements elements) {
+  static StreamValue empty(CollectionElements elements) {
     var _ = elements.takeNumber();
     return new StreamValue(elements, 0, new Counters(StreamId.MIN, 0, StreamId.MIN), 0);
   }
@@ -66,7 +66,7 @@ public final class StreamValue implements RedisValue {
   }
 
   @Override
-  public Elements elements() {
+  public CollectionElements elements() {
     return elements;
   }
 
@@ -88,7 +88,7 @@ public final class StreamValue implements RedisValue {
     ids.insert(ids.size(), entry.id().bytes());
     ByteWriter out = new ByteWriter();
     elements.put(
-        Elements.name(ENTRY, entry.id().bytes()),
+        CollectionElements.name(ENTRY, entry.id().bytes()),
         out.list(entry.fields(), out::bytes).take(),
         true);
     counters = new Counters(entry.id(), counters.added() + 1, counters.maxDeleted());
@@ -114,7 +114,7 @@ public final class StreamValue implements RedisValue {
 
   /// Returns the entry with an ID, or null.
   public @Nullable Entry get(StreamId id) {
-    Bytes item = elements.get(Elements.name(ENTRY, id.bytes()));
+    Bytes item = elements.get(CollectionElements.name(ENTRY, id.bytes()));
     return item == null ? null : new Entry(id, elements.decode(item, StreamValue::fields));
   }
 
@@ -125,29 +125,29 @@ public final class StreamValue implements RedisValue {
   /// Returns the entries from one rank to before another.
   public List<Entry> range(long from, long to) {
     List<Bytes> found = ids.range(from, to);
-    elements.prefetch(found.stream().map(id -> Elements.name(ENTRY, id)).toList());
+    elements.prefetch(found.stream().map(id -> CollectionElements.name(ENTRY, id)).toList());
     return found.stream()
         .map(
             id ->
                 new Entry(
                     StreamId.of(id),
-                    elements.require(Elements.name(ENTRY, id), StreamValue::fields)))
+                    elements.require(CollectionElements.name(ENTRY, id), StreamValue::fields)))
         .toList();
   }
 
   /// Removes the entries from one rank to before another.
   public void removeRange(long from, long to) {
-    ids.remove(from, to).forEach(id -> elements.remove(Elements.name(ENTRY, id)));
+    ids.remove(from, to).forEach(id -> elements.remove(CollectionElements.name(ENTRY, id)));
   }
 
   /// Returns the consumer groups by name. After changing them, call [#saveGroups].
-  public NavigableMap<Bytes, ConsumerGroup> groups() {
+  public NavigableMap<Bytes, StreamConsumerGroup> groups() {
     if (groups == null) {
       Bytes item = elements.get(GROUPS);
-      NavigableMap<Bytes, ConsumerGroup> found = new TreeMap<>();
+      NavigableMap<Bytes, StreamConsumerGroup> found = new TreeMap<>();
       if (item != null) {
         elements
-            .decode(item, in -> in.list(1, each -> ConsumerGroup.read(elements, each)))
+            .decode(item, in -> in.list(1, each -> StreamConsumerGroup.read(elements, each)))
             .forEach(group -> found.put(group.name(), group));
       }
       groups = found;
@@ -156,9 +156,10 @@ public final class StreamValue implements RedisValue {
   }
 
   /// Adds a consumer group.
-  public ConsumerGroup addGroup(Bytes name) {
-    ConsumerGroup group =
-        new ConsumerGroup(name, elements, new CountedTree(elements, elements.takeNumber(), 0));
+  public StreamConsumerGroup addGroup(Bytes name) {
+    StreamConsumerGroup group =
+        new StreamConsumerGroup(
+            name, elements, new CountedTree(elements, elements.takeNumber(), 0));
     groups().put(name, group);
     return group;
   }
@@ -170,7 +171,7 @@ public final class StreamValue implements RedisValue {
   }
 
   @Override
-  public RedisValue copyTo(Elements target) {
+  public RedisValue copyTo(CollectionElements target) {
     StreamValue copy = empty(target);
     range(0, size()).forEach(copy::add);
     copy.counters = counters;

@@ -8,8 +8,8 @@ import dev.gamut.model.Condition;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
-import dev.gamut.redis.data.InternalKeys;
 import dev.gamut.redis.data.ItemWrite;
+import dev.gamut.redis.data.RedisInternalKeys;
 import dev.gamut.wire.RedisItems;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,24 +26,24 @@ import java.util.stream.Stream;
 final class ForeignWrites {
   /// The condition of every step after the marker was created, see [RedisItems#advancesCommit].
   static final Map<Key, Condition> IS_PENDING =
-      Map.of(InternalKeys.PENDING, new Condition.Present());
+      Map.of(RedisInternalKeys.PENDING, new Condition.Present());
 
   private static final Limit READ_COUNT = new Limit("redis.skip-read-count", 32, 1, 2);
   private static final Limit AWAIT_COUNT = new Limit("redis.await-count", 128, 1, 2);
 
-  private final TableAccess access;
+  private final ExecutorTableAccess access;
 
-  ForeignWrites(TableAccess access) {
+  ForeignWrites(ExecutorTableAccess access) {
     this.access = access;
   }
 
   /// Returns an upper bound for the bytes that a write's condition adds to a log entry.
   static int overhead(ItemWrite write) {
-    return ItemWrite.OVERHEAD * (InternalKeys.isInternal(write.key()) ? 1 : 2);
+    return ItemWrite.OVERHEAD * (RedisInternalKeys.isInternal(write.key()) ? 1 : 2);
   }
 
   /// Creates a marker, and locks the clients' keys among the writes.
-  TableAccess.Commit lock(List<ItemWrite> writes, ItemWrite marker, int entryBytes) {
+  ExecutorTableAccess.Commit lock(List<ItemWrite> writes, ItemWrite marker, int entryBytes) {
     Map<Key, ByteWriter> hashes = new LinkedHashMap<>();
     clientKeys(writes)
         .forEach(
@@ -56,9 +56,9 @@ final class ForeignWrites {
             .map(each -> ItemWrite.put(each.getKey(), each.getValue().take()))
             .iterator();
     // Skips that an earlier commit has left must be deleted first.
-    TableAccess.Commit outcome =
+    ExecutorTableAccess.Commit outcome =
         access.commit(List.of(marker), Map.of(RedisItems.HAS_SKIPS, new Condition.Absent()));
-    while (left.hasNext() && outcome instanceof TableAccess.Commit.Applied) {
+    while (left.hasNext() && outcome instanceof ExecutorTableAccess.Commit.Applied) {
       List<ItemWrite> locks = new ArrayList<>();
       for (long size = 0; size < entryBytes / 2 && left.hasNext(); size += locks.getLast().size()) {
         locks.add(left.next());
@@ -76,7 +76,7 @@ final class ForeignWrites {
   }
 
   /// Commits a marker, and the writes whose keys have not been overwritten since [#lock].
-  TableAccess.Commit commitLocked(List<ItemWrite> slice, ItemWrite marker) {
+  ExecutorTableAccess.Commit commitLocked(List<ItemWrite> slice, ItemWrite marker) {
     List<ItemWrite> writes = new ArrayList<>(slice);
     Map<Key, Condition> conditions = new LinkedHashMap<>(IS_PENDING);
     if (access.readVersion(RedisItems.HAS_SKIPS) == null) {
@@ -85,7 +85,7 @@ final class ForeignWrites {
       Set<Key> skips = read(clientKeys(slice).map(RedisItems::skipOf).toList()).keySet();
       writes.removeIf(
           write ->
-              !InternalKeys.isInternal(write.key())
+              !RedisInternalKeys.isInternal(write.key())
                   && skips.contains(RedisItems.skipOf(write.key())));
       clientKeys(writes)
           .forEach(key -> conditions.put(RedisItems.skipOf(key), new Condition.Absent()));
@@ -95,7 +95,8 @@ final class ForeignWrites {
   }
 
   /// For a commit without locks: commits a marker, and the writes whose keys have no newer items.
-  TableAccess.Commit commitOlder(List<ItemWrite> slice, HybridTime staged, ItemWrite marker) {
+  ExecutorTableAccess.Commit commitOlder(
+      List<ItemWrite> slice, HybridTime staged, ItemWrite marker) {
     Map<Key, Version> versions = read(clientKeys(slice).toList());
     List<ItemWrite> writes = new ArrayList<>();
     Map<Key, Condition> conditions = new LinkedHashMap<>(IS_PENDING);
@@ -105,7 +106,7 @@ final class ForeignWrites {
         continue;
       }
       writes.add(write);
-      if (!InternalKeys.isInternal(write.key())) {
+      if (!RedisInternalKeys.isInternal(write.key())) {
         conditions.put(
             write.key(),
             version == null ? new Condition.Absent() : new Condition.VersionIs(version));
@@ -116,7 +117,7 @@ final class ForeignWrites {
   }
 
   private static Stream<Key> clientKeys(List<ItemWrite> writes) {
-    return writes.stream().map(ItemWrite::key).filter(key -> !InternalKeys.isInternal(key));
+    return writes.stream().map(ItemWrite::key).filter(key -> !RedisInternalKeys.isInternal(key));
   }
 
   /// Reads the versions of the existing items, as of the last commit or later.
@@ -125,7 +126,7 @@ final class ForeignWrites {
     Map<Key, Version> versions = new HashMap<>();
     for (int from = 0; from < keys.size(); from += READ_COUNT.getInt()) {
       List<Key> some = keys.subList(from, Math.min(keys.size(), from + READ_COUNT.getInt()));
-      List<TableAccess.Read> reads = access.read(some, Level.eventual(), Long.MAX_VALUE);
+      List<ExecutorTableAccess.Read> reads = access.read(some, Level.eventual(), Long.MAX_VALUE);
       if (reads.stream().anyMatch(read -> read.position() < position)) {
         reads = access.read(some, Level.linearizable(), Long.MAX_VALUE);
       }

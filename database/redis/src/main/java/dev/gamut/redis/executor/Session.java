@@ -6,8 +6,8 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Key;
-import dev.gamut.redis.data.InternalKeys;
 import dev.gamut.redis.data.ItemWrite;
+import dev.gamut.redis.data.RedisInternalKeys;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -44,7 +44,7 @@ final class Session {
 
   private static final long WRITE_BYTES_MAX = 4 << 20;
 
-  final SessionId id;
+  final ExecutorSessionId id;
   final SequencedMap<Long, StoredReply> replies = new LinkedHashMap<>();
 
   /// When a pop's elements recently failed to be restored, by its number.
@@ -65,9 +65,9 @@ final class Session {
   record Stored(long job, int chunks) {}
 
   /// Identifies a stored record.
-  record RecordId(SessionId session, int number) {}
+  record RecordId(ExecutorSessionId session, int number) {}
 
-  Session(SessionId id, long nowNanos) {
+  Session(ExecutorSessionId id, long nowNanos) {
     this.id = id;
     this.detachedNanos = nowNanos;
   }
@@ -183,11 +183,11 @@ final class Session {
   }
 
   private Key chunk(int record, int number) {
-    return InternalKeys.of(
-        InternalKeys.RECEIPTS
+    return RedisInternalKeys.of(
+        RedisInternalKeys.RECEIPTS
             + id.node().value()
             + "/"
-            + InternalKeys.hex(id.incarnation())
+            + RedisInternalKeys.hex(id.incarnation())
             + "/"
             + (record == SHARED ? "" : HexFormat.of().toHexDigits(record) + "/")
             + HexFormat.of().toHexDigits(number));
@@ -198,7 +198,7 @@ final class Session {
     List<String> parts = List.of(chunk.sortKey().toUtf8().split("/", -1));
     try {
       return new RecordId(
-          new SessionId(
+          new ExecutorSessionId(
               new NodeId(Integer.parseInt(parts.get(1))), Long.parseUnsignedLong(parts.get(2), 16)),
           parts.size() > 4 ? Integer.parseInt(parts.get(3), 16) : SHARED);
     } catch (IllegalArgumentException | IndexOutOfBoundsException e) {

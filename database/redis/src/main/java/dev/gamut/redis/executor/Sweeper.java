@@ -10,11 +10,11 @@ import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.Limit;
-import dev.gamut.redis.data.InternalKeys;
-import dev.gamut.redis.data.ItemFormat;
-import dev.gamut.redis.data.ItemSource;
+import dev.gamut.redis.data.CollectionRegistryEntry;
 import dev.gamut.redis.data.ItemWrite;
-import dev.gamut.redis.data.RegistryEntry;
+import dev.gamut.redis.data.RedisInternalKeys;
+import dev.gamut.redis.data.RedisItemFormat;
+import dev.gamut.redis.data.RedisItemSource;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -40,7 +40,7 @@ final class Sweeper {
 
   private static final long GRACE_MILLIS = 2_000;
 
-  private final TableAccess access;
+  private final ExecutorTableAccess access;
   private final int entryBytes;
   private final SequencedSet<Long> garbage = new LinkedHashSet<>();
 
@@ -50,7 +50,7 @@ final class Sweeper {
   private Bytes nextEntry = Bytes.EMPTY;
   private long nextCheckNanos;
 
-  Sweeper(TableAccess access, int entryBytes, long nowNanos) {
+  Sweeper(ExecutorTableAccess access, int entryBytes, long nowNanos) {
     this.access = access;
     this.entryBytes = entryBytes;
     this.nextCheckNanos = nowNanos;
@@ -86,12 +86,12 @@ final class Sweeper {
       return;
     }
     int count = Math.clamp(entryBytes / 256, 1, DELETE_COUNT);
-    ItemSource.Page page =
-        access.scanInternal(InternalKeys.elementsOf(id), nextElement, count, true);
+    RedisItemSource.Page page =
+        access.scanInternal(RedisInternalKeys.elementsOf(id), nextElement, count, true);
     List<ItemWrite> deletes =
         new ArrayList<>(page.rows().stream().map(row -> ItemWrite.delete(row.key())).toList());
     if (page.next() == null) {
-      deletes.add(ItemWrite.delete(InternalKeys.registryOf(id)));
+      deletes.add(ItemWrite.delete(RedisInternalKeys.registryOf(id)));
     }
     if (deleteAll(deletes)) {
       nextElement = Objects.requireNonNullElse(page.next(), Bytes.EMPTY);
@@ -106,9 +106,9 @@ final class Sweeper {
     Bytes stored =
         Defect.SWEEP_LIVE_COLLECTION.isPlanted()
             ? null
-            : access.readValue(InternalKeys.registryOf(id));
+            : access.readValue(RedisInternalKeys.registryOf(id));
     try {
-      Key key = stored == null ? null : Key.of(RegistryEntry.read(stored).key());
+      Key key = stored == null ? null : Key.of(CollectionRegistryEntry.read(stored).key());
       return key != null
           && Limit.fault(key) == null
           && holds(access.read(List.of(key), Level.linearizable(), 0).getFirst(), id);
@@ -117,23 +117,24 @@ final class Sweeper {
     }
   }
 
-  private static boolean holds(TableAccess.Read read, long id) {
-    return read.item() != null && Objects.equals(ItemFormat.collectionOf(read.item().value()), id);
+  private static boolean holds(ExecutorTableAccess.Read read, long id) {
+    return read.item() != null
+        && Objects.equals(RedisItemFormat.collectionOf(read.item().value()), id);
   }
 
   /// A table that keeps its changes limits how many bytes one entry may replace.
   private boolean deleteAll(List<ItemWrite> deletes) {
     int half = deletes.size() / 2;
-    return access.commit(deletes, Map.of()) instanceof TableAccess.Commit.Applied
+    return access.commit(deletes, Map.of()) instanceof ExecutorTableAccess.Commit.Applied
         || (half > 0
             && deleteAll(deletes.subList(0, half))
             && deleteAll(deletes.subList(half, deletes.size())));
   }
 
   private void check(long stampMillis) {
-    ItemSource.Page page =
+    RedisItemSource.Page page =
         access.scanInternal(
-            InternalKeys.REGISTRY,
+            RedisInternalKeys.REGISTRY,
             nextEntry,
             Math.clamp(entryBytes / 8_192, 1, CHECK_COUNT),
             false);
@@ -143,13 +144,13 @@ final class Sweeper {
     List<ItemWrite> adopted = new ArrayList<>();
     for (int done = 0; done < entries.size(); ) {
       List<Key> keys = entries.stream().skip(done).map(each -> Key.of(each.entry().key())).toList();
-      for (TableAccess.Read read : access.readOwners(keys)) {
+      for (ExecutorTableAccess.Read read : access.readOwners(keys)) {
         Registered each = entries.get(done++);
         boolean isCopy = each.entry().isCopy(each.version());
         boolean isLive = holds(read, each.id()) && !Defect.SWEEP_LIVE_COLLECTION.isPlanted();
         if (isLive && isCopy) {
           adopted.add(
-              new RegistryEntry(each.entry().key(), access.origin(), stampMillis)
+              new CollectionRegistryEntry(each.entry().key(), access.origin(), stampMillis)
                   .toWrite(each.id()));
         } else if (!isLive
             && stampMillis - each.version().time().millis()
@@ -163,15 +164,15 @@ final class Sweeper {
     }
   }
 
-  private record Registered(long id, RegistryEntry entry, Version version) {
+  private record Registered(long id, CollectionRegistryEntry entry, Version version) {
     /// Returns null for an item that this release does not understand, which is left alone.
     static @Nullable Registered of(Reply.Row row) {
       Item.Sibling item = row.item().single();
       try {
-        RegistryEntry entry = RegistryEntry.read(item.value().bytes());
+        CollectionRegistryEntry entry = CollectionRegistryEntry.read(item.value().bytes());
         long id =
             Long.parseUnsignedLong(
-                row.key().sortKey().toUtf8().substring(InternalKeys.REGISTRY.length()), 16);
+                row.key().sortKey().toUtf8().substring(RedisInternalKeys.REGISTRY.length()), 16);
         return Limit.fault(Key.of(entry.key())) == null
             ? new Registered(id, entry, item.version())
             : null;

@@ -5,7 +5,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.RandomSource;
 import dev.gamut.model.Token;
 import dev.gamut.redis.command.WatchState;
-import dev.gamut.redis.data.KeySlot;
+import dev.gamut.redis.data.RedisKeyState;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -74,17 +74,17 @@ final class WatchedKeys {
   }
 
   /// Records changes before their commit, whose outcome may remain unknown.
-  void committing(Collection<KeySlot> slots) {
+  void committing(Collection<RedisKeyState> slots) {
     now++;
-    for (KeySlot slot : slots) {
+    for (RedisKeyState slot : slots) {
       if (slot.isTouched()) {
         buckets[bucket(Token.of(slot.key()))] = now;
       }
     }
   }
 
-  void committed(Collection<KeySlot> slots) {
-    for (KeySlot slot : recent.isEmpty() ? List.<KeySlot>of() : slots) {
+  void committed(Collection<RedisKeyState> slots) {
+    for (RedisKeyState slot : recent.isEmpty() ? List.<RedisKeyState>of() : slots) {
       if (slot.isTouched()) {
         recent.computeIfPresent(
             Token.of(slot.key()), (_, old) -> new History(old.watchedSince(), now));

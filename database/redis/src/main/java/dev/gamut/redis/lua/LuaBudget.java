@@ -1,6 +1,6 @@
 package dev.gamut.redis.lua;
 
-import dev.gamut.redis.data.Keyspace;
+import dev.gamut.redis.data.RedisKeyspace;
 import dev.gamut.redis.protocol.AttemptAborted;
 import dev.gamut.redis.protocol.Resp;
 import java.util.ArrayDeque;
@@ -34,7 +34,7 @@ final class LuaBudget extends DebugLib {
 
   private final Deque<Frame> frames = new ArrayDeque<>();
   private final LuaOperands operands = new LuaOperands();
-  private final Keyspace keys;
+  private final RedisKeyspace keys;
   private final LuaValue globals;
 
   /// Allocations up to this count are not the script's.
@@ -59,7 +59,7 @@ final class LuaBudget extends DebugLib {
     }
   }
 
-  LuaBudget(Keyspace keys, LuaValue globals) {
+  LuaBudget(RedisKeyspace keys, LuaValue globals) {
     this.globals = globals;
     this.keys = keys;
     this.baseBytes = keys.meter().allocatedBytes();
@@ -114,7 +114,7 @@ final class LuaBudget extends DebugLib {
       throw new AttemptAborted("ran for more than 20 million instructions");
     }
     long allocated = keys.meter().allocatedBytes() - baseBytes;
-    if (Keyspace.UNRESERVED_BYTES_MAX.isExceededBy(allocated)) {
+    if (RedisKeyspace.UNRESERVED_BYTES_MAX.isExceededBy(allocated)) {
       keys.reserveMemory();
     }
     if (allocated > headroomBytes) {

@@ -2,7 +2,7 @@ package dev.gamut.redis.lua;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.redis.protocol.AttemptAborted;
-import dev.gamut.redis.protocol.Numbers;
+import dev.gamut.redis.protocol.RedisNumbers;
 import dev.gamut.redis.protocol.Resp;
 import dev.gamut.redis.protocol.RespCodec;
 import java.util.ArrayList;
@@ -125,7 +125,7 @@ final class LuaRedis {
       words.add(
           switch (in.arg(i)) {
             case LuaString text -> detached(text);
-            case LuaNumber number -> Bytes.utf8(Numbers.text(number.todouble()));
+            case LuaNumber number -> Bytes.utf8(RedisNumbers.text(number.todouble()));
             default ->
                 throw new LuaError("Lua redis lib command arguments must be strings or integers");
           });
@@ -145,7 +145,7 @@ final class LuaRedis {
       case Resp.Real(double value) ->
           isResp3
               ? tagged("double", LuaValue.valueOf(value))
-              : LuaValue.valueOf(Numbers.text(value));
+              : LuaValue.valueOf(RedisNumbers.text(value));
       case Resp.Bool(boolean value) ->
           isResp3 ? LuaValue.valueOf(value) : LuaValue.valueOf(value ? 1 : 0);
       case Resp.Bulk(Bytes bytes) -> string(bytes);

@@ -1,7 +1,7 @@
 package dev.gamut.redis.lua;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.redis.data.Keyspace;
+import dev.gamut.redis.data.RedisKeyspace;
 import dev.gamut.redis.protocol.AttemptAborted;
 import dev.gamut.redis.protocol.RedisError;
 import dev.gamut.redis.protocol.Resp;
@@ -124,7 +124,7 @@ public final class LuaScript {
   /// @param commands executes what the script calls
   /// @throws AttemptAborted if it takes too much time or memory
   public Resp run(
-      Keyspace keyspace,
+      RedisKeyspace keyspace,
       List<Bytes> keys,
       List<Bytes> arguments,
       Function<List<Bytes>, Resp> commands) {

@@ -22,25 +22,26 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Compares a tree with a list, across attempts that read what earlier ones have written.
 @Tag("randomized")
-final class CountedTreeTest implements ItemSource, Meter {
+final class CountedTreeTest implements RedisItemSource, RedisResourceMeter {
   private final Map<Key, Bytes> stored = new HashMap<>();
 
-  private Elements open(long nextNumber, int pageCount) {
-    Database database =
-        new Database(
+  private CollectionElements open(long nextNumber, int pageCount) {
+    RedisDatabaseInfo database =
+        new RedisDatabaseInfo(
             TableSpec.consensus("t"),
             null,
             false,
-            new Database.Layout(0, 0, pageCount),
-            Database.COMMAND_BYTES_MAX);
-    return new Elements(
-        new Keyspace(database, new KeyClock(0, 0, 0, ClusterVersion.LATEST), this, () -> 0, this),
+            new RedisDatabaseInfo.Layout(0, 0, pageCount),
+            RedisDatabaseInfo.COMMAND_BYTES_MAX);
+    return new CollectionElements(
+        new RedisKeyspace(
+            database, new RedisAttemptClock(0, 0, 0, ClusterVersion.LATEST), this, () -> 0, this),
         1,
         Bytes.utf8("key"),
         nextNumber);
   }
 
-  private void commit(Elements elements) {
+  private void commit(CollectionElements elements) {
     List<ItemWrite> writes = new ArrayList<>();
     elements.flush(writes);
     writes.forEach(
@@ -57,11 +58,12 @@ final class CountedTreeTest implements ItemSource, Meter {
     long nextNumber = 1;
     int attempts = Cases.count(400);
     for (int attempt = 0; attempt < attempts || !model.isEmpty(); attempt++) {
-      Elements elements = open(nextNumber, pageCount);
+      CollectionElements elements = open(nextNumber, pageCount);
       CountedTree tree = new CountedTree(elements, 0, model.size());
       for (int i = random.below(20); i > 0 && attempt < attempts; i--) {
         Bytes entry =
-            Elements.name(0, random.chance(0.3) ? 1_000L * attempt : random.below(400_000));
+            CollectionElements.name(
+                0, random.chance(0.3) ? 1_000L * attempt : random.below(400_000));
         int rank = TreePage.countBelow(model, each -> each.compareTo(entry) < 0);
         assertEquals(rank, tree.countBelow(each -> each.compareTo(entry) < 0));
         tree.insert(rank, entry);

@@ -3,9 +3,9 @@ package dev.gamut.replication.leaderless;
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.WriteName;
-import dev.gamut.replication.leaderless.message.Confinement;
 import dev.gamut.replication.leaderless.message.LeaderlessEffect;
 import dev.gamut.replication.leaderless.message.LeaderlessEvent.LookUpRetry;
+import dev.gamut.replication.leaderless.message.WriteAttemptScope;
 import dev.gamut.replication.leaderless.state.LeaderlessState;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,7 +49,7 @@ final class ConfinedRetries {
   /// Records another node's lookup of a write.
   ///
   /// @param pending the writes that this node is looking up. They are not evicted, because their
-  ///   [Confinement] reflects only the lookups that preceded them
+  ///   [WriteAttemptScope] reflects only the lookups that preceded them
   void requested(NodeId from, WriteName name, Supplier<Set<WriteName>> pending) {
     if (name.isOfCaller()) {
       lookups.computeIfAbsent(name, _ -> new TreeSet<>()).add(from);
@@ -67,18 +67,18 @@ final class ConfinedRetries {
 
   /// Returns the confinement that still holds. A lookup from outside shows that a later attempt has
   /// overtaken this one, whose delay over HTTP is otherwise invisible.
-  Confinement of(LookUpRetry retry) {
+  WriteAttemptScope of(LookUpRetry retry) {
     Set<NodeId> nodes = lookups.get(retry.name());
     return nodes == null || retry.confinement().coordinators().containsAll(nodes)
         ? retry.confinement()
-        : Confinement.NONE;
+        : WriteAttemptScope.NONE;
   }
 
   /// Ends a lookup that has not found its write, or returns false if that needs other nodes.
   ///
   /// @param neverCame the nodes that have certainly not received the write
   boolean finish(LookUpRetry retry, List<NodeId> neverCame, long begunNanos) {
-    Confinement site = of(retry);
+    WriteAttemptScope site = of(retry);
     NodeId self = state.start().replicaSet().self();
     if (site.coordinators().isEmpty()
         || begunNanos <= reconfiguredNanos

@@ -14,11 +14,11 @@ import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
 import dev.gamut.model.internal.Marker;
 import dev.gamut.model.internal.Markers;
-import dev.gamut.replication.leaderless.message.Continuation;
+import dev.gamut.replication.leaderless.message.LeaderlessContinuation;
 import dev.gamut.replication.leaderless.message.LeaderlessEffect;
 import dev.gamut.replication.leaderless.message.LeaderlessEvent;
+import dev.gamut.replication.leaderless.message.LeaderlessLogRecord;
 import dev.gamut.replication.leaderless.message.LeaderlessMessage;
-import dev.gamut.replication.leaderless.message.LogRecord;
 import dev.gamut.replication.leaderless.message.Marking;
 import dev.gamut.replication.leaderless.message.MergeRules;
 import dev.gamut.replication.leaderless.state.DotSequence;
@@ -192,7 +192,7 @@ final class DuplicateWrites {
       log(
           retry.encodedKey(),
           marker.carriedBy(version),
-          new Continuation.Write(
+          new LeaderlessContinuation.Write(
               retry.call(),
               retry.encodedKey(),
               WriteName.NONE,
@@ -204,12 +204,12 @@ final class DuplicateWrites {
     return version != null;
   }
 
-  private void log(Bytes encodedKey, Item.Sibling marker, Continuation purpose) {
-    boolean isRetry = purpose instanceof Continuation.Write;
+  private void log(Bytes encodedKey, Item.Sibling marker, LeaderlessContinuation purpose) {
+    boolean isRetry = purpose instanceof LeaderlessContinuation.Write;
     Marking marking = new Marking(isRetry, Frontier.EMPTY, Frontier.EMPTY, List.of());
     state.add(
         new LeaderlessEffect.Log(
-            new LogRecord.CoordinatedWrite(encodedKey, marker, null, marking), purpose));
+            new LeaderlessLogRecord.CoordinatedWrite(encodedKey, marker, null, marking), purpose));
   }
 
   void answered(NodeId from, LeaderlessMessage.RetryLookupResponse answer) {
@@ -242,7 +242,9 @@ final class DuplicateWrites {
   }
 
   private void look(Doubt doubt) {
-    state.add(new LeaderlessEffect.ReadItem(doubt.encodedKey, new Continuation.Twins(doubt.id)));
+    state.add(
+        new LeaderlessEffect.ReadItem(
+            doubt.encodedKey, new LeaderlessContinuation.Twins(doubt.id)));
   }
 
   /// Continues a check with the current local item, and marks or deletes a duplicate if necessary.
@@ -287,7 +289,7 @@ final class DuplicateWrites {
     if (version != null) {
       doubts.remove(doubt);
       Item.Sibling marker = new Marker.Replaced(Frontier.EMPTY).carriedBy(version);
-      log(doubt.encodedKey, marker, new Continuation.Housekeeping());
+      log(doubt.encodedKey, marker, new LeaderlessContinuation.Housekeeping());
     }
   }
 
@@ -314,7 +316,7 @@ final class DuplicateWrites {
       if (version == null) {
         return;
       }
-      log(doubt.encodedKey, marker.carriedBy(version), new Continuation.Housekeeping());
+      log(doubt.encodedKey, marker.carriedBy(version), new LeaderlessContinuation.Housekeeping());
     }
     doubts.remove(doubt);
   }
@@ -329,11 +331,11 @@ final class DuplicateWrites {
       doubts.remove(doubt);
       state.add(
           new LeaderlessEffect.Log(
-              new LogRecord.CoordinatedWrite(
+              new LeaderlessLogRecord.CoordinatedWrite(
                   doubt.encodedKey,
                   new Item.Sibling(version, Value.TOMBSTONE, WriteName.NONE),
                   new Context(left, item.time())),
-              new Continuation.Housekeeping()));
+              new LeaderlessContinuation.Housekeeping()));
     }
   }
 }

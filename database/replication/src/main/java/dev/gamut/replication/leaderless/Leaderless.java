@@ -18,13 +18,13 @@ import dev.gamut.model.internal.Markers;
 import dev.gamut.replication.leaderless.antientropy.AntiEntropy;
 import dev.gamut.replication.leaderless.antientropy.AntiEntropy.ReplicaLag;
 import dev.gamut.replication.leaderless.antientropy.ConsistencyCheck;
-import dev.gamut.replication.leaderless.merkle.KeyPage;
-import dev.gamut.replication.leaderless.message.Continuation;
+import dev.gamut.replication.leaderless.merkle.MerkleKeyPage;
+import dev.gamut.replication.leaderless.message.LeaderlessContinuation;
 import dev.gamut.replication.leaderless.message.LeaderlessEffect;
 import dev.gamut.replication.leaderless.message.LeaderlessEvent;
+import dev.gamut.replication.leaderless.message.LeaderlessLogRecord;
 import dev.gamut.replication.leaderless.message.LeaderlessMessage;
 import dev.gamut.replication.leaderless.message.LeaderlessTimer;
-import dev.gamut.replication.leaderless.message.LogRecord;
 import dev.gamut.replication.leaderless.message.Marking;
 import dev.gamut.replication.leaderless.message.TransferredItem;
 import dev.gamut.replication.leaderless.message.Write;
@@ -171,13 +171,14 @@ public final class Leaderless {
       case LeaderlessEvent.Received(NodeId from, LeaderlessMessage message) ->
           received(from, message);
       case LeaderlessEvent.Applied applied -> applied(applied);
-      case LeaderlessEvent.ItemRead(Continuation purpose, Item item) -> itemRead(purpose, item);
+      case LeaderlessEvent.ItemRead(LeaderlessContinuation purpose, Item item) ->
+          itemRead(purpose, item);
       case LeaderlessEvent.MissedRead(
-              Continuation.Missed(NodeId to, long id),
+              LeaderlessContinuation.Missed(NodeId to, long id),
               List<TransferredItem> items) ->
           state.send(to, new LeaderlessMessage.Fetched(id, items));
       case LeaderlessEvent.WalkRead(
-              Continuation.Walk(NodeId to, long id),
+              LeaderlessContinuation.Walk(NodeId to, long id),
               List<TransferredItem> items,
               Bytes next) -> {
         if (to.equals(replicaSet.self())) {
@@ -186,7 +187,7 @@ public final class Leaderless {
           state.send(to, new LeaderlessMessage.FullSyncResponse(id, items, next));
         }
       }
-      case LeaderlessEvent.KeysRead(Continuation.OfKeys purpose, KeyPage page) ->
+      case LeaderlessEvent.KeysRead(LeaderlessContinuation.OfKeys purpose, MerkleKeyPage page) ->
           consistencyCheck.keysRead(purpose, page);
       case LeaderlessEvent.TimerFired(LeaderlessTimer timer) -> timerFired(timer);
       case LeaderlessEvent.Converge() -> antiEntropy.exchangeNow();
@@ -222,17 +223,17 @@ public final class Leaderless {
       state.add(LeaderlessEffect.WriteRefused.beginning(put.call()));
       return;
     }
-    Version version = TokenStamps.assign(put, seen(), state);
+    Version version = CausalWriteTimestamps.assign(put, seen(), state);
     if (version == null) {
       state.add(LeaderlessEffect.WriteRefused.clockAhead(put.call()));
       return;
     }
     Item.Sibling sibling = new Item.Sibling(version, put.value(), put.name());
     deduplication.note(put.encodedKey(), sibling);
-    LogRecord.CoordinatedWrite mint =
-        new LogRecord.CoordinatedWrite(
+    LeaderlessLogRecord.CoordinatedWrite mint =
+        new LeaderlessLogRecord.CoordinatedWrite(
             put.encodedKey(), sibling, replaced(put), marking(put, sibling));
-    state.add(new LeaderlessEffect.Log(mint, new Continuation.Write(put, mint.dot())));
+    state.add(new LeaderlessEffect.Log(mint, new LeaderlessContinuation.Write(put, mint.dot())));
   }
 
   private @Nullable Marking marking(LeaderlessEvent.Put put, Item.Sibling sibling) {
@@ -289,12 +290,12 @@ public final class Leaderless {
   }
 
   /// Returns a write of only a marker, to be logged in this turn; null if none is permitted now.
-  public @Nullable LogRecord mark(Bytes encodedKey, Marker marker, Now now) {
+  public @Nullable LeaderlessLogRecord mark(Bytes encodedKey, Marker marker, Now now) {
     state.at(now);
     Version version = state.nextOwnVersion(HybridTime.ZERO);
     return version == null
         ? null
-        : new LogRecord.CoordinatedWrite(
+        : new LeaderlessLogRecord.CoordinatedWrite(
             encodedKey, marker.carriedBy(version), null, Marking.PLAIN);
   }
 
@@ -374,7 +375,7 @@ public final class Leaderless {
         deduplication.lookups().itemIs(from, id, item);
       }
       case LeaderlessMessage.Repair(long id, TransferredItem transferred) ->
-          repair(transferred, new Continuation.Stored(from, id));
+          repair(transferred, new LeaderlessContinuation.Stored(from, id));
       case LeaderlessMessage.FrontierUpdate frontierIs -> {
         if (antiEntropy.frontierIs(from, frontierIs)) {
           resendPending();
@@ -393,22 +394,22 @@ public final class Leaderless {
     LeaderlessConfig config = state.start().config();
     return switch (question) {
       case LeaderlessMessage.DigestRequest(long id, Bytes encodedKey) ->
-          new LeaderlessEffect.ReadItem(encodedKey, new Continuation.Dots(from, id));
+          new LeaderlessEffect.ReadItem(encodedKey, new LeaderlessContinuation.Dots(from, id));
       case LeaderlessMessage.ItemRequest(long id, Bytes encodedKey) ->
-          new LeaderlessEffect.ReadItem(encodedKey, new Continuation.WholeItem(from, id));
+          new LeaderlessEffect.ReadItem(encodedKey, new LeaderlessContinuation.WholeItem(from, id));
       case LeaderlessMessage.Fetch(long id, Frontier wanted, int bytesMax) ->
           new LeaderlessEffect.ReadMissed(
               wanted,
               config.page(bytesMax),
               config.window(bytesMax),
-              new Continuation.Missed(from, id));
+              new LeaderlessContinuation.Missed(from, id));
       case LeaderlessMessage.FullSyncRequest(long id, Bytes start, int bytesMax, var filter) ->
           new LeaderlessEffect.ReadAll(
               start,
               config.page(bytesMax),
               config.window(bytesMax),
               filter,
-              new Continuation.Walk(from, id));
+              new LeaderlessContinuation.Walk(from, id));
     };
   }
 
@@ -431,9 +432,11 @@ public final class Leaderless {
     }
     deduplication.arrived(write.encodedKey(), write.sibling());
     deduplication.markersArrived(write.encodedKey(), write.item());
-    Continuation then =
-        responds ? new Continuation.Stored(from, id) : new Continuation.Housekeeping();
-    state.add(new LeaderlessEffect.Log(new LogRecord.ReplicatedWrite(write), then));
+    LeaderlessContinuation then =
+        responds
+            ? new LeaderlessContinuation.Stored(from, id)
+            : new LeaderlessContinuation.Housekeeping();
+    state.add(new LeaderlessEffect.Log(new LeaderlessLogRecord.ReplicatedWrite(write), then));
   }
 
   /// Returns the transferred items whose timestamps are trusted, and records them for
@@ -444,7 +447,7 @@ public final class Leaderless {
     return believed;
   }
 
-  private void repair(TransferredItem item, Continuation purpose) {
+  private void repair(TransferredItem item, LeaderlessContinuation purpose) {
     if (!transferred(List.of(item)).isEmpty()) {
       state.add(new LeaderlessEffect.Log(state.frontierLimit().repair(item), purpose));
     }
@@ -453,7 +456,7 @@ public final class Leaderless {
   private void applied(LeaderlessEvent.Applied applied) {
     antiEntropy.seenMore(applied.frontier(), applied.unlisted());
     switch (applied.purpose()) {
-      case Continuation.Write of -> {
+      case LeaderlessContinuation.Write of -> {
         Write coordinated = applied.coordinated();
         if (coordinated == null) {
           deduplication.forget(of);
@@ -465,30 +468,32 @@ public final class Leaderless {
           writeCoordinator.start(of, coordinated);
         }
       }
-      case Continuation.Stored(NodeId from, long id) ->
+      case LeaderlessContinuation.Stored(NodeId from, long id) ->
           state.send(from, new LeaderlessMessage.WriteResponse(id));
-      case Continuation.WrittenBack(long id) -> readCoordinator.readRepair().storedHere(id);
-      case Continuation.Fetched(long id) -> antiEntropy.catching().merged(id, seen());
-      case Continuation.Walked(long id, Bytes next) ->
+      case LeaderlessContinuation.WrittenBack(long id) ->
+          readCoordinator.readRepair().storedHere(id);
+      case LeaderlessContinuation.Fetched(long id) -> antiEntropy.catching().merged(id, seen());
+      case LeaderlessContinuation.Walked(long id, Bytes next) ->
           antiEntropy.catching().proceed(id, next, seen());
-      case Continuation.Listed(Bytes next) -> antiEntropy.catching().unlistedScan().proceed(next);
-      case Continuation.Floor(HybridTime time) -> antiEntropy.stated(time);
-      case Continuation.Housekeeping() -> {}
+      case LeaderlessContinuation.Listed(Bytes next) ->
+          antiEntropy.catching().unlistedScan().proceed(next);
+      case LeaderlessContinuation.Floor(HybridTime time) -> antiEntropy.stated(time);
+      case LeaderlessContinuation.Housekeeping() -> {}
       default -> throw new IllegalStateException("nothing is logged for " + applied.purpose());
     }
   }
 
-  private void itemRead(Continuation purpose, Item item) {
+  private void itemRead(LeaderlessContinuation purpose, Item item) {
     switch (purpose) {
-      case Continuation.Read(long id) -> readCoordinator.ownRead(id, item);
-      case Continuation.Dots(NodeId from, long id) ->
+      case LeaderlessContinuation.Read(long id) -> readCoordinator.ownRead(id, item);
+      case LeaderlessContinuation.Dots(NodeId from, long id) ->
           state.send(
               from,
               new LeaderlessMessage.DigestResponse(id, LeaderlessMessage.DigestResponse.of(item)));
-      case Continuation.WholeItem(NodeId from, long id) ->
+      case LeaderlessContinuation.WholeItem(NodeId from, long id) ->
           state.send(from, new LeaderlessMessage.ItemResponse(id, item));
-      case Continuation.Twins duplicates -> deduplication.itemRead(duplicates, item);
-      case Continuation.Suspect(long id) -> consistencyCheck.suspectRead(id, item);
+      case LeaderlessContinuation.Twins duplicates -> deduplication.itemRead(duplicates, item);
+      case LeaderlessContinuation.Suspect(long id) -> consistencyCheck.suspectRead(id, item);
       default -> throw new IllegalStateException("no item is read for " + purpose);
     }
   }

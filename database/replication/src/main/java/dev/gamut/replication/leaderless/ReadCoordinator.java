@@ -5,7 +5,7 @@ import dev.gamut.base.Defect;
 import dev.gamut.base.Dot;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Item;
-import dev.gamut.replication.leaderless.message.Continuation;
+import dev.gamut.replication.leaderless.message.LeaderlessContinuation;
 import dev.gamut.replication.leaderless.message.LeaderlessEffect;
 import dev.gamut.replication.leaderless.message.LeaderlessEvent;
 import dev.gamut.replication.leaderless.message.LeaderlessMessage;
@@ -40,7 +40,7 @@ final class ReadCoordinator {
   private final LeaderlessState state;
   private final ReplicaSet replicaSet;
   private final LeaderlessConfig config;
-  private final LatencyTracker latencies;
+  private final ReplicaLatencyTracker latencies;
   private final Map<Long, PendingRead> pending = new LinkedHashMap<>();
   private final ReadRepair readRepair;
 
@@ -78,7 +78,8 @@ final class ReadCoordinator {
     this.replicaSet = state.start().replicaSet();
     this.config = state.start().config();
     this.readRepair = new ReadRepair(state);
-    this.latencies = new LatencyTracker(replicaSet.othersThatCount(), config.speculateNanosMin());
+    this.latencies =
+        new ReplicaLatencyTracker(replicaSet.othersThatCount(), config.speculateNanosMin());
   }
 
   void start(LeaderlessEvent.Get get) {
@@ -105,7 +106,7 @@ final class ReadCoordinator {
       }
       state.ensure(LeaderlessTimer.READS, Math.min(started.nextNanos, get.deadlineNanos()));
     }
-    state.add(new LeaderlessEffect.ReadItem(get.encodedKey(), new Continuation.Read(id)));
+    state.add(new LeaderlessEffect.ReadItem(get.encodedKey(), new LeaderlessContinuation.Read(id)));
   }
 
   boolean isBusy() {

@@ -3,7 +3,7 @@ package dev.gamut.replication.leaderless;
 import dev.gamut.base.Defect;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Item;
-import dev.gamut.replication.leaderless.message.Continuation;
+import dev.gamut.replication.leaderless.message.LeaderlessContinuation;
 import dev.gamut.replication.leaderless.message.LeaderlessEffect;
 import dev.gamut.replication.leaderless.message.LeaderlessEvent;
 import dev.gamut.replication.leaderless.message.LeaderlessMessage;
@@ -139,8 +139,10 @@ final class ReadRepair {
       return;
     }
     if (node.equals(replicaSet.self())) {
-      Continuation purpose =
-          id == 0 ? new Continuation.Housekeeping() : new Continuation.WrittenBack(id);
+      LeaderlessContinuation purpose =
+          id == 0
+              ? new LeaderlessContinuation.Housekeeping()
+              : new LeaderlessContinuation.WrittenBack(id);
       state.add(new LeaderlessEffect.Log(state.frontierLimit().repair(transferred), purpose));
     } else {
       state.send(node, new LeaderlessMessage.Repair(id, transferred));

@@ -13,7 +13,7 @@ import dev.gamut.model.Item;
 import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
 import dev.gamut.model.internal.Marker;
-import dev.gamut.model.internal.NameDots;
+import dev.gamut.model.internal.OperationIdDots;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -179,8 +179,8 @@ final class RecentWrites {
   boolean isUsed(WriteName name, Bytes encodedKey) {
     return isOfAnotherKey(name, encodedKey)
         || isForgotten.test(name)
-        || NameDots.covers(replaced, name)
-        || NameDots.covers(previouslyReplaced, name);
+        || OperationIdDots.covers(replaced, name)
+        || OperationIdDots.covers(previouslyReplaced, name);
   }
 
   private void overwrite(WriteName name) {

@@ -70,8 +70,8 @@ final class RetryLookup {
   private final RecentWrites recentWrites;
   private final MergeRules rules;
   private final DuplicateWrites duplicates;
-  final LookupMisses misses;
-  final LookupLeases leases;
+  final RetryLookupMissPolicy misses;
+  final RetryLookupLeases leases;
 
   /// Prevents a second execution of counter writes; null in other tables, which tolerate
   /// duplicates.
@@ -80,7 +80,7 @@ final class RetryLookup {
   private final Map<Long, Pending> pending = new LinkedHashMap<>();
 
   /// The other nodes' concurrent lookups, for each pending write whose duplicate no marker removes.
-  private final Map<WriteName, RivalLookups> rivals = new HashMap<>();
+  private final Map<WriteName, ConcurrentRetryLookups> rivals = new HashMap<>();
 
   LongSupplier roundTripNanos = () -> 0;
 
@@ -130,7 +130,7 @@ final class RetryLookup {
       RecentWrites recentWrites,
       @Nullable RetryPromises promises,
       DuplicateWrites duplicates,
-      LookupMisses misses) {
+      RetryLookupMissPolicy misses) {
     this.misses = misses;
     this.duplicates = duplicates;
     this.state = state;
@@ -139,7 +139,7 @@ final class RetryLookup {
     this.rules = state.start().rules();
     this.recentWrites = recentWrites;
     this.promises = promises;
-    this.leases = new LookupLeases(state, this::validNanos);
+    this.leases = new RetryLookupLeases(state, this::validNanos);
   }
 
   void begin(LeaderlessEvent.LookUpRetry of, Frontier seen) {
@@ -154,7 +154,7 @@ final class RetryLookup {
       pending.remove(begun.id);
     } else {
       if (!rules.keepsSiblings() || of.value().isTombstone()) {
-        rivals.computeIfAbsent(of.name(), _ -> new RivalLookups(begun.validNanos));
+        rivals.computeIfAbsent(of.name(), _ -> new ConcurrentRetryLookups(begun.validNanos));
       }
       state.ensure(LeaderlessTimer.RECALLS, Math.min(begun.resendNanos, of.deadlineNanos()));
     }
@@ -231,7 +231,7 @@ final class RetryLookup {
   RetryLookupResponse answer(NodeId from, RetryLookupRequest question, Frontier seen) {
     RetryLookupResponse answer = answer(question, seen);
     misses.confined().requested(from, question.name(), this::pendingNames);
-    RivalLookups others = rivals.get(question.name());
+    ConcurrentRetryLookups others = rivals.get(question.name());
     if (others != null) {
       others.requested(from, replicaSet.self(), state.nowNanos(), config.resendNanos());
     }
@@ -307,7 +307,7 @@ final class RetryLookup {
     }
     DefensiveBranch.RETRY_FOUND_ON_REPLICAS.takenIf(found);
     if (found) {
-      RivalLookups others = rivals.get(one.of.name());
+      ConcurrentRetryLookups others = rivals.get(one.of.name());
       if (others != null) {
         others.acknowledged();
       }
@@ -336,7 +336,7 @@ final class RetryLookup {
   }
 
   private boolean waits(Pending one) {
-    RivalLookups others = rivals.get(one.of.name());
+    ConcurrentRetryLookups others = rivals.get(one.of.name());
     return (others != null && others.mustWait(one.answers.keySet(), state.nowNanos()))
         || misses.awaitsReachableNodes(one.of, one.answers.keySet(), one.begunNanos)
         || leases.isContested(one.of.name(), one.answers.keySet())

@@ -5,7 +5,7 @@ import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Version;
-import dev.gamut.replication.leaderless.message.Continuation;
+import dev.gamut.replication.leaderless.message.LeaderlessContinuation;
 import dev.gamut.replication.leaderless.message.LeaderlessEffect;
 import dev.gamut.replication.leaderless.message.LeaderlessMessage;
 import dev.gamut.replication.leaderless.message.LeaderlessTimer;
@@ -47,7 +47,7 @@ final class WriteCoordinator {
   private long latestId;
 
   private static final class Pending {
-    final Continuation.Write request;
+    final LeaderlessContinuation.Write request;
     final Write write;
     final List<NodeId> stored = new ArrayList<>(3);
 
@@ -59,7 +59,7 @@ final class WriteCoordinator {
     /// The id of the latest write at the time this one was last sent.
     long latestIdWhenSent;
 
-    Pending(Continuation.Write request, Write write) {
+    Pending(LeaderlessContinuation.Write request, Write write) {
       this.request = request;
       this.write = write;
     }
@@ -73,7 +73,7 @@ final class WriteCoordinator {
   }
 
   /// Starts to replicate a write that is durable and applied locally.
-  void start(Continuation.Write request, Write write) {
+  void start(LeaderlessContinuation.Write request, Write write) {
     long id = state.nextId();
     Pending started = new Pending(request, write);
     latestId = id;

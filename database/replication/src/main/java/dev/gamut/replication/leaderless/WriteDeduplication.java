@@ -13,7 +13,7 @@ import dev.gamut.model.WriteName;
 import dev.gamut.model.internal.Marker;
 import dev.gamut.model.internal.Markers;
 import dev.gamut.replication.leaderless.antientropy.AntiEntropy;
-import dev.gamut.replication.leaderless.message.Continuation;
+import dev.gamut.replication.leaderless.message.LeaderlessContinuation;
 import dev.gamut.replication.leaderless.message.LeaderlessEvent;
 import dev.gamut.replication.leaderless.message.LeaderlessMessage;
 import dev.gamut.replication.leaderless.message.LeaderlessTimer;
@@ -65,7 +65,7 @@ final class WriteDeduplication {
             recentWrites,
             promises,
             duplicates,
-            new LookupMisses(
+            new RetryLookupMissPolicy(
                 state,
                 antiEntropy,
                 recentWrites,
@@ -73,7 +73,7 @@ final class WriteDeduplication {
   }
 
   /// Records that a coordinator has executed a write, and returns whether this replica may count
-  /// toward its quorum. See [LookupLeases].
+  /// toward its quorum. See [RetryLookupLeases].
   boolean mayAcknowledge(NodeId coordinator, WriteName name) {
     retryLookup.leases.release(name, coordinator);
     return !retryLookup.leases.mayBeHeld(name, List.of(coordinator));
@@ -249,7 +249,7 @@ final class WriteDeduplication {
 
   /// Forgets a write that was coordinated here and then rejected. Other attempts of it, which may
   /// have arrived meanwhile, remain remembered.
-  void forget(Continuation.Write refused) {
+  void forget(LeaderlessContinuation.Write refused) {
     if (!Defect.COUNT_REFUSED_ATTEMPT.isPlanted()) {
       recentWrites.forget(refused.name(), refused.encodedKey(), refused.dot());
       duplicates.forget(refused.dot());
@@ -309,7 +309,7 @@ final class WriteDeduplication {
     ensure();
   }
 
-  void itemRead(Continuation.Twins of, Item item) {
+  void itemRead(LeaderlessContinuation.Twins of, Item item) {
     duplicates.itemRead(of.id(), item);
   }
 

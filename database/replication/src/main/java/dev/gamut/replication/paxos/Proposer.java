@@ -66,13 +66,13 @@ public final class Proposer {
   private final RandomSource entropy;
 
   /// The state of each key with operations or a remembered ballot. Idle keys are in LRU order.
-  private final LinkedHashMap<Bytes, KeyRound> keys = new LinkedHashMap<>();
+  private final LinkedHashMap<Bytes, PaxosKeyRound> keys = new LinkedHashMap<>();
 
   /// Exceeds the rounds of all evicted keys, so that no ballot is used for two proposals.
   private long unusedRound;
 
-  private final Map<Long, KeyRound> byRound = new LinkedHashMap<>();
-  private final Map<Long, KeyRound> byOperation = new HashMap<>();
+  private final Map<Long, PaxosKeyRound> byRound = new LinkedHashMap<>();
+  private final Map<Long, PaxosKeyRound> byOperation = new HashMap<>();
   private long lastId;
 
   /// The local acceptor rejects ballots whose round is below this.
@@ -102,9 +102,9 @@ public final class Proposer {
     switch (event) {
       case PaxosEvent.Begin begun -> start(begun);
       case PaxosEvent.Propose(long operation, Bytes proposal) ->
-          propose(operation, KeyRound.Aim.OWN, proposal);
+          propose(operation, PaxosKeyRound.Aim.OWN, proposal);
       case PaxosEvent.ProposeNothing(long operation, Bytes view) ->
-          propose(operation, KeyRound.Aim.NOTHING, view);
+          propose(operation, PaxosKeyRound.Aim.NOTHING, view);
       case PaxosEvent.Finish(long operation) -> finish(operation);
       case PaxosEvent.Cancel(long operation) -> cancel(operation);
       case PaxosEvent.Received(NodeId from, PaxosMessage.Answer answer) -> received(from, answer);
@@ -120,7 +120,7 @@ public final class Proposer {
     start(now, effects);
     acceptors = next;
     keys.values().forEach(key -> key.lastDecided = null);
-    for (KeyRound key : List.copyOf(byRound.values())) {
+    for (PaxosKeyRound key : List.copyOf(byRound.values())) {
       if (key.isAbortable()) {
         prepare(key);
       } else {
@@ -141,16 +141,16 @@ public final class Proposer {
   }
 
   private void start(PaxosEvent.Begin begun) {
-    KeyRound key = keys.computeIfAbsent(begun.key(), KeyRound::new);
-    key.operations.add(new KeyRound.Operation(begun));
+    PaxosKeyRound key = keys.computeIfAbsent(begun.key(), PaxosKeyRound::new);
+    key.operations.add(new PaxosKeyRound.Operation(begun));
     byOperation.put(begun.operation(), key);
-    if (key.phase == KeyRound.Phase.IDLE) {
+    if (key.phase == PaxosKeyRound.Phase.IDLE) {
       next(key);
     }
   }
 
   /// Starts the first queued operation of a key.
-  private void next(KeyRound key) {
+  private void next(PaxosKeyRound key) {
     Ballot held = key.lastDecided;
     Ballot following = held == null || BallotFloor.isBelow(held, floor) ? null : held.following();
     if (held == null || following == null || key.needsPromises() || PREPARE_AGAIN.isTaken()) {
@@ -162,24 +162,24 @@ public final class Proposer {
     effects.add(key.choose(List.of()));
   }
 
-  private void newRound(KeyRound key, Ballot ballot, Ballot after) {
+  private void newRound(PaxosKeyRound key, Ballot ballot, Ballot after) {
     byRound.remove(key.id);
     key.renew(++lastId, ballot, after);
     byRound.put(key.id, key);
   }
 
-  private void prepare(KeyRound key) {
+  private void prepare(PaxosKeyRound key) {
     key.lastDecided = null;
     long roundMin = Math.max(Math.max(floor, unusedRound), now.wallMillis());
     Ballot ballot = key.highest.next(proposer, roundMin);
     newRound(key, ballot, ballot);
-    key.phase = KeyRound.Phase.PREPARE;
+    key.phase = PaxosKeyRound.Phase.PREPARE;
     key.preparedAtNanos = now.monotonicNanos();
     send(key);
   }
 
   /// Sends the message of the current phase to every acceptor that has not responded.
-  private void send(KeyRound key) {
+  private void send(PaxosKeyRound key) {
     due(key, now.monotonicNanos() + config.resendNanos());
     for (NodeId acceptor : acceptors.asked()) {
       PaxosMessage message = key.messageTo(acceptor, self);
@@ -189,7 +189,7 @@ public final class Proposer {
     }
   }
 
-  private void due(KeyRound key, long atNanos) {
+  private void due(PaxosKeyRound key, long atNanos) {
     key.dueNanos = atNanos;
     ensureTimer(atNanos);
   }
@@ -202,7 +202,7 @@ public final class Proposer {
   }
 
   private void received(NodeId from, PaxosMessage.Answer answer) {
-    KeyRound key = byRound.get(answer.id());
+    PaxosKeyRound key = byRound.get(answer.id());
     if (key == null) {
       return;
     }
@@ -211,7 +211,7 @@ public final class Proposer {
       case PaxosMessage.Accepted(_, Ballot ballot) -> accepted(key, from, ballot);
       case PaxosMessage.Refused refused -> rejected(key, from, refused);
       case PaxosMessage.Committed(_, Ballot ballot) -> {
-        if (key.phase == KeyRound.Phase.COMMIT_HERE
+        if (key.phase == PaxosKeyRound.Phase.COMMIT_HERE
             && from.equals(self)
             && ballot.equals(key.ballot)) {
           committed(key);
@@ -220,8 +220,8 @@ public final class Proposer {
     }
   }
 
-  private void promised(KeyRound key, NodeId from, PaxosMessage.Promise promise) {
-    if (key.phase != KeyRound.Phase.PREPARE || !promise.ballot().equals(key.ballot)) {
+  private void promised(PaxosKeyRound key, NodeId from, PaxosMessage.Promise promise) {
+    if (key.phase != PaxosKeyRound.Phase.PREPARE || !promise.ballot().equals(key.ballot)) {
       return;
     }
     key.promises.put(from, promise);
@@ -235,21 +235,21 @@ public final class Proposer {
       effects.add(key.choose(key.views()));
     } else {
       key.isContended = true;
-      key.aim = KeyRound.Aim.ANOTHERS;
+      key.aim = PaxosKeyRound.Aim.ANOTHERS;
       key.proposal = doubtful.state().proposal();
       accept(key);
     }
   }
 
-  private void propose(long operation, KeyRound.Aim aim, Bytes proposal) {
-    KeyRound key = choosing(operation);
+  private void propose(long operation, PaxosKeyRound.Aim aim, Bytes proposal) {
+    PaxosKeyRound key = choosing(operation);
     key.aim = aim;
     key.proposal = proposal;
     if (key.isVoid) {
       prepare(key);
       return;
     }
-    key.operations.getFirst().proposed |= aim == KeyRound.Aim.OWN;
+    key.operations.getFirst().proposed |= aim == PaxosKeyRound.Aim.OWN;
     accept(key);
   }
 
@@ -266,13 +266,13 @@ public final class Proposer {
 
   /// Returns whether a new operation on a key can probably skip the prepare phase.
   public boolean mayContinue(Bytes key) {
-    KeyRound round = keys.get(key);
+    PaxosKeyRound round = keys.get(key);
     return round != null && (round.lastDecided != null || !round.operations.isEmpty());
   }
 
-  private KeyRound choosing(long operation) {
-    KeyRound key = byOperation.get(operation);
-    if (key == null || key.phase != KeyRound.Phase.CHOOSE) {
+  private PaxosKeyRound choosing(long operation) {
+    PaxosKeyRound key = byOperation.get(operation);
+    if (key == null || key.phase != PaxosKeyRound.Phase.CHOOSE) {
       throw new IllegalStateException("operation " + operation + " has nothing to choose");
     }
     return key;
@@ -280,18 +280,18 @@ public final class Proposer {
 
   /// Starts the accept phase on the local acceptor. A proposal is durable at its proposer before
   /// any other node has it, so that a crash cannot cause its dot to be assigned twice.
-  private void accept(KeyRound key) {
-    key.phase = KeyRound.Phase.ACCEPT_HERE;
+  private void accept(PaxosKeyRound key) {
+    key.phase = PaxosKeyRound.Phase.ACCEPT_HERE;
     send(key);
   }
 
-  private void accepted(KeyRound key, NodeId from, Ballot ballot) {
+  private void accepted(PaxosKeyRound key, NodeId from, Ballot ballot) {
     if (!key.isAccepting() || !ballot.equals(key.ballot) || key.accepted.contains(from)) {
       return;
     }
     key.accepted.add(from);
-    boolean here = key.phase == KeyRound.Phase.ACCEPT_HERE;
-    key.phase = KeyRound.Phase.ACCEPT;
+    boolean here = key.phase == PaxosKeyRound.Phase.ACCEPT_HERE;
+    key.phase = PaxosKeyRound.Phase.ACCEPT;
     if (key.refusals == 0 && PREEMPTED.isTaken()) {
       backOff(key);
     } else if (acceptors.isQuorum(key.accepted)) {
@@ -301,38 +301,38 @@ public final class Proposer {
     }
   }
 
-  private void decided(KeyRound key) {
+  private void decided(PaxosKeyRound key) {
     for (NodeId acceptor : acceptors.asked()) {
       if (!acceptor.equals(self)) {
         effects.add(new PaxosEffect.Send(acceptor, key.commit()));
       }
     }
     key.refusals = 0;
-    if (key.aim == KeyRound.Aim.NOTHING) {
+    if (key.aim == PaxosKeyRound.Aim.NOTHING) {
       reportOutcome(key);
     }
-    key.phase = KeyRound.Phase.COMMIT_HERE;
+    key.phase = PaxosKeyRound.Phase.COMMIT_HERE;
     send(key);
   }
 
-  private void reportOutcome(KeyRound key) {
+  private void reportOutcome(PaxosKeyRound key) {
     long done = key.operations.removeFirst().id;
     byOperation.remove(done);
     effects.add(key.outcome(done));
   }
 
   /// The local replica has applied the decision, so its reads and the next operation see it.
-  private void committed(KeyRound key) {
-    if (key.aim == KeyRound.Aim.OWN) {
+  private void committed(PaxosKeyRound key) {
+    if (key.aim == PaxosKeyRound.Aim.OWN) {
       reportOutcome(key);
     }
     key.lastDecided = key.isVoid ? null : key.ballot;
     proceed(key);
   }
 
-  private void proceed(KeyRound key) {
+  private void proceed(PaxosKeyRound key) {
     if (key.operations.isEmpty()) {
-      key.phase = KeyRound.Phase.IDLE;
+      key.phase = PaxosKeyRound.Phase.IDLE;
       key.isContended = false;
       byRound.remove(key.id);
       key.dueNanos = Long.MAX_VALUE;
@@ -348,8 +348,8 @@ public final class Proposer {
   /// Evicts the least recently used idle key. Evicting a recent one would raise `unusedRound`
   /// faster than the wall clock, from which ballot rounds are derived.
   private void evictOldestKey() {
-    for (KeyRound key : keys.values()) {
-      if (key.phase == KeyRound.Phase.IDLE) {
+    for (PaxosKeyRound key : keys.values()) {
+      if (key.phase == PaxosKeyRound.Phase.IDLE) {
         unusedRound = Math.max(unusedRound, key.ballot.round() + 1);
         keys.remove(key.name);
         return;
@@ -358,7 +358,7 @@ public final class Proposer {
   }
 
   private void finish(long operation) {
-    KeyRound key = choosing(operation);
+    PaxosKeyRound key = choosing(operation);
     key.operations.removeFirst();
     byOperation.remove(operation);
     key.refusals = 0;
@@ -366,21 +366,21 @@ public final class Proposer {
   }
 
   private void cancel(long operation) {
-    KeyRound key = byOperation.get(operation);
+    PaxosKeyRound key = byOperation.get(operation);
     if (key != null && key.operations.getFirst().id != operation) {
       byOperation.remove(operation);
       key.operations.removeIf(queued -> queued.id == operation);
     }
   }
 
-  private void rejected(KeyRound key, NodeId from, PaxosMessage.Refused refused) {
+  private void rejected(PaxosKeyRound key, NodeId from, PaxosMessage.Refused refused) {
     Ballot promised = refused.promised();
     key.highest = promised.compareTo(key.highest) > 0 ? promised : key.highest;
     if (!key.isAbortable() || !refused.ballot().equals(key.ballot)) {
       return;
     }
     if (promised.compareTo(key.ballot) > 0) {
-      if (key.phase == KeyRound.Phase.PREPARE && !from.equals(self)) {
+      if (key.phase == PaxosKeyRound.Phase.PREPARE && !from.equals(self)) {
         key.roundTripNanos = now.monotonicNanos() - key.preparedAtNanos;
       }
       backOff(key);
@@ -390,10 +390,10 @@ public final class Proposer {
     }
   }
 
-  private void backOff(KeyRound key) {
+  private void backOff(PaxosKeyRound key) {
     key.lastDecided = null;
     key.isContended = true;
-    key.phase = KeyRound.Phase.PAUSE;
+    key.phase = PaxosKeyRound.Phase.PAUSE;
     long limit = Math.max(config.backoffNanosMax(), BACKOFF_ROUND_TRIPS * key.roundTripNanos);
     long most =
         Math.min(
@@ -406,10 +406,10 @@ public final class Proposer {
   private void timerFired() {
     timerNanos = Long.MAX_VALUE;
     long next = Long.MAX_VALUE;
-    for (KeyRound key : List.copyOf(byRound.values())) {
+    for (PaxosKeyRound key : List.copyOf(byRound.values())) {
       if (now.monotonicNanos() < key.dueNanos) {
         next = Math.min(next, key.dueNanos);
-      } else if (key.phase == KeyRound.Phase.PAUSE || key.isStuck()) {
+      } else if (key.phase == PaxosKeyRound.Phase.PAUSE || key.isStuck()) {
         prepare(key);
       } else {
         send(key);

@@ -6,7 +6,7 @@ import dev.gamut.replication.raft.message.RaftMessage.PreVote;
 import dev.gamut.replication.raft.message.RaftMessage.PreVoteResponse;
 import dev.gamut.replication.raft.message.RaftMessage.RequestVote;
 import dev.gamut.replication.raft.message.RaftMessage.RequestVoteResponse;
-import dev.gamut.replication.raft.message.Role;
+import dev.gamut.replication.raft.message.RaftRole;
 
 /// Runs the candidate's side of an election (Raft §3.4), preceded by a pre-vote (§9.6). A replica
 /// raises its term only if a majority would vote for it, so that a node that returns from a network
@@ -52,7 +52,7 @@ final class Candidate {
   }
 
   void preCampaign() {
-    if (!state.isPromotable() || state.role == Role.LEADER) {
+    if (!state.isPromotable() || state.role == RaftRole.LEADER) {
       return;
     }
     roles.preCampaign();
@@ -69,7 +69,7 @@ final class Candidate {
       if (response.term() > state.term) {
         roles.follow(response.term(), null);
       }
-    } else if (state.role == Role.PRE_CANDIDATE && response.term() == state.term + 1) {
+    } else if (state.role == RaftRole.PRE_CANDIDATE && response.term() == state.term + 1) {
       granted(state.quorum.slotOf(from));
     }
   }
@@ -101,13 +101,14 @@ final class Candidate {
   }
 
   void persisted() {
-    if (state.role == Role.CANDIDATE && state.durability.persistedSequence() >= ownVoteSequence) {
+    if (state.role == RaftRole.CANDIDATE
+        && state.durability.persistedSequence() >= ownVoteSequence) {
       granted(state.quorum.self());
     }
   }
 
   void voteAnswered(NodeId from, RequestVoteResponse response) {
-    if (state.role == Role.CANDIDATE && response.term() == state.term && response.granted()) {
+    if (state.role == RaftRole.CANDIDATE && response.term() == state.term && response.granted()) {
       granted(state.quorum.slotOf(from));
     }
   }
@@ -129,7 +130,7 @@ final class Candidate {
     if (!state.quorum.reached(grants)) {
       return;
     }
-    if (state.role == Role.PRE_CANDIDATE) {
+    if (state.role == RaftRole.PRE_CANDIDATE) {
       campaign(false);
     } else {
       roles.lead();

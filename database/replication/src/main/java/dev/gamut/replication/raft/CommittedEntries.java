@@ -3,8 +3,8 @@ package dev.gamut.replication.raft;
 import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Invariant;
-import dev.gamut.replication.raft.log.Entries;
 import dev.gamut.replication.raft.log.Entry;
+import dev.gamut.replication.raft.log.RaftEntries;
 import dev.gamut.replication.raft.message.RaftEffect;
 import java.util.List;
 
@@ -86,7 +86,7 @@ final class CommittedEntries {
         load(next, limit);
         return;
       }
-      Entries entries = state.log.slice(next, limit + 1, state.config.appendBytesMax());
+      RaftEntries entries = state.log.slice(next, limit + 1, state.config.appendBytesMax());
       give(entries, entries.bytes());
     }
   }

@@ -18,14 +18,14 @@ import java.util.List;
 final class Follower {
   private final RaftState state;
   private final CommittedEntries applier;
-  private final ContradictedTail tail;
+  private final ConflictingLogTail tail;
 
   /// The number and term of the last heartbeat round to which this follower responded.
   private long answeredRound;
 
   private long answeredTerm = -1;
 
-  Follower(RaftState state, CommittedEntries applier, ContradictedTail tail) {
+  Follower(RaftState state, CommittedEntries applier, ConflictingLogTail tail) {
     this.state = state;
     this.applier = applier;
     this.tail = tail;

@@ -20,12 +20,12 @@ final class Heartbeats {
   private static final long NEVER = Long.MAX_VALUE;
 
   private final RaftState state;
-  private final Followers followers;
+  private final FollowerProgressTable followers;
   private final ReadIndex readIndex;
   private long beatDueNanos;
   private long noticeDueNanos;
 
-  Heartbeats(RaftState state, Followers followers, ReadIndex readIndex) {
+  Heartbeats(RaftState state, FollowerProgressTable followers, ReadIndex readIndex) {
     this.state = state;
     this.followers = followers;
     this.readIndex = readIndex;
@@ -76,7 +76,7 @@ final class Heartbeats {
         });
   }
 
-  void send(Progress follower) {
+  void send(FollowerProgress follower) {
     follower.sentCommit = state.commit;
     follower.heartbeatSent(readIndex.latest());
     state.send(

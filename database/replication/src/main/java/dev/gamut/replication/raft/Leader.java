@@ -6,8 +6,8 @@ import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
 import dev.gamut.replication.raft.FollowerStatus.Stage;
 import dev.gamut.replication.raft.ProposalInbox.EntryTimes;
-import dev.gamut.replication.raft.log.Entries;
 import dev.gamut.replication.raft.log.Entry;
+import dev.gamut.replication.raft.log.RaftEntries;
 import dev.gamut.replication.raft.message.Membership;
 import dev.gamut.replication.raft.message.Membership.MemberRole;
 import dev.gamut.replication.raft.message.RaftEffect;
@@ -37,12 +37,12 @@ final class Leader {
   private final LogRetention retention;
   private final Replicator replicator;
   private final LeadershipTransfer transfer;
-  private final Followers followers;
+  private final FollowerProgressTable followers;
   private final Heartbeats heartbeats;
   private final EntryTimes times;
   private final ProposalInbox inbox;
-  private final MemberChanges changes;
-  private final Backlog backlog = new Backlog();
+  private final RaftMembershipRules changes;
+  private final RaftReplicationBacklog backlog = new RaftReplicationBacklog();
 
   /// The sizes of this leader's entries that are not yet committed, or not yet durable on this
   /// node.
@@ -57,11 +57,11 @@ final class Leader {
     this.retention = retention;
     replicator = new Replicator(state, applier, snapshots, readIndex);
     transfer = new LeadershipTransfer(state);
-    followers = new Followers();
+    followers = new FollowerProgressTable();
     heartbeats = new Heartbeats(state, followers, readIndex);
     times = new EntryTimes(state);
     inbox = new ProposalInbox(state, transfer, times);
-    changes = new MemberChanges(state, followers, transfer, backlog);
+    changes = new RaftMembershipRules(state, followers, transfer, backlog);
   }
 
   // Starting and ending leadership.
@@ -133,7 +133,7 @@ final class Leader {
     state.sendOncePersisted(from, taken, Defect.ACK_BEFORE_PERSIST);
   }
 
-  private void append(Entries entries) {
+  private void append(RaftEntries entries) {
     if (entries.isEmpty()) {
       return;
     }
@@ -175,7 +175,7 @@ final class Leader {
 
   /// Voids the acknowledgements of a follower that is recovering from a loss of state.
   void recovering(NodeId from) {
-    Progress follower = contacted(from);
+    FollowerProgress follower = contacted(from);
     if (follower != null) {
       if (follower.counted) {
         DefensiveBranch.RECOVERING_FOLLOWER_NOT_COUNTED.taken();
@@ -188,7 +188,7 @@ final class Leader {
   /// Returns whether a follower's response may count toward a majority. It may not if it was sent
   /// before the follower lost its log.
   private boolean isCurrent(NodeId from, FollowerResponse answer) {
-    Progress follower = followers.of(from);
+    FollowerProgress follower = followers.of(from);
     if (follower == null || follower.counted) {
       return true;
     }
@@ -208,7 +208,7 @@ final class Leader {
   /// the loss. The result also includes that entry, because the replica may have lost it again
   /// since acknowledging it.
   long recoveryCommitIndex(NodeId recovering) {
-    Progress follower = followers.of(recovering);
+    FollowerProgress follower = followers.of(recovering);
     long required = state.commit;
     if (state.config.reportsTails() && follower != null && follower.hasLostLog) {
       if (!followers.haveJoinOf(follower, ownMatchIndex())) {
@@ -221,7 +221,7 @@ final class Leader {
   }
 
   private void appended(NodeId from, AppendEntriesAccepted message) {
-    Progress follower = contacted(from);
+    FollowerProgress follower = contacted(from);
     if (follower != null) {
       acknowledged(follower, message.matchIndex());
       append(inbox.joined(follower));
@@ -231,7 +231,7 @@ final class Leader {
     }
   }
 
-  private void acknowledged(Progress follower, long index) {
+  private void acknowledged(FollowerProgress follower, long index) {
     Invariant.check(
         index <= state.log.lastIndex() || Defect.ACCEPT_STALE_TERM_APPEND.isPlanted(),
         "a follower has entry %d, the leader only %d",
@@ -260,7 +260,7 @@ final class Leader {
   }
 
   private void rejected(NodeId from, AppendEntriesRejected message) {
-    Progress follower = contacted(from);
+    FollowerProgress follower = contacted(from);
     if (follower == null) {
       return;
     }
@@ -289,7 +289,7 @@ final class Leader {
   }
 
   private void handleHeartbeatResponse(NodeId from, HeartbeatResponse message) {
-    Progress follower = contacted(from);
+    FollowerProgress follower = contacted(from);
     if (follower == null) {
       return;
     }
@@ -320,14 +320,14 @@ final class Leader {
   }
 
   private void handleChunkResponse(NodeId from, InstallSnapshotResponse message) {
-    Progress follower = contacted(from);
+    FollowerProgress follower = contacted(from);
     if (follower != null) {
       snapshots.answered(follower, message.snapshotId(), message.nextChunk());
     }
   }
 
   void snapshotDeferred(NodeId from, SnapshotDeferred message) {
-    Progress follower = followers.of(from);
+    FollowerProgress follower = followers.of(from);
     if (follower != null) {
       snapshots.deferred(follower, message);
     }
@@ -338,7 +338,7 @@ final class Leader {
   }
 
   void peerEnded(NodeId peer) {
-    Progress follower = followers.of(peer);
+    FollowerProgress follower = followers.of(peer);
     if (follower != null && follower.stage == Stage.REPLICATE) {
       follower.probeAfterResponse();
     }
@@ -349,8 +349,8 @@ final class Leader {
     advanceCommit();
   }
 
-  private @Nullable Progress contacted(NodeId from) {
-    Progress follower = followers.of(from);
+  private @Nullable FollowerProgress contacted(NodeId from) {
+    FollowerProgress follower = followers.of(from);
     if (follower != null) {
       follower.contactNanos = state.nowNanos();
     }
@@ -409,7 +409,7 @@ final class Leader {
     }
   }
 
-  private void confirmRounds(Progress follower, long round) {
+  private void confirmRounds(FollowerProgress follower, long round) {
     if (!followers.counts(follower)
         || (round <= follower.confirmedRound && !Defect.REUSE_READ_ID.isPlanted())) {
       return;
@@ -458,7 +458,7 @@ final class Leader {
   // Leadership transfer.
 
   void transfer(NodeId to) {
-    Progress follower = followers.of(to);
+    FollowerProgress follower = followers.of(to);
     if (follower == null || !follower.voter || !follower.counted) {
       return;
     }
@@ -475,7 +475,7 @@ final class Leader {
   }
 
   boolean hasJoined(NodeId node) {
-    Progress follower = followers.of(node);
+    FollowerProgress follower = followers.of(node);
     return follower != null && follower.matchIndex >= state.ownFirstIndex;
   }
 

@@ -17,7 +17,7 @@ final class LeadershipTransfer {
   }
 
   /// Starts a transfer to a follower. Repeating the request does not extend the deadline.
-  void begin(Progress follower) {
+  void begin(FollowerProgress follower) {
     if (follower.node.equals(to)) {
       return;
     }
@@ -36,7 +36,7 @@ final class LeadershipTransfer {
 
   /// Sends `TimeoutNow` if this follower is the target and has the entire log. Called for each of
   /// its responses, because the message may be lost.
-  void maybeTell(Progress follower) {
+  void maybeTell(FollowerProgress follower) {
     if (follower.node.equals(to) && follower.matchIndex == state.log.lastIndex()) {
       state.send(follower.node, new RaftMessage.TimeoutNow(state.term));
     }

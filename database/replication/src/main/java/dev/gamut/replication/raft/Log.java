@@ -3,13 +3,13 @@ package dev.gamut.replication.raft;
 import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.Invariant;
-import dev.gamut.replication.raft.log.Entries;
 import dev.gamut.replication.raft.log.Entry;
 import dev.gamut.replication.raft.log.EntryCache;
+import dev.gamut.replication.raft.log.RaftEntries;
 import dev.gamut.replication.raft.log.SnapshotPoint;
 import dev.gamut.replication.raft.log.TermRuns;
 import dev.gamut.replication.raft.log.TermRuns.TermRun;
-import dev.gamut.replication.raft.message.InitialState;
+import dev.gamut.replication.raft.message.RaftInitialState;
 
 /// A replica's in-memory view of the log: the terms of all entries, and a cache of the newest
 /// entries. [Durability] tracks how much of the log is durable.
@@ -33,13 +33,13 @@ final class Log {
 
   /// The result of the latest [#slice], which is reused for other followers that need the same
   /// entries.
-  private Entries sliced = Entries.NONE;
+  private RaftEntries sliced = RaftEntries.NONE;
 
   private long slicedFrom;
   private long slicedTo;
   private long slicedBytesMax;
 
-  Log(InitialState start) {
+  Log(RaftInitialState start) {
     cachedBytesMax = start.config().cachedBytesMax();
     baseIndex = start.snapshot().index();
     baseTerm = start.snapshot().term();
@@ -106,7 +106,7 @@ final class Log {
     runs.truncateFrom(index);
     lastIndex = index - 1;
     lastTerm = runs.isEmpty() ? baseTerm : runs.termAt(lastIndex);
-    sliced = Entries.NONE;
+    sliced = RaftEntries.NONE;
   }
 
   void compact(long index) {
@@ -114,7 +114,7 @@ final class Log {
     cache.dropUpTo(index);
     runs.dropUpTo(index, lastIndex);
     baseIndex = index;
-    sliced = Entries.NONE;
+    sliced = RaftEntries.NONE;
   }
 
   /// Discards all entries, and restarts the log after a snapshot.
@@ -125,7 +125,7 @@ final class Log {
     lastTerm = baseTerm;
     runs.truncateFrom(0);
     cache.reset(lastIndex + 1);
-    sliced = Entries.NONE;
+    sliced = RaftEntries.NONE;
     advanceTime(point.time());
   }
 
@@ -149,7 +149,7 @@ final class Log {
   }
 
   /// Returns as many entries as fit in `bytesMax`, but at least one. `from` must be cached.
-  Entries slice(long from, long toExclusive, long bytesMax) {
+  RaftEntries slice(long from, long toExclusive, long bytesMax) {
     boolean same = slicedFrom == from && slicedTo == toExclusive && slicedBytesMax == bytesMax;
     if (!same || sliced.isEmpty()) {
       sliced = cache.slice(from, toExclusive, bytesMax);

@@ -19,7 +19,7 @@ final class LogRetention {
     this.state = state;
   }
 
-  void protect(Progress follower, long firstIndex) {
+  void protect(FollowerProgress follower, long firstIndex) {
     follower.firstRetained = firstIndex;
     include(firstIndex);
   }
@@ -27,12 +27,12 @@ final class LogRetention {
   /// Continues to protect from compaction the entries that the previous leader retained for a
   /// follower's snapshot. A new leader does not know which follower needs them, so it assumes that
   /// each one does.
-  void inherit(Followers followers) {
+  void inherit(FollowerProgressTable followers) {
     followers.forEach(follower -> follower.firstRetained = state.firstRetained);
   }
 
   /// Releases the entries that no follower needs any more.
-  void update(Followers followers, Backlog backlog) {
+  void update(FollowerProgressTable followers, RaftReplicationBacklog backlog) {
     state.firstRetained = NONE;
     followers.forEach(
         follower -> {
@@ -50,11 +50,11 @@ final class LogRetention {
     }
   }
 
-  private boolean isUnresponsive(Progress follower) {
+  private boolean isUnresponsive(FollowerProgress follower) {
     return state.nowNanos() - follower.contactNanos >= state.config.snapshotTimeoutNanos();
   }
 
-  private boolean hasCaughtUp(Progress follower, Backlog backlog) {
+  private boolean hasCaughtUp(FollowerProgress follower, RaftReplicationBacklog backlog) {
     return follower.stage == FollowerStatus.Stage.REPLICATE
         && follower.matchIndex >= state.ownFirstIndex
         && backlog.nanosBehind(follower.matchIndex, state.nowNanos())

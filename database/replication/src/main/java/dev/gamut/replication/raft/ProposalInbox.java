@@ -7,9 +7,9 @@ import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.LogClock;
 import dev.gamut.base.NodeId;
-import dev.gamut.replication.raft.log.Entries;
 import dev.gamut.replication.raft.log.Entry;
-import dev.gamut.replication.raft.log.Joined;
+import dev.gamut.replication.raft.log.LogAdoptionPayload;
+import dev.gamut.replication.raft.log.RaftEntries;
 import dev.gamut.replication.raft.message.Membership;
 import dev.gamut.replication.raft.message.RaftEffect;
 import dev.gamut.replication.raft.message.RaftEffect.ProposalRefusal;
@@ -42,56 +42,57 @@ final class ProposalInbox {
   }
 
   /// Returns the first entry of a term, through which the leader can commit earlier entries.
-  Entries firstEntry() {
+  RaftEntries firstEntry() {
     if (!state.config.reportsTails()) {
       return entry(Entry.Kind.NOOP, Bytes.EMPTY);
     }
     List<NodeId> voters = state.members.latest().members().voters();
     boolean isUpgraded = state.clusterVersion.get().isAtLeast(ClusterVersion.V0_6);
-    return joined(new Joined(state.self, false, state.closed.time(), voters, isUpgraded));
+    return joined(
+        new LogAdoptionPayload(state.self, false, state.closed.time(), voters, isUpgraded));
   }
 
-  /// Returns a `Joined` entry once a follower has first acknowledged an entry of this term, and
-  /// otherwise no entries.
+  /// Returns a `LogAdoptionPayload` entry once a follower has first acknowledged an entry of this
+  /// term, and otherwise no entries.
   ///
   /// Only groups that may acknowledge uncommitted writes need this record. Until a former leader
   /// has joined the new term, it may still have acknowledged writes that the new leader does not
   /// know about.
-  Entries joined(Progress follower) {
+  RaftEntries joined(FollowerProgress follower) {
     if (follower.joined
         || !state.config.reportsTails()
         || follower.matchIndex < state.ownFirstIndex) {
-      return Entries.NONE;
+      return RaftEntries.NONE;
     }
     follower.joined = true;
     follower.joinedIndex = state.log.lastIndex() + 1;
-    return joined(Joined.of(follower.node, follower.hasLostLog));
+    return joined(LogAdoptionPayload.of(follower.node, follower.hasLostLog));
   }
 
-  /// Returns a `Joined` entry on behalf of a member that is removed before it has joined this term.
-  /// The entry marks its log as lost, because it will never report its conflicting entries. Returns
-  /// no entries if none is needed.
-  Entries removed(@Nullable Progress follower) {
+  /// Returns a `LogAdoptionPayload` entry on behalf of a member that is removed before it has
+  /// joined this term. The entry marks its log as lost, because it will never report its
+  /// conflicting entries. Returns no entries if none is needed.
+  RaftEntries removed(@Nullable FollowerProgress follower) {
     return follower == null || follower.joined || !state.config.reportsTails()
-        ? Entries.NONE
-        : joined(Joined.of(follower.node, true));
+        ? RaftEntries.NONE
+        : joined(LogAdoptionPayload.of(follower.node, true));
   }
 
-  private Entries joined(Joined joined) {
+  private RaftEntries joined(LogAdoptionPayload joined) {
     return entry(Entry.Kind.JOINED, joined.encode());
   }
 
-  Entries members(Membership members) {
+  RaftEntries members(Membership members) {
     return entry(Entry.Kind.MEMBERS, members.encode());
   }
 
-  private Entries entry(Entry.Kind kind, Bytes payload) {
+  private RaftEntries entry(Entry.Kind kind, Bytes payload) {
     Entry entry = new Entry(state.log.lastIndex() + 1, state.term, times.next(), kind, payload);
-    return new Entries(new Entry[] {entry}, entry.sizeBytes());
+    return new RaftEntries(new Entry[] {entry}, entry.sizeBytes());
   }
 
   /// Returns the entries for a batch of proposals, which are persisted and replicated together.
-  Entries accept(List<Proposal> proposals, InflightBytes uncommitted) {
+  RaftEntries accept(List<Proposal> proposals, InflightBytes uncommitted) {
     Entry[] entries = new Entry[proposals.size()];
     long budget = state.config.uncommittedBytesMax() - uncommitted.bytes();
     long bytes = 0;
@@ -113,18 +114,19 @@ final class ProposalInbox {
     }
     reject(proposals, count);
     if (count == 0) {
-      return Entries.NONE;
+      return RaftEntries.NONE;
     }
-    return new Entries(count == entries.length ? entries : Arrays.copyOf(entries, count), bytes);
+    return new RaftEntries(
+        count == entries.length ? entries : Arrays.copyOf(entries, count), bytes);
   }
 
   /// Returns entries that record a replica's conflicting entries as lost, or none for a repeated
   /// report. The limit on uncommitted bytes does not apply: the replica accepts no entries until
   /// these are recorded, and there may be no majority without it.
-  Entries lost(List<Entry> tail) {
+  RaftEntries lost(List<Entry> tail) {
     Entry last = tail.getLast();
     if (last.index() == lostIndex && last.term() == lostTerm && notedTerm == state.term) {
-      return Entries.NONE;
+      return RaftEntries.NONE;
     }
     notedTerm = state.term;
     lostIndex = last.index();
@@ -139,7 +141,7 @@ final class ProposalInbox {
       entries[i] = new Entry(index, state.term, time, Entry.Kind.LOST, payload.take());
       bytes += entries[i].sizeBytes();
     }
-    return new Entries(entries, bytes);
+    return new RaftEntries(entries, bytes);
   }
 
   private void reject(List<Proposal> proposals, int from) {

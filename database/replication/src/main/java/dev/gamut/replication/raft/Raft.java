@@ -4,8 +4,6 @@ import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Now;
 import dev.gamut.replication.raft.log.Entry;
-import dev.gamut.replication.raft.message.InitialState;
-import dev.gamut.replication.raft.message.MemberLists;
 import dev.gamut.replication.raft.message.RaftEffect;
 import dev.gamut.replication.raft.message.RaftEffect.ChangeRefusal;
 import dev.gamut.replication.raft.message.RaftEffect.ProposalRefusal;
@@ -27,6 +25,8 @@ import dev.gamut.replication.raft.message.RaftEvent.SnapshotChunkRead;
 import dev.gamut.replication.raft.message.RaftEvent.SnapshotFailed;
 import dev.gamut.replication.raft.message.RaftEvent.TimerFired;
 import dev.gamut.replication.raft.message.RaftEvent.TransferLeadership;
+import dev.gamut.replication.raft.message.RaftInitialState;
+import dev.gamut.replication.raft.message.RaftMemberLists;
 import dev.gamut.replication.raft.message.RaftMessage;
 import dev.gamut.replication.raft.message.RaftMessage.AppendEntries;
 import dev.gamut.replication.raft.message.RaftMessage.FollowerResponse;
@@ -40,8 +40,8 @@ import dev.gamut.replication.raft.message.RaftMessage.RequestVote;
 import dev.gamut.replication.raft.message.RaftMessage.RequestVoteResponse;
 import dev.gamut.replication.raft.message.RaftMessage.SnapshotDeferred;
 import dev.gamut.replication.raft.message.RaftMessage.TimeoutNow;
+import dev.gamut.replication.raft.message.RaftRole;
 import dev.gamut.replication.raft.message.RaftTimer;
-import dev.gamut.replication.raft.message.Role;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +60,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// [RaftState] holds the state that all roles share. A term has at most one leader, and membership
 /// changes by one node at a time. A replica that has lost durable state neither votes nor counts
-/// toward a majority until it has recovered ([Recovery]).
+/// toward a majority until it has recovered ([RaftVoterRecovery]).
 ///
 /// See `docs/internals/protocols/raft.md`.
 public final class Raft {
@@ -70,13 +70,13 @@ public final class Raft {
   private final Candidate candidate;
   private final Voter voter;
   private final Follower follower;
-  private final ContradictedTail tail;
+  private final ConflictingLogTail tail;
   private final SnapshotSender snapshotSender;
   private final SnapshotReceiver snapshotReceiver;
   private final Leader leading;
-  private final Recovery recovery;
+  private final RaftVoterRecovery recovery;
 
-  public Raft(InitialState start, Now now, List<RaftEffect> effects) {
+  public Raft(RaftInitialState start, Now now, List<RaftEffect> effects) {
     this(start, now, effects, () -> ClusterVersion.LATEST);
   }
 
@@ -84,7 +84,7 @@ public final class Raft {
   ///
   /// @param version returns the current cluster version, which selects the format of new entries
   public Raft(
-      InitialState start, Now now, List<RaftEffect> effects, Supplier<ClusterVersion> version) {
+      RaftInitialState start, Now now, List<RaftEffect> effects, Supplier<ClusterVersion> version) {
     state = new RaftState(start, now);
     state.clusterVersion = version;
     state.effects = effects;
@@ -95,10 +95,10 @@ public final class Raft {
     roles = new RoleTransitions(state, leading);
     candidate = new Candidate(state, roles);
     voter = new Voter(state, roles);
-    tail = new ContradictedTail(state);
+    tail = new ConflictingLogTail(state);
     follower = new Follower(state, applier, tail);
     snapshotReceiver = new SnapshotReceiver(state, applier, tail);
-    recovery = new Recovery(state, roles, leading);
+    recovery = new RaftVoterRecovery(state, roles, leading);
     if (state.quorum.isSelfEnough()) {
       state.electionIn(0, 0);
     } else {
@@ -285,7 +285,7 @@ public final class Raft {
   /// that is not the leader (a *relay*). The term must advance, because a leader of an earlier term
   /// may lack that data.
   private void followRelay(long term) {
-    if (term > state.term || state.role != Role.FOLLOWER) {
+    if (term > state.term || state.role != RaftRole.FOLLOWER) {
       roles.follow(term, null);
     }
   }
@@ -334,10 +334,10 @@ public final class Raft {
   }
 
   private boolean isLeader() {
-    return state.role == Role.LEADER;
+    return state.role == RaftRole.LEADER;
   }
 
-  public Role role() {
+  public RaftRole role() {
     return state.role;
   }
 
@@ -411,7 +411,7 @@ public final class Raft {
   /// Returns the membership according to the local log. The latest list is in effect, and is known
   /// to be committed once none is pending. A removed replica usually finds itself missing from the
   /// list, but is not guaranteed to learn of its removal.
-  public MemberLists members() {
+  public RaftMemberLists members() {
     return state.members;
   }
 

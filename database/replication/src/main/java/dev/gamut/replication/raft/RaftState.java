@@ -10,21 +10,21 @@ import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Now;
 import dev.gamut.base.RandomSource;
-import dev.gamut.replication.raft.log.Durability;
 import dev.gamut.replication.raft.log.DurableCommit;
-import dev.gamut.replication.raft.log.Entries;
 import dev.gamut.replication.raft.log.Entry;
+import dev.gamut.replication.raft.log.RaftEntries;
+import dev.gamut.replication.raft.log.RaftLogDurability;
 import dev.gamut.replication.raft.log.SnapshotPoint;
 import dev.gamut.replication.raft.message.HardState;
-import dev.gamut.replication.raft.message.InitialState;
-import dev.gamut.replication.raft.message.MemberLists;
 import dev.gamut.replication.raft.message.Quorum;
 import dev.gamut.replication.raft.message.RaftConfig;
 import dev.gamut.replication.raft.message.RaftEffect;
+import dev.gamut.replication.raft.message.RaftInitialState;
+import dev.gamut.replication.raft.message.RaftMemberLists;
 import dev.gamut.replication.raft.message.RaftMessage;
 import dev.gamut.replication.raft.message.RaftMessage.Electorate;
+import dev.gamut.replication.raft.message.RaftRole;
 import dev.gamut.replication.raft.message.RaftTimer;
-import dev.gamut.replication.raft.message.Role;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -48,13 +48,13 @@ final class RaftState {
   final RaftConfig config;
 
   /// Modified only by [#adoptMembers].
-  MemberLists members;
+  RaftMemberLists members;
 
   /// The quorum rule of the current membership.
   Quorum quorum;
 
   final Log log;
-  final Durability durability;
+  final RaftLogDurability durability;
   final DurableCommit durableCommit = new DurableCommit();
 
   /// When each timer was scheduled to fire; [#NEVER] for one that is not set.
@@ -66,7 +66,7 @@ final class RaftState {
   final StalenessBound closed = new StalenessBound();
   final RandomSource entropy;
 
-  Role role = Role.FOLLOWER;
+  RaftRole role = RaftRole.FOLLOWER;
   long term;
   @Nullable NodeId vote;
   @Nullable NodeId leader;
@@ -86,8 +86,8 @@ final class RaftState {
   @Nullable SnapshotPoint discardedLogEnd;
 
   /// Whether this replica has lost entries that it had acknowledged. It neither votes nor counts
-  /// toward a majority until it has recovered, see [Recovery]. The node stores this flag across
-  /// restarts until it receives [RaftEffect.CaughtUp].
+  /// toward a majority until it has recovered, see [RaftVoterRecovery]. The node stores this flag
+  /// across restarts until it receives [RaftEffect.CaughtUp].
   boolean behind;
 
   /// Whether this replica started empty, and cannot determine whether it ever had state.
@@ -134,19 +134,19 @@ final class RaftState {
   /// The role most recently reported to the node.
   private RaftEffect.@Nullable RoleChanged announced;
 
-  RaftState(InitialState start, Now now) {
+  RaftState(RaftInitialState start, Now now) {
     Arrays.fill(timerDeadlines, NEVER);
     self = start.self();
     config = start.config();
     log = new Log(start);
-    durability = new Durability(start.lastIndex());
+    durability = new RaftLogDurability(start.lastIndex());
     entropy = RandomSource.seeded(start.seed());
     term = start.hardState().term();
     vote = start.hardState().vote();
-    blank = start.standing() == InitialState.Standing.BLANK;
-    installing = start.standing() == InitialState.Standing.INSTALLING;
+    blank = start.standing() == RaftInitialState.Standing.BLANK;
+    installing = start.standing() == RaftInitialState.Standing.INSTALLING;
     discardedLogEnd = start.givenUp();
-    behind = start.standing() != InitialState.Standing.WHOLE && discardedLogEnd == null;
+    behind = start.standing() != RaftInitialState.Standing.WHOLE && discardedLogEnd == null;
     long known = Math.min(start.hardState().commit(), start.lastIndex());
     commit = Math.max(known, start.appliedIndex());
     emittedCommit = commit;
@@ -159,12 +159,12 @@ final class RaftState {
 
   /// Returns the initial membership. A pending list is valid only if its entry is in the log: after
   /// a snapshot or a loss, that index may contain another entry.
-  private MemberLists membersAtStart(InitialState start) {
-    MemberLists lists = start.hardState().members();
+  private RaftMemberLists membersAtStart(RaftInitialState start) {
+    RaftMemberLists lists = start.hardState().members();
     if (lists == null) {
-      return MemberLists.first(start.membership());
+      return RaftMemberLists.first(start.membership());
     }
-    MemberLists.Listed pending = lists.pending();
+    RaftMemberLists.Listed pending = lists.pending();
     boolean isInLog =
         pending != null
             && pending.index() > log.baseIndex()
@@ -206,18 +206,18 @@ final class RaftState {
   void append(Entry entry) {
     log.append(entry);
     if (entry.kind() == Entry.Kind.MEMBERS) {
-      adoptMembers(members.append(MemberLists.Listed.of(entry)));
+      adoptMembers(members.append(RaftMemberLists.Listed.of(entry)));
     }
   }
 
   /// Adopts another membership. It is persisted with the next entries, or at the end of the step.
-  void adoptMembers(MemberLists next) {
+  void adoptMembers(RaftMemberLists next) {
     if (!next.equals(members)) {
       members = next;
       boolean late = Defect.USE_COMMITTED_MEMBERS.isPlanted();
       quorum = new Quorum(late ? next.truncateFrom(0) : next, self);
       hardStateDirty = true;
-      if (role != Role.LEADER) {
+      if (role != RaftRole.LEADER) {
         ensureElectionTimer();
       }
     }
@@ -251,7 +251,7 @@ final class RaftState {
   /// Persists the hard state even if it has not changed.
   void persistHardState() {
     hardStateDirty = true;
-    persist(Entries.NONE);
+    persist(RaftEntries.NONE);
   }
 
   private boolean isDirty() {
@@ -264,7 +264,7 @@ final class RaftState {
       commitDueNanos = Math.min(commitDueNanos, nowNanos() + COMMIT_DELAY_NANOS.get());
     }
     if (isDirty()) {
-      persist(Entries.NONE);
+      persist(RaftEntries.NONE);
     }
   }
 
@@ -317,12 +317,12 @@ final class RaftState {
 
   /// Whether the leader, as far as this replica knows, is alive (Raft §4.2.3).
   boolean isLeaderFresh() {
-    return role == Role.LEADER
+    return role == RaftRole.LEADER
         || (leader != null && nowNanos() - leaderContactNanos < config.electionTimeoutMinNanos());
   }
 
   boolean hasMissedHeartbeats(long nowNanos) {
-    return role != Role.LEADER && nowNanos - leaderContactNanos > 2 * config.heartbeatNanos();
+    return role != RaftRole.LEADER && nowNanos - leaderContactNanos > 2 * config.heartbeatNanos();
   }
 
   /// Returns whether to ignore the timer that just fired, because it is so late that this node's

@@ -3,10 +3,10 @@ package dev.gamut.replication.raft;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.Invariant;
 import dev.gamut.replication.raft.FollowerStatus.Stage;
-import dev.gamut.replication.raft.log.Entries;
 import dev.gamut.replication.raft.log.Entry;
-import dev.gamut.replication.raft.message.MemberLists;
+import dev.gamut.replication.raft.log.RaftEntries;
 import dev.gamut.replication.raft.message.RaftEffect;
+import dev.gamut.replication.raft.message.RaftMemberLists;
 import dev.gamut.replication.raft.message.RaftMessage.AppendEntries;
 import java.util.List;
 
@@ -36,7 +36,7 @@ final class Replicator {
   }
 
   /// Sends a follower whatever its stage and flow control allow.
-  void replicate(Progress follower) {
+  void replicate(FollowerProgress follower) {
     switch (follower.stage) {
       case PROBE -> probe(follower);
       case REPLICATE -> stream(follower);
@@ -46,7 +46,7 @@ final class Replicator {
 
   /// Handles a heartbeat response in `PROBE`. It reports up to where the logs match, if the
   /// follower knows that yet.
-  void handleProbeResponse(Progress follower, long receivedIndex, boolean lost) {
+  void handleProbeResponse(FollowerProgress follower, long receivedIndex, boolean lost) {
     if (receivedIndex == 0 && state.nowNanos() < follower.snapshotRetryNanos) {
       // The follower is waiting for a snapshot and would reject any entries.
       return;
@@ -60,12 +60,12 @@ final class Replicator {
   }
 
   /// Treats all unacknowledged entries as lost, and probes again after the match index.
-  void restartProbing(Progress follower) {
+  void restartProbing(FollowerProgress follower) {
     follower.probeFrom(follower.matchIndex + 1);
     replicate(follower);
   }
 
-  void loaded(Progress follower, long from, List<Entry> entries) {
+  void loaded(FollowerProgress follower, long from, List<Entry> entries) {
     if (follower.loadingFrom != from) {
       return;
     }
@@ -91,8 +91,8 @@ final class Replicator {
   /// campaign once it has the removal, so an earlier entry that only it had would make it reject
   /// every candidate that needs its vote. A group of two is exempt: it commits nothing without that
   /// voter, and [Voter] handles the case.
-  private long lastSendable(Progress follower) {
-    MemberLists.Listed pending = state.members.pending();
+  private long lastSendable(FollowerProgress follower) {
+    RaftMemberLists.Listed pending = state.members.pending();
     if (pending == null) {
       return state.log.lastIndex();
     }
@@ -104,18 +104,18 @@ final class Replicator {
     return withholdsRemoval ? pending.index() - 1 : state.log.lastIndex();
   }
 
-  private void probe(Progress follower) {
+  private void probe(FollowerProgress follower) {
     if (follower.probing || follower.loadingFrom != 0) {
       return;
     }
     if (follower.nextIndex > lastSendable(follower)) {
-      send(follower, Entries.NONE, 0);
+      send(follower, RaftEntries.NONE, 0);
     } else {
       sendNext(follower);
     }
   }
 
-  private void stream(Progress follower) {
+  private void stream(FollowerProgress follower) {
     while (follower.stage == Stage.REPLICATE
         && follower.loadingFrom == 0
         && follower.nextIndex <= lastSendable(follower)
@@ -124,7 +124,7 @@ final class Replicator {
     }
   }
 
-  private void sendNext(Progress follower) {
+  private void sendNext(FollowerProgress follower) {
     long next = follower.nextIndex;
     if (next == 1 && mustWait(follower)) {
       follower.probeAfterResponse();
@@ -136,7 +136,7 @@ final class Replicator {
       state.effects.add(new RaftEffect.LoadEntries(next, to, state.config.appendBytesMax()));
     } else {
       long end = lastSendable(follower) + 1;
-      Entries entries = state.log.slice(next, end, state.config.appendBytesMax());
+      RaftEntries entries = state.log.slice(next, end, state.config.appendBytesMax());
       send(follower, entries, entries.bytes());
     }
   }
@@ -149,11 +149,11 @@ final class Replicator {
   }
 
   /// Returns whether a learner must wait until a snapshot exists. No commit depends on a learner.
-  private boolean mustWait(Progress follower) {
+  private boolean mustWait(FollowerProgress follower) {
     return !follower.voter && state.members.haveChanged() && applier.applied() == 0;
   }
 
-  private void send(Progress follower, List<Entry> entries, long bytes) {
+  private void send(FollowerProgress follower, List<Entry> entries, long bytes) {
     long prev = follower.nextIndex - 1;
     if (prev < state.log.baseIndex()) {
       snapshots.begin(follower);

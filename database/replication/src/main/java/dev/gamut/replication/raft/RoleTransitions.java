@@ -6,7 +6,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.replication.raft.message.RaftMessage;
 import dev.gamut.replication.raft.message.RaftMessage.AppendEntries;
 import dev.gamut.replication.raft.message.RaftMessage.HeartbeatResponse;
-import dev.gamut.replication.raft.message.Role;
+import dev.gamut.replication.raft.message.RaftRole;
 import org.jspecify.annotations.Nullable;
 
 /// Performs all transitions between roles (Raft figure 3.3) in one place, so that every exit from a
@@ -22,18 +22,18 @@ final class RoleTransitions {
 
   /// Becomes or stays a follower, in this term or a later one.
   void follow(long term, @Nullable NodeId leader) {
-    Role before = state.role;
+    RaftRole before = state.role;
     if (term > state.term) {
       state.raiseTerm(term);
     }
-    state.role = Role.FOLLOWER;
+    state.role = RaftRole.FOLLOWER;
     state.leader = leader;
-    if (before == Role.LEADER) {
+    if (before == RaftRole.LEADER) {
       leading.stop();
     }
-    if (leader != null || before == Role.LEADER) {
+    if (leader != null || before == RaftRole.LEADER) {
       state.electionAfterTimeout();
-    } else if (before != Role.FOLLOWER) {
+    } else if (before != RaftRole.FOLLOWER) {
       retrySoon();
     }
     state.announceRole();
@@ -66,7 +66,7 @@ final class RoleTransitions {
 
   /// Records a message from the leader of the current term, which postpones the next election.
   void hearLeader(NodeId leader) {
-    if (state.role != Role.FOLLOWER || !leader.equals(state.leader)) {
+    if (state.role != RaftRole.FOLLOWER || !leader.equals(state.leader)) {
       boolean first = state.leader == null || leader.equals(state.leader);
       Invariant.check(first, "a second leader in term %d", state.term);
       follow(state.term, leader);
@@ -77,7 +77,7 @@ final class RoleTransitions {
   }
 
   void peerEnded(NodeId peer) {
-    if (state.role == Role.LEADER) {
+    if (state.role == RaftRole.LEADER) {
       leading.peerEnded(peer);
     } else {
       leaderMissing(peer);
@@ -88,7 +88,7 @@ final class RoleTransitions {
   /// followers get that report at about the same time, so they need not wait for a full election
   /// timeout. A false report costs only a pre-vote.
   void leaderMissing(NodeId peer) {
-    if (peer.equals(state.leader) && state.role != Role.LEADER) {
+    if (peer.equals(state.leader) && state.role != RaftRole.LEADER) {
       state.leader = null;
       long timeout = state.config.electionTimeoutMinNanos();
       state.electionIn(timeout / 16, timeout / 4);
@@ -97,19 +97,19 @@ final class RoleTransitions {
   }
 
   void preCampaign() {
-    state.role = Role.PRE_CANDIDATE;
+    state.role = RaftRole.PRE_CANDIDATE;
     state.leader = null;
     retrySoon();
     state.announceRole();
   }
 
   void campaign() {
-    if (state.role == Role.LEADER) {
+    if (state.role == RaftRole.LEADER) {
       throw Invariant.unreachable("a leader campaigns");
     }
     state.raiseTerm(state.term + 1);
     state.voteFor(state.self);
-    state.role = Role.CANDIDATE;
+    state.role = RaftRole.CANDIDATE;
     state.leader = null;
     long timeout = state.config.electionTimeoutMinNanos();
     state.electionIn(timeout / 2 + state.roundTripNanos, timeout + 4 * state.roundTripNanos);
@@ -117,8 +117,8 @@ final class RoleTransitions {
   }
 
   void lead() {
-    Invariant.check(state.role == Role.CANDIDATE, "elected without being a candidate");
-    state.role = Role.LEADER;
+    Invariant.check(state.role == RaftRole.CANDIDATE, "elected without being a candidate");
+    state.role = RaftRole.LEADER;
     state.leader = state.self;
     state.announceRole();
     leading.start();

@@ -35,7 +35,7 @@ final class SnapshotReceiver {
 
   private final RaftState state;
   private final CommittedEntries applier;
-  private final ContradictedTail tail;
+  private final ConflictingLogTail tail;
 
   /// The ID by which the node knows the latest installation; not reused until the replica restarts.
   private long lastId;
@@ -60,7 +60,7 @@ final class SnapshotReceiver {
   /// measured from then, so that a pause of this node does not count.
   private long waitingSinceNanos = NEVER;
 
-  SnapshotReceiver(RaftState state, CommittedEntries applier, ContradictedTail tail) {
+  SnapshotReceiver(RaftState state, CommittedEntries applier, ConflictingLogTail tail) {
     this.state = state;
     this.applier = applier;
     this.tail = tail;

@@ -12,8 +12,8 @@ import dev.gamut.replication.raft.message.RaftMessage.InstallSnapshot;
 import dev.gamut.replication.raft.message.RaftMessage.InstallSnapshotResponse;
 import dev.gamut.replication.raft.message.RaftMessage.NonVotingResponse;
 import dev.gamut.replication.raft.message.RaftMessage.SnapshotDeferred;
+import dev.gamut.replication.raft.message.RaftRole;
 import dev.gamut.replication.raft.message.RaftTimer;
-import dev.gamut.replication.raft.message.Role;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +58,7 @@ final class SnapshotSender {
     private final ArrayDeque<InstallSnapshot> sent = new ArrayDeque<>();
 
     /// The leader's progress record for the receiver; null if this replica is not its leader.
-    private @Nullable Progress follower;
+    private @Nullable FollowerProgress follower;
 
     /// The last entry that the snapshot covers; unknown until the first chunk is read.
     private long index = Long.MAX_VALUE;
@@ -80,7 +80,8 @@ final class SnapshotSender {
     private long progressNanos;
     private long repeatedNanos;
 
-    private Transfer(NodeId to, @Nullable Progress follower, long term, long id, long nowNanos) {
+    private Transfer(
+        NodeId to, @Nullable FollowerProgress follower, long term, long id, long nowNanos) {
       this.follower = follower;
       this.to = to;
       this.isRelayed = follower == null;
@@ -99,7 +100,7 @@ final class SnapshotSender {
 
   /// Starts a new snapshot transfer to a follower in place of any running one, unless the follower
   /// is unresponsive or has to wait.
-  void begin(Progress follower) {
+  void begin(FollowerProgress follower) {
     end(follower);
     boolean gone = state.nowNanos() - follower.contactNanos >= retryNanos();
     if (gone
@@ -119,7 +120,7 @@ final class SnapshotSender {
   void relay(NodeId to) {
     boolean isComplete = !state.behind && !state.installing;
     if (isComplete
-        && state.role != Role.LEADER
+        && state.role != RaftRole.LEADER
         && !transfers.containsKey(to)
         && !awaitsFirstChange(to)) {
       start(to, null);
@@ -127,7 +128,7 @@ final class SnapshotSender {
     }
   }
 
-  private void start(NodeId to, @Nullable Progress follower) {
+  private void start(NodeId to, @Nullable FollowerProgress follower) {
     lastId++;
     Transfer transfer = new Transfer(to, follower, state.term, lastId, state.nowNanos());
     transfers.put(to, transfer);
@@ -142,12 +143,12 @@ final class SnapshotSender {
   }
 
   /// Ends the transfer that this leader started in its current term, if any.
-  void end(Progress follower) {
+  void end(FollowerProgress follower) {
     close(attachedTo(follower));
   }
 
   /// Continues a transfer after this replica has stepped down, if the receiver has accepted it.
-  void detach(Progress follower) {
+  void detach(FollowerProgress follower) {
     Transfer transfer = attachedTo(follower);
     if (transfer == null || transfer.installed == 0) {
       close(transfer);
@@ -198,7 +199,7 @@ final class SnapshotSender {
 
   /// Handles a follower's request to postpone its snapshot for lack of capacity, or to start it
   /// now. No view of the store stays open and no log is retained while the follower waits.
-  void deferred(Progress follower, SnapshotDeferred message) {
+  void deferred(FollowerProgress follower, SnapshotDeferred message) {
     Transfer transfer = attachedTo(follower);
     if (transfer == null && state.nowNanos() < follower.snapshotRetryNanos) {
       follower.snapshotRetryNanos = state.nowNanos() + message.waitNanos();
@@ -244,7 +245,7 @@ final class SnapshotSender {
     return true;
   }
 
-  void answered(Progress follower, long snapshotId, long nextChunk) {
+  void answered(FollowerProgress follower, long snapshotId, long nextChunk) {
     Transfer transfer = attachedTo(follower);
     if (transfer == null || transfer.id != snapshotId) {
       return;
@@ -267,13 +268,13 @@ final class SnapshotSender {
 
   /// Returns whether a follower whose log reaches `index` no longer needs the running transfer. It
   /// may need another snapshot if the log was compacted meanwhile.
-  boolean isCovered(Progress follower, long index) {
+  boolean isCovered(FollowerProgress follower, long index) {
     Transfer transfer = attachedTo(follower);
     return transfer == null || index >= transfer.index;
   }
 
   /// Resends the unacknowledged chunks on a heartbeat response, if the transfer has stalled.
-  void heartbeatAnswered(Progress follower) {
+  void heartbeatAnswered(FollowerProgress follower) {
     Transfer transfer = attachedTo(follower);
     if (transfer != null && (isRetryDue(transfer) || EARLY_RESEND.isTaken())) {
       repeat(transfer);
@@ -288,7 +289,7 @@ final class SnapshotSender {
       return;
     }
     for (Transfer transfer : List.copyOf(transfers.values())) {
-      Progress follower = transfer.follower;
+      FollowerProgress follower = transfer.follower;
       long contactNanos = follower == null ? transfer.progressNanos : follower.contactNanos;
       if (state.nowNanos() - contactNanos >= state.config.snapshotTimeoutNanos()) {
         abort(transfer);
@@ -300,7 +301,7 @@ final class SnapshotSender {
     state.ensure(RaftTimer.HEARTBEAT, state.config.nextBeat(state.nowNanos()));
   }
 
-  private @Nullable Transfer attachedTo(Progress follower) {
+  private @Nullable Transfer attachedTo(FollowerProgress follower) {
     Transfer transfer = transfers.get(follower.node);
     return transfer == null || transfer.follower == null ? null : transfer;
   }
@@ -319,7 +320,7 @@ final class SnapshotSender {
     }
   }
 
-  private void retryAfter(@Nullable Progress follower, long waitNanos) {
+  private void retryAfter(@Nullable FollowerProgress follower, long waitNanos) {
     if (follower != null) {
       follower.snapshotRetryNanos = state.nowNanos() + waitNanos;
       follower.firstRetained = LogRetention.NONE;

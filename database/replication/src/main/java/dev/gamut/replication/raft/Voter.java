@@ -5,14 +5,14 @@ import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
 import dev.gamut.replication.raft.log.SnapshotPoint;
-import dev.gamut.replication.raft.message.MemberLists;
 import dev.gamut.replication.raft.message.Membership;
+import dev.gamut.replication.raft.message.RaftMemberLists;
 import dev.gamut.replication.raft.message.RaftMessage.Electorate;
 import dev.gamut.replication.raft.message.RaftMessage.PreVote;
 import dev.gamut.replication.raft.message.RaftMessage.PreVoteResponse;
 import dev.gamut.replication.raft.message.RaftMessage.RequestVote;
 import dev.gamut.replication.raft.message.RaftMessage.RequestVoteResponse;
-import dev.gamut.replication.raft.message.Role;
+import dev.gamut.replication.raft.message.RaftRole;
 
 /// Decides whether to grant a candidate's pre-vote and vote requests (Raft §3.4, §3.6.1, §4.2.3,
 /// §9.6).
@@ -48,15 +48,15 @@ final class Voter {
   /// defers only once per term, because the other may never win.
   private void deferTo(NodeId candidate, PreVote request) {
     boolean hasPrecedence =
-        state.role == Role.PRE_CANDIDATE
+        state.role == RaftRole.PRE_CANDIDATE
             && request.lastIndex() == state.log.lastIndex()
             && request.lastTerm() == state.log.lastTerm()
             && state.self.compareTo(candidate) < 0;
-    if (hasPrecedence || state.role == Role.LEADER || request.term() <= deferredTerm) {
+    if (hasPrecedence || state.role == RaftRole.LEADER || request.term() <= deferredTerm) {
       return;
     }
     deferredTerm = request.term();
-    if (state.role == Role.PRE_CANDIDATE) {
+    if (state.role == RaftRole.PRE_CANDIDATE) {
       roles.follow(state.term, null);
     }
     state.electionAfterTimeout();
@@ -109,7 +109,7 @@ final class Voter {
   /// If the candidate is the only other voter, nothing was committed without it. Any earlier
   /// entries that it lacks are then uncommitted too: it sent them before they were durable.
   private SnapshotPoint endOfVoter(NodeId candidate) {
-    MemberLists.Listed next = state.members.pending();
+    RaftMemberLists.Listed next = state.members.pending();
     if (next == null
         || next.members().isVoter(state.self)
         || !state.members.committed().members().isVoter(state.self)
@@ -124,10 +124,10 @@ final class Voter {
 
   private void grant(NodeId candidate) {
     state.voteFor(candidate);
-    if (state.role == Role.PRE_CANDIDATE) {
+    if (state.role == RaftRole.PRE_CANDIDATE) {
       roles.follow(state.term, null);
     }
-    if (state.role == Role.FOLLOWER) {
+    if (state.role == RaftRole.FOLLOWER) {
       state.electionAfterTimeout();
     }
   }

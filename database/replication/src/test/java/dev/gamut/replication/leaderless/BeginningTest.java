@@ -19,11 +19,11 @@ import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
 import dev.gamut.replication.leaderless.merkle.MerkleBuckets;
 import dev.gamut.replication.leaderless.merkle.MerkleTree;
-import dev.gamut.replication.leaderless.message.Continuation;
+import dev.gamut.replication.leaderless.message.LeaderlessContinuation;
 import dev.gamut.replication.leaderless.message.LeaderlessEffect;
 import dev.gamut.replication.leaderless.message.LeaderlessEvent;
+import dev.gamut.replication.leaderless.message.LeaderlessLogRecord;
 import dev.gamut.replication.leaderless.message.LeaderlessMessage;
-import dev.gamut.replication.leaderless.message.LogRecord;
 import dev.gamut.replication.leaderless.message.MergeRules;
 import dev.gamut.replication.leaderless.message.Write;
 import dev.gamut.replication.leaderless.state.LeaderlessConfig;
@@ -60,7 +60,8 @@ public final class BeginningTest {
       effects = effects(core, told(replica, late));
     }
     LeaderlessEffect.Log stated =
-        new LeaderlessEffect.Log(new LogRecord.ClockFloor(late), new Continuation.Floor(late));
+        new LeaderlessEffect.Log(
+            new LeaderlessLogRecord.ClockFloor(late), new LeaderlessContinuation.Floor(late));
     assertTrue(effects.contains(stated), "the latest timestamp of the others is logged");
     assertFalse(core.antiEntropy().isCaughtUp(), "a crash may lose it yet");
     core.step(
@@ -109,10 +110,11 @@ public final class BeginningTest {
     return new LeaderlessEffect.WriteRefused(7, LeaderlessEffect.Reason.BEGINNING);
   }
 
-  private static List<LogRecord> logged(Leaderless core, LeaderlessEvent event) {
-    List<LogRecord> logged = new ArrayList<>();
+  private static List<LeaderlessLogRecord> logged(Leaderless core, LeaderlessEvent event) {
+    List<LeaderlessLogRecord> logged = new ArrayList<>();
     for (LeaderlessEffect effect : effects(core, event)) {
-      if (effect instanceof LeaderlessEffect.Log(LogRecord record, Continuation _)) {
+      if (effect
+          instanceof LeaderlessEffect.Log(LeaderlessLogRecord record, LeaderlessContinuation _)) {
         logged.add(record);
       }
     }
@@ -136,15 +138,17 @@ public final class BeginningTest {
         logged(fallback, told(A, HybridTime.ofMillis(900))),
         "who is rebuilt does not know it either");
     assertEquals(List.of(), logged(fallback, stores()), "nothing is taken either");
-    assertEquals(List.of(new LogRecord.ClockFloor(late)), logged(fallback, told(C, late)));
+    assertEquals(
+        List.of(new LeaderlessLogRecord.ClockFloor(late)), logged(fallback, told(C, late)));
     assertEquals(List.of(refused()), put(fallback), "a crash may lose that");
     fallback.step(
         new LeaderlessEvent.Applied(
-            new Continuation.Floor(late), null, Frontier.EMPTY, Frontier.EMPTY),
+            new LeaderlessContinuation.Floor(late), null, Frontier.EMPTY, Frontier.EMPTY),
         NOW,
         new ArrayList<>());
-    LogRecord.CoordinatedWrite mint =
-        (LogRecord.CoordinatedWrite) ((LeaderlessEffect.Log) put(fallback).getFirst()).record();
+    LeaderlessLogRecord.CoordinatedWrite mint =
+        (LeaderlessLogRecord.CoordinatedWrite)
+            ((LeaderlessEffect.Log) put(fallback).getFirst()).record();
     assertTrue(mint.sibling().version().time().compareTo(late) > 0);
     assertEquals(1, logged(fallback, stores()).size());
 

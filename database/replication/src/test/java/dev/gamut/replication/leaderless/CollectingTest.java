@@ -12,7 +12,7 @@ import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.replication.leaderless.merkle.MerkleBuckets;
 import dev.gamut.replication.leaderless.merkle.MerkleTree;
-import dev.gamut.replication.leaderless.message.Continuation;
+import dev.gamut.replication.leaderless.message.LeaderlessContinuation;
 import dev.gamut.replication.leaderless.message.LeaderlessEffect;
 import dev.gamut.replication.leaderless.message.LeaderlessEvent;
 import dev.gamut.replication.leaderless.message.LeaderlessMessage;
@@ -83,7 +83,8 @@ final class CollectingTest {
     Frontier all = Frontier.of(LATE).with(TOMBSTONE);
     assertEquals(List.of(), tells(all), "what it wrote before that is not here");
     core.step(
-        new LeaderlessEvent.Applied(new Continuation.Housekeeping(), null, all, Frontier.EMPTY),
+        new LeaderlessEvent.Applied(
+            new LeaderlessContinuation.Housekeeping(), null, all, Frontier.EMPTY),
         NOW,
         new ArrayList<>());
     assertEquals(List.of(all), tells(all), "everything is here");
@@ -111,7 +112,7 @@ final class CollectingTest {
                 tree()));
     replica.start(Frontier.EMPTY, List.of(), NOW, new ArrayList<>());
     Frontier all = Frontier.of(TOMBSTONE);
-    Continuation nothing = new Continuation.Housekeeping();
+    LeaderlessContinuation nothing = new LeaderlessContinuation.Housekeeping();
     assertEquals(
         List.of(),
         collectable(replica, new LeaderlessEvent.Applied(nothing, null, all, Frontier.EMPTY)),

@@ -6,12 +6,12 @@ import dev.gamut.base.Version;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
-import dev.gamut.replication.leaderless.message.Confinement;
 import dev.gamut.replication.leaderless.message.LeaderlessEffect;
 import dev.gamut.replication.leaderless.message.LeaderlessEvent;
 import dev.gamut.replication.leaderless.message.LeaderlessMessage;
 import dev.gamut.replication.leaderless.message.LeaderlessMessage.RetryLookupRequest;
 import dev.gamut.replication.leaderless.message.LeaderlessMessage.RetryLookupResponse;
+import dev.gamut.replication.leaderless.message.WriteAttemptScope;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,7 +25,7 @@ final class ConfinedLookupTest extends LookupFixture {
   @CsvSource({"true, 0", "true, 1000", "false, 1000"})
   void aPendingRetryIsExecutedUnlessItWasOvertaken(boolean isOvertaken, int otherLookups) {
     start(ConflictPolicy.SIBLINGS, 3);
-    var site = new Confinement(true, nodes.subList(0, 2), true, List.of());
+    var site = new WriteAttemptScope(true, nodes.subList(0, 2), true, List.of());
     var retry =
         new LeaderlessEvent.LookUpRetry(
             1, KEY, Value.text("v"), NAME, 1, site, 1, 1, false, false, List.of(), 1L << 60);

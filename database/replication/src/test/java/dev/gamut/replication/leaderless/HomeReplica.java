@@ -10,16 +10,16 @@ import dev.gamut.model.Item;
 import dev.gamut.model.WriteName;
 import dev.gamut.replication.leaderless.antientropy.AntiEntropy.ReplicaLag;
 import dev.gamut.replication.leaderless.merkle.ConsistencyCheckConfig;
-import dev.gamut.replication.leaderless.merkle.KeyPage;
-import dev.gamut.replication.leaderless.merkle.KeyPage.KeyHashes;
-import dev.gamut.replication.leaderless.message.ApplyResult;
-import dev.gamut.replication.leaderless.message.Continuation;
+import dev.gamut.replication.leaderless.merkle.MerkleKeyPage;
+import dev.gamut.replication.leaderless.merkle.MerkleKeyPage.KeyHashes;
+import dev.gamut.replication.leaderless.message.CatchUpState;
+import dev.gamut.replication.leaderless.message.LeaderlessApplyResult;
+import dev.gamut.replication.leaderless.message.LeaderlessContinuation;
 import dev.gamut.replication.leaderless.message.LeaderlessEffect;
 import dev.gamut.replication.leaderless.message.LeaderlessEvent;
+import dev.gamut.replication.leaderless.message.LeaderlessLogRecord;
 import dev.gamut.replication.leaderless.message.LeaderlessTimer;
-import dev.gamut.replication.leaderless.message.LogRecord;
 import dev.gamut.replication.leaderless.message.MergeRules;
-import dev.gamut.replication.leaderless.message.SyncState;
 import dev.gamut.replication.leaderless.message.TransferredItem;
 import dev.gamut.replication.leaderless.message.Write;
 import dev.gamut.replication.leaderless.state.LeaderlessConfig;
@@ -49,7 +49,7 @@ final class HomeReplica {
   private final BiConsumer<HomeReplica, LeaderlessEffect> outside;
 
   /// What survives a crash.
-  private final List<LogRecord> durable = new ArrayList<>();
+  private final List<LeaderlessLogRecord> durable = new ArrayList<>();
 
   private final ArrayDeque<LeaderlessEffect.Log> unsynced = new ArrayDeque<>();
   private final ArrayDeque<LeaderlessEvent> waiting = new ArrayDeque<>();
@@ -67,7 +67,7 @@ final class HomeReplica {
   private final Set<Dot> refused = new HashSet<>();
 
   Frontier seen = Frontier.EMPTY;
-  private SyncState sync = SyncState.NONE;
+  private CatchUpState sync = CatchUpState.NONE;
   Leaderless core;
   private ReplicaTree hashes = new ReplicaTree();
 
@@ -107,9 +107,9 @@ final class HomeReplica {
   private Leaderless restored(long askedSinceNanos) {
     long last = 0;
     HybridTime time = HybridTime.ZERO;
-    for (LogRecord record : durable) {
+    for (LeaderlessLogRecord record : durable) {
       last =
-          record instanceof LogRecord.CoordinatedWrite mint
+          record instanceof LeaderlessLogRecord.CoordinatedWrite mint
               ? Math.max(last, mint.dot().sequence())
               : last;
       time = record.time().compareTo(time) > 0 ? record.time() : time;
@@ -142,7 +142,7 @@ final class HomeReplica {
     replaced.clear();
     refused.clear();
     seen = Frontier.EMPTY;
-    sync = SyncState.NONE;
+    sync = CatchUpState.NONE;
     hashes = new ReplicaTree();
   }
 
@@ -163,8 +163,8 @@ final class HomeReplica {
 
   private List<LeaderlessInitialState.Left> left() {
     List<LeaderlessInitialState.Left> left = new ArrayList<>();
-    for (LogRecord record : durable.subList(truncated, durable.size())) {
-      if (record instanceof LogRecord.CoordinatedWrite mint
+    for (LeaderlessLogRecord record : durable.subList(truncated, durable.size())) {
+      if (record instanceof LeaderlessLogRecord.CoordinatedWrite mint
           && !mint.sibling().name().isNone()
           && !refused.contains(mint.dot())) {
         left.add(new LeaderlessInitialState.Left(mint.encodedKey(), mint.sibling()));
@@ -199,7 +199,7 @@ final class HomeReplica {
     }
     Bytes next = at == null ? null : items.higherKey(at);
     Frontier after = seen.join(sync.unlisted().withoutGaps());
-    return new LeaderlessEvent.KeysRead(read.purpose(), new KeyPage(seen, after, keys, next));
+    return new LeaderlessEvent.KeysRead(read.purpose(), new MerkleKeyPage(seen, after, keys, next));
   }
 
   /// Whether it has seen something of a key, and holds it no more.
@@ -228,7 +228,7 @@ final class HomeReplica {
     for (LeaderlessEffect effect : effects) {
       switch (effect) {
         case LeaderlessEffect.Log log -> unsynced.add(log);
-        case LeaderlessEffect.ReadItem(Bytes encodedKey, Continuation purpose) ->
+        case LeaderlessEffect.ReadItem(Bytes encodedKey, LeaderlessContinuation purpose) ->
             step(new LeaderlessEvent.ItemRead(purpose, filled(encodedKey)), now);
         case LeaderlessEffect.ReadMissed missed ->
             step(new LeaderlessEvent.MissedRead(missed.purpose(), missed(missed)), now);
@@ -262,7 +262,8 @@ final class HomeReplica {
     if (!encodedKeys.isEmpty()) {
       unsynced.add(
           new LeaderlessEffect.Log(
-              new LogRecord.Collect(encodedKeys, collectable), new Continuation.Housekeeping()));
+              new LeaderlessLogRecord.Collect(encodedKeys, collectable),
+              new LeaderlessContinuation.Housekeeping()));
     }
   }
 
@@ -315,14 +316,14 @@ final class HomeReplica {
     step(new LeaderlessEvent.Applied(log.purpose(), coordinated, seen, sync.unlisted()), now);
   }
 
-  private @Nullable Write apply(LogRecord record) {
+  private @Nullable Write apply(LeaderlessLogRecord record) {
     Frontier before = seen;
-    if (record instanceof LogRecord.CoordinatedWrite mint) {
+    if (record instanceof LeaderlessLogRecord.CoordinatedWrite mint) {
       Item held = items.getOrDefault(mint.encodedKey(), Item.NOTHING);
       held.siblings().forEach(sibling -> replaced.add(sibling.name()));
     }
-    ApplyResult applied =
-        ApplyResult.of(
+    LeaderlessApplyResult applied =
+        LeaderlessApplyResult.of(
             record, encodedKey -> items.getOrDefault(encodedKey, Item.NOTHING), before, rules);
     applied
         .items()
@@ -336,10 +337,11 @@ final class HomeReplica {
               }
             });
     hashes.tree.written();
-    SyncState.Step step = sync.apply(record, applied.seen());
+    CatchUpState.Step step = sync.apply(record, applied.seen());
     seen = step.seen();
     sync = step.sync();
-    if (record instanceof LogRecord.CoordinatedWrite mint && applied.coordinated() == null) {
+    if (record instanceof LeaderlessLogRecord.CoordinatedWrite mint
+        && applied.coordinated() == null) {
       refused.add(mint.dot());
     }
     applied.lost().forEach(value -> ledger.add(value.lost().dot()));
@@ -363,24 +365,26 @@ final class HomeReplica {
     }
   }
 
-  private void log(LogRecord record, Frontier before) {
+  private void log(LeaderlessLogRecord record, Frontier before) {
     switch (record) {
-      case LogRecord.CoordinatedWrite mint -> dotLog.add(new Logged(mint.dot(), mint.encodedKey()));
-      case LogRecord.ReplicatedWrite(Write write) -> {
+      case LeaderlessLogRecord.CoordinatedWrite mint ->
+          dotLog.add(new Logged(mint.dot(), mint.encodedKey()));
+      case LeaderlessLogRecord.ReplicatedWrite(Write write) -> {
         if (!before.covers(write.dot())) {
           dotLog.add(new Logged(write.dot(), write.encodedKey()));
         }
       }
-      case LogRecord.Merge(List<TransferredItem> transferred) ->
+      case LeaderlessLogRecord.Merge(List<TransferredItem> transferred) ->
           log(transferred, seen.minus(before));
-      case LogRecord.PartialMerge merge -> log(merge.items(), merge.listed().minus(before));
-      case LogRecord.Collect(_, Frontier dropped) -> {
+      case LeaderlessLogRecord.PartialMerge merge ->
+          log(merge.items(), merge.listed().minus(before));
+      case LeaderlessLogRecord.Collect(_, Frontier dropped) -> {
         collected++;
         if (!rules.replica()) {
           dotLog.removeIf(logged -> dropped.covers(logged.dot()));
         }
       }
-      case LogRecord _ -> {}
+      case LeaderlessLogRecord _ -> {}
     }
   }
 }

@@ -12,8 +12,8 @@ import dev.gamut.model.Item;
 import dev.gamut.model.LostValue;
 import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
-import dev.gamut.replication.leaderless.message.ApplyResult;
-import dev.gamut.replication.leaderless.message.LogRecord;
+import dev.gamut.replication.leaderless.message.LeaderlessApplyResult;
+import dev.gamut.replication.leaderless.message.LeaderlessLogRecord;
 import dev.gamut.replication.leaderless.message.MergeRules;
 import dev.gamut.replication.leaderless.message.TransferredItem;
 import dev.gamut.replication.leaderless.message.Write;
@@ -38,8 +38,8 @@ final class LostValuesTest {
     return new Item.Sibling(version, stored, new WriteName(name, 1));
   }
 
-  private void apply(LogRecord record) {
-    ApplyResult applied = ApplyResult.of(record, _ -> item, seen, rules);
+  private void apply(LeaderlessLogRecord record) {
+    LeaderlessApplyResult applied = LeaderlessApplyResult.of(record, _ -> item, seen, rules);
     item = applied.items().getOrDefault(PLACE, item);
     seen = applied.seen();
     lost.addAll(applied.lost());
@@ -50,12 +50,12 @@ final class LostValuesTest {
     for (Dot dot : superseded) {
       context = context.with(dot);
     }
-    apply(new LogRecord.ReplicatedWrite(new Write(PLACE, sibling, context)));
+    apply(new LeaderlessLogRecord.ReplicatedWrite(new Write(PLACE, sibling, context)));
   }
 
   private void transferred(Item.Sibling... siblings) {
     Item whole = new Item(List.of(siblings), Frontier.EMPTY);
-    apply(new LogRecord.Merge(List.of(new TransferredItem(PLACE, whole, whole.seen()))));
+    apply(new LeaderlessLogRecord.Merge(List.of(new TransferredItem(PLACE, whole, whole.seen()))));
   }
 
   private void assertRedIsLost() {
@@ -135,7 +135,7 @@ final class LostValuesTest {
   @Test
   void aReplicasOwnWriteSupersedesWhatItHolds() {
     take(RED);
-    apply(new LogRecord.CoordinatedWrite(PLACE, BLUE, null));
+    apply(new LeaderlessLogRecord.CoordinatedWrite(PLACE, BLUE, null));
     assertEquals(List.of(BLUE), item.siblings());
     assertEquals(List.of(), lost);
   }

@@ -20,12 +20,12 @@ import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
 import dev.gamut.replication.leaderless.merkle.MerkleBuckets;
 import dev.gamut.replication.leaderless.merkle.MerkleTree;
-import dev.gamut.replication.leaderless.message.Continuation;
+import dev.gamut.replication.leaderless.message.LeaderlessContinuation;
 import dev.gamut.replication.leaderless.message.LeaderlessEffect;
 import dev.gamut.replication.leaderless.message.LeaderlessEvent;
+import dev.gamut.replication.leaderless.message.LeaderlessLogRecord;
 import dev.gamut.replication.leaderless.message.LeaderlessMessage;
 import dev.gamut.replication.leaderless.message.LeaderlessMessage.RetryLookupResponse;
-import dev.gamut.replication.leaderless.message.LogRecord;
 import dev.gamut.replication.leaderless.message.MergeRules;
 import dev.gamut.replication.leaderless.message.Write;
 import dev.gamut.replication.leaderless.state.LeaderlessConfig;
@@ -127,7 +127,8 @@ public final class MovingTest {
   private static List<LeaderlessEffect> hasSeen(Leaderless core, Frontier seen) {
     List<LeaderlessEffect> effects = new ArrayList<>();
     core.step(
-        new LeaderlessEvent.Applied(new Continuation.Housekeeping(), null, seen, Frontier.EMPTY),
+        new LeaderlessEvent.Applied(
+            new LeaderlessContinuation.Housekeeping(), null, seen, Frontier.EMPTY),
         NOW,
         effects);
     return effects;
@@ -272,10 +273,13 @@ public final class MovingTest {
         new LeaderlessEvent.Put(
             7, PLACE, Value.bytes(PLACE), WriteName.NONE, null, 2, 2_000_000_000L);
     core.step(put, NOW, effects);
-    LogRecord.CoordinatedWrite mint = null;
+    LeaderlessLogRecord.CoordinatedWrite mint = null;
     for (LeaderlessEffect effect : effects) {
       if (effect
-          instanceof LeaderlessEffect.Log(LogRecord.CoordinatedWrite logged, Continuation _)) {
+          instanceof
+          LeaderlessEffect.Log(
+              LeaderlessLogRecord.CoordinatedWrite logged,
+              LeaderlessContinuation _)) {
         mint = logged;
       }
     }
@@ -285,7 +289,7 @@ public final class MovingTest {
     effects.clear();
     core.step(
         new LeaderlessEvent.Applied(
-            new Continuation.Write(put, mint.dot()),
+            new LeaderlessContinuation.Write(put, mint.dot()),
             write,
             Frontier.of(mint.dot()),
             Frontier.EMPTY),

@@ -13,11 +13,11 @@ import dev.gamut.base.Now;
 import dev.gamut.base.Version;
 import dev.gamut.model.Item;
 import dev.gamut.model.Value;
-import dev.gamut.replication.leaderless.message.Continuation;
+import dev.gamut.replication.leaderless.message.LeaderlessContinuation;
 import dev.gamut.replication.leaderless.message.LeaderlessEffect;
 import dev.gamut.replication.leaderless.message.LeaderlessEvent;
+import dev.gamut.replication.leaderless.message.LeaderlessLogRecord;
 import dev.gamut.replication.leaderless.message.LeaderlessMessage;
-import dev.gamut.replication.leaderless.message.LogRecord;
 import dev.gamut.replication.leaderless.state.ReplicaSet;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +41,7 @@ final class ReadAcrossEpochsTest {
   private static List<LeaderlessEffect> answers(Leaderless core, List<LeaderlessEffect> asked) {
     List<LeaderlessEffect> effects = new ArrayList<>();
     for (LeaderlessEffect effect : asked) {
-      if (effect instanceof LeaderlessEffect.ReadItem(Bytes _, Continuation purpose)) {
+      if (effect instanceof LeaderlessEffect.ReadItem(Bytes _, LeaderlessContinuation purpose)) {
         effects.addAll(step(core, new LeaderlessEvent.ItemRead(purpose, Item.NOTHING)));
       }
     }
@@ -73,7 +73,7 @@ final class ReadAcrossEpochsTest {
     List<LeaderlessEffect> found = new ArrayList<>();
     for (LeaderlessEffect effect :
         step(core, new LeaderlessEvent.Get(1, PLACE, 2, 2, 5_000_000_000L))) {
-      if (effect instanceof LeaderlessEffect.ReadItem(Bytes _, Continuation purpose)) {
+      if (effect instanceof LeaderlessEffect.ReadItem(Bytes _, LeaderlessContinuation purpose)) {
         found.addAll(step(core, new LeaderlessEvent.ItemRead(purpose, Item.NOTHING)));
       } else if (effect
           instanceof LeaderlessEffect.Send(NodeId to, LeaderlessMessage.DigestRequest question)) {
@@ -92,7 +92,8 @@ final class ReadAcrossEpochsTest {
     assertFalse(isRead(entered));
     int writtenBack = 0;
     for (LeaderlessEffect effect : found) {
-      if (effect instanceof LeaderlessEffect.Log(LogRecord _, Continuation purpose)) {
+      if (effect
+          instanceof LeaderlessEffect.Log(LeaderlessLogRecord _, LeaderlessContinuation purpose)) {
         writtenBack++;
         assertFalse(
             isRead(

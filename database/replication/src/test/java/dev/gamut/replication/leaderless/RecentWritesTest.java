@@ -15,7 +15,7 @@ import dev.gamut.model.Item;
 import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
 import dev.gamut.model.internal.Marker;
-import dev.gamut.model.internal.NameDots;
+import dev.gamut.model.internal.OperationIdDots;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -47,7 +47,8 @@ final class RecentWritesTest {
   void aPutThatAMarkerListedIsNeverRuledOut() {
     int count = 3_000;
     for (int i = 1; i <= count; i++) {
-      recentWrites.noteReplaced(new Marker.Replaced(NameDots.of(new WriteName(1, 2L * i))), i);
+      recentWrites.noteReplaced(
+          new Marker.Replaced(OperationIdDots.of(new WriteName(1, 2L * i))), i);
     }
     for (int i = 1; i <= count; i++) {
       assertTrue(

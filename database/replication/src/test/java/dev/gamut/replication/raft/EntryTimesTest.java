@@ -8,9 +8,9 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.Now;
 import dev.gamut.replication.raft.ProposalInbox.EntryTimes;
 import dev.gamut.replication.raft.log.Entry;
-import dev.gamut.replication.raft.message.InitialState;
 import dev.gamut.replication.raft.message.Membership;
 import dev.gamut.replication.raft.message.RaftConfig;
+import dev.gamut.replication.raft.message.RaftInitialState;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -24,8 +24,8 @@ final class EntryTimesTest {
   /// last time was `last`.
   private static HybridTime timeAfter(long seconds, HybridTime last) {
     RaftConfig config = RaftConfig.defaults();
-    InitialState start =
-        InitialState.empty(SELF, new Membership(List.of(SELF), List.of()), config, 1);
+    RaftInitialState start =
+        RaftInitialState.empty(SELF, new Membership(List.of(SELF), List.of()), config, 1);
     RaftState state = new RaftState(start, new Now(0, HOUR_MILLIS));
     state.effects = new ArrayList<>();
     state.log.append(new Entry(1, 0, last, Entry.Kind.NOOP, Bytes.EMPTY));

@@ -11,14 +11,14 @@ import dev.gamut.base.Now;
 import dev.gamut.replication.raft.log.Entry;
 import dev.gamut.replication.raft.log.SnapshotPoint;
 import dev.gamut.replication.raft.message.HardState;
-import dev.gamut.replication.raft.message.InitialState;
 import dev.gamut.replication.raft.message.Membership;
 import dev.gamut.replication.raft.message.RaftConfig;
 import dev.gamut.replication.raft.message.RaftEffect;
 import dev.gamut.replication.raft.message.RaftEvent;
+import dev.gamut.replication.raft.message.RaftInitialState;
 import dev.gamut.replication.raft.message.RaftMessage;
 import dev.gamut.replication.raft.message.RaftMessage.Electorate;
-import dev.gamut.replication.raft.message.Role;
+import dev.gamut.replication.raft.message.RaftRole;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -41,8 +41,8 @@ class GivenUpLogTest {
   }
 
   private Raft begin(@Nullable SnapshotPoint givenUp) {
-    InitialState start =
-        new InitialState(
+    RaftInitialState start =
+        new RaftInitialState(
             SELF,
             Membership.ofVoters(LEADER, CANDIDATE, SELF),
             new HardState(2, null, 0),
@@ -51,7 +51,7 @@ class GivenUpLogTest {
             0,
             HybridTime.ZERO,
             0,
-            InitialState.Standing.INSTALLING,
+            RaftInitialState.Standing.INSTALLING,
             givenUp,
             RaftConfig.defaults(),
             1);
@@ -90,7 +90,7 @@ class GivenUpLogTest {
   @Test
   void itLeadsNobody() {
     step(new RaftEvent.Campaign());
-    assertEquals(Role.FOLLOWER, raft.role());
+    assertEquals(RaftRole.FOLLOWER, raft.role());
   }
 
   @Test

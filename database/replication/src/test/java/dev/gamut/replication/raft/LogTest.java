@@ -10,12 +10,12 @@ import dev.gamut.base.Now;
 import dev.gamut.replication.raft.log.Entry;
 import dev.gamut.replication.raft.log.SnapshotPoint;
 import dev.gamut.replication.raft.message.HardState;
-import dev.gamut.replication.raft.message.InitialState;
 import dev.gamut.replication.raft.message.Membership;
 import dev.gamut.replication.raft.message.RaftConfig;
 import dev.gamut.replication.raft.message.RaftEffect;
 import dev.gamut.replication.raft.message.RaftEvent;
 import dev.gamut.replication.raft.message.RaftEvent.Proposal;
+import dev.gamut.replication.raft.message.RaftInitialState;
 import dev.gamut.replication.raft.message.RaftTimer;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,8 +25,8 @@ class LogTest {
   private static final NodeId SELF = new NodeId(1);
   private static final Bytes PAYLOAD = Bytes.wrap(new byte[1_000]);
 
-  private static InitialState start() {
-    return new InitialState(
+  private static RaftInitialState start() {
+    return new RaftInitialState(
         SELF,
         new Membership(List.of(SELF), List.of()),
         HardState.INITIAL,
@@ -35,7 +35,7 @@ class LogTest {
         0,
         HybridTime.ZERO,
         0,
-        InitialState.Standing.WHOLE,
+        RaftInitialState.Standing.WHOLE,
         null,
         RaftConfig.defaults(),
         1);

@@ -2,10 +2,10 @@ package dev.gamut.replication.raft;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.base.RandomSource;
-import dev.gamut.replication.raft.message.MemberLists;
 import dev.gamut.replication.raft.message.Membership;
 import dev.gamut.replication.raft.message.Membership.MemberRole;
 import dev.gamut.replication.raft.message.RaftEvent;
+import dev.gamut.replication.raft.message.RaftMemberLists;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -110,7 +110,7 @@ final class MemberSchedule {
   boolean mayVote(int node) {
     NodeId id = world.replica(node).id;
     for (int other = 0; other < world.size(); other++) {
-      MemberLists lists = lists(other);
+      RaftMemberLists lists = lists(other);
       if (lists.latest().members().isVoter(id) || lists.committed().members().isVoter(id)) {
         return true;
       }
@@ -123,7 +123,7 @@ final class MemberSchedule {
   /// is committed.
   boolean mayOneLose() {
     for (int node = 0; node < world.size(); node++) {
-      MemberLists lists = lists(node);
+      RaftMemberLists lists = lists(node);
       int latest = lists.latest().members().voters().size();
       int committed = lists.committed().members().voters().size();
       if (latest == 1 || committed == 1 || (latest == 2 && committed == 3)) {
@@ -133,12 +133,12 @@ final class MemberSchedule {
     return true;
   }
 
-  private MemberLists lists(int node) {
+  private RaftMemberLists lists(int node) {
     TestReplica replica = world.replica(node);
     if (replica.isUp()) {
       return replica.raft().members();
     }
-    MemberLists lists = replica.hardState.members();
-    return lists == null ? MemberLists.first(world.catalog) : lists;
+    RaftMemberLists lists = replica.hardState.members();
+    return lists == null ? RaftMemberLists.first(world.catalog) : lists;
   }
 }

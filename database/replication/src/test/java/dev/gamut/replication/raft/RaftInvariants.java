@@ -7,11 +7,11 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
 import dev.gamut.replication.raft.log.Entry;
 import dev.gamut.replication.raft.message.HardState;
-import dev.gamut.replication.raft.message.MemberLists;
 import dev.gamut.replication.raft.message.Membership;
 import dev.gamut.replication.raft.message.RaftEffect;
+import dev.gamut.replication.raft.message.RaftMemberLists;
 import dev.gamut.replication.raft.message.RaftMessage;
-import dev.gamut.replication.raft.message.Role;
+import dev.gamut.replication.raft.message.RaftRole;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -79,26 +79,26 @@ final class RaftInvariants {
   }
 
   /// The latest list of members that anybody committed.
-  MemberLists.Listed committedMembers() {
+  RaftMemberLists.Listed committedMembers() {
     return committedBefore(committed.size() + 1L);
   }
 
-  private MemberLists.Listed committedBefore(long index) {
-    MemberLists.Listed latest = latestBefore(committed, index);
-    return latest == null ? new MemberLists.Listed(0, 0, first) : latest;
+  private RaftMemberLists.Listed committedBefore(long index) {
+    RaftMemberLists.Listed latest = latestBefore(committed, index);
+    return latest == null ? new RaftMemberLists.Listed(0, 0, first) : latest;
   }
 
   /// The latest list before an index of a log, which may begin behind a snapshot.
-  private MemberLists.Listed membersBefore(TestReplica replica, long index) {
-    MemberLists.Listed latest = latestBefore(replica.view, index);
+  private RaftMemberLists.Listed membersBefore(TestReplica replica, long index) {
+    RaftMemberLists.Listed latest = latestBefore(replica.view, index);
     return latest == null ? committedBefore(Math.min(index, replica.base.index() + 1)) : latest;
   }
 
-  private static MemberLists.@Nullable Listed latestBefore(List<Entry> log, long index) {
+  private static RaftMemberLists.@Nullable Listed latestBefore(List<Entry> log, long index) {
     for (int i = log.size() - 1; i >= 0; i--) {
       Entry entry = log.get(i);
       if (entry.index() < index && entry.kind() == Entry.Kind.MEMBERS) {
-        return MemberLists.Listed.of(entry);
+        return RaftMemberLists.Listed.of(entry);
       }
     }
     return null;
@@ -145,8 +145,8 @@ final class RaftInvariants {
 
     @Override
     public void emitted(TestReplica replica, RaftEffect effect) {
-      if (effect instanceof RaftEffect.RoleChanged(Role role, long term, NodeId _)
-          && role == Role.LEADER) {
+      if (effect instanceof RaftEffect.RoleChanged(RaftRole role, long term, NodeId _)
+          && role == RaftRole.LEADER) {
         NodeId before = leaders.put(term, replica.id);
         hold(before == null, "election safety: %s and %s lead t%s", before, replica.id, term);
       }
@@ -196,8 +196,8 @@ final class RaftInvariants {
   private final class LeaderCompleteness implements Property {
     @Override
     public void emitted(TestReplica replica, RaftEffect effect) {
-      if (effect instanceof RaftEffect.RoleChanged(Role role, long term, NodeId _)
-          && role == Role.LEADER) {
+      if (effect instanceof RaftEffect.RoleChanged(RaftRole role, long term, NodeId _)
+          && role == RaftRole.LEADER) {
         for (int i = committed.size(); i > replica.base.index(); i--) {
           Entry entry = committed.get(i - 1);
           if (commitTerms.get(i - 1) <= term) {
@@ -264,7 +264,8 @@ final class RaftInvariants {
         case RaftEffect.Send(NodeId to, RaftMessage message) -> vote(replica, to, message);
         case RaftEffect.SendOncePersisted(NodeId to, RaftMessage message) ->
             vote(replica, to, message);
-        case RaftEffect.RoleChanged(Role role, long term, NodeId _) when role == Role.LEADER ->
+        case RaftEffect.RoleChanged(RaftRole role, long term, NodeId _)
+            when role == RaftRole.LEADER ->
             elected(replica, term);
         default -> {}
       }
@@ -299,7 +300,7 @@ final class RaftInvariants {
     public void emitted(TestReplica replica, RaftEffect effect) {
       if (effect instanceof RaftEffect.Persist persist
           && replica.isUp()
-          && replica.raft().role() == Role.LEADER) {
+          && replica.raft().role() == RaftRole.LEADER) {
         for (Entry entry : persist.entries()) {
           if (entry.kind() == Entry.Kind.MEMBERS && entry.term() == replica.raft().term()) {
             changed(replica, entry);
@@ -309,8 +310,8 @@ final class RaftInvariants {
     }
 
     private void changed(TestReplica leader, Entry entry) {
-      MemberLists.Listed before = membersBefore(leader, entry.index());
-      Set<NodeId> voters = new HashSet<>(MemberLists.Listed.of(entry).members().voters());
+      RaftMemberLists.Listed before = membersBefore(leader, entry.index());
+      Set<NodeId> voters = new HashSet<>(RaftMemberLists.Listed.of(entry).members().voters());
       List<NodeId> former = before.members().voters();
       Set<NodeId> fresh = new HashSet<>(voters);
       former.forEach(fresh::remove);
@@ -336,9 +337,9 @@ final class RaftInvariants {
   private final class RemovalFollowsCommittedEntries implements Property {
     @Override
     public void stepped(TestReplica replica) {
-      MemberLists lists = replica.raft().members();
+      RaftMemberLists lists = replica.raft().members();
       List<NodeId> former = lists.committed().members().voters();
-      MemberLists.Listed latest = lists.latest();
+      RaftMemberLists.Listed latest = lists.latest();
       if (former.size() > 2
           && former.contains(replica.id)
           && !latest.members().isVoter(replica.id)) {

@@ -12,7 +12,7 @@ import dev.gamut.replication.raft.message.RaftConfig;
 import dev.gamut.replication.raft.message.RaftEvent;
 import dev.gamut.replication.raft.message.RaftEvent.Proposal;
 import dev.gamut.replication.raft.message.RaftMessage;
-import dev.gamut.replication.raft.message.Role;
+import dev.gamut.replication.raft.message.RaftRole;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -175,7 +175,7 @@ final class RaftSchedule {
       if (world.isAwake(node)) {
         TestReplica replica = world.replica(node);
         awake.add(replica);
-        if (replica.raft().role() == Role.LEADER) {
+        if (replica.raft().role() == RaftRole.LEADER) {
           leaders.add(replica);
         }
       }

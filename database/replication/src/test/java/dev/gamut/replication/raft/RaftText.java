@@ -5,9 +5,9 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
 import dev.gamut.replication.raft.log.Entry;
 import dev.gamut.replication.raft.message.HardState;
-import dev.gamut.replication.raft.message.MemberLists;
 import dev.gamut.replication.raft.message.Membership;
 import dev.gamut.replication.raft.message.RaftEffect;
+import dev.gamut.replication.raft.message.RaftMemberLists;
 import dev.gamut.replication.raft.message.RaftMessage;
 import dev.gamut.replication.raft.message.RaftMessage.Electorate;
 import java.util.List;
@@ -150,7 +150,7 @@ public final class RaftText {
       if (entry.kind() == Entry.Kind.COMMAND) {
         text.append(':').append(entry.payload());
       } else if (entry.kind() == Entry.Kind.MEMBERS) {
-        text.append(':').append(members(MemberLists.Listed.of(entry).members()));
+        text.append(':').append(members(RaftMemberLists.Listed.of(entry).members()));
       }
     }
     return text.append(']').toString();
@@ -167,15 +167,15 @@ public final class RaftText {
     return text.toString();
   }
 
-  private static String listed(MemberLists.Listed list) {
+  private static String listed(RaftMemberLists.Listed list) {
     return place(list.index(), list.term()) + ":" + members(list.members());
   }
 
-  static String lists(@Nullable MemberLists lists) {
+  static String lists(@Nullable RaftMemberLists lists) {
     if (lists == null) {
       return "";
     }
-    MemberLists.Listed pending = lists.pending();
+    RaftMemberLists.Listed pending = lists.pending();
     return " members="
         + listed(lists.committed())
         + (pending == null ? "" : " pending=" + listed(pending));

@@ -3,7 +3,6 @@ package dev.gamut.replication.raft;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Now;
-import dev.gamut.replication.raft.message.InitialState;
 import dev.gamut.replication.raft.message.Membership;
 import dev.gamut.replication.raft.message.RaftConfig;
 import dev.gamut.replication.raft.message.RaftEffect;
@@ -13,6 +12,7 @@ import dev.gamut.replication.raft.message.RaftEffect.Send;
 import dev.gamut.replication.raft.message.RaftEffect.SendOncePersisted;
 import dev.gamut.replication.raft.message.RaftEvent;
 import dev.gamut.replication.raft.message.RaftEvent.Proposal;
+import dev.gamut.replication.raft.message.RaftInitialState;
 import dev.gamut.replication.raft.message.RaftMessage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -45,7 +45,8 @@ final class RaftThroughput {
   private void run(int batch, int inFlight, int seconds) {
     Membership membership = Membership.ofVoters(nodes);
     for (int i = 0; i < 3; i++) {
-      InitialState start = InitialState.empty(nodes[i], membership, RaftConfig.defaults(), i);
+      RaftInitialState start =
+          RaftInitialState.empty(nodes[i], membership, RaftConfig.defaults(), i);
       rafts[i] = new Raft(start, now, effects);
       effects.clear();
     }

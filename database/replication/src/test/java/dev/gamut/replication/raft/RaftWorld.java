@@ -13,8 +13,8 @@ import dev.gamut.replication.raft.message.RaftConfig;
 import dev.gamut.replication.raft.message.RaftEffect;
 import dev.gamut.replication.raft.message.RaftEvent;
 import dev.gamut.replication.raft.message.RaftMessage;
+import dev.gamut.replication.raft.message.RaftRole;
 import dev.gamut.replication.raft.message.RaftTimer;
-import dev.gamut.replication.raft.message.Role;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.PriorityQueue;
@@ -147,7 +147,7 @@ final class RaftWorld implements TestReplica.Surroundings {
   /// A node that leads as far as it knows; there may be others.
   @Nullable TestReplica leader() {
     for (Host host : hosts) {
-      if (host.replica.isUp() && host.replica.raft().role() == Role.LEADER) {
+      if (host.replica.isUp() && host.replica.raft().role() == RaftRole.LEADER) {
         return host.replica;
       }
     }
@@ -304,8 +304,8 @@ final class RaftWorld implements TestReplica.Surroundings {
     }
   }
 
-  /// Responds as a node's `CommitRelay` does, with a page of random size or with a snapshot. The
-  /// journal may have dropped entries without notifying Raft.
+  /// Responds as a node's `CatalogCommitRelay` does, with a page of random size or with a snapshot.
+  /// The journal may have dropped entries without notifying Raft.
   private void relayCommitted(TestReplica source, NodeId to, RaftMessage.CommitRequest request) {
     Raft raft = source.raft();
     int first = (int) request.commit() + 1;

@@ -8,7 +8,6 @@ import dev.gamut.replication.raft.log.Entry;
 import dev.gamut.replication.raft.log.SnapshotPoint;
 import dev.gamut.replication.raft.log.TermRuns.TermRun;
 import dev.gamut.replication.raft.message.HardState;
-import dev.gamut.replication.raft.message.InitialState;
 import dev.gamut.replication.raft.message.Membership;
 import dev.gamut.replication.raft.message.RaftConfig;
 import dev.gamut.replication.raft.message.RaftEffect;
@@ -21,6 +20,7 @@ import dev.gamut.replication.raft.message.RaftEvent.Applied;
 import dev.gamut.replication.raft.message.RaftEvent.ChunkInstalled;
 import dev.gamut.replication.raft.message.RaftEvent.Persisted;
 import dev.gamut.replication.raft.message.RaftEvent.SnapshotChunkRead;
+import dev.gamut.replication.raft.message.RaftInitialState;
 import dev.gamut.replication.raft.message.RaftMessage;
 import dev.gamut.replication.raft.message.RaftTimer;
 import java.util.ArrayDeque;
@@ -119,8 +119,8 @@ final class TestReplica {
       }
     }
     Entry last = durable.isEmpty() ? null : durable.getLast();
-    InitialState start =
-        new InitialState(
+    RaftInitialState start =
+        new RaftInitialState(
             id,
             Objects.requireNonNull(membership, "no replica here"),
             hardState,
@@ -139,15 +139,15 @@ final class TestReplica {
     surroundings.stepped(this);
   }
 
-  private InitialState.Standing standing() {
+  private RaftInitialState.Standing standing() {
     if (installing) {
-      return InitialState.Standing.INSTALLING;
+      return RaftInitialState.Standing.INSTALLING;
     }
     if (behind) {
       boolean empty = durable.isEmpty() && base.index() == 0;
-      return empty ? InitialState.Standing.BLANK : InitialState.Standing.BEHIND;
+      return empty ? RaftInitialState.Standing.BLANK : RaftInitialState.Standing.BEHIND;
     }
-    return InitialState.Standing.WHOLE;
+    return RaftInitialState.Standing.WHOLE;
   }
 
   /// While it is down, its disk loses the log; the node notices, and makes durable that it did.

@@ -23,7 +23,7 @@ public final class KeyAliases {
   /// Replaces the aliases in the top-level object of a file with the standard keys.
   ///
   /// @throws ConfigException if an object has both a key and its alias
-  public static void replace(Fields root) throws ConfigException {
+  public static void replace(ConfigJsonFields root) throws ConfigException {
     for (Alias alias : ALL) {
       JsonNode parent = root.node().path(alias.parent());
       for (JsonNode each : parent.isArray() ? parent.values() : List.of(parent)) {

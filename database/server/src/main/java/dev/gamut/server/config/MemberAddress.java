@@ -3,7 +3,7 @@ package dev.gamut.server.config;
 import static dev.gamut.base.Invariant.require;
 
 import dev.gamut.base.NodeId;
-import dev.gamut.iosystem.network.SiteLinks;
+import dev.gamut.iosystem.network.SiteLinkEmulation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -48,8 +48,8 @@ public record MemberAddress(NodeId id, String host, int framePort, int httpPort,
 
   /// The ways from a site to the nodes of the others, which are as the network is until somebody
   /// makes them different.
-  public static SiteLinks linksFrom(String site, List<MemberAddress> members) {
-    return new SiteLinks(
+  public static SiteLinkEmulation linksFrom(String site, List<MemberAddress> members) {
+    return new SiteLinkEmulation(
         site,
         members.stream()
             .collect(Collectors.toMap(MemberAddress::frameAddress, MemberAddress::site)));

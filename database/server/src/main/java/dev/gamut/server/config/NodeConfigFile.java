@@ -42,8 +42,8 @@ import tools.jackson.databind.node.ObjectNode;
 /// standard output; `allowedOrigins`, when no web page uses it; and `tls`, when connections are not
 /// encrypted, or its `acceptPlain`, when no others are taken; `redis`, when no Redis client uses
 /// it, or its `databases`; and the last three, see [ProcessConfig]. Without `memoryMebibytes` and
-/// `loops`, the node is sized for its [Host], except that an existing data directory keeps its
-/// loops. Relative paths are relative to the file. Some keys have [KeyAliases].
+/// `loops`, the node is sized for its [HostResources], except that an existing data directory keeps
+/// its loops. Relative paths are relative to the file. Some keys have [KeyAliases].
 public final class NodeConfigFile {
   private static final String LOOPS = "loops";
   private static final String MEMORY = "memoryMebibytes";
@@ -62,15 +62,15 @@ public final class NodeConfigFile {
   private NodeConfigFile() {}
 
   public static NodeConfig read(Path file) throws IOException {
-    return read(file, Host::current);
+    return read(file, HostResources::current);
   }
 
   /// @param host is queried only if the file omits a setting
-  static NodeConfig read(Path file, Supplier<Host> host) throws IOException {
-    return read(Fields.read(file), host);
+  static NodeConfig read(Path file, Supplier<HostResources> host) throws IOException {
+    return read(ConfigJsonFields.read(file), host);
   }
 
-  static NodeConfig read(Fields fields, Supplier<Host> host) throws IOException {
+  static NodeConfig read(ConfigJsonFields fields, Supplier<HostResources> host) throws IOException {
     Path file = fields.file();
     KeyAliases.replace(fields);
     fields.allow(
@@ -91,7 +91,7 @@ public final class NodeConfigFile {
     List<MemberAddress> members = new ArrayList<>();
     Path folder = file.toAbsolutePath().getParent();
     try {
-      for (Fields node : fields.list("nodes")) {
+      for (ConfigJsonFields node : fields.list("nodes")) {
         members.add(readMember(node));
       }
       long clusterId = clusterId(fields);
@@ -104,7 +104,7 @@ public final class NodeConfigFile {
       int loops =
           fields.has(LOOPS)
               ? fields.integer(LOOPS)
-              : StoredLoops.read(data).orElseGet(() -> host.get().defaultLoops(memory));
+              : StoredLoopCount.read(data).orElseGet(() -> host.get().defaultLoops(memory));
       return new NodeConfig(
           clusterId,
           nodeId,
@@ -122,7 +122,7 @@ public final class NodeConfigFile {
     }
   }
 
-  private static ProcessConfig readProcess(Fields fields) throws ConfigException {
+  private static ProcessConfig readProcess(ConfigJsonFields fields) throws ConfigException {
     return new ProcessConfig(
         fields.has(LISTEN) ? fields.text(LISTEN) : null,
         ProcessConfig.LogFormat.parse(fields.has(LOG_FORMAT) ? fields.text(LOG_FORMAT) : "text"),
@@ -147,7 +147,8 @@ public final class NodeConfigFile {
     return folder == null ? Path.of(path) : folder.resolve(path).normalize();
   }
 
-  private static LogConfig readLog(Fields log, @Nullable Path folder) throws ConfigException {
+  private static LogConfig readLog(ConfigJsonFields log, @Nullable Path folder)
+      throws ConfigException {
     log.allow(List.of("file", "fileSizeMebibytes", "fileCount"));
     return new LogConfig(
         beside(folder, log.text("file")),
@@ -155,13 +156,14 @@ public final class NodeConfigFile {
         log.integer("fileCount"));
   }
 
-  private static TlsConfig readTls(Fields tls, @Nullable Path folder) throws ConfigException {
+  private static TlsConfig readTls(ConfigJsonFields tls, @Nullable Path folder)
+      throws ConfigException {
     tls.allow(List.of("directory", ACCEPT_PLAIN));
     return new TlsConfig(
         beside(folder, tls.text("directory")), tls.has(ACCEPT_PLAIN) && tls.bool(ACCEPT_PLAIN));
   }
 
-  private static RedisConfig readRedis(Fields redis) throws ConfigException {
+  private static RedisConfig readRedis(ConfigJsonFields redis) throws ConfigException {
     redis.allow(List.of("port", DATABASES));
     return new RedisConfig(
         redis.integer("port"),
@@ -243,7 +245,7 @@ public final class NodeConfigFile {
   /// Reads an element of `nodes`, as in the layout above, after [KeyAliases#replace].
   ///
   /// @throws IllegalArgumentException when its values do not fit together
-  public static MemberAddress readMember(Fields node) throws ConfigException {
+  public static MemberAddress readMember(ConfigJsonFields node) throws ConfigException {
     node.allow(List.of("id", "host", "port", "httpPort", SITE));
     return new MemberAddress(
         new NodeId(node.integer("id")),
@@ -253,7 +255,7 @@ public final class NodeConfigFile {
         node.has(SITE) ? node.text(SITE) : "");
   }
 
-  private static long clusterId(Fields fields) throws ConfigException {
+  private static long clusterId(ConfigJsonFields fields) throws ConfigException {
     String text = fields.text("clusterId");
     if (!text.matches("[0-9a-f]{16}")) {
       throw fields.wrong("clusterId", "16 hexadecimal digits");

@@ -19,7 +19,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The [Setting]s of one start. Flags override environment variables, which override the file.
+/// The [ServeSetting]s of one start. Flags override environment variables, which override the file.
 ///
 /// With `--config`, that file gives the node its cluster and id. Otherwise the node discovers them
 /// at its first start, and stores them in [#IDENTITY_FILE] in its data directory. Immutable.
@@ -38,17 +38,17 @@ public final class NodeOptions {
 
   private static final Pattern WITH_PORT = Pattern.compile("([^:]+|\\[.*]):([1-9][0-9]{0,4})");
 
-  private final Map<Setting, String> values;
+  private final Map<ServeSetting, String> values;
 
-  private NodeOptions(Map<Setting, String> values) {
+  private NodeOptions(Map<ServeSetting, String> values) {
     this.values = values;
   }
 
   /// Combines flags with the environment, and applies the defaults.
-  public static NodeOptions of(Map<Setting, String> flags, Map<String, String> environment)
+  public static NodeOptions of(Map<ServeSetting, String> flags, Map<String, String> environment)
       throws ConfigException {
-    Map<Setting, String> values = new EnumMap<>(Setting.class);
-    for (Setting setting : Setting.values()) {
+    Map<ServeSetting, String> values = new EnumMap<>(ServeSetting.class);
+    for (ServeSetting setting : ServeSetting.values()) {
       String flag = flags.get(setting);
       String variable = environment.getOrDefault(setting.variable(), "");
       if (flag != null) {
@@ -57,10 +57,10 @@ public final class NodeOptions {
         values.put(setting, setting.normalize(setting.variable(), variable));
       }
     }
-    values.remove(Setting.SINGLE_NODE, "false");
+    values.remove(ServeSetting.SINGLE_NODE, "false");
     applyDefaults(values, environment);
     List<String> sources =
-        List.of(Setting.CONFIG, Setting.SEEDS, Setting.SINGLE_NODE).stream()
+        List.of(ServeSetting.CONFIG, ServeSetting.SEEDS, ServeSetting.SINGLE_NODE).stream()
             .filter(values::containsKey)
             .map(each -> flags.containsKey(each) ? each.flag() : each.variable())
             .toList();
@@ -76,44 +76,47 @@ public final class NodeOptions {
     return value.startsWith("tcp://");
   }
 
-  private static void applyDefaults(Map<Setting, String> values, Map<String, String> environment)
-      throws ConfigException {
+  private static void applyDefaults(
+      Map<ServeSetting, String> values, Map<String, String> environment) throws ConfigException {
     boolean isInContainer = !environment.getOrDefault(IN_CONTAINER, "").isEmpty();
-    boolean isSingle = values.containsKey(Setting.SINGLE_NODE);
-    boolean discovers = isSingle || values.containsKey(Setting.SEEDS);
+    boolean isSingle = values.containsKey(ServeSetting.SINGLE_NODE);
+    boolean discovers = isSingle || values.containsKey(ServeSetting.SEEDS);
     String file = environment.getOrDefault(DEFAULT_CONFIG, isInContainer ? CONTAINER_CONFIG : "");
     // A file in an unreadable directory may exist, and reading it reports the missing permission.
     if (!discovers && !file.isBlank() && !Files.notExists(Path.of(file))) {
-      values.putIfAbsent(Setting.CONFIG, Setting.CONFIG.normalize(DEFAULT_CONFIG, file));
+      values.putIfAbsent(ServeSetting.CONFIG, ServeSetting.CONFIG.normalize(DEFAULT_CONFIG, file));
     }
-    if (values.containsKey(Setting.CONFIG)) {
+    if (values.containsKey(ServeSetting.CONFIG)) {
       return;
     }
-    if (!isInContainer && !isSingle && discovers && !values.containsKey(Setting.DATA_DIRECTORY)) {
+    if (!isInContainer
+        && !isSingle
+        && discovers
+        && !values.containsKey(ServeSetting.DATA_DIRECTORY)) {
       // Another working directory would look like a lost disk.
       throw new ConfigException("--seeds requires --data-directory");
     }
     Path data = Path.of(isInContainer ? "/data" : "data");
-    values.putIfAbsent(Setting.DATA_DIRECTORY, data.toAbsolutePath().toString());
+    values.putIfAbsent(ServeSetting.DATA_DIRECTORY, data.toAbsolutePath().toString());
     if (isInContainer) {
-      values.putIfAbsent(Setting.LISTEN, "0.0.0.0");
+      values.putIfAbsent(ServeSetting.LISTEN, "0.0.0.0");
     }
     if (isSingle) {
-      values.putIfAbsent(Setting.HOST, "localhost");
+      values.putIfAbsent(ServeSetting.HOST, "localhost");
     }
-    String port = values.get(Setting.PORT);
+    String port = values.get(ServeSetting.PORT);
     if (port != null) {
-      values.putIfAbsent(Setting.HTTP_PORT, Integer.toString(Integer.parseInt(port) + 1));
+      values.putIfAbsent(ServeSetting.HTTP_PORT, Integer.toString(Integer.parseInt(port) + 1));
     }
   }
 
   /// Parses the result of [#arguments]. The environment is not read.
   public static NodeOptions parse(List<String> arguments) throws ConfigException {
-    Map<Setting, String> flags = new EnumMap<>(Setting.class);
+    Map<ServeSetting, String> flags = new EnumMap<>(ServeSetting.class);
     for (int i = 0; i < arguments.size(); i += 2) {
       String flag = arguments.get(i);
-      Setting setting =
-          Arrays.stream(Setting.values())
+      ServeSetting setting =
+          Arrays.stream(ServeSetting.values())
               .filter(each -> each.flag().equals(flag))
               .findFirst()
               .orElseThrow(() -> new ConfigException("unknown option " + flag));
@@ -132,23 +135,23 @@ public final class NodeOptions {
   /// Returns a copy with a fixed memory limit. The derived one depends on the members, which may be
   /// discovered only after the JVM was sized.
   public NodeOptions withMemory(int mebibytes) {
-    Map<Setting, String> copy = new EnumMap<>(values);
-    copy.put(Setting.MEMORY, Integer.toString(mebibytes));
+    Map<ServeSetting, String> copy = new EnumMap<>(values);
+    copy.put(ServeSetting.MEMORY, Integer.toString(mebibytes));
     return new NodeOptions(copy);
   }
 
   /// Returns whether the node discovers its identity instead of reading it from `--config`.
   public boolean discoversIdentity() {
-    return !values.containsKey(Setting.CONFIG);
+    return !values.containsKey(ServeSetting.CONFIG);
   }
 
   /// Returns whether a flag or an environment variable specifies a setting.
-  public boolean has(Setting setting) {
+  public boolean has(ServeSetting setting) {
     return values.containsKey(setting);
   }
 
   public boolean isSingleNode() {
-    return values.containsKey(Setting.SINGLE_NODE);
+    return values.containsKey(ServeSetting.SINGLE_NODE);
   }
 
   /// Returns whether [#read] gives the node's real cluster and id.
@@ -158,12 +161,12 @@ public final class NodeOptions {
 
   /// Returns the seeds as sorted `host:port` addresses. The default port is that of this node.
   public List<String> seeds() throws ConfigException {
-    String list = values.get(Setting.SEEDS);
+    String list = values.get(ServeSetting.SEEDS);
     TreeSet<String> seeds = new TreeSet<>();
     for (String seed : list == null ? new String[0] : list.split(",", -1)) {
       Matcher withPort = WITH_PORT.matcher(seed);
       boolean hasPort = withPort.matches();
-      String host = Setting.canonicalHost(hasPort ? withPort.group(1) : seed);
+      String host = ServeSetting.canonicalHost(hasPort ? withPort.group(1) : seed);
       int port = hasPort ? Integer.parseInt(withPort.group(2)) : port();
       if (!host.matches("[\\w.-]+|\\[[0-9a-f:]+]") || (hasPort && port > 0xffff)) {
         throw new ConfigException("the seed '" + seed + "' is not of the form HOST or HOST:PORT");
@@ -177,7 +180,7 @@ public final class NodeOptions {
   ///
   /// @param ownPort the port of a value that is only a host
   public boolean hasMovedFrom(String address, int ownPort) {
-    String given = values.get(Setting.MOVED_FROM);
+    String given = values.get(ServeSetting.MOVED_FROM);
     return given != null
         && (address.equalsIgnoreCase(given) || address.equalsIgnoreCase(given + ":" + ownPort));
   }
@@ -185,8 +188,9 @@ public final class NodeOptions {
   /// Returns the members without the overrides of this node's address, which other nodes do not
   /// have. If the file is incomplete without them, they apply.
   public List<MemberAddress> membersInFile() throws IOException {
-    Map<Setting, String> rest = new EnumMap<>(values);
-    rest.keySet().removeAll(EnumSet.of(Setting.HOST, Setting.PORT, Setting.HTTP_PORT));
+    Map<ServeSetting, String> rest = new EnumMap<>(values);
+    rest.keySet()
+        .removeAll(EnumSet.of(ServeSetting.HOST, ServeSetting.PORT, ServeSetting.HTTP_PORT));
     try {
       return new NodeOptions(rest).read().members();
     } catch (ConfigException _) {
@@ -195,34 +199,35 @@ public final class NodeOptions {
   }
 
   private boolean acceptsPlain() {
-    return Boolean.parseBoolean(values.get(Setting.TLS_ACCEPT_PLAIN));
+    return Boolean.parseBoolean(values.get(ServeSetting.TLS_ACCEPT_PLAIN));
   }
 
   private int port() {
-    return Integer.parseInt(values.getOrDefault(Setting.PORT, Integer.toString(DEFAULT_PORT)));
+    return Integer.parseInt(values.getOrDefault(ServeSetting.PORT, Integer.toString(DEFAULT_PORT)));
   }
 
   private Path dataDirectory() {
-    return Path.of(Objects.requireNonNull(values.get(Setting.DATA_DIRECTORY)));
+    return Path.of(Objects.requireNonNull(values.get(ServeSetting.DATA_DIRECTORY)));
   }
 
   private Path file() {
-    String config = values.get(Setting.CONFIG);
+    String config = values.get(ServeSetting.CONFIG);
     return config == null ? dataDirectory().resolve(IDENTITY_FILE) : Path.of(config);
   }
 
   /// Returns the configuration. Unless [#hasIdentity], its cluster and id are placeholders.
   public NodeConfig read() throws IOException {
     List<String> seeds = seeds();
-    Fields fields = hasIdentity() ? Fields.read(file()) : placeholder(seeds);
+    ConfigJsonFields fields = hasIdentity() ? ConfigJsonFields.read(file()) : placeholder(seeds);
     KeyAliases.replace(fields);
     if (fields.node() instanceof ObjectNode root) {
-      if (has(Setting.LOG_FILE) && !root.has("log")) {
-        override(root, Setting.LOG_FILE_SIZE, Integer.toString(LogConfig.FILE_MEBIBYTES_DEFAULT));
-        override(root, Setting.LOG_FILE_COUNT, Integer.toString(LogConfig.FILES_DEFAULT));
+      if (has(ServeSetting.LOG_FILE) && !root.has("log")) {
+        override(
+            root, ServeSetting.LOG_FILE_SIZE, Integer.toString(LogConfig.FILE_MEBIBYTES_DEFAULT));
+        override(root, ServeSetting.LOG_FILE_COUNT, Integer.toString(LogConfig.FILES_DEFAULT));
       }
       values.forEach((setting, value) -> override(root, setting, value));
-      for (Setting limit : List.of(Setting.LOG_FILE_SIZE, Setting.LOG_FILE_COUNT)) {
+      for (ServeSetting limit : List.of(ServeSetting.LOG_FILE_SIZE, ServeSetting.LOG_FILE_COUNT)) {
         if (has(limit) && !root.path("log").has("file")) {
           throw new ConfigException(limit.flag() + " requires --log-file");
         }
@@ -230,14 +235,14 @@ public final class NodeOptions {
       if (acceptsPlain() && !root.path("tls").has("directory")) {
         throw new ConfigException("--tls-accept-plain requires --tls");
       }
-      if (has(Setting.REDIS_DATABASES) && !root.path("redis").has("port")) {
+      if (has(ServeSetting.REDIS_DATABASES) && !root.path("redis").has("port")) {
         throw new ConfigException("--redis-databases requires --redis-port");
       }
     }
     // An invalid value may not come from the file.
     boolean isOnlyFile = !discoversIdentity() && values.size() == 1;
     try {
-      return NodeConfigFile.read(fields, Host::current);
+      return NodeConfigFile.read(fields, HostResources::current);
     } catch (ConfigException e) {
       if (isOnlyFile || !(e.getCause() instanceof IllegalArgumentException cause)) {
         throw e;
@@ -248,8 +253,8 @@ public final class NodeOptions {
     }
   }
 
-  private Fields placeholder(List<String> seeds) throws IOException {
-    if (DurableFile.exists(dataDirectory().resolve(StoredLoops.FILE))) {
+  private ConfigJsonFields placeholder(List<String> seeds) throws IOException {
+    if (DurableFile.exists(dataDirectory().resolve(StoredLoopCount.FILE))) {
       throw new ConfigException(
           dataDirectory()
               + " belongs to a node that was started with a configuration file: start it with"
@@ -260,7 +265,7 @@ public final class NodeOptions {
           "the node does not know its cluster: specify --single-node, or --host NAME with --seeds"
               + " HOST,HOST,HOST, or --config FILE");
     }
-    if (!values.containsKey(Setting.HOST)) {
+    if (!values.containsKey(ServeSetting.HOST)) {
       throw new ConfigException(
           "--seeds requires --host, the name at which other nodes reach this one");
     }
@@ -268,14 +273,14 @@ public final class NodeOptions {
     root.put("clusterId", "0000000000000001").put("nodeId", 1);
     ObjectNode self = root.putArray("nodes").addObject();
     self.put("id", 1).put("port", DEFAULT_PORT).put("httpPort", DEFAULT_PORT + 1);
-    return new Fields(file(), "", root);
+    return new ConfigJsonFields(file(), "", root);
   }
 
-  private void override(ObjectNode root, Setting setting, String value) {
+  private void override(ObjectNode root, ServeSetting setting, String value) {
     String key = setting.key();
     int dot = key.indexOf('.');
     boolean isUnused =
-        setting == Setting.TLS_ACCEPT_PLAIN && value.equals("false") && !root.has("tls");
+        setting == ServeSetting.TLS_ACCEPT_PLAIN && value.equals("false") && !root.has("tls");
     ObjectNode parent =
         key.isEmpty() || isUnused ? null : dot < 0 ? root : object(root, key.substring(0, dot));
     if (parent == null) {
@@ -284,7 +289,7 @@ public final class NodeOptions {
     String name = key.substring(dot + 1);
     switch (setting.type()) {
       case TEXT, PATH ->
-          parent.put(name, isAddress(setting) ? Setting.canonicalHost(value) : value);
+          parent.put(name, isAddress(setting) ? ServeSetting.canonicalHost(value) : value);
       case INTEGER -> parent.put(name, Integer.parseInt(value));
       case BOOLEAN -> parent.put(name, Boolean.parseBoolean(value));
       case LIST -> Arrays.stream(value.split(",", -1)).forEach(parent.putArray(name)::add);
@@ -292,8 +297,8 @@ public final class NodeOptions {
   }
 
   /// Discovery compares addresses as text.
-  private boolean isAddress(Setting setting) {
-    return setting == Setting.HOST && discoversIdentity();
+  private boolean isAddress(ServeSetting setting) {
+    return setting == ServeSetting.HOST && discoversIdentity();
   }
 
   /// Returns the object that holds a nested key, or null if the file is invalid there.

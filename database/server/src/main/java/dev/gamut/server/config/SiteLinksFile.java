@@ -3,7 +3,7 @@ package dev.gamut.server.config;
 import static dev.gamut.base.Invariant.require;
 
 import dev.gamut.iosystem.disk.DurableFile;
-import dev.gamut.iosystem.network.SiteLinks.Condition;
+import dev.gamut.iosystem.network.SiteLinkEmulation.Condition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,11 +61,11 @@ public record SiteLinksFile(List<Link> links) {
     if (!Files.exists(file)) {
       return new SiteLinksFile(List.of());
     }
-    Fields fields = Fields.read(file);
+    ConfigJsonFields fields = ConfigJsonFields.read(file);
     fields.allow(List.of("links"));
     List<Link> links = new ArrayList<>();
     try {
-      for (Fields link : fields.list("links")) {
+      for (ConfigJsonFields link : fields.list("links")) {
         link.allow(List.of("sites", "roundTripMillis", "cut"));
         List<String> sites = link.texts("sites");
         require(sites.size() == 2, "a link must connect 2 sites, not %d", sites.size());

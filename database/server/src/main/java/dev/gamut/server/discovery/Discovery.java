@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
 
 /// Finds the identity of a node with an empty data directory, by polling its seeds.
 ///
-///     a seed is a member     recover the id of this address, or join ([Joining])
-///     all seeds are empty    create a cluster with them ([Founding])
+///     a seed is a member     recover the id of this address, or join ([ClusterJoinAttempt])
+///     all seeds are empty    create a cluster with them ([ClusterBootstrapDecision])
 ///     otherwise              wait, and log why
 ///
 /// The result is stored as `node.json` in the data directory, and the node then runs like one with
@@ -52,7 +52,7 @@ public final class Discovery {
   private final String self;
   private final List<String> seeds;
   private final @Nullable TlsEndpoint tls;
-  private final Founding founding;
+  private final ClusterBootstrapDecision founding;
   private final AddressClaims claims = new AddressClaims();
   private String loggedReason = "";
   private long loggedNanos = System.nanoTime() - LOG_PAUSE_MAX.toNanos();
@@ -71,7 +71,9 @@ public final class Discovery {
     TlsConfig files = settings.tls();
     tls =
         files == null ? null : TlsEndpoint.ofUnidentifiedNode(files.folder(), files.acceptPlain());
-    founding = new Founding(self, settings.self().httpPort(), seeds, isNewCluster, wasRemoved);
+    founding =
+        new ClusterBootstrapDecision(
+            self, settings.self().httpPort(), seeds, isNewCluster, wasRemoved);
   }
 
   /// Returns the identity of the only node of a new cluster.
@@ -89,7 +91,7 @@ public final class Discovery {
 
   private void listenForMembers(FatalHandler fatal) throws IOException, InterruptedException {
     boolean isLocal = List.of("localhost", "127.0.0.1").contains(settings.self().host());
-    Duration wait = isLocal ? LOCAL_QUIET : Duration.ofNanos(Founding.QUIET_NANOS);
+    Duration wait = isLocal ? LOCAL_QUIET : Duration.ofNanos(ClusterBootstrapDecision.QUIET_NANOS);
     LOG.info(
         LogLine.of(
             "listens-for-cluster",
@@ -167,9 +169,10 @@ public final class Discovery {
       logWaiting(describe(probes), founding.help());
       return null;
     }
-    try (Joining joining = new Joining(settings.self(), options, members, tls, claims)) {
+    try (ClusterJoinAttempt joining =
+        new ClusterJoinAttempt(settings.self(), options, members, tls, claims)) {
       return joining.attempt();
-    } catch (Joining.NotYetException e) {
+    } catch (ClusterJoinAttempt.NotYetException e) {
       logWaiting(String.valueOf(e.getMessage()), e.help().orElseGet(founding::help));
       return null;
     }

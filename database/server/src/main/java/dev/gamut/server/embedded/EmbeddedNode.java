@@ -2,10 +2,10 @@ package dev.gamut.server.embedded;
 
 import dev.gamut.base.Text;
 import dev.gamut.gateway.http.HttpGateway;
-import dev.gamut.iosystem.RealConfiguration;
-import dev.gamut.iosystem.RealWorld;
+import dev.gamut.iosystem.MachineResourceConfig;
+import dev.gamut.iosystem.RealNodeIo;
 import dev.gamut.iosystem.loop.FatalHandler;
-import dev.gamut.iosystem.network.SiteLinks;
+import dev.gamut.iosystem.network.SiteLinkEmulation;
 import dev.gamut.replication.leaderless.merkle.ConsistencyCheckConfig;
 import dev.gamut.replication.raft.message.RaftConfig;
 import dev.gamut.server.DirectoryStorage;
@@ -16,7 +16,7 @@ import dev.gamut.server.ServerNode;
 import dev.gamut.server.config.MemberAddress;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.jobs.BackupScheduler;
-import dev.gamut.server.jobs.IndexKeeper;
+import dev.gamut.server.jobs.TableJobLauncher;
 import dev.gamut.storage.MemoryStore;
 import dev.gamut.storage.Store;
 import dev.gamut.storage.journal.segment.JournalConfig;
@@ -47,10 +47,10 @@ final class EmbeddedNode {
   private final NodeConfig config;
   private final NodeStorage storage;
   private final boolean http;
-  private final SiteLinks links;
+  private final SiteLinkEmulation links;
   private @Nullable ServerNode node;
   private @Nullable HttpGateway door;
-  private @Nullable IndexKeeper indexes;
+  private @Nullable TableJobLauncher indexes;
   private @Nullable BackupScheduler backups;
   private volatile @Nullable Throwable brokenBy;
 
@@ -71,7 +71,7 @@ final class EmbeddedNode {
   }
 
   /// What the ways from it to the nodes of other sites are like.
-  SiteLinks links() {
+  SiteLinkEmulation links() {
     return links;
   }
 
@@ -93,7 +93,7 @@ final class EmbeddedNode {
       if (http) {
         door = HttpGateway.open(started);
       }
-      indexes = IndexKeeper.start(started);
+      indexes = TableJobLauncher.start(started);
       backups = BackupScheduler.start(started);
     } catch (IOException | RuntimeException | Error e) {
       stop(List.of(this));
@@ -145,7 +145,7 @@ final class EmbeddedNode {
     if (scheduler != null) {
       scheduler.close();
     }
-    IndexKeeper keeper = indexes;
+    TableJobLauncher keeper = indexes;
     if (keeper != null) {
       keeper.close();
       indexes = null;
@@ -216,13 +216,13 @@ final class EmbeddedNode {
     private @Nullable MemoryStore store;
 
     @Override
-    public RealWorld open(RealConfiguration configuration, FatalHandler fatal) {
-      return RealWorld.over(disk, configuration, fatal);
+    public RealNodeIo open(MachineResourceConfig configuration, FatalHandler fatal) {
+      return RealNodeIo.over(disk, configuration, fatal);
     }
 
     /// An embedded node has one loop, and so one store.
     @Override
-    public Store openStore(RealWorld world, int loop) {
+    public Store openStore(RealNodeIo world, int loop) {
       MemoryStore before = store;
       MemoryStore opened =
           before == null

@@ -50,10 +50,10 @@ final class EmbeddedNodes implements EmbeddedCluster {
   static EmbeddedNodes start(EmbeddedConfig config) {
     Path directory = config.directory();
     try {
-      EmbeddedFolder stored =
-          directory == null ? null : EmbeddedFolder.read(directory, config.nodeCount());
+      EmbeddedClusterDirectory stored =
+          directory == null ? null : EmbeddedClusterDirectory.read(directory, config.nodeCount());
       return stored == null
-          ? create(config, EmbeddedFolder.fresh(config.nodeCount()))
+          ? create(config, EmbeddedClusterDirectory.fresh(config.nodeCount()))
           : startOnce(config, stored, false);
     } catch (IOException e) {
       throw new UncheckedIOException("the embedded cluster cannot start: " + e.getMessage(), e);
@@ -62,7 +62,8 @@ final class EmbeddedNodes implements EmbeddedCluster {
 
   /// Starts a new cluster, on other ports if one was taken after it was chosen. Every attempt uses
   /// the same cluster ID, because the first one writes it to the data directories.
-  static EmbeddedNodes create(EmbeddedConfig config, EmbeddedFolder first) throws IOException {
+  static EmbeddedNodes create(EmbeddedConfig config, EmbeddedClusterDirectory first)
+      throws IOException {
     for (int attempt = 1; ; attempt++) {
       try {
         return startOnce(config, attempt == 1 ? first : first.withFreePorts(), true);
@@ -74,10 +75,10 @@ final class EmbeddedNodes implements EmbeddedCluster {
     }
   }
 
-  private static EmbeddedNodes startOnce(EmbeddedConfig config, EmbeddedFolder found, boolean isNew)
-      throws IOException {
+  private static EmbeddedNodes startOnce(
+      EmbeddedConfig config, EmbeddedClusterDirectory found, boolean isNew) throws IOException {
     Path directory = config.directory();
-    EmbeddedFolder folder = found.inSites(config.sites());
+    EmbeddedClusterDirectory folder = found.inSites(config.sites());
     List<EmbeddedNode> nodes = new ArrayList<>();
     for (MemberAddress member : folder.members()) {
       nodes.add(node(config, folder, member.id()));
@@ -165,7 +166,7 @@ final class EmbeddedNodes implements EmbeddedCluster {
             .orElse(-1);
   }
 
-  private static Gamut client(EmbeddedFolder folder) {
+  private static Gamut client(EmbeddedClusterDirectory folder) {
     String[] addresses =
         folder.members().stream().map(member -> member.frameAddress()).toArray(String[]::new);
     return Gamut.connect(
@@ -173,7 +174,8 @@ final class EmbeddedNodes implements EmbeddedCluster {
         RealClientWorld.open(NodeConfig.clusterUuid(folder.clusterId())));
   }
 
-  private static EmbeddedNode node(EmbeddedConfig config, EmbeddedFolder folder, NodeId id) {
+  private static EmbeddedNode node(
+      EmbeddedConfig config, EmbeddedClusterDirectory folder, NodeId id) {
     Path directory = config.directory();
     Path data = directory == null ? Path.of("memory") : directory.resolve(id.toString());
     NodeConfig node =

@@ -1,9 +1,9 @@
 package dev.gamut.server.jobs;
 
+import dev.gamut.backup.BackupClusterConnection;
 import dev.gamut.backup.BackupException;
-import dev.gamut.backup.ClusterConnection;
-import dev.gamut.backup.archive.ScheduleHost;
-import dev.gamut.backup.archive.ScheduleRun;
+import dev.gamut.backup.archive.BackupScheduleHost;
+import dev.gamut.backup.archive.BackupScheduleRun;
 import dev.gamut.client.DistributedLock;
 import dev.gamut.client.Gamut;
 import dev.gamut.client.GamutException;
@@ -87,7 +87,7 @@ public final class BackupScheduler implements AutoCloseable {
       try (HeldLock held = lock.view().isPresent() ? null : lock.tryAcquire().orElse(null)) {
         if (held != null) {
           Host host = new Host(schedule, held);
-          ScheduleRun.run(host, schedule, node.catalog().backups());
+          BackupScheduleRun.run(host, schedule, node.catalog().backups());
           hasFailed = host.isCurrent();
         }
       } catch (GamutException e) {
@@ -100,7 +100,7 @@ public final class BackupScheduler implements AutoCloseable {
     }
   }
 
-  private final class Host implements ScheduleHost {
+  private final class Host implements BackupScheduleHost {
     private final BackupSchedule schedule;
     private final HeldLock lock;
 
@@ -116,7 +116,7 @@ public final class BackupScheduler implements AutoCloseable {
 
     @Override
     public ClusterClient connect(Priority priority) {
-      return new ClusterConnection(
+      return new BackupClusterConnection(
           GatewayClient.connectAsNode(node, priority),
           null,
           () ->

@@ -10,11 +10,11 @@ import dev.gamut.model.Priority;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.node.admission.LoadSampler.LoadMetrics;
-import dev.gamut.node.admission.RefusalCounters;
+import dev.gamut.node.admission.RejectionCounters;
 import dev.gamut.node.metrics.NodeMetrics;
 import dev.gamut.node.metrics.ShardMetrics;
 import dev.gamut.node.request.LoadSummary;
-import dev.gamut.node.request.Mode;
+import dev.gamut.node.request.NodeOperatingMode;
 import dev.gamut.node.request.RequestCounters;
 import dev.gamut.node.request.TableLatencies;
 import dev.gamut.node.strategy.replica.ReplicaEvent;
@@ -51,7 +51,7 @@ final class NodeMetricsExporter {
     to.gauge(
         "gamut_backup_repository_unusable",
         BackupHealth.isRepositoryUnusable(node.hostFigures()) ? 1 : 0);
-    to.state("gamut_node_mode", mode(node.shards()), Mode.values());
+    to.state("gamut_node_mode", mode(node.shards()), NodeOperatingMode.values());
     requests(node, to);
     refusals(node, to);
     load(node.shards(), to);
@@ -67,12 +67,12 @@ final class NodeMetricsExporter {
   }
 
   /// A node is as bad as its worst loop.
-  private static Mode mode(List<ShardMetrics> shards) {
+  private static NodeOperatingMode mode(List<ShardMetrics> shards) {
     return shards.stream()
         .map(ShardMetrics::mode)
-        .filter(mode -> mode != Mode.NORMAL)
+        .filter(mode -> mode != NodeOperatingMode.NORMAL)
         .findFirst()
-        .orElse(Mode.NORMAL);
+        .orElse(NodeOperatingMode.NORMAL);
   }
 
   private static void requests(NodeMetrics node, MetricFamilies to) {
@@ -289,7 +289,7 @@ final class NodeMetricsExporter {
 
   /// How busy a node is, and what it refuses for that.
   private static void load(List<ShardMetrics> shards, MetricFamilies to) {
-    RefusalCounters refused = new RefusalCounters();
+    RejectionCounters refused = new RejectionCounters();
     double working = 0;
     double late = 0;
     double disk = 0;
@@ -311,7 +311,7 @@ final class NodeMetricsExporter {
     to.gauge("gamut_requests_held", held);
     backpressure(shards, to);
     for (Priority priority : Priority.values()) {
-      for (RefusalCounters.Cause cause : RefusalCounters.Cause.values()) {
+      for (RejectionCounters.Cause cause : RejectionCounters.Cause.values()) {
         to.counter(
             "gamut_requests_overloaded",
             refused.count(priority, cause),

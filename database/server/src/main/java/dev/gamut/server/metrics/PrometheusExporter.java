@@ -1,8 +1,8 @@
 package dev.gamut.server.metrics;
 
 import com.sun.management.OperatingSystemMXBean;
+import dev.gamut.admin.ChangeConsumerReport;
 import dev.gamut.admin.ConsumerLag;
-import dev.gamut.admin.Consumers;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Release;
 import dev.gamut.gateway.ConsumerLagCache;
@@ -19,7 +19,7 @@ import dev.gamut.server.ServerMetrics;
 import dev.gamut.server.ServerNode;
 import dev.gamut.server.config.FileDescriptorPlan;
 import dev.gamut.server.config.MemoryPlan;
-import dev.gamut.storage.journal.DiskSpace;
+import dev.gamut.storage.journal.JournalDiskSpace;
 import dev.gamut.storage.journal.JournalMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmInfoMetrics;
@@ -82,7 +82,8 @@ public final class PrometheusExporter implements MetricsExporter {
             executor);
   }
 
-  private Page page(@Nullable String accept, ServerMetrics metrics, Consumers consumers) {
+  private Page page(
+      @Nullable String accept, ServerMetrics metrics, ChangeConsumerReport consumers) {
     MetricFamilies families = new MetricFamilies();
     families.gauge(
         "gamut_node_info",
@@ -185,13 +186,13 @@ public final class PrometheusExporter implements MetricsExporter {
   }
 
   private static void room(List<ShardMetrics> shards, MetricFamilies to) {
-    DiskSpace worst = DiskSpace.OPEN;
+    JournalDiskSpace worst = JournalDiskSpace.OPEN;
     int pressed = 0;
     for (ShardMetrics shard : shards) {
       worst = shard.room().compareTo(worst) > 0 ? shard.room() : worst;
       pressed += shard.pressed();
     }
-    to.state("gamut_journal_room", worst, DiskSpace.values());
+    to.state("gamut_journal_room", worst, JournalDiskSpace.values());
     to.gauge("gamut_journal_pinning_partitions", pressed);
   }
 

@@ -110,9 +110,9 @@ final class OpenApiTest {
   void everyRouteAndParameterIsDescribedAndNoOther() {
     Set<String> real = new TreeSet<>();
     for (ServiceConfig service : gateway.http().services()) {
-      Routes.Served served = service.service().as(Routes.Served.class);
+      HttpRoutePipeline.Served served = service.service().as(HttpRoutePipeline.Served.class);
       if (served != null) {
-        Endpoint endpoint = served.endpoint();
+        HttpEndpoint endpoint = served.endpoint();
         assertEquals(Set.of(endpoint.method()), service.route().methods());
         real.add(
             line(
@@ -388,8 +388,9 @@ final class OpenApiTest {
     Sent read = new Sent("get", tables + "?levl=1&n%C3%A9=%20", Map.of(), "");
     HttpResponse<String> answer = described(tables, read);
     assertEquals(200, answer.statusCode());
-    assertEquals("levl, n%C3%A9", answer.headers().firstValue(Exchange.IGNORED).orElse(""));
+    assertEquals(
+        "levl, n%C3%A9", answer.headers().firstValue(ReceivedHttpRequest.IGNORED).orElse(""));
     HttpResponse<String> plain = send(new Sent("get", tables, Map.of(), ""));
-    assertTrue(plain.headers().firstValue(Exchange.IGNORED).isEmpty());
+    assertTrue(plain.headers().firstValue(ReceivedHttpRequest.IGNORED).isEmpty());
   }
 }

@@ -2,7 +2,7 @@ package dev.gamut.gateway.http;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.gateway.AllowedOrigins;
-import dev.gamut.iosystem.network.SiteLinks;
+import dev.gamut.iosystem.network.SiteLinkEmulation;
 import dev.gamut.replication.leaderless.merkle.ConsistencyCheckConfig;
 import dev.gamut.replication.raft.message.RaftConfig;
 import dev.gamut.server.BootstrapFile;
@@ -64,7 +64,7 @@ record RealGateway(ServerNode node, HttpGateway http, String root, HttpClient cl
                 RaftConfig.defaults(),
                 ConsistencyCheckConfig.defaults(),
                 new DirectoryStorage(config, journal(), MEBIBYTE),
-                SiteLinks.NONE,
+                SiteLinkEmulation.NONE,
                 (where, cause) -> {
                   throw new AssertionError(where, cause);
                 }));

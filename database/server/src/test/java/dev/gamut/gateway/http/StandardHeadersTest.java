@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.server.ServiceConfig;
-import dev.gamut.admin.TableDifference;
+import dev.gamut.admin.MigrationBehaviorChange;
 import dev.gamut.api.v1.DropTableRequest;
 import dev.gamut.api.v1.GamutGrpc;
 import dev.gamut.api.v1.GetRequest;
@@ -139,7 +139,8 @@ final class StandardHeadersTest {
     HttpResponse<String> arbitrary = send("patch", ITEMS + "no", ADD, Map.of(KEY, "order-17"));
     assertStatus(400, arbitrary);
     assertTrue(arbitrary.body().contains("POST /v1/clients"), arbitrary.body());
-    Map<String, String> two = Map.of(KEY, client + ".1", Exchange.OPERATION, client + ".2");
+    Map<String, String> two =
+        Map.of(KEY, client + ".1", ReceivedHttpRequest.OPERATION, client + ".2");
     assertStatus(400, send("patch", ITEMS + "no", ADD, two));
     assertStatus(404, send("get", ITEMS + "no", "", Map.of(KEY, "reads ignore it")));
   }
@@ -175,9 +176,9 @@ final class StandardHeadersTest {
       Reply reply = client.send(new Call.GetStatus(TimeUnit.SECONDS.toNanos(30))).join();
       List<NodeStatus> nodes =
           ((Reply.Statuses) reply).members().stream().map(Reply.MemberStatus::status).toList();
-      return TableDifference.of(table, wanted.forNodes(1), nodes).stream()
-          .filter(TableDifference::isInTheWay)
-          .map(TableDifference::text)
+      return MigrationBehaviorChange.of(table, wanted.forNodes(1), nodes).stream()
+          .filter(MigrationBehaviorChange::isInTheWay)
+          .map(MigrationBehaviorChange::text)
           .toList();
     }
   }
@@ -186,9 +187,9 @@ final class StandardHeadersTest {
   void noRouteThatWritesIgnoresTheKey() throws Exception {
     int writes = 0;
     for (ServiceConfig service : gateway.http().services()) {
-      Routes.Served served = service.service().as(Routes.Served.class);
+      HttpRoutePipeline.Served served = service.service().as(HttpRoutePipeline.Served.class);
       if (served != null && isWrite(served.endpoint())) {
-        Endpoint endpoint = served.endpoint();
+        HttpEndpoint endpoint = served.endpoint();
         String path = endpoint.path().replaceAll("\\{\\w+}", "x");
         HttpResponse<String> response =
             send(endpoint.method().name(), path, body(endpoint), Map.of(KEY, "order-17"));
@@ -200,13 +201,13 @@ final class StandardHeadersTest {
     assertTrue(writes >= 19, writes + " routes");
   }
 
-  private static boolean isWrite(Endpoint endpoint) {
+  private static boolean isWrite(HttpEndpoint endpoint) {
     return endpoint.method() != HttpMethod.GET
         && !endpoint.path().endsWith("/batch/get")
         && !endpoint.path().startsWith("/ofrep/");
   }
 
-  private static String body(Endpoint endpoint) {
+  private static String body(HttpEndpoint endpoint) {
     return switch (endpoint.path().substring(endpoint.path().lastIndexOf('/') + 1)) {
       case "compare-and-set" -> "{\"expected\": {\"text\": \"1\"}, \"value\": {\"text\": \"2\"}}";
       case "put" -> "{\"items\": [{\"key\": \"a\", \"text\": \"1\"}]}";

@@ -2,7 +2,7 @@ package dev.gamut.gateway.redis;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.client.Gamut;
-import dev.gamut.iosystem.network.SiteLinks;
+import dev.gamut.iosystem.network.SiteLinkEmulation;
 import dev.gamut.replication.leaderless.merkle.ConsistencyCheckConfig;
 import dev.gamut.replication.raft.message.RaftConfig;
 import dev.gamut.server.BootstrapFile;
@@ -51,7 +51,7 @@ record RealRedisNode(ServerNode node, RedisGateway redis, int port, Gamut gamut)
                 RaftConfig.defaults(),
                 ConsistencyCheckConfig.defaults(),
                 new DirectoryStorage(config, JOURNAL, MEBIBYTE),
-                SiteLinks.NONE,
+                SiteLinkEmulation.NONE,
                 (where, cause) -> {
                   throw new AssertionError(where, cause);
                 }));

@@ -16,9 +16,9 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.model.Key;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
-import dev.gamut.redis.command.CommandTable;
 import dev.gamut.redis.command.ForeignWatch;
 import dev.gamut.redis.command.Job;
+import dev.gamut.redis.command.RedisCommandTable;
 import dev.gamut.wire.CatalogChange;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -91,7 +91,7 @@ final class RedisFormatTest {
     Bytes encoded = out.take();
     assertEquals(
         "040000010174016b0500000000000000020000000000000003000000000000000164", encoded.toHex());
-    assertEquals(job, Job.read(new ByteReader(encoded), new CommandTable()));
+    assertEquals(job, Job.read(new ByteReader(encoded), new RedisCommandTable()));
   }
 
   private static void load(RealRedisNode node, String sample) throws IOException {

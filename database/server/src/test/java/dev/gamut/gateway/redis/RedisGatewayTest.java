@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.admin.TableDifference;
+import dev.gamut.admin.MigrationBehaviorChange;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Text;
 import dev.gamut.client.Table;
@@ -68,9 +68,9 @@ final class RedisGatewayTest {
   private List<String> objectionsToConverting(TableSpec wanted) {
     var table = Objects.requireNonNull(node.gamut().catalog().table(wanted.name()));
     NodeStatus status = Objects.requireNonNull(node.gamut().status().getFirst().status());
-    return TableDifference.of(table, wanted.forNodes(1), List.of(status)).stream()
-        .filter(TableDifference::isInTheWay)
-        .map(TableDifference::text)
+    return MigrationBehaviorChange.of(table, wanted.forNodes(1), List.of(status)).stream()
+        .filter(MigrationBehaviorChange::isInTheWay)
+        .map(MigrationBehaviorChange::text)
         .toList();
   }
 

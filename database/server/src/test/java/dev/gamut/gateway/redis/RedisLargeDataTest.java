@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.admin.TableDifference;
+import dev.gamut.admin.MigrationBehaviorChange;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
 import dev.gamut.client.core.Call;
@@ -21,7 +21,7 @@ import dev.gamut.model.Key;
 import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
-import dev.gamut.redis.data.InternalKeys;
+import dev.gamut.redis.data.RedisInternalKeys;
 import dev.gamut.wire.CatalogChange;
 import java.io.EOFException;
 import java.io.IOException;
@@ -266,7 +266,7 @@ final class RedisLargeDataTest {
             "msetnx" + tooMany)) {
       assertHas("gamut table alter redis --partitions 1", client.ask(command));
     }
-    put(InternalKeys.of("data/00/f00"), Value.bytes(Bytes.EMPTY));
+    put(RedisInternalKeys.of("data/00/f00"), Value.bytes(Bytes.EMPTY));
     assertEquals(2, rows().size());
     assertEquals("+OK", client.ask("flushdb"));
     assertEquals(List.of(), rows());
@@ -363,7 +363,7 @@ final class RedisLargeDataTest {
     assertEquals(List.of("+OK", "+hash"), client.pipeline(List.of("select 1", "type a:h")));
     var table = Objects.requireNonNull(node.gamut().catalog().table("cache"));
     TableSpec wanted = TableSpec.consensus("cache").forNodes(1);
-    while (TableDifference.of(
+    while (MigrationBehaviorChange.of(
             table,
             wanted,
             List.of(Objects.requireNonNull(node.gamut().status().getFirst().status())))

@@ -36,11 +36,11 @@ final class NodeOptionsTest {
 
   private NodeOptions options(String flags, Map<String, String> environment)
       throws ConfigException {
-    Map<Setting, String> given = new EnumMap<>(Setting.class);
-    given.put(Setting.DATA_DIRECTORY, folder.toString());
+    Map<ServeSetting, String> given = new EnumMap<>(ServeSetting.class);
+    given.put(ServeSetting.DATA_DIRECTORY, folder.toString());
     for (String flag : flags.isEmpty() ? new String[0] : flags.split(" ", -1)) {
       String[] parts = flag.split("=", 2);
-      given.put(Setting.valueOf(parts[0]), parts[1]);
+      given.put(ServeSetting.valueOf(parts[0]), parts[1]);
     }
     return NodeOptions.of(given, environment);
   }
@@ -83,7 +83,7 @@ final class NodeOptionsTest {
       }
       nested.forEach(name -> keys.add(key + "." + name));
     }
-    Arrays.stream(Setting.values()).map(Setting::key).forEach(keys::remove);
+    Arrays.stream(ServeSetting.values()).map(ServeSetting::key).forEach(keys::remove);
     // A node with --seeds discovers these.
     assertEquals(Set.of("clusterId", "nodeId", "nodes.id"), keys);
   }
@@ -194,7 +194,7 @@ final class NodeOptionsTest {
   @Test
   void theReferenceListsEveryFlagWithItsVariable() throws IOException {
     String page = Files.readString(Path.of("../../docs/reference/configuration.md"));
-    for (Setting setting : Setting.values()) {
+    for (ServeSetting setting : ServeSetting.values()) {
       String row = "| `" + setting.flag() + "` | `" + setting.variable() + "` |";
       assertTrue(page.contains(row), row);
     }

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.iosystem.network.SiteLinks.Condition;
+import dev.gamut.iosystem.network.SiteLinkEmulation.Condition;
 import dev.gamut.server.config.SiteLinksFile.Link;
 import java.io.IOException;
 import java.nio.file.Files;

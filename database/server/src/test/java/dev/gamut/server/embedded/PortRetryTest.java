@@ -22,7 +22,7 @@ final class PortRetryTest {
   void aNewClusterOnDiskMovesToFreePorts(int nodes, boolean isHttp, @TempDir Path directory)
       throws IOException {
     EmbeddedConfig config = new EmbeddedConfig(nodes, directory, isHttp);
-    EmbeddedFolder chosen = EmbeddedFolder.fresh(nodes);
+    EmbeddedClusterDirectory chosen = EmbeddedClusterDirectory.fresh(nodes);
     MemberAddress last = chosen.members().getLast();
     int port = isHttp ? last.httpPort() : last.framePort();
     try (var _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress());

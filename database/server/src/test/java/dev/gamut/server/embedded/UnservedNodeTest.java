@@ -17,7 +17,7 @@ final class UnservedNodeTest {
   /// Its configuration may name wrong nodes, and be corrected.
   @Test
   void aNodeThatIsStoppedBeforeItServesHasServedWithNobody() throws IOException {
-    EmbeddedFolder folder = EmbeddedFolder.fresh(2);
+    EmbeddedClusterDirectory folder = EmbeddedClusterDirectory.fresh(2);
     NodeConfig config =
         new NodeConfig(
             folder.clusterId(), folder.members().getFirst().id(), folder.members(), data, 1, 128);

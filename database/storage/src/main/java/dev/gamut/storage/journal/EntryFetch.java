@@ -3,8 +3,8 @@ package dev.gamut.storage.journal;
 import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
 import dev.gamut.io.Worker;
-import dev.gamut.storage.journal.segment.Format;
 import dev.gamut.storage.journal.segment.GroupLog;
+import dev.gamut.storage.journal.segment.JournalFormat;
 import dev.gamut.storage.journal.segment.JournalIndex;
 import dev.gamut.storage.journal.segment.JournalReadException;
 import dev.gamut.storage.journal.segment.RecordReader;
@@ -58,8 +58,9 @@ final class EntryFetch implements Worker.Job<List<Bytes>> {
     long wanted = 0;
     long extent = 0;
     for (int i = 0; i < places.length; i++) {
-      int size = Format.recordSize(lengths[i]);
-      boolean follows = i > 0 && Format.segmentOf(places[i]) == Format.segmentOf(places[i - 1]);
+      int size = JournalFormat.recordSize(lengths[i]);
+      boolean follows =
+          i > 0 && JournalFormat.segmentOf(places[i]) == JournalFormat.segmentOf(places[i - 1]);
       wanted += size;
       extent += follows ? Math.max(size, places[i] - places[i - 1]) : size;
     }
@@ -86,7 +87,7 @@ final class EntryFetch implements Worker.Job<List<Bytes>> {
         places = Arrays.copyOf(places, count * 2);
         lengths = Arrays.copyOf(lengths, count * 2);
       }
-      found[count] = segments.get(Format.segmentOf(place));
+      found[count] = segments.get(JournalFormat.segmentOf(place));
       places[count] = place;
       lengths[count++] = log.length(index);
       bytes += log.length(index);

@@ -7,14 +7,14 @@ import dev.gamut.io.Clock;
 import dev.gamut.io.Disk;
 import dev.gamut.io.Worker;
 import dev.gamut.storage.journal.recovery.JournalRecovery.JournalParts;
-import dev.gamut.storage.journal.segment.BatchBuffer;
-import dev.gamut.storage.journal.segment.Format;
 import dev.gamut.storage.journal.segment.GroupLog;
+import dev.gamut.storage.journal.segment.JournalBatchBuffer;
+import dev.gamut.storage.journal.segment.JournalBatchWriter;
 import dev.gamut.storage.journal.segment.JournalConfig;
+import dev.gamut.storage.journal.segment.JournalFormat;
 import dev.gamut.storage.journal.segment.JournalIndex;
 import dev.gamut.storage.journal.segment.JournalReadException;
-import dev.gamut.storage.journal.segment.LogTail;
-import dev.gamut.storage.journal.segment.LogWriter;
+import dev.gamut.storage.journal.segment.JournalTail;
 import dev.gamut.storage.journal.segment.RecordReader;
 import dev.gamut.storage.journal.segment.Segment;
 import dev.gamut.storage.journal.segment.SegmentFiles;
@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 /// All state is confined to the writer thread, after the thread that opens the journal has set it
 /// up.
 final class GroupCommit {
-  /// [Appender#canSpare] leaves the segment size divided by this unused, as a last reserve on a
-  /// full disk.
+  /// [JournalAppender#canSpare] leaves the segment size divided by this unused, as a last reserve
+  /// on a full disk.
   private static final int UNUSED_SEGMENT_DIVISOR = 8;
 
   private final Journal journal;
@@ -43,20 +43,20 @@ final class GroupCommit {
   private final SegmentSet segments;
   private final SegmentPool pool;
   private final SegmentFiles files;
-  private final LogTail tail;
-  private final LogWriter writer;
+  private final JournalTail tail;
+  private final JournalBatchWriter writer;
   private final RecordReader recordReader;
   private final SegmentRecycler recycler;
   private final Worker reader;
   private final Clock clock;
-  private final BatchBuffer mark;
+  private final JournalBatchBuffer mark;
 
   private final List<LoopAppender> appenders = new ArrayList<>();
-  private final PendingBatches pending;
+  private final PendingJournalBatches pending;
   private final List<JournalCommand.Fetch> deferredReads = new ArrayList<>();
   private final List<JournalCommand.Append> written = new ArrayList<>();
   private List<JournalEvent> notices = new ArrayList<>();
-  private DiskSpace room = DiskSpace.OPEN;
+  private JournalDiskSpace room = JournalDiskSpace.OPEN;
   private String fault = "";
   private String writeFault = "";
   private String creationFault = "";
@@ -79,7 +79,7 @@ final class GroupCommit {
   ///
   /// @param acknowledged how far each appender's batches are durable
   /// @param idleMarkWanted whether an empty batch (a mark) must still be written to record that the
-  ///     last batch is durable
+  ///   last batch is durable
   /// @param probeWanted whether an operation has failed that may succeed later
   /// @param tight whether the journal is full, or large enough to compact old segments
   /// @param more whether recycling should continue immediately
@@ -106,8 +106,8 @@ final class GroupCommit {
     this.writer = opened.writer();
     this.reader = dependencies.reader();
     recordReader = new RecordReader(journal.id(), RecordReader.WINDOW_MAX.getInt());
-    mark = new BatchBuffer(config.blockBytes(), 64);
-    pending = new PendingBatches(config);
+    mark = new JournalBatchBuffer(config.blockBytes(), 64);
+    pending = new PendingJournalBatches(config);
     recycler = new SegmentRecycler(opened, recordReader, notice -> notices.add(notice));
   }
 
@@ -165,10 +165,11 @@ final class GroupCommit {
     List<JournalEvent> events = notices;
     notices = new ArrayList<>();
     boolean probe =
-        failure == null && (room != DiskSpace.OPEN || pool.awaitsRetry() || recyclerReadErrors > 0);
+        failure == null
+            && (room != JournalDiskSpace.OPEN || pool.awaitsRetry() || recyclerReadErrors > 0);
     boolean markWanted = failure == null && tail.needsMark();
     boolean more = failure == null && !stalled && wantsMore();
-    boolean tight = room != DiskSpace.OPEN || segments.bytes() > pool.copyForwardBytes();
+    boolean tight = room != JournalDiskSpace.OPEN || segments.bytes() > pool.copyForwardBytes();
     return new GroupCommitResult(acknowledged(), events, markWanted, probe, tight, more);
   }
 
@@ -302,7 +303,7 @@ final class GroupCommit {
   private void join(LoopAppender appender) {
     appenders.add(appender);
     recycler.reportPinsAgain();
-    if (room != DiskSpace.OPEN) {
+    if (room != JournalDiskSpace.OPEN) {
       notices.add(new JournalEvent.RoomChanged(room, fault));
     }
     if (failure != null) {
@@ -312,7 +313,7 @@ final class GroupCommit {
 
   private void writePending() throws IOException {
     while (!pending.isEmpty()) {
-      BatchBuffer batch = pending.nextBatch();
+      JournalBatchBuffer batch = pending.nextBatch();
       if (!writer.write(batch, false)) {
         return;
       }
@@ -375,8 +376,8 @@ final class GroupCommit {
   }
 
   private void reportDiskSpace() {
-    DiskSpace now = room();
-    String cause = now == DiskSpace.OPEN ? "" : stalled ? writeFault : creationFault;
+    JournalDiskSpace now = room();
+    String cause = now == JournalDiskSpace.OPEN ? "" : stalled ? writeFault : creationFault;
     if (now != room || !cause.equals(fault)) {
       room = now;
       fault = cause;
@@ -384,8 +385,9 @@ final class GroupCommit {
     }
   }
 
-  /// Describes an I/O failure for [Appender#fault], or returns an empty string for a full disk.
-  /// Includes the exception's class, because some exceptions have only a path as their message.
+  /// Describes an I/O failure for [JournalAppender#fault], or returns an empty string for a full
+  /// disk. Includes the exception's class, because some exceptions have only a path as their
+  /// message.
   private static String describe(Exception failure) {
     if (failure instanceof Disk.DiskFullException) {
       return "";
@@ -395,11 +397,11 @@ final class GroupCommit {
         : failure.getClass().getSimpleName() + ": " + failure.getMessage();
   }
 
-  private DiskSpace room() {
+  private JournalDiskSpace room() {
     if (stalled || !pending.isEmpty()) {
-      return DiskSpace.NONE;
+      return JournalDiskSpace.NONE;
     }
-    return pool.isSecured(recycler.usedBytes()) ? DiskSpace.OPEN : DiskSpace.RESERVE;
+    return pool.isSecured(recycler.usedBytes()) ? JournalDiskSpace.OPEN : JournalDiskSpace.RESERVE;
   }
 
   /// Starts a read. Written entries are readable even while later batches are pending, because on a
@@ -433,7 +435,7 @@ final class GroupCommit {
     if (log == null || log.place(entry) != place) {
       return;
     }
-    Segment segment = segments.get(Format.segmentOf(place));
+    Segment segment = segments.get(JournalFormat.segmentOf(place));
     try {
       if (recordReader.find(segment, group, entry, place, log.length(entry)) < 0) {
         recycler.lose(log, entry);

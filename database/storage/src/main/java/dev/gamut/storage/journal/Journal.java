@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// segments.
 ///
 ///     open          read and verify the segments, and report damage for each group ([#open])
-///     append        each loop encodes its records into batches and submits them ([Appender])
+///     append        each loop encodes its records into batches and submits them ([JournalAppender])
 ///     commit        the writer thread assigns offsets, writes all waiting batches, and syncs once
 ///                   ([GroupCommit])
 ///     acknowledge   each loop learns up to which batch its records are durable
@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
 /// The writer thread owns the segments and the index of groups and entries, so nothing is locked
 /// and a loop never waits. A batch is acknowledged only after it has been synced.
 ///
-/// `Format` describes the layout, `LogScan` how a torn write is distinguished from corruption, and
-/// [SegmentRecycler] the lifetime of a segment.
+/// `Format` describes the layout, `JournalScan` how a torn write is distinguished from corruption,
+/// and [SegmentRecycler] the lifetime of a segment.
 public final class Journal implements AutoCloseable {
   private static final Limit ROUNDS_A_JOB_MAX = new Limit("journal.rounds-per-job", 64, 0, 2);
 
@@ -116,7 +116,7 @@ public final class Journal implements AutoCloseable {
   }
 
   /// Creates a loop's appender. Must be called once, on that loop.
-  public Appender appender(Loop loop, JournalListener listener) {
+  public JournalAppender appender(Loop loop, JournalListener listener) {
     LoopAppender appender = new LoopAppender(this, loop, listener, config);
     home.compareAndSet(null, loop);
     offer(new JournalCommand.Joined(appender));
@@ -373,6 +373,6 @@ public final class Journal implements AutoCloseable {
   /// The result of a job of the writer thread.
   ///
   /// @param again whether the job is still responsible for the queued commands, and must be
-  /// resubmitted
+  ///   resubmitted
   private record JobEnd(GroupCommitResult outcome, boolean again) {}
 }

@@ -2,8 +2,8 @@ package dev.gamut.storage.journal;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.io.Loop;
-import dev.gamut.storage.journal.segment.BatchBuffer;
 import dev.gamut.storage.journal.segment.GroupLog.LogConsumer;
+import dev.gamut.storage.journal.segment.JournalBatchBuffer;
 import dev.gamut.storage.journal.segment.JournalReadException;
 import dev.gamut.storage.journal.segment.Segment;
 import java.util.List;
@@ -16,7 +16,8 @@ sealed interface JournalCommand {
   record Joined(LoopAppender appender) implements JournalCommand {}
 
   /// Appends a batch. Each appender numbers its batches consecutively from 1.
-  record Append(LoopAppender appender, long number, BatchBuffer batch) implements JournalCommand {}
+  record Append(LoopAppender appender, long number, JournalBatchBuffer batch)
+      implements JournalCommand {}
 
   record KeepFrom(long group, LogConsumer holder, long index) implements JournalCommand {}
 

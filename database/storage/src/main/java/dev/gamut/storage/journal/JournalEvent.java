@@ -8,8 +8,8 @@ import java.util.List;
 sealed interface JournalEvent {
   /// Reports a change in the journal's free space.
   ///
-  /// @param fault the I/O error that limits the space, if any; see [Appender#fault]
-  record RoomChanged(DiskSpace room, String fault) implements JournalEvent {}
+  /// @param fault the I/O error that limits the space, if any; see [JournalAppender#fault]
+  record RoomChanged(JournalDiskSpace room, String fault) implements JournalEvent {}
 
   record Failed(Exception cause) implements JournalEvent {}
 

@@ -7,7 +7,7 @@ import java.util.List;
 /// Receives the journal's events, on the event loop of the appender that it was registered with.
 public interface JournalListener {
   /// Called when the journal's free space has changed to another state.
-  void diskSpaceChanged(DiskSpace room);
+  void diskSpaceChanged(JournalDiskSpace room);
 
   /// Called when a sync has failed, or the journal has hit a bug. Nothing more is acknowledged, and
   /// the node must stop. Records written since the last acknowledgment may or may not be durable.

@@ -7,16 +7,16 @@ import dev.gamut.base.Defect;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.PartitionId;
 import dev.gamut.io.Loop;
-import dev.gamut.storage.journal.segment.BatchBuffer;
-import dev.gamut.storage.journal.segment.Format;
+import dev.gamut.storage.journal.segment.JournalBatchBuffer;
 import dev.gamut.storage.journal.segment.JournalConfig;
-import dev.gamut.storage.journal.segment.RecordKind;
+import dev.gamut.storage.journal.segment.JournalFormat;
+import dev.gamut.storage.journal.segment.JournalRecordKind;
 import java.util.ArrayDeque;
 
-/// The [Appender] of one loop. It encodes records into the current batch, and stores the callbacks
-/// to run once a batch is durable. Acknowledgements are cumulative, so they may arrive out of
-/// order.
-final class LoopAppender implements Appender {
+/// The [JournalAppender] of one loop. It encodes records into the current batch, and stores the
+/// callbacks to run once a batch is durable. Acknowledgements are cumulative, so they may arrive
+/// out of order.
+final class LoopAppender implements JournalAppender {
   private static final RarePath BATCH_SPLIT = new RarePath("journal.batch-split");
   private static final Limit CAPACITY = new Limit("journal.buffer-initial-bytes", 1 << 14, 1, 500);
   private static final int KEPT_CAPACITY_MAX = 256 << 10;
@@ -26,14 +26,14 @@ final class LoopAppender implements Appender {
   private final Loop loop;
   private final JournalListener listener;
   private final JournalConfig config;
-  private final ArrayDeque<BatchBuffer> spare = new ArrayDeque<>();
+  private final ArrayDeque<JournalBatchBuffer> spare = new ArrayDeque<>();
   private final ArrayDeque<JournalCommand.Append> inFlight = new ArrayDeque<>();
   private final ArrayDeque<Callback> callbacks = new ArrayDeque<>();
-  private BatchBuffer batch;
+  private JournalBatchBuffer batch;
   private long lastNumber;
   private long acknowledged;
   private long inFlightBytes;
-  private DiskSpace room = DiskSpace.OPEN;
+  private JournalDiskSpace room = JournalDiskSpace.OPEN;
   private String fault = "";
 
   private record Callback(long number, Runnable task) {}
@@ -53,23 +53,23 @@ final class LoopAppender implements Appender {
   @Override
   public void entry(PartitionId group, long index, Bytes record) {
     Invariant.check(index > 0, "entry index not positive: %d", index);
-    add(RecordKind.ENTRY, group, index, record);
+    add(JournalRecordKind.ENTRY, group, index, record);
   }
 
   @Override
   public void state(PartitionId group, Bytes state) {
-    add(RecordKind.STATE, group, 0, state);
+    add(JournalRecordKind.STATE, group, 0, state);
   }
 
   @Override
   public void start(PartitionId group, long firstIndex) {
     Invariant.check(firstIndex > 0, "first index not positive: %d", firstIndex);
-    add(RecordKind.START, group, firstIndex, Bytes.EMPTY);
+    add(JournalRecordKind.START, group, firstIndex, Bytes.EMPTY);
   }
 
   @Override
   public void remove(PartitionId group) {
-    add(RecordKind.REMOVE, group, 0, Bytes.EMPTY);
+    add(JournalRecordKind.REMOVE, group, 0, Bytes.EMPTY);
   }
 
   @Override
@@ -87,7 +87,7 @@ final class LoopAppender implements Appender {
   }
 
   @Override
-  public DiskSpace room() {
+  public JournalDiskSpace room() {
     return room;
   }
 
@@ -113,7 +113,7 @@ final class LoopAppender implements Appender {
 
   @Override
   public int entryBytesMax() {
-    return config.batchBytesMax() - Format.recordSize(0);
+    return config.batchBytesMax() - JournalFormat.recordSize(0);
   }
 
   @Override
@@ -141,7 +141,7 @@ final class LoopAppender implements Appender {
   /// Passes an event to the listener. Called on the loop.
   void deliver(JournalEvent notice) {
     switch (notice) {
-      case JournalEvent.RoomChanged(DiskSpace now, String cause) -> {
+      case JournalEvent.RoomChanged(JournalDiskSpace now, String cause) -> {
         room = now;
         fault = cause;
         listener.diskSpaceChanged(now);
@@ -152,8 +152,8 @@ final class LoopAppender implements Appender {
     }
   }
 
-  private void add(RecordKind kind, PartitionId group, long index, Bytes payload) {
-    int size = Format.recordSize(payload.length());
+  private void add(JournalRecordKind kind, PartitionId group, long index, Bytes payload) {
+    int size = JournalFormat.recordSize(payload.length());
     Invariant.check(
         size <= config.batchBytesMax(),
         "a record of %d bytes in batches of %d",
@@ -176,12 +176,12 @@ final class LoopAppender implements Appender {
     batch = buffer();
   }
 
-  private BatchBuffer buffer() {
-    BatchBuffer used = spare.poll();
-    return used != null ? used : new BatchBuffer(config.blockBytes(), CAPACITY.getInt());
+  private JournalBatchBuffer buffer() {
+    JournalBatchBuffer used = spare.poll();
+    return used != null ? used : new JournalBatchBuffer(config.blockBytes(), CAPACITY.getInt());
   }
 
-  private void recycle(BatchBuffer used) {
+  private void recycle(JournalBatchBuffer used) {
     if (!KEPT_BUFFERS_MAX.isReachedBy(spare.size()) && used.array().length <= KEPT_CAPACITY_MAX) {
       used.clear();
       spare.push(used);

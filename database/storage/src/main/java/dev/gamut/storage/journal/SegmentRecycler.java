@@ -6,14 +6,14 @@ import dev.gamut.base.Defect;
 import dev.gamut.base.PartitionId;
 import dev.gamut.storage.journal.JournalListener.SegmentPin;
 import dev.gamut.storage.journal.recovery.JournalRecovery.JournalParts;
-import dev.gamut.storage.journal.segment.BatchBuffer;
-import dev.gamut.storage.journal.segment.Format;
 import dev.gamut.storage.journal.segment.GroupLog;
+import dev.gamut.storage.journal.segment.JournalBatchBuffer;
+import dev.gamut.storage.journal.segment.JournalBatchWriter;
 import dev.gamut.storage.journal.segment.JournalConfig;
+import dev.gamut.storage.journal.segment.JournalFormat;
 import dev.gamut.storage.journal.segment.JournalIndex;
-import dev.gamut.storage.journal.segment.LogTail;
-import dev.gamut.storage.journal.segment.LogWriter;
-import dev.gamut.storage.journal.segment.RecordKind;
+import dev.gamut.storage.journal.segment.JournalRecordKind;
+import dev.gamut.storage.journal.segment.JournalTail;
 import dev.gamut.storage.journal.segment.RecordReader;
 import dev.gamut.storage.journal.segment.Segment;
 import dev.gamut.storage.journal.segment.SegmentPool;
@@ -49,11 +49,11 @@ final class SegmentRecycler {
   private final SegmentSet segments;
   private final JournalIndex index;
   private final SegmentPool supply;
-  private final LogTail tail;
-  private final LogWriter writer;
+  private final JournalTail tail;
+  private final JournalBatchWriter writer;
   private final RecordReader reader;
   private final Consumer<JournalEvent> notices;
-  private final BatchBuffer batch;
+  private final JournalBatchBuffer batch;
   private final ArrayDeque<Segment> leaving = new ArrayDeque<>();
   private final ArrayDeque<LiveEntry> toCopy = new ArrayDeque<>();
   private final List<GroupLog> newlyDamaged = new ArrayList<>();
@@ -76,7 +76,7 @@ final class SegmentRecycler {
     this.reader = reader;
     this.notices = notices;
     this.leaving.addAll(opened.leaving());
-    this.batch = new BatchBuffer(config.blockBytes(), 1024);
+    this.batch = new JournalBatchBuffer(config.blockBytes(), 1024);
   }
 
   long recycled() {
@@ -177,7 +177,7 @@ final class SegmentRecycler {
   /// Removes the oldest segment, which has no needed entries, from the log, after rewriting the
   /// groups' state that it contains. Returns false if that is not possible or not worthwhile yet.
   private boolean vacate(Segment oldest) throws IOException {
-    long tried = Format.position(oldest.number, segments.active().number);
+    long tried = JournalFormat.position(oldest.number, segments.active().number);
     if (notWorthWhile == tried && !isShort()) {
       return false;
     }
@@ -205,7 +205,7 @@ final class SegmentRecycler {
       return 0;
     }
     heads.add(log);
-    return Format.recordSize(log.state.length() + 1);
+    return JournalFormat.recordSize(log.state.length() + 1);
   }
 
   private boolean writeHeads(List<GroupLog> heads) throws IOException {
@@ -217,7 +217,7 @@ final class SegmentRecycler {
       if (!makeRoom(payload.size())) {
         return false;
       }
-      batch.add(RecordKind.HEAD, log.group, log.first(), payload.array(), 0, payload.size());
+      batch.add(JournalRecordKind.HEAD, log.group, log.first(), payload.array(), 0, payload.size());
     }
     return flush();
   }
@@ -256,9 +256,9 @@ final class SegmentRecycler {
     long last = 0;
     for (long i = log.first(); i <= log.last(); i++) {
       long place = log.place(i);
-      if (place != GroupLog.MISSING && Format.segmentOf(place) == segment) {
+      if (place != GroupLog.MISSING && JournalFormat.segmentOf(place) == segment) {
         last = i;
-        bytes += Format.recordSize(log.length(i));
+        bytes += JournalFormat.recordSize(log.length(i));
       }
     }
     if (bytes > 0) {
@@ -300,7 +300,7 @@ final class SegmentRecycler {
   private static void addLive(int segment, GroupLog log, List<LiveEntry> live) {
     for (long i = log.first(); i <= log.last(); i++) {
       long place = log.place(i);
-      if (place != GroupLog.MISSING && Format.segmentOf(place) == segment) {
+      if (place != GroupLog.MISSING && JournalFormat.segmentOf(place) == segment) {
         live.add(new LiveEntry(log, i, place));
       }
     }
@@ -314,7 +314,7 @@ final class SegmentRecycler {
       return true;
     }
     int length = log.length(entry.index);
-    if (batch.length() + Format.recordSize(length) > config.batchBytesMax()) {
+    if (batch.length() + JournalFormat.recordSize(length) > config.batchBytesMax()) {
       return false;
     }
     int at = reader.find(source, log.group, entry.index, entry.place, length);
@@ -322,8 +322,8 @@ final class SegmentRecycler {
       lose(log, entry.index);
       return true;
     }
-    int payloadAt = at + Format.RECORD_HEADER_SIZE;
-    batch.add(RecordKind.COPY, log.group, entry.index, reader.array(), payloadAt, length);
+    int payloadAt = at + JournalFormat.RECORD_HEADER_SIZE;
+    batch.add(JournalRecordKind.COPY, log.group, entry.index, reader.array(), payloadAt, length);
     copiedBytes += length;
     return true;
   }
@@ -335,7 +335,8 @@ final class SegmentRecycler {
   }
 
   private boolean makeRoom(int payloadLength) throws IOException {
-    return batch.length() + Format.recordSize(payloadLength) <= config.batchBytesMax() || flush();
+    return batch.length() + JournalFormat.recordSize(payloadLength) <= config.batchBytesMax()
+        || flush();
   }
 
   private boolean flush() throws IOException {

@@ -36,7 +36,7 @@ final class FailingReadsTest {
   private final List<Exception> failures = new ArrayList<>();
   private final List<List<Bytes>> answers = new ArrayList<>();
   private final Journal journal = open();
-  private final Appender appender = journal.appender(loop, new Listener());
+  private final JournalAppender appender = journal.appender(loop, new Listener());
 
   FailingReadsTest() throws IOException {
     appender.entry(GROUP, 1, ENTRY);
@@ -110,7 +110,7 @@ final class FailingReadsTest {
 
   private final class Listener implements JournalListener {
     @Override
-    public void diskSpaceChanged(DiskSpace room) {}
+    public void diskSpaceChanged(JournalDiskSpace room) {}
 
     @Override
     public void failed(Exception cause) {

@@ -35,7 +35,7 @@ final class FailingWritesTest {
       acknowledged = 0;
       MemoryDisk disk = new MemoryDisk(RandomSource.seeded(seed));
       SmallWorld world = new SmallWorld(RandomSource.seeded(seed));
-      Appender appender = open(disk, world, seed);
+      JournalAppender appender = open(disk, world, seed);
       disk.setFaults(new DiskFaults(0, 0, 0.7, 0, 0, 0, 0));
       for (int i = 1; i <= ENTRIES; i++) {
         append(appender, i);
@@ -52,7 +52,7 @@ final class FailingWritesTest {
   void aFailedWriteIsRetriedInPlaceWhenNoSegmentIsSpare() throws IOException {
     MemoryDisk disk = new MemoryDisk(RandomSource.seeded(1));
     SmallWorld world = new SmallWorld(RandomSource.seeded(1));
-    Appender appender = open(disk, world, 1);
+    JournalAppender appender = open(disk, world, 1);
     int entries = capacity() - 2;
     for (int i = 1; i < entries; i++) {
       append(appender, i);
@@ -71,7 +71,7 @@ final class FailingWritesTest {
   private static int capacity() throws IOException {
     FailingWritesTest test = new FailingWritesTest();
     SmallWorld world = new SmallWorld(RandomSource.seeded(1));
-    Appender appender = open(new MemoryDisk(RandomSource.seeded(1)), world, 1);
+    JournalAppender appender = open(new MemoryDisk(RandomSource.seeded(1)), world, 1);
     for (int i = 1; test.acknowledged == i - 1; i++) {
       test.append(appender, i);
       world.settle(100_000_000);
@@ -79,7 +79,8 @@ final class FailingWritesTest {
     return test.acknowledged;
   }
 
-  private static Appender open(MemoryDisk disk, SmallWorld world, long seed) throws IOException {
+  private static JournalAppender open(MemoryDisk disk, SmallWorld world, long seed)
+      throws IOException {
     var dependencies =
         new Journal.Dependencies(
             disk, world.worker(), world.worker(), world.clock(), RandomSource.seeded(seed));
@@ -87,7 +88,7 @@ final class FailingWritesTest {
     return journal.appender(world.loop(), new Patient());
   }
 
-  private void append(Appender appender, int index) {
+  private void append(JournalAppender appender, int index) {
     appender.entry(GROUP, index, Bytes.wrap(new byte[100]));
     appender.commit(() -> acknowledged++);
   }
@@ -96,7 +97,7 @@ final class FailingWritesTest {
     int pinnedCount;
 
     @Override
-    public void diskSpaceChanged(DiskSpace room) {}
+    public void diskSpaceChanged(JournalDiskSpace room) {}
 
     @Override
     public void failed(Exception cause) {

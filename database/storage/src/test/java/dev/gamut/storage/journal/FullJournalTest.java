@@ -25,7 +25,7 @@ final class FullJournalTest {
   private final SmallWorld world = new SmallWorld(RandomSource.seeded(1));
   private final SmallWorld.SmallLoop loop = world.loop();
   private final Journal journal;
-  private final Appender appender;
+  private final JournalAppender appender;
   private int acknowledged;
   private int read;
 
@@ -59,10 +59,10 @@ final class FullJournalTest {
   /// The record that says so is behind entries for which there is no room.
   @Test
   void whatIsLetGoMakesRoomForWhatWaitsBeforeIt() {
-    assertEquals(DiskSpace.NONE, appender.room());
+    assertEquals(JournalDiskSpace.NONE, appender.room());
     letGoBelow(acknowledged + 1);
     assertEquals(ENTRIES, acknowledged);
-    assertEquals(DiskSpace.OPEN, appender.room());
+    assertEquals(JournalDiskSpace.OPEN, appender.room());
     letGoBelow(ENTRIES + 1);
     // Segments are free once a later header has said so.
     letGoBelow(ENTRIES + 1);
@@ -81,7 +81,7 @@ final class FullJournalTest {
             RandomSource.seeded(1));
     Journal other = Journal.open(dependencies, roomy, Bytes::length).journal();
     FailingWritesTest.Patient listener = new FailingWritesTest.Patient();
-    Appender writer = other.appender(loop, listener);
+    JournalAppender writer = other.appender(loop, listener);
     for (int i = 1; i <= 20; i++) {
       writer.entry(GROUP, i, Bytes.wrap(new byte[1000]));
       writer.commit(() -> {});

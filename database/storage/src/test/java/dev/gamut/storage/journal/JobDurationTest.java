@@ -37,7 +37,7 @@ final class JobDurationTest {
         new Journal.Dependencies(
             new MemoryDisk(entropy), new TimedWorker(), world.worker(), new BusyClock(), entropy);
     Journal journal = Journal.open(dependencies, JournalConfig.tiny(false), _ -> 0).journal();
-    Appender appender = journal.appender(world.loop(), new FailingWritesTest.Patient());
+    JournalAppender appender = journal.appender(world.loop(), new FailingWritesTest.Patient());
     whileJobRuns = () -> append(appender);
     append(appender);
     world.settle(MILLI);
@@ -45,7 +45,7 @@ final class JobDurationTest {
     assertTrue(longestJobNanos < 500 * MILLI, "longest job: " + longestJobNanos / MILLI + " ms");
   }
 
-  private void append(Appender appender) {
+  private void append(JournalAppender appender) {
     if (appended < WRITES) {
       appender.entry(new PartitionId(1), ++appended, Bytes.utf8("v"));
       appender.commit(() -> acknowledged++);

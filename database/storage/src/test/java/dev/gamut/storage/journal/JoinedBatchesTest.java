@@ -45,7 +45,7 @@ final class JoinedBatchesTest {
     return Journal.open(dependencies, CONFIG, Bytes::length).journal();
   }
 
-  private void append(Appender appender, int size) {
+  private void append(JournalAppender appender, int size) {
     int number = ++appended;
     appender.entry(GROUP, number, Bytes.wrap(new byte[size]));
     appender.commit(() -> acknowledged.add(number));
@@ -54,7 +54,7 @@ final class JoinedBatchesTest {
   @Test
   void whatWaitsIsWrittenAsOneBatchAndReadAgain() throws IOException {
     Journal journal = open();
-    Appender appender = journal.appender(world.loop(), new FailingWritesTest.Patient());
+    JournalAppender appender = journal.appender(world.loop(), new FailingWritesTest.Patient());
     world.settle(100_000_000);
     long before = journal.stats().batches();
     for (int i = 0; i < 10; i++) {
@@ -77,7 +77,7 @@ final class JoinedBatchesTest {
   @Test
   void segmentsThatBecomeFreeAreKeptUpToHalfOfWhatAJournalMayTake() throws IOException {
     Journal journal = open();
-    Appender appender = journal.appender(world.loop(), new FailingWritesTest.Patient());
+    JournalAppender appender = journal.appender(world.loop(), new FailingWritesTest.Patient());
     for (int halves = 1; halves <= 2; halves++) {
       while (journal.stats().segmentsUsed() < halves * (SEGMENTS / 2 - 4)) {
         append(appender, 10_000);

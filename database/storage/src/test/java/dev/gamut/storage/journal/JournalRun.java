@@ -11,7 +11,7 @@ import dev.gamut.storage.disk.DiskFaults;
 import dev.gamut.storage.disk.MemoryDisk;
 import dev.gamut.storage.journal.segment.GroupLog.LogConsumer;
 import dev.gamut.storage.journal.segment.JournalConfig;
-import dev.gamut.storage.journal.segment.RecordKind;
+import dev.gamut.storage.journal.segment.JournalRecordKind;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -253,7 +253,7 @@ final class JournalRun {
     private final List<ModelGroup.Change> history = new ArrayList<>();
     private List<ModelGroup.Change> turn = new ArrayList<>();
     private SmallWorld.@Nullable SmallLoop loop;
-    private @Nullable Appender appender;
+    private @Nullable JournalAppender appender;
 
     Client(int number) {
       firstGroup = 1 + number * 100L;
@@ -357,8 +357,8 @@ final class JournalRun {
 
     /// A turn of the loop: some appends, then a commit.
     void turn() {
-      Appender to = java.util.Objects.requireNonNull(appender);
-      boolean open = to.room() == DiskSpace.OPEN;
+      JournalAppender to = java.util.Objects.requireNonNull(appender);
+      boolean open = to.room() == JournalDiskSpace.OPEN;
       for (int left = 1 + entropy.below(6); left > 0; left--) {
         change(to, firstGroup + entropy.below(GROUPS_A_LOOP), open);
       }
@@ -371,7 +371,7 @@ final class JournalRun {
       }
     }
 
-    private void commit(Appender to) {
+    private void commit(JournalAppender to) {
       List<ModelGroup.Change> changes = turn;
       turn = new ArrayList<>();
       unacknowledged.add(changes);
@@ -386,7 +386,7 @@ final class JournalRun {
           });
     }
 
-    private void change(Appender to, long id, boolean open) {
+    private void change(JournalAppender to, long id, boolean open) {
       ModelGroup model = group(issued, id);
       int dice = entropy.below(100);
       if (dice < 72 && open) {
@@ -395,19 +395,19 @@ final class JournalRun {
         long index = replaces ? entropy.between(lowest, model.last + 1) : model.last + 1;
         Bytes record = payload(entropy.below(4) == 0 ? 700 : 80);
         to.entry(new PartitionId(id), index, record);
-        note(new ModelGroup.Change(RecordKind.ENTRY, id, index, record));
+        note(new ModelGroup.Change(JournalRecordKind.ENTRY, id, index, record));
       } else if (dice < 88) {
         Bytes state = payload(24);
         to.state(new PartitionId(id), state);
-        note(new ModelGroup.Change(RecordKind.STATE, id, 0, state));
+        note(new ModelGroup.Change(JournalRecordKind.STATE, id, 0, state));
       } else if (dice < 98) {
         long jump = entropy.chance(0.1) ? entropy.below(50) : 0;
         long index = entropy.between(model.start, model.last + 1) + jump;
         to.start(new PartitionId(id), index);
-        note(new ModelGroup.Change(RecordKind.START, id, index, Bytes.EMPTY));
+        note(new ModelGroup.Change(JournalRecordKind.START, id, index, Bytes.EMPTY));
       } else {
         to.remove(new PartitionId(id));
-        note(new ModelGroup.Change(RecordKind.REMOVE, id, 0, Bytes.EMPTY));
+        note(new ModelGroup.Change(JournalRecordKind.REMOVE, id, 0, Bytes.EMPTY));
       }
     }
 
@@ -504,8 +504,8 @@ final class JournalRun {
     }
 
     @Override
-    public void diskSpaceChanged(DiskSpace room) {
-      timesFull += room == DiskSpace.OPEN ? 0 : 1;
+    public void diskSpaceChanged(JournalDiskSpace room) {
+      timesFull += room == JournalDiskSpace.OPEN ? 0 : 1;
     }
 
     @Override

@@ -1,7 +1,7 @@
 package dev.gamut.storage.journal;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.storage.journal.segment.RecordKind;
+import dev.gamut.storage.journal.segment.JournalRecordKind;
 import java.util.TreeMap;
 
 /// What a group should hold, as simply as it can be said.
@@ -13,7 +13,7 @@ final class ModelGroup {
   final TreeMap<Long, Bytes> entries = new TreeMap<>();
 
   /// Something that was appended.
-  record Change(RecordKind kind, long group, long index, Bytes payload) {}
+  record Change(JournalRecordKind kind, long group, long index, Bytes payload) {}
 
   ModelGroup copy() {
     ModelGroup copy = new ModelGroup();

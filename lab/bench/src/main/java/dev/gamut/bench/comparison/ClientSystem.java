@@ -5,8 +5,8 @@ import dev.gamut.bench.ClosedLoop.LoadPlan;
 import dev.gamut.bench.ClosedLoop.LoadResult;
 import dev.gamut.bench.OperationType;
 import dev.gamut.bench.comparison.SystemUnderTest.LockService;
-import dev.gamut.bench.openloop.FixedRate;
-import dev.gamut.iosystem.program.Programs.NodeProcesses;
+import dev.gamut.bench.openloop.FixedRateLoad;
+import dev.gamut.iosystem.program.ExternalPrograms.NodeProcesses;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -139,7 +139,7 @@ public abstract class ClientSystem implements SystemUnderTest {
           };
         };
     LoadPlan own = load.withKeys(keys(load));
-    return own.perSecond() > 0 ? FixedRate.run(own, operation) : ClosedLoop.run(own, operation);
+    return own.perSecond() > 0 ? FixedRateLoad.run(own, operation) : ClosedLoop.run(own, operation);
   }
 
   private CompletableFuture<Boolean> lock(int client) {

@@ -1,7 +1,7 @@
 package dev.gamut.bench.comparison;
 
 import static dev.gamut.base.Invariant.require;
-import static dev.gamut.bench.report.Rounding.rounded;
+import static dev.gamut.bench.report.MeasurementRounding.rounded;
 
 import dev.gamut.base.JsonFields;
 import dev.gamut.base.Text;
@@ -11,7 +11,7 @@ import dev.gamut.bench.OperationType;
 import dev.gamut.bench.comparison.ComparisonReport.Measured;
 import dev.gamut.bench.comparison.ComparisonReport.Measured.Round;
 import dev.gamut.bench.comparison.SystemUnderTest.LockService;
-import dev.gamut.bench.host.Host;
+import dev.gamut.bench.host.BenchmarkHost;
 import dev.gamut.bench.host.StealTime;
 import dev.gamut.bench.host.ThreadCpu;
 import dev.gamut.bench.host.ThreadCpu.Role;
@@ -67,7 +67,7 @@ public final class Comparison {
     }
     List<ComparisonReport.Contestant> systems =
         peers.stream().map(ComparisonReport.Contestant::of).toList();
-    return new ComparisonReport(plan, Host.describe(), systems, rows);
+    return new ComparisonReport(plan, BenchmarkHost.describe(), systems, rows);
   }
 
   private List<SystemUnderTest> clusters() {

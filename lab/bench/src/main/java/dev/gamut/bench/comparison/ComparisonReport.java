@@ -1,6 +1,6 @@
 package dev.gamut.bench.comparison;
 
-import static dev.gamut.bench.report.Rounding.rounded;
+import static dev.gamut.bench.report.MeasurementRounding.rounded;
 
 import dev.gamut.base.JsonFields;
 import dev.gamut.base.Text;
@@ -9,7 +9,7 @@ import dev.gamut.bench.ClosedLoop.LoadResult;
 import dev.gamut.bench.OperationType;
 import dev.gamut.bench.comparison.Comparison.ComparisonPlan;
 import dev.gamut.bench.comparison.Comparison.Takeover;
-import dev.gamut.bench.host.Host;
+import dev.gamut.bench.host.BenchmarkHost;
 import dev.gamut.bench.host.StealTime;
 import dev.gamut.bench.host.ThreadCpu.Role;
 import java.time.Duration;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /// What a comparison found: a row a work, in it each system.
 ///
-/// @param host see [Host#describe()]
+/// @param host see [BenchmarkHost#describe()]
 public record ComparisonReport(
     ComparisonPlan plan, Map<String, Object> host, List<Contestant> systems, List<Row> rows) {
   /// A system that took part.
@@ -33,7 +33,7 @@ public record ComparisonReport(
       String name, String version, String setting, long peakResidentMebibytes) {
     /// Describes a system that is still running.
     public static Contestant of(SystemUnderTest system) {
-      long peak = Host.peakResidentMebibytes(system.cluster().processes());
+      long peak = BenchmarkHost.peakResidentMebibytes(system.cluster().processes());
       return new Contestant(system.name(), system.version(), system.setting(), peak);
     }
 
@@ -143,7 +143,8 @@ public record ComparisonReport(
 
   public String toText() {
     StringBuilder text = new StringBuilder();
-    text.append(Text.format("host: %s%npage cache: %s%n", Host.toText(host), plan.pageCache()));
+    text.append(
+        Text.format("host: %s%npage cache: %s%n", BenchmarkHost.toText(host), plan.pageCache()));
     systems.forEach(system -> text.append(Text.format("%s%n", system.toText())));
     LoadPlan load = plan.load();
     text.append(

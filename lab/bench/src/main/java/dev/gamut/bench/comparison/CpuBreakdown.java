@@ -1,6 +1,6 @@
 package dev.gamut.bench.comparison;
 
-import static dev.gamut.bench.report.Rounding.rounded;
+import static dev.gamut.bench.report.MeasurementRounding.rounded;
 
 import dev.gamut.base.Text;
 import dev.gamut.bench.host.ThreadCpu.Role;

@@ -9,10 +9,10 @@ import dev.gamut.bench.comparison.ClientSystem;
 import dev.gamut.bench.comparison.SystemUnderTest.LockService;
 import dev.gamut.bench.comparison.SystemUnderTest.PeerSettings;
 import dev.gamut.bench.comparison.SystemUnderTest.SystemUnavailableException;
-import dev.gamut.iosystem.program.Programs;
-import dev.gamut.iosystem.program.Programs.DebianPackages;
-import dev.gamut.iosystem.program.Programs.Folders;
-import dev.gamut.iosystem.program.Programs.NodeProcesses;
+import dev.gamut.iosystem.program.ExternalPrograms;
+import dev.gamut.iosystem.program.ExternalPrograms.DebianPackages;
+import dev.gamut.iosystem.program.ExternalPrograms.Folders;
+import dev.gamut.iosystem.program.ExternalPrograms.NodeProcesses;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
@@ -325,7 +325,7 @@ public final class EtcdSystem extends ClientSystem {
   static final class EtcdInstall {
     /// `go install` refuses etcd's own module (it has replace directives), so a module of three
     /// lines imports its main.
-    private static final String MAIN = Programs.resource(EtcdSystem.class, "main.go");
+    private static final String MAIN = ExternalPrograms.resource(EtcdSystem.class, "main.go");
 
     private final Path cache;
     private final Consumer<String> progress;
@@ -345,7 +345,7 @@ public final class EtcdSystem extends ClientSystem {
       if (build(built)) {
         return built;
       }
-      Path onPath = Programs.onPath("etcd");
+      Path onPath = ExternalPrograms.onPath("etcd");
       if (onPath != null && works(onPath)) {
         return onPath;
       }
@@ -360,14 +360,15 @@ public final class EtcdSystem extends ClientSystem {
     }
 
     private boolean build(Path etcd) throws IOException, InterruptedException {
-      Path go = Programs.onPath("go");
+      Path go = ExternalPrograms.onPath("go");
       if (go == null) {
         tried.add("Go is not on PATH");
         return false;
       }
       progress.accept("building the newest etcd with Go, once (about a minute)");
       Path folder = etcd.resolveSibling("source");
-      if (Programs.build(go, folder, MAIN, "go.etcd.io/etcd/server/v3", etcd) && works(etcd)) {
+      if (ExternalPrograms.build(go, folder, MAIN, "go.etcd.io/etcd/server/v3", etcd)
+          && works(etcd)) {
         return true;
       }
       tried.add("Go could not build it (log: " + folder.resolve("log") + ")");
@@ -393,7 +394,7 @@ public final class EtcdSystem extends ClientSystem {
               .redirectErrorStream(true)
               .redirectOutput(ProcessBuilder.Redirect.DISCARD)
               .start();
-      return Programs.succeeds(process, 20);
+      return ExternalPrograms.succeeds(process, 20);
     }
   }
 }

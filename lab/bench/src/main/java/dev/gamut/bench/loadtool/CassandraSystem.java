@@ -7,8 +7,8 @@ import dev.gamut.bench.OperationType;
 import dev.gamut.bench.comparison.SystemUnderTest.PeerSettings;
 import dev.gamut.bench.comparison.SystemUnderTest.SystemUnavailableException;
 import dev.gamut.bench.ycsb.YcsbBinding;
-import dev.gamut.iosystem.program.Programs;
-import dev.gamut.iosystem.program.Programs.NodeProcesses;
+import dev.gamut.iosystem.program.ExternalPrograms;
+import dev.gamut.iosystem.program.ExternalPrograms.NodeProcesses;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -226,7 +226,7 @@ public final class CassandraSystem extends LoadToolSystem {
   }
 
   private static String resource(String name) {
-    return Programs.resource(CassandraSystem.class, name);
+    return ExternalPrograms.resource(CassandraSystem.class, name);
   }
 
   private static Path jar(Path jars, String name) throws IOException {
@@ -349,7 +349,7 @@ public final class CassandraSystem extends LoadToolSystem {
           .map(System::getenv)
           .filter(home -> home != null && !home.isBlank())
           .forEach(home -> homes.add(Path.of(home)));
-      Path onPath = Programs.onPath("java");
+      Path onPath = ExternalPrograms.onPath("java");
       if (onPath != null) {
         homes.add(onPath.toRealPath().resolveSibling("..").normalize());
       }

@@ -6,10 +6,10 @@ import dev.gamut.bench.ClosedLoop.LoadResult;
 import dev.gamut.bench.comparison.SystemUnderTest;
 import dev.gamut.bench.comparison.SystemUnderTest.PeerSettings;
 import dev.gamut.bench.comparison.SystemUnderTest.SystemUnavailableException;
-import dev.gamut.iosystem.program.Programs;
-import dev.gamut.iosystem.program.Programs.DebianPackages;
-import dev.gamut.iosystem.program.Programs.Folders;
-import dev.gamut.iosystem.program.Programs.NodeProcesses;
+import dev.gamut.iosystem.program.ExternalPrograms;
+import dev.gamut.iosystem.program.ExternalPrograms.DebianPackages;
+import dev.gamut.iosystem.program.ExternalPrograms.Folders;
+import dev.gamut.iosystem.program.ExternalPrograms.NodeProcesses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -81,7 +81,7 @@ abstract class LoadToolSystem implements SystemUnderTest {
   /// @param packages that have them, by preference
   final void findPrograms(List<String> names, String home, List<List<String>> packages)
       throws IOException, InterruptedException {
-    Path onPath = Programs.onPath(names.getFirst());
+    Path onPath = ExternalPrograms.onPath(names.getFirst());
     Path beside = onPath == null ? null : onPath.toRealPath().getParent();
     Path found =
         beside != null && areIn(beside, names)

@@ -2,7 +2,7 @@ package dev.gamut.bench.loadtool;
 
 import dev.gamut.base.Text;
 import dev.gamut.bench.comparison.SystemUnderTest.SystemUnavailableException;
-import dev.gamut.iosystem.program.Programs;
+import dev.gamut.iosystem.program.ExternalPrograms;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +32,7 @@ public record MavenArtifact(String name, String group, String artifact, String v
 
   private void download(Path folder, Consumer<String> progress)
       throws IOException, InterruptedException {
-    Path maven = Programs.onPath("mvn");
+    Path maven = ExternalPrograms.onPath("mvn");
     if (maven == null) {
       throw unavailable("Maven is not on PATH");
     }
@@ -40,7 +40,7 @@ public record MavenArtifact(String name, String group, String artifact, String v
     Files.createDirectories(folder);
     Files.writeString(
         folder.resolve("pom.xml"),
-        Programs.resource(MavenArtifact.class, "download-pom.xml")
+        ExternalPrograms.resource(MavenArtifact.class, "download-pom.xml")
             .replace("@GROUP@", group)
             .replace("@ARTIFACT@", artifact)
             .replace("@VERSION@", version));
@@ -51,7 +51,7 @@ public record MavenArtifact(String name, String group, String artifact, String v
             PLUGIN + ":copy-dependencies",
             "-DincludeScope=runtime",
             "-DoutputDirectory=" + folder.resolve("lib"));
-    if (!Programs.run(folder, copy)) {
+    if (!ExternalPrograms.run(folder, copy)) {
       throw unavailable("Maven failed (log: " + folder.resolve("log") + ")");
     }
   }

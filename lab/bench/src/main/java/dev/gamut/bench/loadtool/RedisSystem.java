@@ -4,7 +4,7 @@ import dev.gamut.bench.ClosedLoop.LoadPlan;
 import dev.gamut.bench.ClosedLoop.LoadResult;
 import dev.gamut.bench.OperationType;
 import dev.gamut.bench.comparison.SystemUnderTest.PeerSettings;
-import dev.gamut.iosystem.program.Programs.NodeProcesses;
+import dev.gamut.iosystem.program.ExternalPrograms.NodeProcesses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package dev.gamut.bench.openloop;
 
 import static dev.gamut.base.Invariant.require;
 
-import dev.gamut.bench.mix.Mix;
-import dev.gamut.bench.mix.MixedLoop;
+import dev.gamut.bench.mix.MixedLoadRunner;
+import dev.gamut.bench.mix.OperationMix;
 import dev.gamut.bench.openloop.OpenLoop.OpenLoopPlan;
 import dev.gamut.bench.openloop.OpenLoop.OpenLoopResult.End;
 import dev.gamut.bench.openloop.OpenLoop.OpenLoopResult.Times;
@@ -33,7 +33,7 @@ public final class OpenLoop {
   private static final long HIGHEST_NANOS = TimeUnit.SECONDS.toNanos(600);
 
   private final OpenLoopPlan plan;
-  private final MixedLoop.Target target;
+  private final MixedLoadRunner.Target target;
   private final Timeline time;
   private final SplittableRandom random;
   private final Recorder latency = new Recorder(HIGHEST_NANOS, 3);
@@ -45,7 +45,7 @@ public final class OpenLoop {
   private final long measuredUntil;
   private long due;
 
-  OpenLoop(OpenLoopPlan plan, MixedLoop.Target target, Timeline time) {
+  OpenLoop(OpenLoopPlan plan, MixedLoadRunner.Target target, Timeline time) {
     this.plan = plan;
     this.target = target;
     this.time = time;
@@ -55,7 +55,7 @@ public final class OpenLoop {
   }
 
   /// Returns when every operation has ended.
-  public static OpenLoopResult run(OpenLoopPlan plan, MixedLoop.Target target)
+  public static OpenLoopResult run(OpenLoopPlan plan, MixedLoadRunner.Target target)
       throws InterruptedException {
     return new OpenLoop(plan, target, Timeline.REAL).run();
   }
@@ -112,7 +112,7 @@ public final class OpenLoop {
       lateness.recordValue(Math.clamp(time.nanos() - at, 0, HIGHEST_NANOS));
     }
     underWay.incrementAndGet();
-    Mix.Kind kind = plan.mix().choose(random);
+    OperationMix.Kind kind = plan.mix().choose(random);
     CompletableFuture<String> answer = target.begin(0, kind, random.nextInt(plan.keys()));
     var _ =
         answer.whenComplete(
@@ -206,7 +206,7 @@ public final class OpenLoop {
   ///   if the client falls twice as far behind
   public record OpenLoopPlan(
       double perSecond,
-      Mix mix,
+      OperationMix mix,
       int keys,
       Duration settling,
       Duration duration,
@@ -216,7 +216,12 @@ public final class OpenLoop {
 
     /// Creates a plan that ends once responses take more than half a second (Little's law).
     public OpenLoopPlan(
-        double perSecond, Mix mix, int keys, Duration settling, Duration duration, long seed) {
+        double perSecond,
+        OperationMix mix,
+        int keys,
+        Duration settling,
+        Duration duration,
+        long seed) {
       this(perSecond, mix, keys, settling, duration, seed, Duration.ofMillis(500));
     }
 

@@ -1,6 +1,6 @@
 package dev.gamut.bench.ycsb;
 
-import static dev.gamut.bench.report.Rounding.rounded;
+import static dev.gamut.bench.report.MeasurementRounding.rounded;
 
 import dev.gamut.base.JsonFields;
 import dev.gamut.base.Text;
@@ -8,7 +8,7 @@ import dev.gamut.bench.comparison.Comparison;
 import dev.gamut.bench.comparison.ComparisonReport.Contestant;
 import dev.gamut.bench.comparison.SystemUnderTest;
 import dev.gamut.bench.comparison.SystemUnderTest.SystemUnavailableException;
-import dev.gamut.bench.host.Host;
+import dev.gamut.bench.host.BenchmarkHost;
 import dev.gamut.bench.ycsb.YcsbResult.Latency;
 import java.io.IOException;
 import java.time.Duration;
@@ -32,7 +32,7 @@ public final class YcsbComparison {
 
   private final YcsbPlan plan;
   private final String pageCache;
-  private final Map<String, Object> host = Host.describe();
+  private final Map<String, Object> host = BenchmarkHost.describe();
   private final List<Contestant> systems;
   private final List<Row> rows;
 
@@ -133,7 +133,7 @@ public final class YcsbComparison {
 
   public String toText() {
     List<String> lines = new ArrayList<>();
-    lines.add("host: " + Host.toText(host));
+    lines.add("host: " + BenchmarkHost.toText(host));
     lines.add("page cache: " + pageCache);
     systems.forEach(system -> lines.add(system.toText()));
     lines.add(

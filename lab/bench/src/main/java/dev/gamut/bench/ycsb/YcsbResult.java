@@ -1,6 +1,6 @@
 package dev.gamut.bench.ycsb;
 
-import static dev.gamut.bench.report.Rounding.rounded;
+import static dev.gamut.bench.report.MeasurementRounding.rounded;
 
 import dev.gamut.base.JsonFields;
 import dev.gamut.bench.host.StealTime;

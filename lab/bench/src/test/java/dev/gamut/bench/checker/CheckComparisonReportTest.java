@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.bench.checker.CheckComparison.CheckComparisonReport;
-import dev.gamut.bench.checker.CheckComparison.CheckPlan;
-import dev.gamut.bench.checker.CheckComparison.Judged;
-import dev.gamut.bench.checker.HardHistory.Workload;
+import dev.gamut.bench.checker.CheckerBenchmark.CheckComparisonReport;
+import dev.gamut.bench.checker.CheckerBenchmark.CheckPlan;
+import dev.gamut.bench.checker.CheckerBenchmark.Judged;
+import dev.gamut.bench.checker.CheckerBenchmarkHistory.Workload;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -22,7 +22,7 @@ final class CheckComparisonReportTest {
   }
 
   private static CheckComparisonReport report(List<Judged> ours, List<Judged> theirs) {
-    HardHistory.Shape shape = PLAN.shapes().getFirst();
+    CheckerBenchmarkHistory.Shape shape = PLAN.shapes().getFirst();
     return new CheckComparisonReport(
         PLAN, List.of(new CheckComparisonReport.Row(shape, ours, theirs)));
   }

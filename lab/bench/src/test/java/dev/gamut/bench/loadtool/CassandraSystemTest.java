@@ -9,7 +9,7 @@ import dev.gamut.bench.OperationType;
 import dev.gamut.bench.comparison.SystemUnderTest.PeerSettings;
 import dev.gamut.bench.comparison.SystemUnderTest.SystemUnavailableException;
 import dev.gamut.bench.loadtool.CassandraSystem.Java17;
-import dev.gamut.iosystem.program.Programs;
+import dev.gamut.iosystem.program.ExternalPrograms;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,7 +33,8 @@ final class CassandraSystemTest {
     LoadPlan plan = new LoadPlan(8, 100, 32, Duration.ofSeconds(1), 1);
     Path data = folder.resolve("data");
     try (CassandraSystem peer =
-        new CassandraSystem(new PeerSettings(Programs.cache(), data, 1, true, 768, _ -> {}))) {
+        new CassandraSystem(
+            new PeerSettings(ExternalPrograms.cache(), data, 1, true, 768, _ -> {}))) {
       peer.start();
       peer.fill(plan, _ -> {});
       for (OperationType work : List.of(OperationType.GET, OperationType.PUT)) {

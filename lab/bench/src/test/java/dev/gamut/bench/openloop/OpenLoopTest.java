@@ -3,8 +3,8 @@ package dev.gamut.bench.openloop;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.bench.mix.Mix;
-import dev.gamut.bench.mix.MixedLoop;
+import dev.gamut.bench.mix.MixedLoadRunner;
+import dev.gamut.bench.mix.OperationMix;
 import dev.gamut.bench.openloop.OpenLoop.Arrivals;
 import dev.gamut.bench.openloop.OpenLoop.OpenLoopPlan;
 import dev.gamut.bench.openloop.OpenLoop.OpenLoopResult;
@@ -37,11 +37,11 @@ final class OpenLoopTest {
         }
       };
 
-  private OpenLoopResult run(double perSecond, MixedLoop.Target target)
+  private OpenLoopResult run(double perSecond, MixedLoadRunner.Target target)
       throws InterruptedException {
     OpenLoopPlan plan =
         new OpenLoopPlan(
-            perSecond, Mix.parse("get=1"), 10, Duration.ZERO, Duration.ofSeconds(10), 3);
+            perSecond, OperationMix.parse("get=1"), 10, Duration.ZERO, Duration.ofSeconds(10), 3);
     return new OpenLoop(plan, target, time).run();
   }
 

@@ -126,7 +126,7 @@ final class EdnReader {
     Map<@Nullable Object, @Nullable Object> map = LinkedHashMap.newLinkedHashMap(all.size() / 2);
     for (int i = 0; i < all.size(); i += 2) {
       if (map.containsKey(all.get(i))) {
-        String key = Values.show(all.get(i));
+        String key = HistoryValueText.show(all.get(i));
         throw new HistoryFormatException(opened, "the map that starts here has " + key + " twice");
       }
       map.put(all.get(i), all.get(i + 1));
@@ -250,7 +250,7 @@ final class EdnReader {
   private Object named(String token) throws HistoryFormatException {
     char first = token.charAt(0);
     if (first == ':') {
-      return new Keyword(token.substring(1));
+      return new EdnKeyword(token.substring(1));
     }
     boolean signed = token.length() > 1 && (first == '-' || first == '+');
     char leading = signed ? token.charAt(1) : first;
@@ -269,7 +269,7 @@ final class EdnReader {
       boolean fraction = digits.indexOf('.') >= 0 || digits.indexOf('e') >= 0;
       return fraction || digits.indexOf('E') >= 0 ? Double.valueOf(digits) : whole(digits);
     } catch (NumberFormatException _) {
-      throw fault(Values.show(token) + " is not a valid number");
+      throw fault(HistoryValueText.show(token) + " is not a valid number");
     }
   }
 

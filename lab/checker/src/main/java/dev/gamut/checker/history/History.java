@@ -2,7 +2,7 @@ package dev.gamut.checker.history;
 
 import static dev.gamut.base.Invariant.require;
 
-import dev.gamut.checker.history.Completion.RecordedOutcome;
+import dev.gamut.checker.history.OperationCompletion.RecordedOutcome;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -79,7 +79,13 @@ public final class History {
           new Pending(
               this,
               new Operation(
-                  all.size(), process, key, function, argument, invocation, Completion.MISSING));
+                  all.size(),
+                  process,
+                  key,
+                  function,
+                  argument,
+                  invocation,
+                  OperationCompletion.MISSING));
       events++;
       all.add(pending);
       open.put(process, pending);
@@ -126,31 +132,31 @@ public final class History {
     /// It did not take effect. Of a conditional operation this says that the condition did not
     /// hold, and is judged; [#fail(Object, long)] with a reason says only that it was not done.
     public void fail(long nanos) {
-      end(RecordedOutcome.FAIL, NotRecorded.UNSAID, null, null, nanos);
+      end(RecordedOutcome.FAIL, UnrecordedValue.UNSAID, null, null, nanos);
     }
 
     /// It did not take effect, for a reason other than its condition.
     public void fail(Object error, long nanos) {
-      end(RecordedOutcome.FAIL, NotRecorded.UNSAID, null, error, nanos);
+      end(RecordedOutcome.FAIL, UnrecordedValue.UNSAID, null, error, nanos);
     }
 
     /// Nobody knows whether it took effect, or will.
     public void info(long nanos) {
-      end(RecordedOutcome.INFO, NotRecorded.UNSAID, null, null, nanos);
+      end(RecordedOutcome.INFO, UnrecordedValue.UNSAID, null, null, nanos);
     }
 
     /// It had been acknowledged, and it turned out that it did not take effect.
     public void revoke(Object error) {
-      Completion before = operation.completion();
+      OperationCompletion before = operation.completion();
       require(
           before.outcome() == RecordedOutcome.OK,
           "operation %d was not acknowledged",
           operation.index());
       operation =
           operation.ending(
-              new Completion(
+              new OperationCompletion(
                   RecordedOutcome.FAIL,
-                  NotRecorded.UNSAID,
+                  UnrecordedValue.UNSAID,
                   null,
                   error,
                   before.event(),
@@ -169,7 +175,8 @@ public final class History {
           operation.index(),
           operation.process());
       operation =
-          operation.ending(new Completion(outcome, value, version, error, builder.events++, nanos));
+          operation.ending(
+              new OperationCompletion(outcome, value, version, error, builder.events++, nanos));
     }
 
     Operation operation() {

@@ -1,15 +1,15 @@
 package dev.gamut.checker.history;
 
-import dev.gamut.checker.history.Assembler.Event;
+import dev.gamut.checker.history.HistoryAssembler.Event;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Reads a history from text, in whichever [HistoryFormat] it is. Reads all or nothing.
 public final class HistoryReader {
-  private final Assembler assembler;
+  private final HistoryAssembler assembler;
 
   private HistoryReader(boolean independent) {
-    this.assembler = new Assembler(independent);
+    this.assembler = new HistoryAssembler(independent);
   }
 
   /// Reads a history in whichever format it is.
@@ -41,7 +41,7 @@ public final class HistoryReader {
     switch (format) {
       case EDN -> reader.readEdn(text);
       case LOG -> reader.readLog(text);
-      case JSON_LINES -> new JsonLines(reader.assembler).read(text);
+      case JSON_LINES -> new JsonHistoryReader(reader.assembler).read(text);
     }
     History history = reader.assembler.history();
     if (history.operations().isEmpty()) {
@@ -89,9 +89,9 @@ public final class HistoryReader {
     }
     if (!(form instanceof Map<?, ?> map)) {
       throw new HistoryFormatException(
-          line, "expected an operation (a map), but found " + Values.show(form));
+          line, "expected an operation (a map), but found " + HistoryValueText.show(form));
     }
-    assembler.add(line, map, Keyword::new);
+    assembler.add(line, map, EdnKeyword::new);
     return true;
   }
 
@@ -116,17 +116,17 @@ public final class HistoryReader {
     rest = rest.startsWith("-") ? rest.substring(1) : rest;
     EdnReader edn = new EdnReader(rest, line);
     if (!rest.isBlank() && edn.read() instanceof Long process) {
-      if (edn.read() instanceof Keyword type) {
-        String function = Assembler.word(line, edn.read(), new Keyword("f"));
+      if (edn.read() instanceof EdnKeyword type) {
+        String function = HistoryAssembler.word(line, edn.read(), new EdnKeyword("f"));
         Object value = edn.read();
         Object error = value instanceof EdnReader.End ? null : edn.read();
         assembler.add(
             new Event(
                 line,
-                Assembler.process(line, process),
+                HistoryAssembler.process(line, process),
                 type.name(),
                 function,
-                value instanceof EdnReader.End ? NotRecorded.UNSAID : value,
+                value instanceof EdnReader.End ? UnrecordedValue.UNSAID : value,
                 null,
                 null,
                 error instanceof EdnReader.End ? null : error,

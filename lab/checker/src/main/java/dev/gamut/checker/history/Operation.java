@@ -1,6 +1,6 @@
 package dev.gamut.checker.history;
 
-import dev.gamut.checker.history.Completion.RecordedOutcome;
+import dev.gamut.checker.history.OperationCompletion.RecordedOutcome;
 import org.jspecify.annotations.Nullable;
 
 /// One operation of one process, from its invocation to its completion.
@@ -17,7 +17,7 @@ public record Operation(
     String function,
     @Nullable Object argument,
     Invocation invocation,
-    Completion completion) {
+    OperationCompletion completion) {
 
   /// The beginning of an operation.
   ///
@@ -33,7 +33,7 @@ public record Operation(
   public record Initial(@Nullable Object key, String function, @Nullable Object argument) {}
 
   /// The same with another end.
-  public Operation ending(Completion end) {
+  public Operation ending(OperationCompletion end) {
     return new Operation(index, process, key, function, argument, invocation, end);
   }
 
@@ -47,12 +47,12 @@ public record Operation(
         function,
         argument,
         new Invocation(invocation.event() + events, invocation.nanos(), invocation.line()),
-        new Completion(
+        new OperationCompletion(
             completion.outcome(),
             completion.value(),
             completion.version(),
             completion.error(),
-            end == Completion.NEVER ? end : end + events,
+            end == OperationCompletion.NEVER ? end : end + events,
             completion.nanos()));
   }
 
@@ -61,9 +61,10 @@ public record Operation(
   }
 
   /// The event by which this operation has certainly taken effect, if it ever does: that of its
-  /// completion, or [Completion#NEVER] when it is indeterminate, whenever its client gave up.
+  /// completion, or [OperationCompletion#NEVER] when it is indeterminate, whenever its client gave
+  /// up.
   public int deadline() {
-    return outcome() == RecordedOutcome.INFO ? Completion.NEVER : completion.event();
+    return outcome() == RecordedOutcome.INFO ? OperationCompletion.NEVER : completion.event();
   }
 
   /// For people: `3: cas [1 2] → fail`.
@@ -71,20 +72,20 @@ public record Operation(
     StringBuilder text = new StringBuilder(48);
     text.append(process == INITIAL ? "initially" : process).append(": ").append(function);
     if (argument != null) {
-      text.append(' ').append(Values.show(argument));
+      text.append(' ').append(HistoryValueText.show(argument));
     }
     if (process == INITIAL) {
       return text.toString();
     }
     text.append(" → ").append(outcome().word());
-    if (outcome() == RecordedOutcome.OK && completion.value() != NotRecorded.UNSAID) {
-      text.append(' ').append(Values.show(completion.value()));
+    if (outcome() == RecordedOutcome.OK && completion.value() != UnrecordedValue.UNSAID) {
+      text.append(' ').append(HistoryValueText.show(completion.value()));
     }
     if (completion.version() != null) {
-      text.append(" @").append(Values.show(completion.version()));
+      text.append(" @").append(HistoryValueText.show(completion.version()));
     }
     if (completion.error() != null) {
-      text.append(" (").append(Values.show(completion.error())).append(')');
+      text.append(" (").append(HistoryValueText.show(completion.error())).append(')');
     }
     return text.toString();
   }

@@ -1,6 +1,6 @@
 package dev.gamut.checker.linearizability;
 
-import dev.gamut.checker.history.Completion;
+import dev.gamut.checker.history.OperationCompletion;
 import dev.gamut.checker.linearizability.problem.IntStack;
 import dev.gamut.checker.linearizability.problem.ModelMachine;
 import java.util.Arrays;
@@ -8,7 +8,7 @@ import java.util.Arrays;
 /// What may be placed next, best first: a stack of moves and the states after them, one segment for
 /// each configuration on the way.
 final class CandidateStack {
-  private final Configuration board;
+  private final SearchConfiguration board;
   private final ModelMachine machine;
   private final RequiredOperations placeable;
   private final IndeterminateOperations indeterminate;
@@ -36,7 +36,7 @@ final class CandidateStack {
   /// is tried cannot be told from what is open alone.
   private final boolean refusals;
 
-  CandidateStack(Configuration board) {
+  CandidateStack(SearchConfiguration board) {
     this.board = board;
     machine = board.machine;
     placeable = board.placeable;
@@ -74,9 +74,11 @@ final class CandidateStack {
     survey++;
     anything = refusals;
     growing = false;
-    EntryList agenda = board.agenda;
-    for (int entry = agenda.first(); EntryList.isCall(entry); entry = agenda.after(entry)) {
-      int operation = EntryList.operation(entry);
+    UnlinearizedOperations agenda = board.agenda;
+    for (int entry = agenda.first();
+        UnlinearizedOperations.isCall(entry);
+        entry = agenda.after(entry)) {
+      int operation = UnlinearizedOperations.operation(entry);
       int transition = placeable.transition(operation);
       if (surveyed[transition] != survey || operation < dueFirst[transition]) {
         surveyed[transition] = survey;
@@ -100,9 +102,11 @@ final class CandidateStack {
     int state = board.state();
     int urgent = board.position();
     boolean stuck = machine.step(state, placeable.transition(urgent)) == ModelMachine.ILLEGAL;
-    EntryList agenda = board.agenda;
-    for (int entry = agenda.first(); EntryList.isCall(entry); entry = agenda.after(entry)) {
-      int operation = EntryList.operation(entry);
+    UnlinearizedOperations agenda = board.agenda;
+    for (int entry = agenda.first();
+        UnlinearizedOperations.isCall(entry);
+        entry = agenda.after(entry)) {
+      int operation = UnlinearizedOperations.operation(entry);
       if (dueFirst[placeable.transition(operation)] == operation) {
         consider(from, state, operation, stuck);
       }
@@ -118,7 +122,8 @@ final class CandidateStack {
   /// In sight or out of sight: first whichever is more likely to be right.
   private int hiddenRank(int state, int urgent) {
     int next = machine.step(state, placeable.transition(urgent));
-    boolean wanted = board.supply.earliestNeed(next, Completion.NEVER) != Completion.NEVER;
+    boolean wanted =
+        board.supply.earliestNeed(next, OperationCompletion.NEVER) != OperationCompletion.NEVER;
     return wanted ? placeable.deadline(urgent) : placeable.deadline(urgent) - 1;
   }
 
@@ -136,7 +141,7 @@ final class CandidateStack {
     boolean frees = stuck && machine.step(next, urgent) != ModelMachine.ILLEGAL;
     int deadline = placeable.deadline(operation);
     int rank = Math.min(deadline, board.supply.earliestNeed(next, deadline));
-    insert(from, frees ? rank - Completion.NEVER : rank, operation, next);
+    insert(from, frees ? rank - OperationCompletion.NEVER : rank, operation, next);
   }
 
   /// Indeterminate operations are tried last, but for those that make the most urgent operation

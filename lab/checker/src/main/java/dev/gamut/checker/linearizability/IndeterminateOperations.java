@@ -1,7 +1,7 @@
 package dev.gamut.checker.linearizability;
 
+import dev.gamut.checker.linearizability.problem.LinearizationProblem;
 import dev.gamut.checker.linearizability.problem.ModelMachine;
-import dev.gamut.checker.linearizability.problem.Problem;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -52,8 +52,8 @@ final class IndeterminateOperations {
     this.guards = pack();
   }
 
-  static IndeterminateOperations of(Problem problem) {
-    int[] order = KeySort.ascending(problem.calls());
+  static IndeterminateOperations of(LinearizationProblem problem) {
+    int[] order = PrimitiveIndexSort.ascending(problem.calls());
     Map<Integer, List<Integer>> members = new LinkedHashMap<>();
     for (int each : order) {
       if (problem.optional(each)) {

@@ -3,11 +3,11 @@ package dev.gamut.checker.linearizability;
 import dev.gamut.checker.history.History;
 import dev.gamut.checker.history.Operation;
 import dev.gamut.checker.linearizability.model.Model;
-import dev.gamut.checker.linearizability.model.Specification;
+import dev.gamut.checker.linearizability.model.ModelSpecification;
 import dev.gamut.checker.linearizability.problem.CheckOptions;
-import dev.gamut.checker.linearizability.problem.KeyResult;
-import dev.gamut.checker.linearizability.problem.KeyResult.Verdict;
-import dev.gamut.checker.linearizability.problem.Problem;
+import dev.gamut.checker.linearizability.problem.KeyCheckResult;
+import dev.gamut.checker.linearizability.problem.KeyCheckResult.Verdict;
+import dev.gamut.checker.linearizability.problem.LinearizationProblem;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -58,7 +58,7 @@ public final class LinearizabilityChecker {
       }
     }
     LinearizabilityChecker checker = new LinearizabilityChecker(limits);
-    for (Specification.Partition partition : model.specification().partition(history)) {
+    for (ModelSpecification.Partition partition : model.specification().partition(history)) {
       checker.jobs.add(new Job(partition, model, options));
     }
     checker.run();
@@ -99,7 +99,7 @@ public final class LinearizabilityChecker {
 
   private CheckResult result(Model model) {
     Verdict verdict = Verdict.LINEARIZABLE;
-    List<KeyResult> keys = new ArrayList<>(jobs.size());
+    List<KeyCheckResult> keys = new ArrayList<>(jobs.size());
     int explained = 0;
     for (Job job : jobs) {
       if (job.verdict == Verdict.NOT_LINEARIZABLE && explained++ < EXPLAINED_MAX) {
@@ -117,20 +117,20 @@ public final class LinearizabilityChecker {
 
   /// The search on one key, begun when its turn first comes and let go of when it is decided.
   private static final class Job {
-    private final Specification.Partition partition;
+    private final ModelSpecification.Partition partition;
     private final Model model;
     private final CheckOptions options;
-    private @Nullable Problem problem;
+    private @Nullable LinearizationProblem problem;
     private @Nullable WitnessBuilder witness;
-    private @Nullable Search search;
+    private @Nullable LinearizationSearch search;
     private Verdict verdict = Verdict.UNDECIDED;
     private long steps;
     private long witnessSteps;
-    private List<KeyResult.Placed> placed = List.of();
+    private List<KeyCheckResult.Placed> placed = List.of();
     private @Nullable Operation stuck;
     private int due;
 
-    Job(Specification.Partition partition, Model model, CheckOptions options) {
+    Job(ModelSpecification.Partition partition, Model model, CheckOptions options) {
       this.partition = partition;
       this.model = model;
       this.options = options;
@@ -151,12 +151,12 @@ public final class LinearizabilityChecker {
       return steps - before;
     }
 
-    private void tryWitness(Problem compiled, WitnessBuilder builder, long budget) {
+    private void tryWitness(LinearizationProblem compiled, WitnessBuilder builder, long budget) {
       builder.run(budget);
       witnessSteps = builder.steps();
       steps = witnessSteps;
       int[] order = builder.order();
-      if (order != null && Witness.isValid(compiled, order)) {
+      if (order != null && LinearizationValidator.isValid(compiled, order)) {
         verdict = Verdict.LINEARIZABLE;
         placed = compiled.placed(order, partition.operations());
       }
@@ -165,19 +165,19 @@ public final class LinearizabilityChecker {
       }
     }
 
-    private void search(Problem compiled, long budget) {
+    private void search(LinearizationProblem compiled, long budget) {
       if (search == null) {
-        search = new Search(compiled);
+        search = new LinearizationSearch(compiled);
       }
-      Search.Status status = search.run(budget);
+      LinearizationSearch.Status status = search.run(budget);
       steps = witnessSteps + search.steps();
-      if (status != Search.Status.RUNNING) {
+      if (status != LinearizationSearch.Status.RUNNING) {
         decide(compiled, search);
       }
     }
 
-    private void decide(Problem decided, Search finished) {
-      boolean good = finished.status() == Search.Status.LINEARIZABLE;
+    private void decide(LinearizationProblem decided, LinearizationSearch finished) {
+      boolean good = finished.status() == LinearizationSearch.Status.LINEARIZABLE;
       verdict = good ? Verdict.LINEARIZABLE : Verdict.NOT_LINEARIZABLE;
       placed = decided.placed(finished.order(), partition.operations());
       if (!good) {
@@ -189,8 +189,8 @@ public final class LinearizabilityChecker {
 
     void explain() {
       if (stuck != null) {
-        LongestPrefix.Found found =
-            new LongestPrefix(partition, model, options, EXPLAINED_STEPS).find(due);
+        LinearizablePrefixSearch.Found found =
+            new LinearizablePrefixSearch(partition, model, options, EXPLAINED_STEPS).find(due);
         placed = found == null ? placed : found.order();
         stuck = found == null ? stuck : found.stuck();
       }
@@ -200,8 +200,8 @@ public final class LinearizabilityChecker {
       return witness != null ? witness.remembered() : search == null ? 0 : search.remembered();
     }
 
-    KeyResult result() {
-      return new KeyResult(
+    KeyCheckResult result() {
+      return new KeyCheckResult(
           partition.key(), verdict, partition.operations().size(), steps, placed, stuck, waiting());
     }
 

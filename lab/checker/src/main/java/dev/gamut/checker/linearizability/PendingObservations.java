@@ -1,8 +1,8 @@
 package dev.gamut.checker.linearizability;
 
+import dev.gamut.checker.linearizability.problem.LinearizationProblem;
 import dev.gamut.checker.linearizability.problem.ModelMachine;
-import dev.gamut.checker.linearizability.problem.Problem;
-import dev.gamut.checker.linearizability.problem.Span;
+import dev.gamut.checker.linearizability.problem.ModelMachineRange;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -19,7 +19,7 @@ public final class PendingObservations {
   private static final int NOTHING = -1;
 
   private final ModelMachine machine;
-  private final Problem problem;
+  private final LinearizationProblem problem;
   private final int size;
   private final int[] needs;
 
@@ -28,30 +28,30 @@ public final class PendingObservations {
   private final int[] brings;
 
   private final int[][] bringing;
-  private final Span[] spans;
+  private final ModelMachineRange[] spans;
 
   /// Lists of operations, each closed by a sentinel of its thing or span, numbered from `size` on.
-  private final LinkedNumbers open;
+  private final IntLinkedLists open;
 
-  private final LinkedNumbers coming;
+  private final IntLinkedLists coming;
 
-  PendingObservations(Problem problem) {
+  PendingObservations(LinearizationProblem problem) {
     this.problem = problem;
     machine = problem.machine();
     size = problem.size();
     needs = new int[size];
     brings = new int[size];
-    Map<Span, Integer> numbers = new LinkedHashMap<>();
+    Map<ModelMachineRange, Integer> numbers = new LinkedHashMap<>();
     for (int i = 0; i < size; i++) {
       needs[i] = problem.optional(i) ? NOTHING : machine.needs(problem.transition(i));
-      Span brought = machine.brought(problem.transition(i));
+      ModelMachineRange brought = machine.brought(problem.transition(i));
       brings[i] =
           brought.isEmpty() ? NOTHING : numbers.computeIfAbsent(brought, _ -> numbers.size());
     }
-    spans = numbers.keySet().toArray(Span[]::new);
+    spans = numbers.keySet().toArray(ModelMachineRange[]::new);
     bringing = bringing();
-    open = new LinkedNumbers(size + machine.things());
-    coming = new LinkedNumbers(size + spans.length);
+    open = new IntLinkedLists(size + machine.things());
+    coming = new IntLinkedLists(size + spans.length);
     if (machine.things() > 0) {
       fill();
     }
@@ -59,7 +59,7 @@ public final class PendingObservations {
 
   private int[][] bringing() {
     int[] counts = new int[machine.things()];
-    for (Span span : spans) {
+    for (ModelMachineRange span : spans) {
       for (int thing = span.from(); thing < span.to(); thing++) {
         counts[thing]++;
       }
@@ -75,12 +75,12 @@ public final class PendingObservations {
   }
 
   private void fill() {
-    for (int operation : KeySort.ascending(problem.deadlines())) {
+    for (int operation : PrimitiveIndexSort.ascending(problem.deadlines())) {
       if (needs[operation] != NOTHING) {
         open.append(size + needs[operation], operation);
       }
     }
-    for (int operation : KeySort.ascending(problem.calls())) {
+    for (int operation : PrimitiveIndexSort.ascending(problem.calls())) {
       if (brings[operation] != NOTHING) {
         coming.append(size + brings[operation], operation);
       }
@@ -119,10 +119,10 @@ public final class PendingObservations {
 
   /// Whether something that must be found can never be, whatever is placed after `state`.
   boolean lacks(int state) {
-    return isAnyLost(new Span(0, machine.things()), machine.reach(state));
+    return isAnyLost(new ModelMachineRange(0, machine.things()), machine.reach(state));
   }
 
-  private boolean isAnyLost(Span some, Span kept) {
+  private boolean isAnyLost(ModelMachineRange some, ModelMachineRange kept) {
     for (int thing = some.from(); thing < some.to(); thing++) {
       if (!kept.has(thing) && isLost(thing)) {
         return true;

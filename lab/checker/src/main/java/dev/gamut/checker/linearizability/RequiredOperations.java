@@ -1,6 +1,6 @@
 package dev.gamut.checker.linearizability;
 
-import dev.gamut.checker.linearizability.problem.Problem;
+import dev.gamut.checker.linearizability.problem.LinearizationProblem;
 import java.util.Arrays;
 import java.util.PriorityQueue;
 
@@ -23,7 +23,7 @@ final class RequiredOperations {
   private final int moreWords;
   private final int fewerWords;
 
-  private RequiredOperations(Problem problem, int[] source) {
+  private RequiredOperations(LinearizationProblem problem, int[] source) {
     int count = source.length;
     this.source = source;
     this.call = new int[count];
@@ -42,7 +42,7 @@ final class RequiredOperations {
     }
     this.placedBit = new int[count];
     this.settledBit = new int[count];
-    int[] byCall = KeySort.ascending(call);
+    int[] byCall = PrimitiveIndexSort.ascending(call);
     exactWords = 1 + words(assign(others, byCall, placedBit));
     int looking = words(assign(looks, byCall, placedBit));
     int overwriting = words(assign(overwritable, byCall, placedBit));
@@ -55,8 +55,8 @@ final class RequiredOperations {
     shift(overwritable, placedBit, exactWords + moreWords);
   }
 
-  static RequiredOperations of(Problem problem) {
-    int[] byDeadline = KeySort.ascending(problem.deadlines());
+  static RequiredOperations of(LinearizationProblem problem) {
+    int[] byDeadline = PrimitiveIndexSort.ascending(problem.deadlines());
     int count = 0;
     while (count < byDeadline.length && !problem.optional(byDeadline[count])) {
       count++;

@@ -1,8 +1,8 @@
 package dev.gamut.checker.linearizability;
 
-import dev.gamut.checker.history.Completion;
+import dev.gamut.checker.history.OperationCompletion;
+import dev.gamut.checker.linearizability.problem.LinearizationProblem;
 import dev.gamut.checker.linearizability.problem.ModelMachine;
-import dev.gamut.checker.linearizability.problem.Problem;
 import dev.gamut.checker.linearizability.problem.VersionOrder;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -24,11 +24,11 @@ import org.jspecify.annotations.Nullable;
 /// absent after a delete that timed out.
 ///
 /// The builder is a heuristic with a budget linear in the number of operations. Finding no order
-/// proves nothing, and an order that it finds counts only if [Witness] validates it.
+/// proves nothing, and an order that it finds counts only if [LinearizationValidator] validates it.
 final class WitnessBuilder {
   private static final int STEPS_PER_OPERATION = 500;
 
-  private final Problem problem;
+  private final LinearizationProblem problem;
   private final List<VersionOrder.Write> versioned;
   private final boolean[] isVersioned;
 
@@ -70,7 +70,7 @@ final class WitnessBuilder {
     private List<Integer> open = new ArrayList<>();
 
     /// The earliest deadline among the open operations.
-    private int horizon = Completion.NEVER;
+    private int horizon = OperationCompletion.NEVER;
 
     private int versionsPlaced;
     private BitSet usedIndeterminate = new BitSet();
@@ -106,7 +106,7 @@ final class WitnessBuilder {
     }
 
     private void openInvoked() {
-      horizon = Completion.NEVER;
+      horizon = OperationCompletion.NEVER;
       open.forEach(operation -> horizon = Math.min(horizon, problem.deadline(operation)));
       while (invoked < required.length && problem.call(required[invoked]) < horizon) {
         horizon = Math.min(horizon, problem.deadline(required[invoked]));
@@ -127,7 +127,7 @@ final class WitnessBuilder {
     }
   }
 
-  WitnessBuilder(Problem problem) {
+  WitnessBuilder(LinearizationProblem problem) {
     this.problem = problem;
     this.versioned = problem.versionOrder().writes();
     this.isVersioned = new boolean[problem.size()];

@@ -3,10 +3,10 @@ package dev.gamut.checker.lock;
 import static dev.gamut.base.Invariant.require;
 
 import dev.gamut.checker.anomaly.Anomaly;
-import dev.gamut.checker.anomaly.Judgement;
+import dev.gamut.checker.anomaly.ConsistencyVerdict;
 import dev.gamut.checker.history.History;
 import dev.gamut.checker.history.HistoryFormatException;
-import dev.gamut.checker.lock.LockReader.LockHistory;
+import dev.gamut.checker.lock.LockHistoryReader.LockHistory;
 import dev.gamut.checker.lock.LockRules.Breach;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -35,24 +35,25 @@ public final class LockChecker {
   /// Whether the operations carry tokens; other histories of locks are for the plain mutex of the
   /// linearizability checker.
   public static boolean hasTokens(History history) {
-    return LockReader.hasTokens(history.operations());
+    return LockHistoryReader.hasTokens(history.operations());
   }
 
   /// Judges locks that one session at a time may hold.
   ///
   /// @throws HistoryFormatException when an operation is none of those, or has no token
-  public static Judgement check(History history) throws HistoryFormatException {
+  public static ConsistencyVerdict check(History history) throws HistoryFormatException {
     return check(history, 1);
   }
 
   /// @param permits how many sessions may hold a lock at once. Of more than one, writes are not
   ///   judged: an older token may still be valid
   /// @throws HistoryFormatException when an operation is none of those, or has no token
-  public static Judgement check(History history, int permits) throws HistoryFormatException {
+  public static ConsistencyVerdict check(History history, int permits)
+      throws HistoryFormatException {
     require(permits > 0, "permits not positive: %d", permits);
     List<Breach> breaches = new ArrayList<>();
     boolean writes = false;
-    for (LockHistory lock : LockReader.read(history)) {
+    for (LockHistory lock : LockHistoryReader.read(history)) {
       breaches.addAll(LockRules.broken(lock, permits));
       writes |= !lock.writes().isEmpty();
     }
@@ -63,7 +64,7 @@ public final class LockChecker {
             .map(Breach::anomaly)
             .toList();
     String level = permits == 1 ? "exclusive" : "limited to " + permits;
-    Judgement judgement = Judgement.of(history, level, first);
+    ConsistencyVerdict judgement = ConsistencyVerdict.of(history, level, first);
     return permits > 1 && writes
         ? judgement.noting(
             "Writes were not checked: with several holders, an older token may still be"

@@ -2,11 +2,11 @@ package dev.gamut.checker.lock;
 
 import dev.gamut.base.Text;
 import dev.gamut.checker.anomaly.Anomaly;
-import dev.gamut.checker.anomaly.Phrases;
+import dev.gamut.checker.anomaly.OperationDescriptions;
 import dev.gamut.checker.history.Operation;
-import dev.gamut.checker.lock.LockReader.Grant;
-import dev.gamut.checker.lock.LockReader.LockHistory;
-import dev.gamut.checker.lock.LockReader.TokenUse;
+import dev.gamut.checker.lock.LockHistoryReader.Grant;
+import dev.gamut.checker.lock.LockHistoryReader.LockHistory;
+import dev.gamut.checker.lock.LockHistoryReader.TokenUse;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -32,7 +32,7 @@ final class LockRules {
   private LockRules(LockHistory lock, int permits) {
     this.lock = lock;
     this.permits = permits;
-    this.name = lock.key() == null ? "the lock" : Phrases.name(lock.key());
+    this.name = lock.key() == null ? "the lock" : OperationDescriptions.name(lock.key());
   }
 
   static List<Breach> broken(LockHistory lock, int permits) {
@@ -71,7 +71,7 @@ final class LockRules {
             session(first),
             first.token(),
             where(first),
-            end == null ? "never released it" : later(end) + Phrases.where(end));
+            end == null ? "never released it" : later(end) + OperationDescriptions.where(end));
     List<Operation> operations = new ArrayList<>();
     operations.add(first.operation());
     operations.add(second.acquire().operation());
@@ -199,6 +199,6 @@ final class LockRules {
   }
 
   private static String where(TokenUse use) {
-    return Phrases.where(use.operation());
+    return OperationDescriptions.where(use.operation());
   }
 }

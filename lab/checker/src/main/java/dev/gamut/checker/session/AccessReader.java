@@ -2,11 +2,11 @@ package dev.gamut.checker.session;
 
 import dev.gamut.base.Text;
 import dev.gamut.checker.anomaly.Anomaly;
-import dev.gamut.checker.anomaly.Phrases;
-import dev.gamut.checker.history.Completion.RecordedOutcome;
+import dev.gamut.checker.anomaly.OperationDescriptions;
 import dev.gamut.checker.history.History;
 import dev.gamut.checker.history.HistoryFormatException;
 import dev.gamut.checker.history.Operation;
+import dev.gamut.checker.history.OperationCompletion.RecordedOutcome;
 import dev.gamut.checker.linearizability.problem.CheckOptions.NilReads;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,7 +22,7 @@ final class AccessReader {
   private final History history;
   private final Map<@Nullable Object, RecordedWrites> byKey = new HashMap<>();
   private final List<RecordedWrites> keys = new ArrayList<>();
-  private final @Nullable Effect[] effects;
+  private final @Nullable KeyAccessEffect[] effects;
 
   /// Reads that no write explains.
   final List<Anomaly> anomalies = new ArrayList<>();
@@ -38,11 +38,11 @@ final class AccessReader {
   AccessReader(History history, NilReads nilReads) throws HistoryFormatException {
     List<Operation> operations = history.operations();
     this.history = history;
-    this.effects = new Effect[operations.size()];
+    this.effects = new KeyAccessEffect[operations.size()];
     this.keyOf = new int[operations.size()];
     this.sources = new int[operations.size()];
     for (Operation each : operations) {
-      Effect effect = Effect.of(each, nilReads);
+      KeyAccessEffect effect = KeyAccessEffect.of(each, nilReads);
       RecordedWrites key = byKey.computeIfAbsent(each.key(), this::newKey);
       keyOf[each.index()] = key.number;
       if (effect.writes()) {
@@ -51,7 +51,7 @@ final class AccessReader {
       effects[each.index()] = each.outcome() == RecordedOutcome.FAIL ? null : effect;
     }
     for (Operation each : operations) {
-      Effect effect = effects[each.index()];
+      KeyAccessEffect effect = effects[each.index()];
       sources[each.index()] =
           effect != null && effect.reads() ? source(each, effect) : RecordedWrites.UNKNOWN;
     }
@@ -68,8 +68,8 @@ final class AccessReader {
     return unclear.size();
   }
 
-  Accesses accesses() {
-    return Accesses.of(history, keys, effects, this);
+  SessionAccesses accesses() {
+    return SessionAccesses.of(history, keys, effects, this);
   }
 
   /// What a session knew of a key: its latest write there, and whether it wrote or read any.
@@ -111,7 +111,7 @@ final class AccessReader {
                   : RecordedWrites.UNKNOWN;
         }
       }
-      Effect effect = effects[i];
+      KeyAccessEffect effect = effects[i];
       if (effect != null && each.outcome() == RecordedOutcome.OK) {
         boolean writes = effect.writes();
         boolean read = sources[i] >= 0;
@@ -126,7 +126,7 @@ final class AccessReader {
     unclear = still;
   }
 
-  private int source(Operation read, Effect effect) throws HistoryFormatException {
+  private int source(Operation read, KeyAccessEffect effect) throws HistoryFormatException {
     RecordedWrites key = keys.get(keyOf[read.index()]);
     int source = key.source(effect);
     boolean certain = read.outcome() == RecordedOutcome.OK;
@@ -153,11 +153,11 @@ final class AccessReader {
     List<Operation> writers = value == null ? List.of() : key.repeated(value);
     StringBuilder where = new StringBuilder();
     for (Operation each : writers.subList(0, Math.min(2, writers.size()))) {
-      where.append(where.isEmpty() ? "" : " and").append(Phrases.where(each));
+      where.append(where.isEmpty() ? "" : " and").append(OperationDescriptions.where(each));
     }
     return new HistoryFormatException(
         read.invocation().line(),
-        Phrases.held(key.key, value)
+        OperationDescriptions.held(key.key, value)
             + " was written more than once"
             + where
             + ", so the write that this operation observed is ambiguous. Levels weaker"
@@ -170,14 +170,16 @@ final class AccessReader {
     String sentence =
         Text.format(
             "session %d read %s%s",
-            read.process(), Phrases.held(key.key, value), Phrases.where(read));
+            read.process(),
+            OperationDescriptions.held(key.key, value),
+            OperationDescriptions.where(read));
     if (failed != null) {
       return Anomaly.of(
           "ThinAirRead",
           sentence
               + Text.format(
                   ", which session %d had failed to write%s",
-                  failed.process(), Phrases.where(failed)),
+                  failed.process(), OperationDescriptions.where(failed)),
           failed,
           read);
     }

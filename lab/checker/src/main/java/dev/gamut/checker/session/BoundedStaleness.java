@@ -4,20 +4,20 @@ import static dev.gamut.base.Invariant.require;
 
 import dev.gamut.base.Text;
 import dev.gamut.checker.anomaly.Anomaly;
-import dev.gamut.checker.anomaly.Judgement;
-import dev.gamut.checker.anomaly.Phrases;
-import dev.gamut.checker.history.Completion;
-import dev.gamut.checker.history.Completion.RecordedOutcome;
+import dev.gamut.checker.anomaly.ConsistencyVerdict;
+import dev.gamut.checker.anomaly.OperationDescriptions;
 import dev.gamut.checker.history.History;
 import dev.gamut.checker.history.HistoryFormatException;
-import dev.gamut.checker.history.NotRecorded;
 import dev.gamut.checker.history.Operation;
+import dev.gamut.checker.history.OperationCompletion;
+import dev.gamut.checker.history.OperationCompletion.RecordedOutcome;
+import dev.gamut.checker.history.UnrecordedValue;
 import dev.gamut.checker.linearizability.CheckResult;
 import dev.gamut.checker.linearizability.Limits;
 import dev.gamut.checker.linearizability.LinearizabilityChecker;
 import dev.gamut.checker.linearizability.model.Model;
 import dev.gamut.checker.linearizability.problem.CheckOptions;
-import dev.gamut.checker.linearizability.problem.KeyResult;
+import dev.gamut.checker.linearizability.problem.KeyCheckResult;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -48,7 +48,7 @@ public final class BoundedStaleness {
   /// @param boundNanos how old what a read returns may be
   /// @throws HistoryFormatException when the history does not say when its operations began and
   ///   ended
-  public static Judgement check(History history, Model model, long boundNanos, Options how)
+  public static ConsistencyVerdict check(History history, Model model, long boundNanos, Options how)
       throws HistoryFormatException {
     require(boundNanos >= 0, "the bound is negative: %d", boundNanos);
     BoundedStaleness staleness = new BoundedStaleness(history, boundNanos);
@@ -56,10 +56,12 @@ public final class BoundedStaleness {
     CheckResult result = LinearizabilityChecker.check(earlier, model, how.options(), how.limits());
     String level = "bounded=" + time(boundNanos);
     return switch (result.verdict()) {
-      case LINEARIZABLE -> Judgement.kept(history, level);
+      case LINEARIZABLE -> ConsistencyVerdict.kept(history, level);
       case NOT_LINEARIZABLE ->
-          Judgement.of(history, level, result.violated().stream().map(staleness::anomaly).toList());
-      case UNDECIDED -> Judgement.undecided(history, level, "the search reached its limit");
+          ConsistencyVerdict.of(
+              history, level, result.violated().stream().map(staleness::anomaly).toList());
+      case UNDECIDED ->
+          ConsistencyVerdict.undecided(history, level, "the search reached its limit");
     };
   }
 
@@ -79,7 +81,7 @@ public final class BoundedStaleness {
     long[] times = new long[history.events()];
     for (Operation each : history.operations()) {
       times[each.invocation().event()] = each.invocation().nanos();
-      if (each.completion().event() != Completion.NEVER) {
+      if (each.completion().event() != OperationCompletion.NEVER) {
         times[each.completion().event()] = each.completion().nanos();
       }
     }
@@ -118,7 +120,7 @@ public final class BoundedStaleness {
       List<Operation> others = begins.get(event);
       begins.set(event, others.isEmpty() ? new ArrayList<>(2) : others);
       begins.get(event).add(each);
-      if (each.completion().event() != Completion.NEVER) {
+      if (each.completion().event() != OperationCompletion.NEVER) {
         ends.set(each.completion().event(), each);
       }
     }
@@ -137,7 +139,7 @@ public final class BoundedStaleness {
     return builder.build();
   }
 
-  private static void end(History.Pending pending, Completion completion) {
+  private static void end(History.Pending pending, OperationCompletion completion) {
     switch (completion.outcome()) {
       case OK -> pending.ok(completion.value(), completion.version(), 0);
       case INFO -> pending.info(0);
@@ -184,7 +186,7 @@ public final class BoundedStaleness {
         && (operation.function().equals("read") || operation.function().equals("get"));
   }
 
-  private Anomaly anomaly(KeyResult key) {
+  private Anomaly anomaly(KeyCheckResult key) {
     Anomaly stale = staleRead(key.key());
     Operation stuck = key.stuck();
     if (stale != null || stuck == null) {
@@ -195,7 +197,7 @@ public final class BoundedStaleness {
         "stale read",
         Text.format(
             "no order places %s%s in time, even with reads that are %s old",
-            original.describe(), Phrases.where(original), time(boundNanos)),
+            original.describe(), OperationDescriptions.where(original), time(boundNanos)),
         original);
   }
 
@@ -223,7 +225,7 @@ public final class BoundedStaleness {
     for (Operation read : reads) {
       Object value = read.completion().value();
       Operation source = latestOf.get(value);
-      if (value != NotRecorded.UNSAID && (source != null || value == null)) {
+      if (value != UnrecordedValue.UNSAID && (source != null || value == null)) {
         int since = source == null ? -1 : source.deadline();
         Operation newer = replacement(finished, since, read.invocation().nanos() - boundNanos);
         if (newer != null) {
@@ -253,11 +255,11 @@ public final class BoundedStaleness {
         Text.format(
             "session %d read %s%s, which session %d had replaced with %s%s %.3f s earlier",
             read.process(),
-            Phrases.held(read.key(), read.completion().value()),
-            Phrases.where(read),
+            OperationDescriptions.held(read.key(), read.completion().value()),
+            OperationDescriptions.where(read),
             newer.process(),
-            Phrases.held(null, newer.argument()),
-            Phrases.where(newer),
+            OperationDescriptions.held(null, newer.argument()),
+            OperationDescriptions.where(newer),
             seconds);
     return source == null
         ? Anomaly.of("stale read", sentence, newer, read)

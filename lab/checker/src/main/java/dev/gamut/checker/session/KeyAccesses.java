@@ -4,7 +4,7 @@ import java.util.Arrays;
 
 /// The reads, or the writes, of each key: chain by chain, and in each in its order.
 final class KeyAccesses {
-  private final Accesses all;
+  private final SessionAccesses all;
   private final int[] sorted;
 
   /// The places of `sorted` in their chains.
@@ -15,7 +15,7 @@ final class KeyAccesses {
 
   private final int[] keyFirstGroup;
 
-  KeyAccesses(Accesses all, boolean writes) {
+  KeyAccesses(SessionAccesses all, boolean writes) {
     this.all = all;
     int[] chosen = new int[all.count()];
     int count = 0;
@@ -87,7 +87,7 @@ final class KeyAccesses {
     return low;
   }
 
-  /// The last access of a group at this place of its chain or before, or [Accesses#NONE].
+  /// The last access of a group at this place of its chain or before, or [SessionAccesses#NONE].
   int latest(int group, int place) {
     int low = groupFirst[group];
     int high = groupFirst[group + 1];
@@ -99,7 +99,7 @@ final class KeyAccesses {
         high = middle;
       }
     }
-    return low == groupFirst[group] ? Accesses.NONE : sorted[low - 1];
+    return low == groupFirst[group] ? SessionAccesses.NONE : sorted[low - 1];
   }
 
   int first(int group) {
@@ -107,8 +107,8 @@ final class KeyAccesses {
   }
 
   /// The first access of a group that knows of a write and is not the write itself, or
-  /// [Accesses#NONE].
-  int first(int group, int write, Knowledge known) {
+  /// [SessionAccesses#NONE].
+  int first(int group, int write, AccessVectorClocks known) {
     int low = groupFirst[group];
     int high = groupFirst[group + 1];
     while (low < high) {
@@ -120,6 +120,6 @@ final class KeyAccesses {
         high = middle;
       }
     }
-    return low == groupFirst[group + 1] ? Accesses.NONE : sorted[low];
+    return low == groupFirst[group + 1] ? SessionAccesses.NONE : sorted[low];
   }
 }

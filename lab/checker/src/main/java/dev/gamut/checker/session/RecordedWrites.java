@@ -1,8 +1,8 @@
 package dev.gamut.checker.session;
 
-import dev.gamut.checker.history.Completion.RecordedOutcome;
-import dev.gamut.checker.history.NotRecorded;
 import dev.gamut.checker.history.Operation;
+import dev.gamut.checker.history.OperationCompletion.RecordedOutcome;
+import dev.gamut.checker.history.UnrecordedValue;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -41,7 +41,7 @@ final class RecordedWrites {
     this.number = number;
   }
 
-  void add(Operation operation, Effect effect, List<Operation> all) {
+  void add(Operation operation, KeyAccessEffect effect, List<Operation> all) {
     Object value = effect.written();
     if (operation.outcome() == RecordedOutcome.FAIL) {
       if (value != null) {
@@ -68,7 +68,7 @@ final class RecordedWrites {
   }
 
   /// The index of the operation whose write was seen, or one of the constants.
-  int source(Effect effect) {
+  int source(KeyAccessEffect effect) {
     Integer versioned = effect.seenVersion() == null ? null : byVersion.get(effect.seenVersion());
     if (versioned != null) {
       return versioned;
@@ -77,7 +77,7 @@ final class RecordedWrites {
     if (value == null) {
       return !deletes.isEmpty() ? UNKNOWN : initial == null ? INITIAL : NOBODY;
     }
-    if (value == NotRecorded.UNSAID) {
+    if (value == UnrecordedValue.UNSAID) {
       return UNKNOWN;
     }
     return byValue.getOrDefault(value, NOBODY);

@@ -1,6 +1,6 @@
 package dev.gamut.checker.session;
 
-import dev.gamut.checker.anomaly.Judgement;
+import dev.gamut.checker.anomaly.ConsistencyVerdict;
 import dev.gamut.checker.graph.Graph;
 import dev.gamut.checker.linearizability.Limits;
 import java.nio.IntBuffer;
@@ -15,11 +15,11 @@ import java.util.Set;
 /// session in its order. That is NP-complete (Gibbons and Korach, "Testing shared memories", 1997),
 /// so it may end undecided.
 ///
-/// Depth first, by [PlacedAccesses]. A set of placed accesses that led nowhere is not searched
-/// again. Writes are tried in the order of their [Moments].
+/// Depth first, by [PartialAccessOrder]. A set of placed accesses that led nowhere is not searched
+/// again. Writes are tried in the order of their [EstimatedWriteTimes].
 final class SequentialSearch {
-  private final PlacedAccesses order;
-  private final Accesses all;
+  private final PartialAccessOrder order;
+  private final SessionAccesses all;
   private final Limits limits;
   private final long[] moments;
   private final List<Choice> choices = new ArrayList<>();
@@ -44,20 +44,20 @@ final class SequentialSearch {
     }
   }
 
-  SequentialSearch(Accesses all, Graph graph, Limits limits) {
+  SequentialSearch(SessionAccesses all, Graph graph, Limits limits) {
     this.all = all;
-    this.order = new PlacedAccesses(all, graph);
+    this.order = new PartialAccessOrder(all, graph);
     this.limits = limits;
-    this.moments = Moments.of(all);
+    this.moments = EstimatedWriteTimes.of(all);
     this.failedMax = 50 * limits.configurations() / (4L * all.chains() + 50);
   }
 
-  Judgement judge() {
+  ConsistencyVerdict judge() {
     String level = SessionLevel.SEQUENTIAL.word();
     while (true) {
       order.placeWhatIsSafe();
       if (order.isWhole()) {
-        return Judgement.kept(all.history, level);
+        return ConsistencyVerdict.kept(all.history, level);
       }
       if (order.count() > furthest) {
         furthest = order.count();
@@ -68,11 +68,13 @@ final class SequentialSearch {
         choices.add(new Choice(writes, order.count()));
       }
       if (!tryNext()) {
-        return Judgement.of(
-            all.history, level, List.of(Story.deadEnd(all, furthest - all.keys.size(), stuck)));
+        return ConsistencyVerdict.of(
+            all.history,
+            level,
+            List.of(CycleExplanation.deadEnd(all, furthest - all.keys.size(), stuck)));
       }
       if (++steps >= limits.steps() || failed.size() > failedMax || limits.expired()) {
-        return Judgement.undecided(
+        return ConsistencyVerdict.undecided(
             all.history,
             level,
             "the search reached its limit without finding an order or a violation");

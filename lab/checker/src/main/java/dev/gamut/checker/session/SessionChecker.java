@@ -2,8 +2,8 @@ package dev.gamut.checker.session;
 
 import dev.gamut.base.Text;
 import dev.gamut.checker.anomaly.Anomaly;
-import dev.gamut.checker.anomaly.Judgement;
-import dev.gamut.checker.anomaly.Judgement.Answer;
+import dev.gamut.checker.anomaly.ConsistencyVerdict;
+import dev.gamut.checker.anomaly.ConsistencyVerdict.Answer;
 import dev.gamut.checker.graph.Graph;
 import dev.gamut.checker.history.History;
 import dev.gamut.checker.history.HistoryFormatException;
@@ -18,11 +18,11 @@ import java.util.List;
 /// history. Operations that failed have no effect; those of unknown outcome have one if their value
 /// was read.
 public final class SessionChecker {
-  private final Accesses all;
+  private final SessionAccesses all;
   private final SessionLevel level;
   private final Limits limits;
 
-  private SessionChecker(Accesses all, SessionLevel level, Limits limits) {
+  private SessionChecker(SessionAccesses all, SessionLevel level, Limits limits) {
     this.all = all;
     this.level = level;
     this.limits = limits;
@@ -32,21 +32,22 @@ public final class SessionChecker {
   ///
   /// @throws HistoryFormatException when operations cannot be judged by this level, or a read could
   ///   be of several writes
-  public static Judgement check(History history, SessionLevel level) throws HistoryFormatException {
+  public static ConsistencyVerdict check(History history, SessionLevel level)
+      throws HistoryFormatException {
     return check(history, level, NilReads.ABSENT, Limits.none());
   }
 
   /// @param limits for [SessionLevel#SEQUENTIAL], which may need a long search
-  public static Judgement check(
+  public static ConsistencyVerdict check(
       History history, SessionLevel level, NilReads nilReads, Limits limits)
       throws HistoryFormatException {
     AccessReader reader = new AccessReader(history, nilReads);
     if (!reader.anomalies.isEmpty()) {
-      return Judgement.of(history, level.word(), reader.anomalies);
+      return ConsistencyVerdict.of(history, level.word(), reader.anomalies);
     }
     reader.settle(level, false);
     SessionChecker checker = new SessionChecker(reader.accesses(), level, limits);
-    Judgement judgement = checker.judge();
+    ConsistencyVerdict judgement = checker.judge();
     if (judgement.answer() != Answer.KEPT || reader.unclear() == 0) {
       return judgement;
     }
@@ -54,7 +55,7 @@ public final class SessionChecker {
     judgement = new SessionChecker(reader.accesses(), level, limits).judge();
     return judgement.answer() != Answer.BROKEN
         ? judgement
-        : Judgement.undecided(history, level.word(), unclear(reader.unclear()));
+        : ConsistencyVerdict.undecided(history, level.word(), unclear(reader.unclear()));
   }
 
   private static String unclear(int reads) {
@@ -64,21 +65,21 @@ public final class SessionChecker {
         reads);
   }
 
-  private Judgement judge() {
+  private ConsistencyVerdict judge() {
     boolean oneOrder = level == SessionLevel.SEQUENTIAL;
     SessionLevel first = oneOrder ? SessionLevel.CAUSAL : level;
-    Graph graph = Constraints.of(all, first);
-    List<Anomaly> anomalies = Cycles.of(all, first, graph);
+    Graph graph = AccessOrderConstraints.of(all, first);
+    List<Anomaly> anomalies = ConstraintCycleFinder.of(all, first, graph);
     if (!anomalies.isEmpty() || !oneOrder) {
-      return Judgement.of(all.history, level.word(), anomalies);
+      return ConsistencyVerdict.of(all.history, level.word(), anomalies);
     }
-    if (OrderGuess.finds(all, graph)) {
-      return Judgement.kept(all.history, level.word());
+    if (HeuristicOrderSearch.finds(all, graph)) {
+      return ConsistencyVerdict.kept(all.history, level.word());
     }
-    Graph saturated = Constraints.of(all, level);
-    anomalies = Cycles.of(all, level, saturated);
+    Graph saturated = AccessOrderConstraints.of(all, level);
+    anomalies = ConstraintCycleFinder.of(all, level, saturated);
     return anomalies.isEmpty()
         ? new SequentialSearch(all, saturated, limits).judge()
-        : Judgement.of(all.history, level.word(), anomalies);
+        : ConsistencyVerdict.of(all.history, level.word(), anomalies);
   }
 }

@@ -2,13 +2,13 @@ package dev.gamut.checker.timeline;
 
 import com.google.errorprone.annotations.FormatMethod;
 import dev.gamut.base.Text;
-import dev.gamut.checker.history.Completion;
-import dev.gamut.checker.history.Completion.RecordedOutcome;
 import dev.gamut.checker.history.History;
+import dev.gamut.checker.history.HistoryValueText;
 import dev.gamut.checker.history.Operation;
-import dev.gamut.checker.history.Values;
+import dev.gamut.checker.history.OperationCompletion;
+import dev.gamut.checker.history.OperationCompletion.RecordedOutcome;
 import dev.gamut.checker.linearizability.CheckResult;
-import dev.gamut.checker.linearizability.problem.KeyResult;
+import dev.gamut.checker.linearizability.problem.KeyCheckResult;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,9 +37,9 @@ public final class HtmlTimeline {
   /// A whole page: the keys that are wrong, or else the first ones.
   public static String render(CheckResult result, History history) {
     HtmlTimeline page = new HtmlTimeline();
-    List<KeyResult> wrong = result.violated();
-    List<KeyResult> drawn = wrong.isEmpty() ? result.keys() : wrong;
-    for (KeyResult key : drawn.subList(0, Math.min(KEYS_MAX, drawn.size()))) {
+    List<KeyCheckResult> wrong = result.violated();
+    List<KeyCheckResult> drawn = wrong.isEmpty() ? result.keys() : wrong;
+    for (KeyCheckResult key : drawn.subList(0, Math.min(KEYS_MAX, drawn.size()))) {
       page.key(key, history);
     }
     String verdict = result.verdict().words();
@@ -52,19 +52,20 @@ public final class HtmlTimeline {
             wrong.size(),
             result.steps());
     String colour = result.verdict().name().toLowerCase(Locale.ROOT);
-    return HtmlPage.of(new HtmlPage.Head(verdict, colour, summary, LEGEND), page.out);
+    return HtmlTimelinePage.of(
+        new HtmlTimelinePage.Head(verdict, colour, summary, LEGEND), page.out);
   }
 
-  private void key(KeyResult key, History history) {
-    Window window = Window.of(key, history, OPERATIONS_MAX);
-    String name = key.key() == null ? "the history" : "key " + Values.show(key.key());
-    out.append("<section><h2>").append(HtmlPage.escape(name)).append(": ");
+  private void key(KeyCheckResult key, History history) {
+    TimelineWindow window = TimelineWindow.of(key, history, OPERATIONS_MAX);
+    String name = key.key() == null ? "the history" : "key " + HistoryValueText.show(key.key());
+    out.append("<section><h2>").append(HtmlTimelinePage.escape(name)).append(": ");
     out.append(key.verdict().words()).append("</h2>\n<p>");
-    String rule = BrokenRule.of(key, history);
+    String rule = ViolationExplanation.of(key, history);
     if (rule != null) {
-      out.append("<b>").append(HtmlPage.escape(rule)).append(".</b> ");
+      out.append("<b>").append(HtmlTimelinePage.escape(rule)).append(".</b> ");
     }
-    out.append(HtmlPage.escape(account(key)));
+    out.append(HtmlTimelinePage.escape(account(key)));
     if (window.skipped > 0) {
       out.append(format(" %,d operations on this key are not drawn.", window.skipped));
     }
@@ -72,19 +73,19 @@ public final class HtmlTimeline {
     Map<Integer, Integer> lanes = lanes(window);
     StringBuilder bars = new StringBuilder();
     Map<Integer, Integer> together = new HashMap<>();
-    for (Window.Row row : window.rows) {
+    for (TimelineWindow.Row row : window.rows) {
       int lane = lanes.getOrDefault(row.operation().process(), 0);
       bars.append(bar(row, lane, window.columns())).append(moment(row, lane, together));
     }
     List<String> names = lanes.keySet().stream().map(HtmlTimeline::lane).toList();
-    HtmlPage.lanes(out, names, window.columns(), bars);
+    HtmlTimelinePage.lanes(out, names, window.columns(), bars);
   }
 
   private static String lane(int process) {
     return process == Operation.INITIAL ? "initially" : String.valueOf(process);
   }
 
-  private static String account(KeyResult key) {
+  private static String account(KeyCheckResult key) {
     Operation stuck = key.stuck();
     if (stuck == null) {
       return format("%,d operations.", key.operations());
@@ -100,7 +101,7 @@ public final class HtmlTimeline {
     return line == 0 ? "" : " (line " + line + ")";
   }
 
-  private static Map<Integer, Integer> lanes(Window window) {
+  private static Map<Integer, Integer> lanes(TimelineWindow window) {
     Map<Integer, Integer> lanes = new LinkedHashMap<>();
     window.rows.stream()
         .map(row -> row.operation().process())
@@ -110,9 +111,9 @@ public final class HtmlTimeline {
     return lanes;
   }
 
-  private static String bar(Window.Row row, int lane, int columns) {
+  private static String bar(TimelineWindow.Row row, int lane, int columns) {
     Operation operation = row.operation();
-    boolean open = operation.completion().event() == Completion.NEVER;
+    boolean open = operation.completion().event() == OperationCompletion.NEVER;
     int to = open ? columns + 1 : row.to();
     String classes =
         Text.format(
@@ -120,10 +121,10 @@ public final class HtmlTimeline {
             row.standing().name().toLowerCase(Locale.ROOT),
             operation.outcome().word(),
             operation.outcome() == RecordedOutcome.INFO && open ? " open" : "");
-    return HtmlPage.bar(classes, row.from(), to, lane, title(row), operation.describe());
+    return HtmlTimelinePage.bar(classes, row.from(), to, lane, title(row), operation.describe());
   }
 
-  private static String title(Window.Row row) {
+  private static String title(TimelineWindow.Row row) {
     String place =
         row.place() == 0
             ? ""
@@ -133,7 +134,7 @@ public final class HtmlTimeline {
 
   /// Those that take effect between the same two events stand side by side, in their order of
   /// invocation, which is not always that of their places: the number says which is first.
-  private static String moment(Window.Row row, int lane, Map<Integer, Integer> together) {
+  private static String moment(TimelineWindow.Row row, int lane, Map<Integer, Integer> together) {
     if (row.place() == 0) {
       return "";
     }

@@ -1,20 +1,20 @@
 package dev.gamut.checker.timeline;
 
 import dev.gamut.base.Text;
-import dev.gamut.checker.history.Completion;
-import dev.gamut.checker.history.Completion.RecordedOutcome;
 import dev.gamut.checker.history.History;
+import dev.gamut.checker.history.HistoryValueText;
 import dev.gamut.checker.history.Operation;
-import dev.gamut.checker.history.Values;
+import dev.gamut.checker.history.OperationCompletion;
+import dev.gamut.checker.history.OperationCompletion.RecordedOutcome;
 import dev.gamut.checker.linearizability.CheckResult;
-import dev.gamut.checker.linearizability.problem.KeyResult;
-import dev.gamut.checker.linearizability.problem.KeyResult.Verdict;
+import dev.gamut.checker.linearizability.problem.KeyCheckResult;
+import dev.gamut.checker.linearizability.problem.KeyCheckResult.Verdict;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A verdict for a terminal: which operations cannot be ordered, and what ran around them, one
 /// operation a line.
-public final class TextTimeline extends TextPage {
+public final class TextTimeline extends TextTimelinePage {
   private static final int KEYS_MAX = 3;
   private static final int ROWS_MAX = 24;
 
@@ -26,9 +26,10 @@ public final class TextTimeline extends TextPage {
   /// Call it once.
   public String render(CheckResult result, History history) {
     summary(result, history);
-    List<KeyResult> wrong = result.violated();
-    for (KeyResult key : wrong.subList(0, Math.min(KEYS_MAX, wrong.size()))) {
-      explain(key, Window.of(key, history, ROWS_MAX), BrokenRule.of(key, history));
+    List<KeyCheckResult> wrong = result.violated();
+    for (KeyCheckResult key : wrong.subList(0, Math.min(KEYS_MAX, wrong.size()))) {
+      explain(
+          key, TimelineWindow.of(key, history, ROWS_MAX), ViolationExplanation.of(key, history));
     }
     if (wrong.size() > KEYS_MAX) {
       line("%nand %,d more keys that are not linearizable", wrong.size() - KEYS_MAX);
@@ -55,8 +56,8 @@ public final class TextTimeline extends TextPage {
     return Text.format("%,d %s%s", many, what, many == 1 ? "" : "s");
   }
 
-  private void explain(KeyResult key, Window window, @Nullable String rule) {
-    String name = key.key() == null ? "the history" : "key " + Values.show(key.key());
+  private void explain(KeyCheckResult key, TimelineWindow window, @Nullable String rule) {
+    String name = key.key() == null ? "the history" : "key " + HistoryValueText.show(key.key());
     line("");
     if (rule != null) {
       line("%s: %s", name, rule);
@@ -89,15 +90,15 @@ public final class TextTimeline extends TextPage {
     return line == 0 ? "" : "  (line " + line + ")";
   }
 
-  private void draw(Window window) {
+  private void draw(TimelineWindow window) {
     line("");
     int labels = 0;
-    for (Window.Row row : window.rows) {
+    for (TimelineWindow.Row row : window.rows) {
       labels = Math.max(labels, label(row).length());
     }
     labels = Math.min(labels, width - BARS_MIN);
     int bars = width - labels - 1;
-    for (Window.Row row : window.rows) {
+    for (TimelineWindow.Row row : window.rows) {
       line("%s %s", fitted(label(row), labels), bar(row, window.columns(), bars));
     }
     line("  ! cannot be placed   ? waiting   number: its place in the longest order");
@@ -106,7 +107,7 @@ public final class TextTimeline extends TextPage {
     }
   }
 
-  private static String label(Window.Row row) {
+  private static String label(TimelineWindow.Row row) {
     String mark =
         switch (row.standing()) {
           case STUCK -> "!";
@@ -118,14 +119,14 @@ public final class TextTimeline extends TextPage {
   }
 
   /// `├──●──┤`: from call to return, with the moment at which it takes effect.
-  private static String bar(Window.Row row, int columns, int width) {
+  private static String bar(TimelineWindow.Row row, int columns, int width) {
     boolean open =
         row.operation().outcome() == RecordedOutcome.INFO
-            || row.operation().completion().event() == Completion.NEVER;
+            || row.operation().completion().event() == OperationCompletion.NEVER;
     int from = scale(row.from(), columns, width);
     int to = open ? width - 1 : Math.max(scale(row.to(), columns, width), from + 1);
     StringBuilder bar = new StringBuilder(bar(from, to, open));
-    if (row.standing() == Window.Standing.PLACED && to - from > 1) {
+    if (row.standing() == TimelineWindow.Standing.PLACED && to - from > 1) {
       int moment = Math.clamp(scale(row.moment(), columns, width), from + 1, to - 1);
       bar.setCharAt(moment, '●');
     }

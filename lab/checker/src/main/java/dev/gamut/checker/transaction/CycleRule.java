@@ -2,12 +2,12 @@ package dev.gamut.checker.transaction;
 
 import dev.gamut.checker.graph.ShortestCycle;
 
-/// The cycles that are a [Phenomenon], by the dependencies that they consist of. A state says three
-/// things: how far the phenomenon is, whether another transaction was passed, and whether an order
-/// in time was needed.
+/// The cycles that are a [IsolationPhenomenon], by the dependencies that they consist of. A state
+/// says three things: how far the phenomenon is, whether another transaction was passed, and
+/// whether an order in time was needed.
 ///
 /// @param transactions how many nodes are transactions
-record CycleRule(Phenomenon phenomenon, TimeOrder order, int transactions)
+record CycleRule(IsolationPhenomenon phenomenon, TimeOrder order, int transactions)
     implements ShortestCycle.Rule {
   private static final int OTHER = 1;
   private static final int TIMED = 2;

@@ -2,13 +2,13 @@ package dev.gamut.checker.transaction;
 
 import dev.gamut.base.Text;
 import dev.gamut.checker.anomaly.Anomaly;
-import dev.gamut.checker.anomaly.Phrases;
+import dev.gamut.checker.anomaly.OperationDescriptions;
 import dev.gamut.checker.graph.Graph;
-import dev.gamut.checker.history.Completion;
-import dev.gamut.checker.history.Completion.RecordedOutcome;
 import dev.gamut.checker.history.History;
 import dev.gamut.checker.history.HistoryFormatException;
 import dev.gamut.checker.history.Operation;
+import dev.gamut.checker.history.OperationCompletion;
+import dev.gamut.checker.history.OperationCompletion.RecordedOutcome;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -44,7 +44,7 @@ final class Dependencies {
   final History history;
   private final Graph.Builder graph;
   private final List<Because> reasons = new ArrayList<>();
-  private final Map<Phenomenon, List<Anomaly>> found = new HashMap<>();
+  private final Map<IsolationPhenomenon, List<Anomaly>> found = new HashMap<>();
 
   Dependencies(History history) {
     this.history = history;
@@ -64,14 +64,14 @@ final class Dependencies {
     return graph.addNode();
   }
 
-  void found(Phenomenon phenomenon, String sentence, Operation... operations) {
+  void found(IsolationPhenomenon phenomenon, String sentence, Operation... operations) {
     List<Anomaly> all = found.computeIfAbsent(phenomenon, _ -> new ArrayList<>());
     if (all.size() < EACH_MAX) {
       all.add(Anomaly.of(phenomenon.word, sentence, operations));
     }
   }
 
-  List<Anomaly> found(Phenomenon phenomenon) {
+  List<Anomaly> found(IsolationPhenomenon phenomenon) {
     return found.getOrDefault(phenomenon, List.of());
   }
 
@@ -85,7 +85,7 @@ final class Dependencies {
 
   /// `session 3 (line 12)`.
   static String name(Operation transaction) {
-    String where = Phrases.where(transaction);
+    String where = OperationDescriptions.where(transaction);
     return "session "
         + transaction.process()
         + (where.isEmpty() ? " (operation " + transaction.index() + ")" : where);
@@ -117,7 +117,8 @@ final class Dependencies {
     for (Operation each : history.operations()) {
       if (each.outcome() != RecordedOutcome.FAIL) {
         beginsAt[each.invocation().event()] = each;
-        if (each.outcome() == RecordedOutcome.OK && each.completion().event() != Completion.NEVER) {
+        if (each.outcome() == RecordedOutcome.OK
+            && each.completion().event() != OperationCompletion.NEVER) {
           endsAt[each.completion().event()] = each;
         }
       }
@@ -145,18 +146,19 @@ final class Dependencies {
         Text.format(
             "%s was written by %s and by %s, so reads of it are ambiguous. Write each value"
                 + " only once",
-            Phrases.held(key, value), name(first), name(second)));
+            OperationDescriptions.held(key, value), name(first), name(second)));
   }
 
   /// A value that no transaction wrote, unless one that failed did.
   void unexplained(Operation reader, Object key, Seen seen) {
-    String read = Text.format("%s read %s", name(reader), Phrases.held(key, seen.value()));
+    String read =
+        Text.format("%s read %s", name(reader), OperationDescriptions.held(key, seen.value()));
     Operation failed = seen.failed();
     if (failed == null) {
-      found(Phenomenon.GARBAGE_READ, read + ", which was never written", reader);
+      found(IsolationPhenomenon.GARBAGE_READ, read + ", which was never written", reader);
     } else {
       found(
-          Phenomenon.G1A,
+          IsolationPhenomenon.G1A,
           read + ", which " + name(failed) + " wrote and rolled back",
           failed,
           reader);
@@ -168,10 +170,12 @@ final class Dependencies {
 
   void intermediate(Operation reader, Object key, Write write) {
     found(
-        Phenomenon.G1B,
+        IsolationPhenomenon.G1B,
         Text.format(
             "%s read %s, which %s overwrote before it completed",
-            name(reader), Phrases.held(key, write.value()), name(write.transaction())),
+            name(reader),
+            OperationDescriptions.held(key, write.value()),
+            name(write.transaction())),
         write.transaction(),
         reader);
   }
@@ -181,7 +185,7 @@ final class Dependencies {
 
   void lostUpdate(Operation first, Operation second, String read) {
     found(
-        Phenomenon.LOST_UPDATE,
+        IsolationPhenomenon.LOST_UPDATE,
         Text.format("%s and %s both read %s and overwrote it", name(first), name(second), read),
         first,
         second);

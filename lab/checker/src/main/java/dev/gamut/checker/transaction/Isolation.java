@@ -9,24 +9,29 @@ import java.util.Set;
 /// Levels of isolation (Adya, "Weak consistency", 1999; for snapshot isolation Cerone and Gotsman,
 /// "Analysing snapshot isolation", 2016), with the phenomena that each of them forbids.
 public enum Isolation {
-  READ_UNCOMMITTED("read-uncommitted", EnumSet.range(Phenomenon.GARBAGE_READ, Phenomenon.G0)),
-  READ_COMMITTED("read-committed", EnumSet.range(Phenomenon.GARBAGE_READ, Phenomenon.G1C)),
+  READ_UNCOMMITTED(
+      "read-uncommitted", EnumSet.range(IsolationPhenomenon.GARBAGE_READ, IsolationPhenomenon.G0)),
+  READ_COMMITTED(
+      "read-committed", EnumSet.range(IsolationPhenomenon.GARBAGE_READ, IsolationPhenomenon.G1C)),
   SNAPSHOT_ISOLATION(
-      "snapshot-isolation", EnumSet.range(Phenomenon.GARBAGE_READ, Phenomenon.G_NONADJACENT)),
-  REPEATABLE_READ("repeatable-read", EnumSet.complementOf(EnumSet.of(Phenomenon.INTERNAL))),
-  SERIALIZABLE("serializable", EnumSet.allOf(Phenomenon.class)),
+      "snapshot-isolation",
+      EnumSet.range(IsolationPhenomenon.GARBAGE_READ, IsolationPhenomenon.G_NONADJACENT)),
+  REPEATABLE_READ(
+      "repeatable-read", EnumSet.complementOf(EnumSet.of(IsolationPhenomenon.INTERNAL))),
+  SERIALIZABLE("serializable", EnumSet.allOf(IsolationPhenomenon.class)),
   /// Serializable in an order that keeps that of each session.
-  STRONG_SESSION_SERIALIZABLE("strong-session-serializable", EnumSet.allOf(Phenomenon.class)),
+  STRONG_SESSION_SERIALIZABLE(
+      "strong-session-serializable", EnumSet.allOf(IsolationPhenomenon.class)),
   /// Serializable in an order in which no transaction comes before one that had ended when it
   /// began.
-  STRICT_SERIALIZABLE("strict-serializable", EnumSet.allOf(Phenomenon.class));
+  STRICT_SERIALIZABLE("strict-serializable", EnumSet.allOf(IsolationPhenomenon.class));
 
   private final String word;
 
   @SuppressWarnings("ImmutableEnumChecker") // Never changed.
-  private final Set<Phenomenon> forbidden;
+  private final Set<IsolationPhenomenon> forbidden;
 
-  Isolation(String word, Set<Phenomenon> forbidden) {
+  Isolation(String word, Set<IsolationPhenomenon> forbidden) {
     this.word = word;
     this.forbidden = forbidden;
   }
@@ -35,7 +40,7 @@ public enum Isolation {
     return word;
   }
 
-  boolean forbids(Phenomenon phenomenon) {
+  boolean forbids(IsolationPhenomenon phenomenon) {
     return forbidden.contains(phenomenon);
   }
 

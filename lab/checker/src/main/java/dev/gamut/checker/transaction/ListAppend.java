@@ -3,11 +3,11 @@ package dev.gamut.checker.transaction;
 import static dev.gamut.checker.transaction.Dependencies.name;
 
 import dev.gamut.base.Text;
-import dev.gamut.checker.anomaly.Phrases;
-import dev.gamut.checker.history.Completion.RecordedOutcome;
+import dev.gamut.checker.anomaly.OperationDescriptions;
 import dev.gamut.checker.history.HistoryFormatException;
-import dev.gamut.checker.history.NotRecorded;
 import dev.gamut.checker.history.Operation;
+import dev.gamut.checker.history.OperationCompletion.RecordedOutcome;
+import dev.gamut.checker.history.UnrecordedValue;
 import dev.gamut.checker.transaction.Dependencies.Because;
 import dev.gamut.checker.transaction.Dependencies.Seen;
 import dev.gamut.checker.transaction.Dependencies.Write;
@@ -51,7 +51,8 @@ final class ListAppend {
   static void read(Dependencies into) throws HistoryFormatException {
     ListAppend all = new ListAppend(into);
     for (Operation each : into.history.operations()) {
-      List<Step> steps = Step.of(each, TransactionModel.LIST_APPEND);
+      List<TransactionMicroOperation> steps =
+          TransactionMicroOperation.of(each, TransactionModel.LIST_APPEND);
       all.appends(each, steps);
       if (each.outcome() == RecordedOutcome.OK) {
         all.reads(each, steps);
@@ -67,9 +68,10 @@ final class ListAppend {
     return keys.computeIfAbsent(name, Key::new);
   }
 
-  private void appends(Operation transaction, List<Step> steps) throws HistoryFormatException {
+  private void appends(Operation transaction, List<TransactionMicroOperation> steps)
+      throws HistoryFormatException {
     Set<Object> later = new HashSet<>();
-    for (Step step : steps.reversed()) {
+    for (TransactionMicroOperation step : steps.reversed()) {
       Object element = step.value();
       if (!step.write() || element == null) {
         continue;
@@ -103,23 +105,24 @@ final class ListAppend {
     }
   }
 
-  private void reads(Operation transaction, List<Step> steps) throws HistoryFormatException {
+  private void reads(Operation transaction, List<TransactionMicroOperation> steps)
+      throws HistoryFormatException {
     Map<Object, View> views = new HashMap<>();
-    for (Step step : steps) {
+    for (TransactionMicroOperation step : steps) {
       View view = views.computeIfAbsent(step.key(), _ -> new View());
       Object value = step.value();
       if (step.write()) {
         if (value != null) {
           view.appended.add(value);
         }
-      } else if (value != NotRecorded.UNSAID) {
+      } else if (value != UnrecordedValue.UNSAID) {
         List<?> list = list(transaction, value);
         if (!view.allows(list)) {
           dependencies.found(
-              Phenomenon.INTERNAL,
+              IsolationPhenomenon.INTERNAL,
               Text.format(
                   "%s read %s, which is inconsistent with its own earlier reads and appends",
-                  name(transaction), Phrases.held(step.key(), list)),
+                  name(transaction), OperationDescriptions.held(step.key(), list)),
               transaction);
           return;
         }
@@ -164,13 +167,13 @@ final class ListAppend {
           boolean fits = key.longest.subList(0, read.list().size()).equals(read.list());
           if (!fits) {
             dependencies.found(
-                Phenomenon.INCOMPATIBLE_ORDER,
+                IsolationPhenomenon.INCOMPATIBLE_ORDER,
                 Text.format(
                     "%s read %s, and %s read %s: neither list is a prefix of the other",
                     name(read.transaction()),
-                    Phrases.held(key.name, read.list()),
+                    OperationDescriptions.held(key.name, read.list()),
                     name(by),
-                    Phrases.held(key.name, key.longest)),
+                    OperationDescriptions.held(key.name, key.longest)),
                 read.transaction(),
                 by);
           }
@@ -180,10 +183,10 @@ final class ListAppend {
     for (Object element : key.longest) {
       if (!seen.add(element)) {
         dependencies.found(
-            Phenomenon.DUPLICATE_ELEMENTS,
+            IsolationPhenomenon.DUPLICATE_ELEMENTS,
             Text.format(
                 "%s read %s, which contains an element twice that was appended only once",
-                name(by), Phrases.held(key.name, key.longest)),
+                name(by), OperationDescriptions.held(key.name, key.longest)),
             by);
       } else if (!key.appends.containsKey(element)) {
         dependencies.unexplained(by, key.name, new Seen(element, key.failed.get(element)));
@@ -218,7 +221,7 @@ final class ListAppend {
       Operation other =
           key.writers.contains(reader.index()) ? updates.putIfAbsent(size, reader) : null;
       if (other != null && other.index() != reader.index()) {
-        dependencies.lostUpdate(other, reader, Phrases.held(key.name, read.list()));
+        dependencies.lostUpdate(other, reader, OperationDescriptions.held(key.name, read.list()));
       }
     }
   }

@@ -3,11 +3,11 @@ package dev.gamut.checker.transaction;
 import static dev.gamut.checker.transaction.Dependencies.name;
 
 import dev.gamut.base.Text;
-import dev.gamut.checker.anomaly.Phrases;
-import dev.gamut.checker.history.Completion.RecordedOutcome;
+import dev.gamut.checker.anomaly.OperationDescriptions;
 import dev.gamut.checker.history.HistoryFormatException;
-import dev.gamut.checker.history.NotRecorded;
 import dev.gamut.checker.history.Operation;
+import dev.gamut.checker.history.OperationCompletion.RecordedOutcome;
+import dev.gamut.checker.history.UnrecordedValue;
 import dev.gamut.checker.transaction.Dependencies.Because;
 import dev.gamut.checker.transaction.Dependencies.Seen;
 import dev.gamut.checker.transaction.Dependencies.Write;
@@ -49,7 +49,8 @@ final class RwRegister {
   static void read(Dependencies into) throws HistoryFormatException {
     RwRegister all = new RwRegister(into);
     for (Operation each : into.history.operations()) {
-      List<Step> steps = Step.of(each, TransactionModel.RW_REGISTER);
+      List<TransactionMicroOperation> steps =
+          TransactionMicroOperation.of(each, TransactionModel.RW_REGISTER);
       all.writes(each, steps);
       if (each.outcome() == RecordedOutcome.OK) {
         all.reads(each, steps);
@@ -64,9 +65,10 @@ final class RwRegister {
     return keys.computeIfAbsent(name, Key::new);
   }
 
-  private void writes(Operation transaction, List<Step> steps) throws HistoryFormatException {
+  private void writes(Operation transaction, List<TransactionMicroOperation> steps)
+      throws HistoryFormatException {
     Set<Object> later = new HashSet<>();
-    for (Step step : steps.reversed()) {
+    for (TransactionMicroOperation step : steps.reversed()) {
       Object value = step.value();
       if (!step.write() || value == null) {
         continue;
@@ -83,13 +85,13 @@ final class RwRegister {
     }
   }
 
-  private void reads(Operation transaction, List<Step> steps) {
+  private void reads(Operation transaction, List<TransactionMicroOperation> steps) {
     Map<Object, @Nullable Object> known = new HashMap<>();
     Map<Object, @Nullable Object> found = new LinkedHashMap<>();
     Map<Object, Object> written = new HashMap<>();
-    for (Step step : steps) {
+    for (TransactionMicroOperation step : steps) {
       Object value = step.value();
-      if (value == NotRecorded.UNSAID) {
+      if (value == UnrecordedValue.UNSAID) {
         continue;
       }
       if (step.write()) {
@@ -100,12 +102,12 @@ final class RwRegister {
         found.put(step.key(), value);
       } else if (!Objects.equals(known.get(step.key()), value)) {
         dependencies.found(
-            Phenomenon.INTERNAL,
+            IsolationPhenomenon.INTERNAL,
             Text.format(
                 "%s read %s after it had read or written %s itself",
                 name(transaction),
-                Phrases.held(step.key(), value),
-                Phrases.held(step.key(), known.get(step.key()))),
+                OperationDescriptions.held(step.key(), value),
+                OperationDescriptions.held(step.key(), known.get(step.key()))),
             transaction);
       }
       known.put(step.key(), value);
@@ -131,7 +133,7 @@ final class RwRegister {
             dependencies.lostUpdate(
                 writes.get(0).transaction(),
                 writes.get(1).transaction(),
-                Phrases.held(key.name, value));
+                OperationDescriptions.held(key.name, value));
           }
         });
   }

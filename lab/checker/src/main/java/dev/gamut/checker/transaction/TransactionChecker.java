@@ -3,8 +3,8 @@ package dev.gamut.checker.transaction;
 import static dev.gamut.checker.transaction.Dependencies.name;
 
 import dev.gamut.checker.anomaly.Anomaly;
-import dev.gamut.checker.anomaly.Judgement;
-import dev.gamut.checker.anomaly.Phrases;
+import dev.gamut.checker.anomaly.ConsistencyVerdict;
+import dev.gamut.checker.anomaly.OperationDescriptions;
 import dev.gamut.checker.graph.Graph;
 import dev.gamut.checker.graph.ShortestCycle;
 import dev.gamut.checker.graph.ShortestCycle.Link;
@@ -39,7 +39,7 @@ public final class TransactionChecker {
 
   /// @throws HistoryFormatException when the history is none of such transactions, or a value was
   ///   written twice
-  public static Judgement check(History history, TransactionModel model, Isolation level)
+  public static ConsistencyVerdict check(History history, TransactionModel model, Isolation level)
       throws HistoryFormatException {
     Dependencies dependencies = new Dependencies(history);
     switch (model) {
@@ -47,7 +47,7 @@ public final class TransactionChecker {
       case RW_REGISTER -> RwRegister.read(dependencies);
     }
     TransactionChecker checker = new TransactionChecker(dependencies, model, level);
-    for (Phenomenon each : Phenomenon.values()) {
+    for (IsolationPhenomenon each : IsolationPhenomenon.values()) {
       if (level.forbids(each)) {
         checker.anomalies.addAll(dependencies.found(each));
       }
@@ -57,20 +57,20 @@ public final class TransactionChecker {
         checker.cycles(order);
       }
     }
-    return Judgement.of(history, level.word(), checker.anomalies);
+    return ConsistencyVerdict.of(history, level.word(), checker.anomalies);
   }
 
   /// The worst cycles, a short one of each component.
   private void cycles(TimeOrder order) {
     int found = anomalies.size();
-    for (Phenomenon phenomenon : Phenomenon.CYCLES) {
+    for (IsolationPhenomenon phenomenon : IsolationPhenomenon.CYCLES) {
       if (level.forbids(phenomenon) && anomalies.size() == found) {
         cycles(phenomenon, order);
       }
     }
   }
 
-  private void cycles(Phenomenon phenomenon, TimeOrder order) {
+  private void cycles(IsolationPhenomenon phenomenon, TimeOrder order) {
     int kindSet = phenomenon.kindSet | (order == TimeOrder.NONE ? 0 : 1 << order.kind);
     int transactions = dependencies.history.operations().size();
     List<int[]> components = StrongComponents.of(graph, kindSet);
@@ -116,7 +116,7 @@ public final class TransactionChecker {
     }
     Because because = dependencies.reason(link.reason());
     Object after = dependencies.reason(link.lastReason()).after();
-    String before = Phrases.held(because.key(), because.before());
+    String before = OperationDescriptions.held(because.key(), because.before());
     String wrote = source + (lists ? " appended " + element(because) : " wrote " + before);
     return switch (link.kind()) {
       case Dependencies.WW -> wrote + ", and " + target + replaced(after);
@@ -126,11 +126,13 @@ public final class TransactionChecker {
   }
 
   private static String element(Because because) {
-    return Phrases.held(null, because.before()) + " to " + Phrases.name(because.key());
+    return OperationDescriptions.held(null, because.before())
+        + " to "
+        + OperationDescriptions.name(because.key());
   }
 
   private String replaced(@Nullable Object after) {
-    String by = Phrases.held(null, after);
+    String by = OperationDescriptions.held(null, after);
     return lists ? " appended " + by + " to it" : " replaced it with " + by;
   }
 }

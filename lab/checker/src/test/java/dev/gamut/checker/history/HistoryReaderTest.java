@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.checker.history.Completion.RecordedOutcome;
+import dev.gamut.checker.history.OperationCompletion.RecordedOutcome;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
@@ -93,7 +93,7 @@ final class HistoryReaderTest {
     History history = HistoryReader.read(String.join("\n", lines.subList(0, 4)), false);
     for (Operation each : history.operations()) {
       assertEquals(RecordedOutcome.INFO, each.outcome());
-      assertEquals(Completion.NEVER, each.completion().event());
+      assertEquals(OperationCompletion.NEVER, each.completion().event());
     }
   }
 

@@ -1,8 +1,8 @@
 package dev.gamut.checker.linearizability;
 
-import dev.gamut.checker.history.Completion;
-import dev.gamut.checker.history.Completion.RecordedOutcome;
 import dev.gamut.checker.history.Operation;
+import dev.gamut.checker.history.OperationCompletion;
+import dev.gamut.checker.history.OperationCompletion.RecordedOutcome;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -37,7 +37,7 @@ public final class BruteForce {
   }
 
   private boolean from(Set<Integer> placed, Object state) {
-    int horizon = Completion.NEVER;
+    int horizon = OperationCompletion.NEVER;
     boolean done = true;
     for (int i = 0; i < operations.size(); i++) {
       if (!placed.contains(i) && operations.get(i).outcome() != RecordedOutcome.INFO) {

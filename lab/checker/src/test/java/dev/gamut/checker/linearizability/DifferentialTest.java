@@ -6,15 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.RandomSource;
-import dev.gamut.checker.history.Completion;
-import dev.gamut.checker.history.Completion.RecordedOutcome;
 import dev.gamut.checker.history.History;
 import dev.gamut.checker.history.Operation;
+import dev.gamut.checker.history.OperationCompletion;
+import dev.gamut.checker.history.OperationCompletion.RecordedOutcome;
 import dev.gamut.checker.linearizability.model.Model;
 import dev.gamut.checker.linearizability.model.Specifications;
-import dev.gamut.checker.linearizability.problem.KeyResult;
-import dev.gamut.checker.linearizability.problem.KeyResult.Verdict;
-import dev.gamut.checker.linearizability.problem.Problem;
+import dev.gamut.checker.linearizability.problem.KeyCheckResult;
+import dev.gamut.checker.linearizability.problem.KeyCheckResult.Verdict;
+import dev.gamut.checker.linearizability.problem.LinearizationProblem;
 import dev.gamut.testing.Cases;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -153,15 +153,16 @@ final class DifferentialTest {
   /// history that the witness decides.
   private void judgeWitnessAndSearch(
       History history, List<Operation> relevant, boolean expected, String name) {
-    Problem problem = WitnessTest.compile(history);
+    LinearizationProblem problem = LinearizationValidatorTest.compile(history);
     assertEquals(
-        expected ? Search.Status.LINEARIZABLE : Search.Status.VIOLATED,
-        new Search(problem).run(Integer.MAX_VALUE),
+        expected ? LinearizationSearch.Status.LINEARIZABLE : LinearizationSearch.Status.VIOLATED,
+        new LinearizationSearch(problem).run(Integer.MAX_VALUE),
         () -> name + "\n" + show(history));
-    int[] proposed = WitnessTest.proposedOrder(problem);
+    int[] proposed = LinearizationValidatorTest.proposedOrder(problem);
     if (proposed != null) {
       witnessed++;
-      assertTrue(Witness.isValid(problem, proposed), () -> name + "\n" + show(history));
+      assertTrue(
+          LinearizationValidator.isValid(problem, proposed), () -> name + "\n" + show(history));
       List<Operation> order =
           Arrays.stream(proposed).map(problem::source).mapToObj(history.operations()::get).toList();
       assertNull(
@@ -191,7 +192,9 @@ final class DifferentialTest {
       if (model != Model.MULTI_REGISTER) {
         // There one order for each group of registers would have to be woven together.
         List<Operation> order =
-            result.keys().getFirst().order().stream().map(KeyResult.Placed::operation).toList();
+            result.keys().getFirst().order().stream()
+                .map(KeyCheckResult.Placed::operation)
+                .toList();
         assertNull(
             BruteForce.flaw(specification, relevant, order), () -> name + "\n" + show(history));
       }
@@ -216,7 +219,7 @@ final class DifferentialTest {
       boolean returned =
           each.completion().event() < event || each.outcome() == RecordedOutcome.INFO;
       if (each.invocation().event() < event && (returned || each.outcome() == RecordedOutcome.OK)) {
-        Completion end = returned ? each.completion() : Completion.MISSING;
+        OperationCompletion end = returned ? each.completion() : OperationCompletion.MISSING;
         before.add(
             new Operation(
                 each.index(),

@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.RandomSource;
-import dev.gamut.checker.history.Completion;
-import dev.gamut.checker.history.Completion.RecordedOutcome;
 import dev.gamut.checker.history.History;
-import dev.gamut.checker.history.NotRecorded;
 import dev.gamut.checker.history.Operation;
+import dev.gamut.checker.history.OperationCompletion;
+import dev.gamut.checker.history.OperationCompletion.RecordedOutcome;
+import dev.gamut.checker.history.UnrecordedValue;
 import dev.gamut.checker.linearizability.model.Model;
-import dev.gamut.checker.linearizability.problem.KeyResult.Verdict;
+import dev.gamut.checker.linearizability.problem.KeyCheckResult.Verdict;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -51,9 +51,10 @@ final class FairnessTest {
     }
   }
 
-  private static void complete(RecordedOutcome outcome, Completion from, History.Pending pending) {
+  private static void complete(
+      RecordedOutcome outcome, OperationCompletion from, History.Pending pending) {
     if (outcome == RecordedOutcome.OK) {
-      pending.ok(from.value() == NotRecorded.UNSAID ? null : from.value(), 0);
+      pending.ok(from.value() == UnrecordedValue.UNSAID ? null : from.value(), 0);
     } else {
       pending.info(0);
     }

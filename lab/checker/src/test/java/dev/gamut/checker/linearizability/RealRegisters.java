@@ -1,7 +1,7 @@
 package dev.gamut.checker.linearizability;
 
 import dev.gamut.base.RandomSource;
-import dev.gamut.checker.history.Keyword;
+import dev.gamut.checker.history.EdnKeyword;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Registers that transactions touch together.
 final class RealRegisters implements RealObject {
-  private static final Keyword READ = new Keyword("r");
-  private static final Keyword WRITE = new Keyword("w");
+  private static final EdnKeyword READ = new EdnKeyword("r");
+  private static final EdnKeyword WRITE = new EdnKeyword("w");
 
   private final int keys;
   private final Map<Object, Object> held = new HashMap<>();

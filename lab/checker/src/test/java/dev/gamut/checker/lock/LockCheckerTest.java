@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.checker.anomaly.Judgement;
-import dev.gamut.checker.anomaly.Judgement.Answer;
+import dev.gamut.checker.anomaly.ConsistencyVerdict;
+import dev.gamut.checker.anomaly.ConsistencyVerdict.Answer;
 import dev.gamut.checker.history.History;
 import dev.gamut.checker.history.HistoryFormatException;
 import dev.gamut.checker.history.HistoryReader;
@@ -37,12 +37,12 @@ final class LockCheckerTest {
   }
 
   private static void keeps(String... operations) throws Exception {
-    Judgement judgement = LockChecker.check(history(operations));
+    ConsistencyVerdict judgement = LockChecker.check(history(operations));
     assertEquals(Answer.KEPT, judgement.answer(), judgement.sentence());
   }
 
   private static void breaks(String name, String sentence, String... operations) throws Exception {
-    Judgement judgement = LockChecker.check(history(operations));
+    ConsistencyVerdict judgement = LockChecker.check(history(operations));
     assertEquals(Answer.BROKEN, judgement.answer());
     assertEquals(name, judgement.anomalies().getFirst().name());
     assertEquals(sentence, judgement.sentence());
@@ -151,7 +151,7 @@ final class LockCheckerTest {
     History three = history("1 acquire 1", "2 acquire 2", "2 write 2", "1 write 1", "3 acquire 3");
     assertEquals(Answer.KEPT, LockChecker.check(three, 3).answer());
     assertTrue(LockChecker.check(three, 3).note().contains("Writes were not checked"));
-    Judgement two = LockChecker.check(three, 2);
+    ConsistencyVerdict two = LockChecker.check(three, 2);
     assertEquals("not limited to 2", two.verdict());
     assertEquals(
         "session 3 acquired x with token 3 while all 2 permits were held: by session 1, session 2",

@@ -1,8 +1,8 @@
 package dev.gamut.checker.lock;
 
-import dev.gamut.checker.history.Completion.RecordedOutcome;
 import dev.gamut.checker.history.History;
 import dev.gamut.checker.history.Operation;
+import dev.gamut.checker.history.OperationCompletion.RecordedOutcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -3,15 +3,15 @@ package dev.gamut.checker.session;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import dev.gamut.checker.anomaly.Judgement;
-import dev.gamut.checker.anomaly.Judgement.Answer;
+import dev.gamut.checker.anomaly.ConsistencyVerdict;
+import dev.gamut.checker.anomaly.ConsistencyVerdict.Answer;
 import dev.gamut.checker.history.History;
 import dev.gamut.checker.history.HistoryFormatException;
 import dev.gamut.checker.linearizability.Limits;
 import dev.gamut.checker.linearizability.LinearizabilityChecker;
 import dev.gamut.checker.linearizability.model.Model;
 import dev.gamut.checker.linearizability.problem.CheckOptions;
-import dev.gamut.checker.linearizability.problem.KeyResult.Verdict;
+import dev.gamut.checker.linearizability.problem.KeyCheckResult.Verdict;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -19,7 +19,8 @@ final class BoundedStalenessTest {
   private static final BoundedStaleness.Options HOW =
       new BoundedStaleness.Options(CheckOptions.DEFAULT, Limits.none());
 
-  private static Judgement judge(History history, long boundNanos) throws HistoryFormatException {
+  private static ConsistencyVerdict judge(History history, long boundNanos)
+      throws HistoryFormatException {
     return BoundedStaleness.check(history, Model.REGISTER, boundNanos, HOW);
   }
 
@@ -33,7 +34,7 @@ final class BoundedStalenessTest {
     builder.invoke(2, 90, "x", "read", null).ok(1, 95);
     History history = builder.build();
     assertEquals(Answer.KEPT, judge(history, 50).answer());
-    Judgement broken = judge(history, 49);
+    ConsistencyVerdict broken = judge(history, 49);
     assertEquals(Answer.BROKEN, broken.answer());
     assertEquals("not bounded=49ns", broken.verdict());
     assertEquals(

@@ -1,8 +1,8 @@
 package dev.gamut.checker.session;
 
-import dev.gamut.checker.history.Completion.RecordedOutcome;
 import dev.gamut.checker.history.History;
 import dev.gamut.checker.history.Operation;
+import dev.gamut.checker.history.OperationCompletion.RecordedOutcome;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.gamut.checker.session;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.checker.anomaly.Judgement;
+import dev.gamut.checker.anomaly.ConsistencyVerdict;
 import dev.gamut.checker.history.History;
 import org.junit.jupiter.api.Test;
 
@@ -15,8 +15,8 @@ final class LargeHistoryTest {
   private static void keeps(SimulatedStore.Kind kind, SessionLevel... levels) throws Exception {
     History history = SimulatedStore.run(kind, 11, OPERATIONS, 50, 200);
     for (SessionLevel level : levels) {
-      Judgement judgement = SessionChecker.check(history, level);
-      assertEquals(Judgement.Answer.KEPT, judgement.answer(), judgement.sentence());
+      ConsistencyVerdict judgement = SessionChecker.check(history, level);
+      assertEquals(ConsistencyVerdict.Answer.KEPT, judgement.answer(), judgement.sentence());
     }
   }
 
@@ -46,8 +46,8 @@ final class LargeHistoryTest {
   void aFewCarelessReadsAreFound() throws Exception {
     History history = SimulatedStore.run(SimulatedStore.Kind.CARELESS, 11, OPERATIONS, 50, 200);
     for (SessionLevel level : SessionLevel.values()) {
-      Judgement judgement = SessionChecker.check(history, level);
-      assertEquals(Judgement.Answer.BROKEN, judgement.answer(), level.word());
+      ConsistencyVerdict judgement = SessionChecker.check(history, level);
+      assertEquals(ConsistencyVerdict.Answer.BROKEN, judgement.answer(), level.word());
       assertTrue(judgement.anomalies().getFirst().operations().size() <= 12, judgement.sentence());
     }
   }
@@ -56,7 +56,7 @@ final class LargeHistoryTest {
   @Test
   void aStoreThatMergesCopiesIsNotSequential() throws Exception {
     History history = SimulatedStore.run(SimulatedStore.Kind.CAUSAL, 11, OPERATIONS, 50, 200);
-    Judgement judgement = SessionChecker.check(history, SessionLevel.SEQUENTIAL);
-    assertEquals(Judgement.Answer.BROKEN, judgement.answer());
+    ConsistencyVerdict judgement = SessionChecker.check(history, SessionLevel.SEQUENTIAL);
+    assertEquals(ConsistencyVerdict.Answer.BROKEN, judgement.answer());
   }
 }

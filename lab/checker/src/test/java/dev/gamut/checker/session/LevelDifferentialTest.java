@@ -3,7 +3,7 @@ package dev.gamut.checker.session;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.checker.anomaly.Judgement;
+import dev.gamut.checker.anomaly.ConsistencyVerdict;
 import dev.gamut.checker.history.History;
 import dev.gamut.testing.Cases;
 import java.util.ArrayList;
@@ -28,10 +28,10 @@ final class LevelDifferentialTest {
     int broken = 0;
     for (int i = 0; i < HISTORIES; i++) {
       History history = random(random);
-      Judgement judgement = SessionChecker.check(history, level);
+      ConsistencyVerdict judgement = SessionChecker.check(history, level);
       boolean keeps = BruteForce.keeps(history, level);
       assertEquals(
-          keeps ? Judgement.Answer.KEPT : Judgement.Answer.BROKEN,
+          keeps ? ConsistencyVerdict.Answer.KEPT : ConsistencyVerdict.Answer.BROKEN,
           judgement.answer(),
           () -> history.operations() + "\n" + judgement.sentence());
       broken += keeps ? 0 : 1;
@@ -46,12 +46,12 @@ final class LevelDifferentialTest {
     int decided = 0;
     for (int i = 0; i < HISTORIES; i++) {
       History history = deleting(random);
-      Judgement judgement = SessionChecker.check(history, SessionLevel.SEQUENTIAL);
-      if (judgement.answer() != Judgement.Answer.UNDECIDED) {
+      ConsistencyVerdict judgement = SessionChecker.check(history, SessionLevel.SEQUENTIAL);
+      if (judgement.answer() != ConsistencyVerdict.Answer.UNDECIDED) {
         decided++;
         assertEquals(
             BruteForce.keeps(history, SessionLevel.SEQUENTIAL),
-            judgement.answer() == Judgement.Answer.KEPT,
+            judgement.answer() == ConsistencyVerdict.Answer.KEPT,
             () -> history.operations() + "\n" + judgement.sentence());
       }
     }

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.checker.anomaly.Judgement;
-import dev.gamut.checker.anomaly.Judgement.Answer;
+import dev.gamut.checker.anomaly.ConsistencyVerdict;
+import dev.gamut.checker.anomaly.ConsistencyVerdict.Answer;
 import dev.gamut.checker.history.History;
 import dev.gamut.checker.history.HistoryFormatException;
 import java.util.List;
@@ -36,13 +36,14 @@ final class SessionCheckerTest {
     return history.build();
   }
 
-  private static Judgement judge(SessionLevel level, String... operations) throws Exception {
+  private static ConsistencyVerdict judge(SessionLevel level, String... operations)
+      throws Exception {
     return SessionChecker.check(history(operations), level);
   }
 
   private static void breaks(SessionLevel level, String sentence, String... operations)
       throws Exception {
-    Judgement judgement = judge(level, operations);
+    ConsistencyVerdict judgement = judge(level, operations);
     assertEquals(Answer.BROKEN, judgement.answer());
     assertEquals(sentence, judgement.sentence());
     assertTrue(judgement.text(80).contains(judgement.anomalies().getFirst().name()));
@@ -100,7 +101,7 @@ final class SessionCheckerTest {
     String[] history = {
       "1 w x 1", "2 r x 1", "2 w y 2", "3 r y 2", "3 w z 3", "4 r z 3", "4 r x -"
     };
-    Judgement causal = judge(SessionLevel.CAUSAL, history);
+    ConsistencyVerdict causal = judge(SessionLevel.CAUSAL, history);
     assertEquals("WriteCOInitRead", causal.anomalies().getFirst().name());
     assertEquals(
         "session 4 read x = nothing after it had read z = 3, which session 3 had written after it"
@@ -171,7 +172,7 @@ final class SessionCheckerTest {
             + " had written x = nothing",
         only);
     String[] unclear = {"1 d x", "1 w x 1", "1 d x", "1 w x 2", "1 r x -"};
-    Judgement judgement = judge(SessionLevel.READ_YOUR_WRITES, unclear);
+    ConsistencyVerdict judgement = judge(SessionLevel.READ_YOUR_WRITES, unclear);
     assertEquals(Answer.UNDECIDED, judgement.answer());
     assertTrue(judgement.sentence().contains("could each have observed several deletes"));
   }
@@ -194,7 +195,8 @@ final class SessionCheckerTest {
     history.invoke(1, 0, "x", "put", "a").ok(null, "v2", 0);
     history.invoke(2, 0, "x", "get", null).ok("a", "v2", 0);
     history.invoke(2, 0, "x", "get", null).ok("a", "v1", 0);
-    Judgement judgement = SessionChecker.check(history.build(), SessionLevel.MONOTONIC_READS);
+    ConsistencyVerdict judgement =
+        SessionChecker.check(history.build(), SessionLevel.MONOTONIC_READS);
     assertEquals(Answer.BROKEN, judgement.answer());
   }
 }

@@ -3,7 +3,7 @@ package dev.gamut.checker.transaction;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.checker.anomaly.Judgement;
+import dev.gamut.checker.anomaly.ConsistencyVerdict;
 import dev.gamut.checker.history.History;
 import dev.gamut.checker.history.Operation;
 import dev.gamut.testing.Cases;
@@ -31,7 +31,7 @@ final class SerializabilityDifferentialTest {
     for (int i = 0; i < HISTORIES; i++) {
       History history = random(true);
       for (Isolation level : List.of(Isolation.SERIALIZABLE, Isolation.STRICT_SERIALIZABLE)) {
-        Judgement judgement =
+        ConsistencyVerdict judgement =
             TransactionChecker.check(history, TransactionModel.LIST_APPEND, level);
         boolean right = explains(history, level, new ArrayList<>());
         assertEquals(
@@ -49,7 +49,7 @@ final class SerializabilityDifferentialTest {
     for (int i = 0; i < HISTORIES; i++) {
       History history = random(false);
       for (Isolation level : List.of(Isolation.SERIALIZABLE, Isolation.STRICT_SERIALIZABLE)) {
-        Judgement judgement =
+        ConsistencyVerdict judgement =
             TransactionChecker.check(history, TransactionModel.RW_REGISTER, level);
         if (!judgement.anomalies().isEmpty()) {
           broken++;
@@ -60,7 +60,7 @@ final class SerializabilityDifferentialTest {
     assertTrue(broken > HISTORIES / 20, "broken: " + broken);
   }
 
-  private static String shown(History history, Judgement judgement) {
+  private static String shown(History history, ConsistencyVerdict judgement) {
     StringBuilder text = new StringBuilder(judgement.sentence());
     history.operations().forEach(each -> text.append('\n').append(each.describe()));
     return text.toString();

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Text;
-import dev.gamut.checker.anomaly.Judgement;
-import dev.gamut.checker.anomaly.Judgement.Answer;
+import dev.gamut.checker.anomaly.ConsistencyVerdict;
+import dev.gamut.checker.anomaly.ConsistencyVerdict.Answer;
 import dev.gamut.checker.history.History;
 import dev.gamut.checker.history.HistoryFormatException;
 import dev.gamut.checker.history.HistoryReader;
@@ -35,7 +35,7 @@ final class TransactionCheckerTest {
 
   private static String worst(History history, TransactionModel model, Isolation level)
       throws HistoryFormatException {
-    Judgement judgement = TransactionChecker.check(history, model, level);
+    ConsistencyVerdict judgement = TransactionChecker.check(history, model, level);
     assertEquals(judgement.anomalies().isEmpty(), judgement.answer() == Answer.KEPT);
     assertTrue(judgement.text(80).contains(judgement.sentence()));
     assertTrue(judgement.html().contains("<title>"));

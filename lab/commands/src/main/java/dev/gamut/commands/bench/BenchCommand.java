@@ -1,16 +1,16 @@
 package dev.gamut.commands.bench;
 
 import dev.gamut.base.Text;
-import dev.gamut.bench.checker.CheckComparison;
-import dev.gamut.bench.checker.CheckComparison.CheckComparisonReport;
-import dev.gamut.bench.checker.CheckComparison.CheckPlan;
-import dev.gamut.bench.checker.CheckComparison.Porcupine;
-import dev.gamut.bench.checker.HardHistory.Workload;
+import dev.gamut.bench.checker.CheckerBenchmark;
+import dev.gamut.bench.checker.CheckerBenchmark.CheckComparisonReport;
+import dev.gamut.bench.checker.CheckerBenchmark.CheckPlan;
+import dev.gamut.bench.checker.CheckerBenchmark.Porcupine;
+import dev.gamut.bench.checker.CheckerBenchmarkHistory.Workload;
 import dev.gamut.bench.comparison.SystemUnderTest.SystemUnavailableException;
-import dev.gamut.bench.mix.Mix;
-import dev.gamut.bench.mix.MixedLoop;
-import dev.gamut.bench.mix.MixedLoop.MixPlan;
-import dev.gamut.bench.mix.MixedLoop.MixReport;
+import dev.gamut.bench.mix.MixedLoadRunner;
+import dev.gamut.bench.mix.MixedLoadRunner.MixPlan;
+import dev.gamut.bench.mix.MixedLoadRunner.MixReport;
+import dev.gamut.bench.mix.OperationMix;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ConnectionOptions;
 import dev.gamut.cli.ExitCode;
@@ -18,9 +18,9 @@ import dev.gamut.cli.Interruption;
 import dev.gamut.cli.OutputOptions;
 import dev.gamut.cli.TcpClient;
 import dev.gamut.cli.data.Tables;
-import dev.gamut.commands.bench.TableTarget.ItemOptions;
-import dev.gamut.iosystem.program.Programs;
-import dev.gamut.iosystem.program.Programs.Folders;
+import dev.gamut.commands.bench.BenchmarkTableTarget.ItemOptions;
+import dev.gamut.iosystem.program.ExternalPrograms;
+import dev.gamut.iosystem.program.ExternalPrograms.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -105,18 +105,18 @@ public final class BenchCommand implements Callable<Integer> {
           spec.commandLine(), "nothing to benchmark: specify a table or `peers`");
     }
     MixPlan plan = plan();
-    TableTarget.Items items = new TableTarget.Items(sizes.keys, sizes.valueSize);
+    BenchmarkTableTarget.Items items = new BenchmarkTableTarget.Items(sizes.keys, sizes.valueSize);
     try (Interruption _ = Interruption.ofThisThread();
         TcpClient client = connection.open();
-        TableTarget target =
-            new TableTarget(
+        BenchmarkTableTarget target =
+            new BenchmarkTableTarget(
                 client,
                 Tables.find(client, name, connection.timeoutNanos()),
                 items,
                 connection.timeoutNanos())) {
       output.progress(Text.format("writing %,d items of %d bytes", sizes.keys, sizes.valueSize));
       target.fill();
-      MixReport report = MixedLoop.run(plan, target, output::progress);
+      MixReport report = MixedLoadRunner.run(plan, target, output::progress);
       Map<String, Object> fields = new LinkedHashMap<>();
       fields.put("table", name);
       fields.putAll(report.toMap());
@@ -133,7 +133,7 @@ public final class BenchCommand implements Callable<Integer> {
   private MixPlan plan() {
     try {
       Duration duration = Duration.ofNanos((long) (Math.clamp(seconds, 0, 1e6) * 1e9));
-      return new MixPlan(clients, Mix.parse(mix), sizes.keys, duration, 1);
+      return new MixPlan(clients, OperationMix.parse(mix), sizes.keys, duration, 1);
     } catch (IllegalArgumentException wrong) {
       throw CommandException.usage(
           String.valueOf(wrong.getMessage()), "See `gamut lab bench --help`.");
@@ -238,9 +238,9 @@ public final class BenchCommand implements Callable<Integer> {
               ? Files.createTempDirectory("gamut-bench-check")
               : Files.createDirectories(kept);
       try {
-        Porcupine peer = Porcupine.find(Programs.cache(), output::progress);
+        Porcupine peer = Porcupine.find(ExternalPrograms.cache(), output::progress);
         CheckComparisonReport report =
-            new CheckComparison(plan, peer, folder, output::progressInPlace).run();
+            new CheckerBenchmark(plan, peer, folder, output::progressInPlace).run();
         output.endProgress();
         output.say(report.toText(), report.toMap());
         return (report.isAgreed() ? ExitCode.DONE : ExitCode.REFUSED).code();

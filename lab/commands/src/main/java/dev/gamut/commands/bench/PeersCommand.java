@@ -18,8 +18,8 @@ import dev.gamut.cli.CommandException;
 import dev.gamut.cli.DataOptions;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.OutputOptions;
-import dev.gamut.commands.bench.TableTarget.ItemOptions;
-import dev.gamut.iosystem.program.Programs;
+import dev.gamut.commands.bench.BenchmarkTableTarget.ItemOptions;
+import dev.gamut.iosystem.program.ExternalPrograms;
 import dev.gamut.model.Acknowledgement;
 import dev.gamut.model.TableSpec;
 import java.io.IOException;
@@ -267,7 +267,7 @@ final class PeersCommand implements Callable<Integer> {
                 .asBaseline()
             : rival.peer(
                 new PeerSettings(
-                    Programs.cache(),
+                    ExternalPrograms.cache(),
                     folder,
                     reach.channels(),
                     reach.spread(),

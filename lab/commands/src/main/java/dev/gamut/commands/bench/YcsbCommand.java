@@ -16,8 +16,8 @@ import dev.gamut.cli.CommandException;
 import dev.gamut.cli.DataOptions;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.OutputOptions;
-import dev.gamut.iosystem.program.Programs;
-import dev.gamut.iosystem.program.Programs.Folders;
+import dev.gamut.iosystem.program.ExternalPrograms;
+import dev.gamut.iosystem.program.ExternalPrograms.Folders;
 import dev.gamut.model.TableSpec;
 import dev.gamut.ycsb.YcsbTable;
 import java.io.IOException;
@@ -152,7 +152,7 @@ public final class YcsbCommand implements Callable<Integer> {
             new PageCacheEviction(List.of(folder("gamut"), folder("cassandra")));
         GamutSystem gamut = new GamutSystem(folder("gamut"), _ -> table, List.of(), memory);
         CassandraSystem cassandra = cassandra()) {
-      Path ycsb = MavenArtifact.YCSB.jars(Programs.cache(), output::progress);
+      Path ycsb = MavenArtifact.YCSB.jars(ExternalPrograms.cache(), output::progress);
       List<YcsbClient> all = new ArrayList<>();
       if (!only.equals("cassandra")) {
         output.progress("starting gamut");
@@ -201,7 +201,8 @@ public final class YcsbCommand implements Callable<Integer> {
 
   private CassandraSystem cassandra() {
     return new CassandraSystem(
-        new PeerSettings(Programs.cache(), folder("cassandra"), 1, true, memory, output::progress));
+        new PeerSettings(
+            ExternalPrograms.cache(), folder("cassandra"), 1, true, memory, output::progress));
   }
 
   /// The class is named by a string, because it cannot be loaded without YCSB.

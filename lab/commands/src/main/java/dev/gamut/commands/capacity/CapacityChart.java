@@ -6,7 +6,7 @@ import dev.gamut.commands.chart.LinePanel;
 import dev.gamut.commands.chart.LinePanel.Axis;
 import dev.gamut.commands.chart.LinePanel.Box;
 import dev.gamut.commands.chart.LinePanel.Point;
-import dev.gamut.iosystem.program.Programs;
+import dev.gamut.iosystem.program.ExternalPrograms;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
@@ -15,7 +15,8 @@ import java.util.function.ToDoubleFunction;
 final class CapacityChart {
   private static final int CURVE_POINTS = 200;
 
-  private static final String HEAD = Programs.resource(CapacityChart.class, "capacity-head.svg");
+  private static final String HEAD =
+      ExternalPrograms.resource(CapacityChart.class, "capacity-head.svg");
 
   private final CapacityReport report;
   private final StringBuilder out = new StringBuilder(HEAD);

@@ -2,10 +2,10 @@ package dev.gamut.commands.capacity;
 
 import com.sun.management.OperatingSystemMXBean;
 import dev.gamut.base.Text;
-import dev.gamut.bench.mix.Mix;
-import dev.gamut.bench.mix.MixedLoop;
-import dev.gamut.bench.mix.MixedLoop.MixPlan;
-import dev.gamut.bench.mix.MixedLoop.MixReport;
+import dev.gamut.bench.mix.MixedLoadRunner;
+import dev.gamut.bench.mix.MixedLoadRunner.MixPlan;
+import dev.gamut.bench.mix.MixedLoadRunner.MixReport;
+import dev.gamut.bench.mix.OperationMix;
 import dev.gamut.bench.openloop.OpenLoop;
 import dev.gamut.bench.openloop.OpenLoop.OpenLoopPlan;
 import dev.gamut.bench.openloop.OpenLoop.OpenLoopResult;
@@ -19,8 +19,8 @@ import dev.gamut.cli.TcpClient;
 import dev.gamut.cli.data.Tables;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
-import dev.gamut.commands.bench.TableTarget;
-import dev.gamut.commands.bench.TableTarget.ItemOptions;
+import dev.gamut.commands.bench.BenchmarkTableTarget;
+import dev.gamut.commands.bench.BenchmarkTableTarget.ItemOptions;
 import dev.gamut.commands.capacity.CapacityReport.Step;
 import dev.gamut.wire.NodeStatus;
 import dev.gamut.wire.report.NodeReport;
@@ -110,7 +110,7 @@ public final class CapacityCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     RisingLoad.Plan plan = plan();
-    TableTarget.Items items = new TableTarget.Items(sizes.keys, sizes.valueSize);
+    BenchmarkTableTarget.Items items = new BenchmarkTableTarget.Items(sizes.keys, sizes.valueSize);
     Path drawing = svg;
     if (drawing != null) {
       // Who cannot write there learns of it first.
@@ -118,8 +118,8 @@ public final class CapacityCommand implements Callable<Integer> {
     }
     try (Interruption _ = Interruption.ofThisThread();
         TcpClient client = connection.open();
-        TableTarget target =
-            new TableTarget(
+        BenchmarkTableTarget target =
+            new BenchmarkTableTarget(
                 client,
                 Tables.find(client, table, connection.timeoutNanos()),
                 items,
@@ -152,7 +152,7 @@ public final class CapacityCommand implements Callable<Integer> {
     output.say(new CapacityText(report, output::styled).text(), fields);
   }
 
-  private List<Step> measure(TcpClient client, TableTarget target, RisingLoad.Plan plan)
+  private List<Step> measure(TcpClient client, BenchmarkTableTarget target, RisingLoad.Plan plan)
       throws IOException, InterruptedException {
     try {
       output.progressInPlace(
@@ -167,7 +167,7 @@ public final class CapacityCommand implements Callable<Integer> {
   private RisingLoad.Plan plan() {
     try {
       return new RisingLoad.Plan(
-          Mix.parse(mix),
+          OperationMix.parse(mix),
           sizes.keys,
           duration("--warm-up-seconds", warmUpSeconds),
           duration("--seconds", seconds));
@@ -195,16 +195,17 @@ public final class CapacityCommand implements Callable<Integer> {
     private static final int CLIENTS = 64;
 
     private final TcpClient client;
-    private final MixedLoop.Target target;
+    private final MixedLoadRunner.Target target;
     private final Plan plan;
     private final Consumer<String> progress;
 
     /// @param warmUp how long as much as possible is done first: nodes that were just started get
     ///   quicker while they serve, and what they reach says how large the steps are
     /// @param each how long each load is measured
-    record Plan(Mix mix, int keys, Duration warmUp, Duration each) {}
+    record Plan(OperationMix mix, int keys, Duration warmUp, Duration each) {}
 
-    RisingLoad(TcpClient client, MixedLoop.Target target, Plan plan, Consumer<String> progress) {
+    RisingLoad(
+        TcpClient client, MixedLoadRunner.Target target, Plan plan, Consumer<String> progress) {
       this.client = client;
       this.target = target;
       this.plan = plan;
@@ -235,7 +236,7 @@ public final class CapacityCommand implements Callable<Integer> {
       MixPlan closed = new MixPlan(CLIENTS, plan.mix(), plan.keys(), plan.warmUp(), 1);
       progress.accept("warming up");
       MixReport report =
-          MixedLoop.run(closed, target, line -> progress.accept("warming up" + line));
+          MixedLoadRunner.run(closed, target, line -> progress.accept("warming up" + line));
       var seconds = report.timeline();
       // Nothing may have been done in a very short time.
       return seconds.isEmpty()

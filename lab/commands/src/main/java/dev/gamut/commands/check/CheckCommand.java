@@ -8,20 +8,20 @@ import dev.gamut.checker.CheckReport;
 import dev.gamut.checker.CheckRequest;
 import dev.gamut.checker.Checks;
 import dev.gamut.checker.anomaly.Anomaly;
-import dev.gamut.checker.anomaly.Judgement;
-import dev.gamut.checker.history.Completion.RecordedOutcome;
+import dev.gamut.checker.anomaly.ConsistencyVerdict;
 import dev.gamut.checker.history.History;
 import dev.gamut.checker.history.HistoryFormat;
 import dev.gamut.checker.history.HistoryFormatException;
-import dev.gamut.checker.history.NotRecorded;
 import dev.gamut.checker.history.Operation;
+import dev.gamut.checker.history.OperationCompletion.RecordedOutcome;
+import dev.gamut.checker.history.UnrecordedValue;
 import dev.gamut.checker.linearizability.Limits;
 import dev.gamut.checker.linearizability.model.Model;
 import dev.gamut.checker.linearizability.problem.CheckOptions;
-import dev.gamut.checker.linearizability.problem.KeyResult;
-import dev.gamut.checker.linearizability.problem.KeyResult.Verdict;
+import dev.gamut.checker.linearizability.problem.KeyCheckResult;
+import dev.gamut.checker.linearizability.problem.KeyCheckResult.Verdict;
 import dev.gamut.checker.session.SessionLevel;
-import dev.gamut.checker.timeline.BrokenRule;
+import dev.gamut.checker.timeline.ViolationExplanation;
 import dev.gamut.checker.transaction.Isolation;
 import dev.gamut.checker.transaction.TransactionModel;
 import dev.gamut.cli.CommandException;
@@ -203,7 +203,7 @@ public final class CheckCommand implements Callable<Integer> {
       return transactions();
     }
     CheckRequest request = request();
-    Optional<Judgement> locks = locks(request);
+    Optional<ConsistencyVerdict> locks = locks(request);
     if (locks.isPresent()) {
       return Finding.of(locks.get());
     }
@@ -222,14 +222,14 @@ public final class CheckCommand implements Callable<Integer> {
   }
 
   /// Empty when there are no tokens, or the plain mutex was asked for.
-  private Optional<Judgement> locks(CheckRequest request)
+  private Optional<ConsistencyVerdict> locks(CheckRequest request)
       throws IOException, HistoryFormatException {
     if (permits != null && permits < 1) {
       throw CommandException.usage(
           "--permits is " + permits + ", but must be at least 1", "Omit it to allow one holder.");
     }
     boolean plain = request.model() != Model.MUTEX || level != null || initial != null;
-    Optional<Judgement> judgement =
+    Optional<ConsistencyVerdict> judgement =
         plain
             ? Optional.empty()
             : Checks.judgeLocks(file, request, Objects.requireNonNullElse(permits, 1));
@@ -340,7 +340,7 @@ public final class CheckCommand implements Callable<Integer> {
       return new Finding(report.text(COLUMNS), fields, report::html, code);
     }
 
-    static Finding of(Judgement judgement) {
+    static Finding of(ConsistencyVerdict judgement) {
       Map<String, Object> fields = new LinkedHashMap<>();
       fields.put("verdict", judgement.verdict());
       fields.put("level", judgement.level());
@@ -372,9 +372,9 @@ public final class CheckCommand implements Callable<Integer> {
     private KeyFields() {}
 
     /// Those of some keys that are not linearizable, or were not decided.
-    public static List<Map<String, Object>> culprits(List<KeyResult> keys, History history) {
+    public static List<Map<String, Object>> culprits(List<KeyCheckResult> keys, History history) {
       List<Map<String, Object>> wrong = new ArrayList<>();
-      for (KeyResult key : keys) {
+      for (KeyCheckResult key : keys) {
         if (key.verdict() != Verdict.LINEARIZABLE) {
           wrong.add(of(key, history));
         }
@@ -382,11 +382,11 @@ public final class CheckCommand implements Callable<Integer> {
       return wrong;
     }
 
-    private static Map<String, Object> of(KeyResult key, History history) {
+    private static Map<String, Object> of(KeyCheckResult key, History history) {
       Map<String, Object> fields = new LinkedHashMap<>();
       put(fields, "key", key.key() == null ? null : key.key().toString());
       put(fields, "verdict", key.verdict().words());
-      put(fields, "reason", BrokenRule.of(key, history));
+      put(fields, "reason", ViolationExplanation.of(key, history));
       put(fields, "operations", key.operations());
       put(fields, "steps", key.steps());
       put(fields, "stuck", key.stuck() == null ? null : of(key.stuck()));
@@ -401,7 +401,7 @@ public final class CheckCommand implements Callable<Integer> {
       put(fields, "f", operation.function());
       put(fields, "value", operation.argument());
       if (operation.outcome() == RecordedOutcome.OK
-          && operation.completion().value() != NotRecorded.UNSAID) {
+          && operation.completion().value() != UnrecordedValue.UNSAID) {
         put(fields, "result", operation.completion().value());
       }
       if (operation.completion().version() != null) {

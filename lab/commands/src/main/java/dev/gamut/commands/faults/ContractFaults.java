@@ -2,7 +2,7 @@ package dev.gamut.commands.faults;
 
 import dev.gamut.base.Text;
 import dev.gamut.cli.local.LocalNode;
-import dev.gamut.contract.driver.Fault;
+import dev.gamut.contract.driver.ContractFault;
 import dev.gamut.server.config.SiteLinksFile;
 import dev.gamut.server.config.SiteLinksFile.Link;
 import java.io.IOException;
@@ -37,18 +37,18 @@ final class ContractFaults implements AutoCloseable {
     ISOLATE_AND_RESTART
   }
 
-  private final TestCluster cluster;
+  private final FaultTestCluster cluster;
   private final RandomGenerator random;
   private final Consumer<String> progress;
   private final SiteLinksFile links;
-  private final List<Fault> faults = new ArrayList<>();
+  private final List<ContractFault> faults = new ArrayList<>();
   private final CountDownLatch ending = new CountDownLatch(1);
-  private final FutureTask<List<Fault>> task = new FutureTask<>(this::injectAll);
+  private final FutureTask<List<ContractFault>> task = new FutureTask<>(this::injectAll);
   private final ExecutorService thread = Executors.newSingleThreadExecutor();
 
   /// @param topology selects the round trips; consecutive numbers cover all of them
   ContractFaults(
-      TestCluster cluster, int topology, RandomGenerator random, Consumer<String> progress)
+      FaultTestCluster cluster, int topology, RandomGenerator random, Consumer<String> progress)
       throws IOException {
     this.cluster = cluster;
     this.random = random;
@@ -82,7 +82,7 @@ final class ContractFaults implements AutoCloseable {
   }
 
   /// Ends the current fault, and returns all faults when every node serves again.
-  List<Fault> end() {
+  List<ContractFault> end() {
     ending.countDown();
     try {
       return task.get();
@@ -93,7 +93,7 @@ final class ContractFaults implements AutoCloseable {
     }
   }
 
-  private List<Fault> injectAll() throws IOException, InterruptedException {
+  private List<ContractFault> injectAll() throws IOException, InterruptedException {
     List<Kind> kinds = Arrays.asList(Kind.values());
     Collections.shuffle(kinds, random);
     for (int i = 0; !ending.await(random.nextInt(5, 15), TimeUnit.SECONDS); i++) {
@@ -165,7 +165,8 @@ final class ContractFaults implements AutoCloseable {
   }
 
   private void record(long fromNanos, List<String> down, List<List<String>> cuts) {
-    faults.add(new Fault(Fault.Kind.NETWORK, fromNanos, System.nanoTime(), down, cuts));
+    faults.add(
+        new ContractFault(ContractFault.Kind.NETWORK, fromNanos, System.nanoTime(), down, cuts));
   }
 
   @Override

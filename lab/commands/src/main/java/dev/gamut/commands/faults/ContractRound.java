@@ -2,22 +2,22 @@ package dev.gamut.commands.faults;
 
 import dev.gamut.cli.TcpClient;
 import dev.gamut.cli.local.LocalNode;
-import dev.gamut.commands.faults.client.Endpoint;
-import dev.gamut.commands.faults.client.Login;
+import dev.gamut.commands.faults.client.FaultTestCredentials;
+import dev.gamut.commands.faults.client.NodeClientPorts;
 import dev.gamut.commands.faults.client.RedisDriver;
 import dev.gamut.commands.verify.ClusterTarget;
 import dev.gamut.commands.verify.ScratchTables;
-import dev.gamut.commands.verify.driver.Drivers;
-import dev.gamut.contract.Plan;
+import dev.gamut.commands.verify.driver.ContractDriverFactory;
+import dev.gamut.contract.ContractTestPlan;
 import dev.gamut.contract.check.ContractChecker;
-import dev.gamut.contract.check.Report;
+import dev.gamut.contract.check.ContractReport;
+import dev.gamut.contract.driver.ContractFault;
 import dev.gamut.contract.driver.Driver;
-import dev.gamut.contract.driver.Fault;
 import dev.gamut.contract.driver.Request;
-import dev.gamut.contract.generator.Generator;
-import dev.gamut.contract.history.Exchange;
+import dev.gamut.contract.generator.ContractLoadGenerator;
+import dev.gamut.contract.history.ContractExchange;
 import dev.gamut.contract.history.HistoryText;
-import dev.gamut.contract.history.TableHistory;
+import dev.gamut.contract.history.TableCallHistory;
 import dev.gamut.io.Credentials;
 import dev.gamut.model.Member;
 import java.io.IOException;
@@ -43,29 +43,30 @@ final class ContractRound {
   private static final int RATE = 30;
   private static final long REDIS_PAUSE_NANOS = 1_000_000_000L;
 
-  private final TestCluster cluster;
+  private final FaultTestCluster cluster;
   private final ContractFaults faults;
   private final Path directory;
   private final Consumer<String> progress;
-  private final List<Report> reports = new CopyOnWriteArrayList<>();
+  private final List<ContractReport> reports = new CopyOnWriteArrayList<>();
 
   /// The faults start when both generators have created their tables.
   private final Phaser created = new Phaser(2);
 
   /// @param directory receives the histories and backups
   ContractRound(
-      TestCluster cluster, ContractFaults faults, Path directory, Consumer<String> progress) {
+      FaultTestCluster cluster, ContractFaults faults, Path directory, Consumer<String> progress) {
     this.cluster = cluster;
     this.faults = faults;
     this.directory = directory;
     this.progress = progress;
   }
 
-  Report run(SplittableRandom random) throws IOException, InterruptedException {
+  ContractReport run(SplittableRandom random) throws IOException, InterruptedException {
     Duration deadline = faults.deadline();
     Credentials credentials = cluster.local().credentials();
     try (TcpClient client = cluster.local().connect();
-        Drivers drivers = new Drivers(credentials, deadline, directory.resolve("backups"))) {
+        ContractDriverFactory drivers =
+            new ContractDriverFactory(credentials, deadline, directory.resolve("backups"))) {
       if (!new ScratchTables(client, "", deadline.toNanos()).dropAll()) {
         throw new IOException("cannot drop the tables of the previous round");
       }
@@ -73,20 +74,20 @@ final class ContractRound {
       Clients all =
           new Clients(
               members,
-              drivers.open(members, Drivers.INTERFACES),
+              drivers.open(members, ContractDriverFactory.INTERFACES),
               credentials == null
                   ? List.of()
                   : drivers.openAsUser(members, directory.resolve(Request.USER)),
               progress);
       Clients redis = new Clients(members, redisDrivers(drivers, members), List.of(), _ -> {});
-      Plan plan =
+      ContractTestPlan plan =
           all.plan(
               random.nextLong(),
               directory.getFileName() + "-",
               LOAD,
               EnumSet.allOf(Request.Verb.class));
-      Plan redisPlan =
-          new Plan(
+      ContractTestPlan redisPlan =
+          new ContractTestPlan(
               random.nextLong(),
               RedisDriver.PREFIX,
               1,
@@ -98,14 +99,15 @@ final class ContractRound {
       all.warmUp();
       all.runAll(List.of(() -> test(plan, all), () -> test(redisPlan, redis)));
     }
-    return Report.sum(reports);
+    return ContractReport.sum(reports);
   }
 
-  private List<Driver> redisDrivers(Drivers drivers, List<Member> members) throws IOException {
-    Login login =
+  private List<Driver> redisDrivers(ContractDriverFactory drivers, List<Member> members)
+      throws IOException {
+    FaultTestCredentials login =
         cluster.local().credentials() == null
             ? null
-            : Login.of(
+            : FaultTestCredentials.of(
                 drivers.createUser(
                     members.getFirst(),
                     "redis",
@@ -114,18 +116,18 @@ final class ContractRound {
     List<Driver> all = new ArrayList<>();
     for (Driver java : drivers.open(members, List.of("java"))) {
       LocalNode node = cluster.local().node(java.node());
-      Endpoint endpoint =
-          new Endpoint(node.member().host(), node.member().httpPort(), node.redisPort());
+      NodeClientPorts endpoint =
+          new NodeClientPorts(node.member().host(), node.member().httpPort(), node.redisPort());
       all.add(new RedisDriver(java, endpoint, login, faults.deadline()));
     }
     return all;
   }
 
-  private void test(Plan plan, Clients clients) {
+  private void test(ContractTestPlan plan, Clients clients) {
     try {
       Instant origin = Instant.now();
-      Generator.Recording recording = new Generator(plan, clients).run();
-      for (TableHistory table : recording.tables()) {
+      ContractLoadGenerator.Recording recording = new ContractLoadGenerator(plan, clients).run();
+      for (TableCallHistory table : recording.tables()) {
         save(table, origin);
         reports.add(ContractChecker.check(table, recording.environment()));
       }
@@ -136,9 +138,9 @@ final class ContractRound {
     }
   }
 
-  private void save(TableHistory table, Instant origin) throws IOException {
+  private void save(TableCallHistory table, Instant origin) throws IOException {
     List<String> lines = new ArrayList<>(List.of("Times are seconds since " + origin));
-    for (Exchange call : table.calls()) {
+    for (ContractExchange call : table.calls()) {
       if (call.keys().isEmpty()) {
         lines.add(HistoryText.of(call, ""));
       }
@@ -168,7 +170,7 @@ final class ContractRound {
     }
 
     @Override
-    public List<Fault> endFaults() {
+    public List<ContractFault> endFaults() {
       return faults.end();
     }
   }

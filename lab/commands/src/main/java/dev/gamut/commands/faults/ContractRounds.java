@@ -2,12 +2,12 @@ package dev.gamut.commands.faults;
 
 import dev.gamut.base.Text;
 import dev.gamut.commands.faults.client.RedisDriver;
-import dev.gamut.commands.faults.workload.Findings;
-import dev.gamut.commands.verify.ReportFormat;
+import dev.gamut.commands.faults.workload.FaultTestFindings;
+import dev.gamut.commands.verify.ContractReportFormat;
+import dev.gamut.contract.check.ContractReport;
 import dev.gamut.contract.check.Guarantee;
-import dev.gamut.contract.check.Report;
 import dev.gamut.contract.check.Violation;
-import dev.gamut.iosystem.program.Programs.Folders;
+import dev.gamut.iosystem.program.ExternalPrograms.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +28,7 @@ final class ContractRounds {
 
   private final Path directory;
   private final boolean isSecure;
-  private final Findings findings;
+  private final FaultTestFindings findings;
   private final ResourceUse resources;
   private final Consumer<String> progress;
   private final Set<Guarantee> unexercised = EnumSet.allOf(Guarantee.class);
@@ -37,7 +37,7 @@ final class ContractRounds {
   ContractRounds(
       Path directory,
       boolean isSecure,
-      Findings findings,
+      FaultTestFindings findings,
       ResourceUse resources,
       Consumer<String> progress) {
     this.directory = directory;
@@ -52,12 +52,13 @@ final class ContractRounds {
       throws IOException, InterruptedException {
     long deadline = System.nanoTime() + duration.toNanos();
     Path nodes = directory.resolve("cluster");
-    TestCluster.Options options = new TestCluster.Options(duration.isPositive(), false, isSecure);
+    FaultTestCluster.Options options =
+        new FaultTestCluster.Options(duration.isPositive(), false, isSecure);
     int topology = random.nextInt();
     do {
       boolean isPassed;
-      try (TestCluster cluster =
-              new TestCluster(nodes, firstPort, List.of(RedisDriver.TABLE), options);
+      try (FaultTestCluster cluster =
+              new FaultTestCluster(nodes, firstPort, List.of(RedisDriver.TABLE), options);
           ResourceSampler _ = new ResourceSampler(cluster, resources)) {
         do {
           isPassed = runRound(cluster, topology++, random.split());
@@ -83,7 +84,7 @@ final class ContractRounds {
     return unexercised.stream().map(Guarantee::number).toList();
   }
 
-  private boolean runRound(TestCluster cluster, int topology, SplittableRandom random)
+  private boolean runRound(FaultTestCluster cluster, int topology, SplittableRandom random)
       throws InterruptedException {
     rounds++;
     progress.accept("round " + rounds);
@@ -115,10 +116,10 @@ final class ContractRounds {
     return isPassed;
   }
 
-  private void record(Report report) throws IOException {
+  private void record(ContractReport report) throws IOException {
     Files.write(
         files().resolve("violations.txt"),
-        report.violations().stream().map(ReportFormat::text).toList());
+        report.violations().stream().map(ContractReportFormat::text).toList());
     findings.count("calls", report.calls());
     unexercised.removeAll(report.exercised().keySet());
     for (Guarantee each : Guarantee.values()) {

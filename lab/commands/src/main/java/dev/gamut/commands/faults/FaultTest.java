@@ -3,24 +3,24 @@ package dev.gamut.commands.faults;
 import dev.gamut.base.Text;
 import dev.gamut.checker.history.HistoryFormatException;
 import dev.gamut.commands.faults.action.AddAndRemoveNode;
-import dev.gamut.commands.faults.action.BackUp;
+import dev.gamut.commands.faults.action.BackupAction;
 import dev.gamut.commands.faults.action.MigrateStrategies;
 import dev.gamut.commands.faults.action.NodeOutage;
-import dev.gamut.commands.faults.action.Prune;
-import dev.gamut.commands.faults.action.Repartition;
-import dev.gamut.commands.faults.action.Restore;
+import dev.gamut.commands.faults.action.PruneAction;
+import dev.gamut.commands.faults.action.RepartitionAction;
+import dev.gamut.commands.faults.action.RestoreAction;
 import dev.gamut.commands.faults.action.WipeNode;
-import dev.gamut.commands.faults.client.Clients;
-import dev.gamut.commands.faults.workload.Attachments;
-import dev.gamut.commands.faults.workload.Bank;
-import dev.gamut.commands.faults.workload.Carts;
-import dev.gamut.commands.faults.workload.Findings;
-import dev.gamut.commands.faults.workload.Jobs;
-import dev.gamut.commands.faults.workload.Orders;
-import dev.gamut.commands.faults.workload.Prices;
-import dev.gamut.commands.faults.workload.Shipments;
+import dev.gamut.commands.faults.client.FaultTestClients;
+import dev.gamut.commands.faults.workload.BankWorkload;
+import dev.gamut.commands.faults.workload.BulkDataWorkload;
+import dev.gamut.commands.faults.workload.CartWorkload;
+import dev.gamut.commands.faults.workload.CheckoutWorkload;
+import dev.gamut.commands.faults.workload.FaultTestFindings;
+import dev.gamut.commands.faults.workload.JobQueueWorkload;
+import dev.gamut.commands.faults.workload.PriceListWorkload;
+import dev.gamut.commands.faults.workload.ShipmentWorkload;
 import dev.gamut.commands.faults.workload.Workload;
-import dev.gamut.iosystem.program.Programs.Folders;
+import dev.gamut.iosystem.program.ExternalPrograms.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,7 +37,7 @@ import java.util.stream.Stream;
 ///     disturb   perform all faults and operator tasks while clients run the workloads
 ///     check     check the clients' histories, and then the final contents of the tables
 ///     recover   if nothing was violated, restore the tables and the cluster from a backup
-///               ([Recovery])
+///               ([FaultTestFinalRestore])
 ///
 /// A round needs nothing from earlier rounds, so a longer run uses no more memory or disk space.
 /// The files of a failed round are retained. To cover a new feature, add an entry to [#ACTIONS] or
@@ -45,34 +45,41 @@ import java.util.stream.Stream;
 ///
 /// See `lab/commands/README.md`.
 final class FaultTest {
-  static final List<Action> ACTIONS =
+  static final List<FaultTestAction> ACTIONS =
       List.of(
           NodeOutage.kill(),
           NodeOutage.pause(),
           NodeOutage.partition(),
           new WipeNode(),
           new AddAndRemoveNode(),
-          new Repartition("convert-bank", Bank.TABLES, List.of("consensus", "single-leader")),
-          new Repartition("convert-orders", Orders.TABLES, List.of("consensus", "single-leader")),
-          new Repartition("convert-prices", List.of(Prices.TABLE), List.of("consensus")),
-          new MigrateStrategies("convert-carts", Carts.TABLE),
-          new BackUp(),
-          new Prune(),
-          new Restore());
+          new RepartitionAction(
+              "convert-bank", BankWorkload.TABLES, List.of("consensus", "single-leader")),
+          new RepartitionAction(
+              "convert-orders", CheckoutWorkload.TABLES, List.of("consensus", "single-leader")),
+          new RepartitionAction(
+              "convert-prices", List.of(PriceListWorkload.TABLE), List.of("consensus")),
+          new MigrateStrategies("convert-carts", CartWorkload.TABLE),
+          new BackupAction(),
+          new PruneAction(),
+          new RestoreAction());
 
   private static final List<String> REDIS_DATABASES =
-      Stream.concat(Bank.TABLES.stream(), Stream.of(Prices.TABLE, Jobs.TABLE)).toList();
+      Stream.concat(
+              BankWorkload.TABLES.stream(),
+              Stream.of(PriceListWorkload.TABLE, JobQueueWorkload.TABLE))
+          .toList();
 
-  /// @param dataMebibytes the size of the [Attachments]
+  /// @param dataMebibytes the size of the [BulkDataWorkload]
   /// @param isSecure whether the cluster uses TLS and access control
   /// @param isContract whether to run [ContractRounds] instead
-  record Options(List<Action> actions, int dataMebibytes, boolean isSecure, boolean isContract) {}
+  record Options(
+      List<FaultTestAction> actions, int dataMebibytes, boolean isSecure, boolean isContract) {}
 
   private final Path directory;
   private final Options options;
   private final ResourceUse resources = new ResourceUse();
   private final Consumer<String> progress;
-  private final Findings findings;
+  private final FaultTestFindings findings;
   private int rounds;
 
   /// @param directory must be empty
@@ -80,21 +87,21 @@ final class FaultTest {
     this.directory = directory;
     this.options = options;
     this.progress = progress;
-    findings = new Findings(progress);
+    findings = new FaultTestFindings(progress);
   }
 
-  private List<Workload> workloads(Clients clients) {
+  private List<Workload> workloads(FaultTestClients clients) {
     return List.of(
-        new Bank(clients, findings),
-        new Orders(clients, findings),
-        new Prices(clients, findings),
-        new Carts(clients, findings),
-        new Jobs(clients, findings),
-        new Shipments(clients, findings),
-        new Attachments(clients, findings, options.dataMebibytes()));
+        new BankWorkload(clients, findings),
+        new CheckoutWorkload(clients, findings),
+        new PriceListWorkload(clients, findings),
+        new CartWorkload(clients, findings),
+        new JobQueueWorkload(clients, findings),
+        new ShipmentWorkload(clients, findings),
+        new BulkDataWorkload(clients, findings, options.dataMebibytes()));
   }
 
-  Findings findings() {
+  FaultTestFindings findings() {
     return findings;
   }
 
@@ -118,11 +125,14 @@ final class FaultTest {
     }
     boolean isLong = duration.isPositive();
     Path nodes = directory.resolve("cluster");
-    try (TestCluster cluster =
-            new TestCluster(
-                nodes, firstPort, REDIS_DATABASES, new TestCluster.Options(isLong, isLong, false));
-        Clients clients =
-            new Clients(
+    try (FaultTestCluster cluster =
+            new FaultTestCluster(
+                nodes,
+                firstPort,
+                REDIS_DATABASES,
+                new FaultTestCluster.Options(isLong, isLong, false));
+        FaultTestClients clients =
+            new FaultTestClients(
                 cluster.addresses(),
                 cluster::nextEndpoint,
                 REDIS_DATABASES,
@@ -136,12 +146,12 @@ final class FaultTest {
     resources.verify(findings);
   }
 
-  private void runRound(TestCluster cluster, Clients clients, SplittableRandom random)
+  private void runRound(FaultTestCluster cluster, FaultTestClients clients, SplittableRandom random)
       throws IOException, InterruptedException {
     rounds++;
     progress.accept("round " + rounds);
     Path files = Files.createDirectory(directory.resolve("round-" + rounds));
-    Duration taskTimeout = Cli.timeoutFor(options.dataMebibytes());
+    Duration taskTimeout = FaultTestCliRunner.timeoutFor(options.dataMebibytes());
     try {
 
       new Round(cluster, clients, workloads(clients), findings, files, taskTimeout, progress)

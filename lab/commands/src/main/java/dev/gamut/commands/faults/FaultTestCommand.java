@@ -8,8 +8,8 @@ import dev.gamut.cli.Interruption;
 import dev.gamut.cli.OutputOptions;
 import dev.gamut.cli.local.ScratchCluster;
 import dev.gamut.client.Gamut;
-import dev.gamut.commands.faults.workload.Findings;
-import dev.gamut.iosystem.program.Programs.Folders;
+import dev.gamut.commands.faults.workload.FaultTestFindings;
+import dev.gamut.iosystem.program.ExternalPrograms.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,7 +62,7 @@ public final class FaultTestCommand implements Callable<Integer> {
 
   private static final int DATA_MEBIBYTES_DEFAULT = 2;
   private static final int DATA_MEBIBYTES_MAX = 4_096;
-  private static final int PORT_MAX = 65_535 - TestCluster.PORTS;
+  private static final int PORT_MAX = 65_535 - FaultTestCluster.PORTS;
 
   @Option(
       names = "--minutes",
@@ -82,7 +82,9 @@ public final class FaultTestCommand implements Callable<Integer> {
       names = "--port",
       paramLabel = "PORT",
       description =
-          "The first of " + TestCluster.PORTS + " ports for the nodes. Default: any free range.")
+          "The first of "
+              + FaultTestCluster.PORTS
+              + " ports for the nodes. Default: any free range.")
   private @Nullable Integer port;
 
   @Option(
@@ -109,7 +111,7 @@ public final class FaultTestCommand implements Callable<Integer> {
       description =
           "The amount of bulk data that each round loads, of which every node stores a copy. A node"
               + " has "
-              + TestCluster.MEMORY_MEBIBYTES
+              + FaultTestCluster.MEMORY_MEBIBYTES
               + " MiB of memory. Default: 2.")
   private int dataMebibytes = DATA_MEBIBYTES_DEFAULT;
 
@@ -128,7 +130,7 @@ public final class FaultTestCommand implements Callable<Integer> {
 
   static final class ActionNames implements Iterable<String> {
     static List<String> all() {
-      return FaultTest.ACTIONS.stream().map(Action::name).toList();
+      return FaultTest.ACTIONS.stream().map(FaultTestAction::name).toList();
     }
 
     @Override
@@ -154,7 +156,7 @@ public final class FaultTestCommand implements Callable<Integer> {
           "The contract test chooses its own faults and data.");
     }
     chosen.forEach(name -> CommandException.requireKnown("--actions", name, ActionNames.all()));
-    List<Action> actions =
+    List<FaultTestAction> actions =
         FaultTest.ACTIONS.stream()
             .filter(action -> chosen.isEmpty() || chosen.contains(action.name()))
             .toList();
@@ -184,16 +186,17 @@ public final class FaultTestCommand implements Callable<Integer> {
 
   private int firstPort() throws IOException {
     if (port == null) {
-      return ScratchCluster.freePorts(TestCluster.PORTS);
+      return ScratchCluster.freePorts(FaultTestCluster.PORTS);
     }
     if (port < 1 || port > PORT_MAX) {
       throw CommandException.usage(
           Text.format("--port must be between 1 and %d, but is %d", PORT_MAX, port),
           "See `gamut lab fault-test --help`.");
     }
-    if (!ScratchCluster.areFree(port, TestCluster.PORTS)) {
+    if (!ScratchCluster.areFree(port, FaultTestCluster.PORTS)) {
       throw CommandException.unavailable(
-          Text.format("a port between %d and %d is in use", port, port + TestCluster.PORTS - 1),
+          Text.format(
+              "a port between %d and %d is in use", port, port + FaultTestCluster.PORTS - 1),
           "Choose another range with --port, or omit the option.");
     }
     return port;
@@ -205,7 +208,7 @@ public final class FaultTestCommand implements Callable<Integer> {
   }
 
   private ExitCode report(FaultTest test, long usedSeed, Duration elapsed, Path directory) {
-    Findings findings = test.findings();
+    FaultTestFindings findings = test.findings();
     boolean isPassed = findings.violationCount() == 0;
     List<String> lines = new ArrayList<>();
     findings.counts().forEach((event, count) -> lines.add(Text.format("%,10d  %s", count, event)));

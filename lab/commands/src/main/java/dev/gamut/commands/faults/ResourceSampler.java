@@ -17,11 +17,11 @@ import java.util.stream.Stream;
 final class ResourceSampler implements AutoCloseable {
   private static final Duration INTERVAL = Duration.ofSeconds(2);
 
-  private final TestCluster cluster;
+  private final FaultTestCluster cluster;
   private final ResourceUse use;
   private final Thread thread = Thread.ofVirtual().unstarted(this::run);
 
-  ResourceSampler(TestCluster cluster, ResourceUse use) {
+  ResourceSampler(FaultTestCluster cluster, ResourceUse use) {
     this.cluster = cluster;
     this.use = use;
     thread.start();

@@ -1,7 +1,7 @@
 package dev.gamut.commands.faults;
 
 import dev.gamut.base.Text;
-import dev.gamut.commands.faults.workload.Findings;
+import dev.gamut.commands.faults.workload.FaultTestFindings;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -66,11 +66,11 @@ final class ResourceUse {
   }
 
   /// Reports each resource whose use has not leveled off.
-  void verify(Findings findings) {
+  void verify(FaultTestFindings findings) {
     verify(findings, EnumSet.allOf(Resource.class));
   }
 
-  synchronized void verify(Findings findings, Set<Resource> checked) {
+  synchronized void verify(FaultTestFindings findings, Set<Resource> checked) {
     if (rounds.size() < ROUNDS_MIN) {
       return;
     }

@@ -1,9 +1,9 @@
 package dev.gamut.commands.faults;
 
 import dev.gamut.checker.history.HistoryFormatException;
-import dev.gamut.commands.faults.client.Clients;
-import dev.gamut.commands.faults.workload.Contents;
-import dev.gamut.commands.faults.workload.Findings;
+import dev.gamut.commands.faults.client.FaultTestClients;
+import dev.gamut.commands.faults.workload.FaultTestFindings;
+import dev.gamut.commands.faults.workload.FaultTestTableContents;
 import dev.gamut.commands.faults.workload.Workload;
 import dev.gamut.model.TableSpec;
 import java.io.IOException;
@@ -29,15 +29,15 @@ public final class Round {
 
   private static final int CALM_JITTER_MILLIS = 3_000;
 
-  private final TestCluster cluster;
-  private final Clients clients;
-  private final Findings findings;
+  private final FaultTestCluster cluster;
+  private final FaultTestClients clients;
+  private final FaultTestFindings findings;
   private final Path directory;
   private final Consumer<String> progress;
   private final List<Workload> workloads;
-  private final Tables tables;
-  private final Cli cli;
-  private final BackupRepository backups;
+  private final FaultTestTables tables;
+  private final FaultTestCliRunner cli;
+  private final FaultTestBackups backups;
   private final Lock unreplicatedWrites = new ReentrantLock(true);
 
   /// Only the thread that injects faults uses this.
@@ -45,10 +45,10 @@ public final class Round {
 
   /// @param directory receives the histories, the backups and the output of commands
   Round(
-      TestCluster cluster,
-      Clients clients,
+      FaultTestCluster cluster,
+      FaultTestClients clients,
       List<Workload> workloads,
-      Findings findings,
+      FaultTestFindings findings,
       Path directory,
       Duration taskTimeout,
       Consumer<String> progress) {
@@ -58,12 +58,12 @@ public final class Round {
     this.directory = directory;
     this.progress = progress;
     this.workloads = workloads;
-    tables = new Tables(clients.gamut());
-    cli = new Cli(cluster.local().folder(), directory, taskTimeout, taskTimeout);
-    backups = new BackupRepository(cli, directory.resolve("backups"));
+    tables = new FaultTestTables(clients.gamut());
+    cli = new FaultTestCliRunner(cluster.local().folder(), directory, taskTimeout, taskTimeout);
+    backups = new FaultTestBackups(cli, directory.resolve("backups"));
   }
 
-  public TestCluster cluster() {
+  public FaultTestCluster cluster() {
     return cluster;
   }
 
@@ -71,15 +71,15 @@ public final class Round {
     return workloads;
   }
 
-  public Tables tables() {
+  public FaultTestTables tables() {
     return tables;
   }
 
-  public Cli cli() {
+  public FaultTestCliRunner cli() {
     return cli;
   }
 
-  public BackupRepository backups() {
+  public FaultTestBackups backups() {
     return backups;
   }
 
@@ -115,19 +115,19 @@ public final class Round {
     progress.accept(message);
   }
 
-  void verify(Contents contents) {
+  void verify(FaultTestTableContents contents) {
     workloads.forEach(workload -> workload.verify(contents));
   }
 
-  void run(List<Action> actions, SplittableRandom random)
+  void run(List<FaultTestAction> actions, SplittableRandom random)
       throws IOException, InterruptedException, HistoryFormatException {
     prepare();
-    PointInTimeRecovery archive = new PointInTimeRecovery(this, findings, directory);
+    FaultTestArchive archive = new FaultTestArchive(this, findings, directory);
     archive.start();
     List<Workload.User> users = workloads.stream().flatMap(each -> each.users().stream()).toList();
-    try (Load load = new Load(users, findings, random)) {
+    try (FaultTestLoad load = new FaultTestLoad(users, findings, random)) {
       load.requireProgress(PROGRESS_TIMEOUT);
-      new Schedule(this::perform, findings).run(actions, random);
+      new FaultTestSchedule(this::perform, findings).run(actions, random);
       cluster.requireNodesRunning();
       load.requireProgress(PROGRESS_TIMEOUT);
       load.stop();
@@ -137,12 +137,12 @@ public final class Round {
         workload.checkHistory(directory);
       }
     }
-    Contents contents = settledContents();
+    FaultTestTableContents contents = settledContents();
     verify(contents);
     // After a violation the tables are evidence, and must not be replaced.
     if (findings.violationCount() == 0) {
       archive.stop();
-      new Recovery(this, findings).run(contents);
+      new FaultTestFinalRestore(this, findings).run(contents);
       archive.verify(contents, random);
     }
   }
@@ -158,7 +158,7 @@ public final class Round {
     }
   }
 
-  private void perform(Action action, RandomGenerator random)
+  private void perform(FaultTestAction action, RandomGenerator random)
       throws IOException, InterruptedException {
     if (action.isFault()) {
       faults++;
@@ -171,13 +171,13 @@ public final class Round {
 
   /// Scans are not snapshots, and a write with an unknown outcome can still be applied during one.
   /// No write restores an earlier state, so two equal scans in a row are a snapshot.
-  private Contents settledContents() throws IOException, InterruptedException {
+  private FaultTestTableContents settledContents() throws IOException, InterruptedException {
     long now = System.nanoTime();
     Map<String, Map<String, List<String>>> items = tables.scanAll();
     while (System.nanoTime() - now < PROGRESS_TIMEOUT.toNanos()) {
       Map<String, Map<String, List<String>>> again = tables.scanAll();
       if (again.equals(items)) {
-        return new Contents("the cluster", items, now, now);
+        return new FaultTestTableContents("the cluster", items, now, now);
       }
       items = again;
     }

@@ -14,7 +14,7 @@ import dev.gamut.cli.data.Tables;
 import dev.gamut.commands.latency.LatencyRow.KnownLatency;
 import dev.gamut.commands.latency.LatencyRow.LogScale;
 import dev.gamut.commands.latency.LatencyRow.TimeText;
-import dev.gamut.commands.latency.TableProbe.TemporaryTables;
+import dev.gamut.commands.latency.TableLatencyProbe.TemporaryTables;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Level;
 import dev.gamut.model.LevelOffer;
@@ -169,7 +169,8 @@ public final class LatencyCommand implements Callable<Integer> {
 
   private void machine(List<LatencyRow> rows) throws IOException {
     rows.addAll(
-        new MachineProbe(slice(), output::progressInPlace).measure(connection.data().directory()));
+        new MachineLatencyProbe(slice(), output::progressInPlace)
+            .measure(connection.data().directory()));
   }
 
   private long slice() {
@@ -185,7 +186,7 @@ public final class LatencyCommand implements Callable<Integer> {
       roundTrip(member, sockets, rows);
     }
     TemporaryTables temporary = new TemporaryTables(client, timeoutNanos);
-    try (TableProbe probe = new TableProbe(client, timeoutNanos)) {
+    try (TableLatencyProbe probe = new TableLatencyProbe(client, timeoutNanos)) {
       if (named != null) {
         probe.add("table " + named.name() + ", " + named.spec().strategy().label(), named);
       } else {
@@ -212,7 +213,7 @@ public final class LatencyCommand implements Callable<Integer> {
           LatencyRow.of(
               "this cluster",
               name,
-              RoundTrips.toNode(member.address(), slice(), sockets),
+              TcpRoundTripProbe.toNode(member.address(), slice(), sockets),
               KnownLatency.DATACENTER_ROUND_TRIP));
     } catch (IOException silent) {
       output.progress(member.id() + " is not responding: " + silent.getMessage());
@@ -452,7 +453,7 @@ public final class LatencyCommand implements Callable<Integer> {
       output.progress("measuring for about " + NANOS / 1_000_000_000 + " s");
       Map<String, LatencyRow> measured = new LinkedHashMap<>();
       try (Interruption _ = Interruption.ofThisThread();
-          TableProbe probe = new TableProbe(client, connection.timeoutNanos())) {
+          TableLatencyProbe probe = new TableLatencyProbe(client, connection.timeoutNanos())) {
         probe.addLevels(table);
         probe.measure(NANOS).forEach(row -> measured.put(row.name(), row));
       }

@@ -1,6 +1,6 @@
 package dev.gamut.commands.latency;
 
-import static dev.gamut.bench.report.Rounding.rounded;
+import static dev.gamut.bench.report.MeasurementRounding.rounded;
 
 import dev.gamut.base.Text;
 import java.util.LinkedHashMap;

@@ -34,7 +34,7 @@ final class ReleaseAssembler {
     try {
       assemble(
           Path.of(arguments[0]),
-          Platform.of(arguments[1]),
+          ReleasePlatform.of(arguments[1]),
           Path.of(arguments[2]),
           Path.of(arguments[3]));
     } catch (IOException e) {
@@ -43,7 +43,7 @@ final class ReleaseAssembler {
     }
   }
 
-  private static void assemble(Path release, Platform platform, Path bom, Path licenses)
+  private static void assemble(Path release, ReleasePlatform platform, Path bom, Path licenses)
       throws IOException {
     Path natives = Files.createDirectories(release.resolve("native"));
     List<Path> jars = new ArrayList<>();

@@ -31,7 +31,8 @@ final class Sbom {
 
   private Sbom() {}
 
-  static String render(String mavenBom, Platform platform, List<Path> jars, List<Path> natives)
+  static String render(
+      String mavenBom, ReleasePlatform platform, List<Path> jars, List<Path> natives)
       throws IOException {
     ObjectNode bom = (ObjectNode) JSON.readTree(mavenBom);
     ObjectNode metadata = bom.withObjectProperty("metadata");
@@ -68,7 +69,7 @@ final class Sbom {
     return bom.toPrettyString() + "\n";
   }
 
-  private static ObjectNode release(ObjectNode commands, Platform platform) {
+  private static ObjectNode release(ObjectNode commands, ReleasePlatform platform) {
     ObjectNode release = JSON.createObjectNode();
     release.put("type", "application").put("bom-ref", RELEASE_REFERENCE).put("name", "gamut");
     release.set("version", commands.path("version"));

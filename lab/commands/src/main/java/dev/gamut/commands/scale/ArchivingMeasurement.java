@@ -1,14 +1,14 @@
 package dev.gamut.commands.scale;
 
 import dev.gamut.backup.repository.Archive;
-import dev.gamut.backup.repository.Backups;
+import dev.gamut.backup.repository.BackupManifestStore;
 import dev.gamut.backup.repository.RestorePoint;
 import dev.gamut.backup.storage.BackupStorage.Access;
 import dev.gamut.backup.storage.BackupStorage.Stored;
-import dev.gamut.backup.storage.Layout;
+import dev.gamut.backup.storage.RepositoryLayout;
 import dev.gamut.base.Text;
 import dev.gamut.client.ReadOptions;
-import dev.gamut.iosystem.program.Programs.Folders;
+import dev.gamut.iosystem.program.ExternalPrograms.Folders;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,8 +27,8 @@ final class ArchivingMeasurement {
   private static final int ROUND_ITEMS = 1_000_000;
   private static final int PACED_ITEMS = 2_000;
 
-  private final Testbed testbed;
-  private final Report report;
+  private final ScaleTestCluster testbed;
+  private final ScaleTestReport report;
   private final String table;
   private final int items;
   private final Path location;
@@ -37,7 +37,7 @@ final class ArchivingMeasurement {
     void run() throws IOException, InterruptedException;
   }
 
-  ArchivingMeasurement(Testbed testbed, String table, int items) {
+  ArchivingMeasurement(ScaleTestCluster testbed, String table, int items) {
     this.testbed = testbed;
     this.report = testbed.report();
     this.table = table;
@@ -46,7 +46,7 @@ final class ArchivingMeasurement {
   }
 
   void run() throws IOException, InterruptedException {
-    Writer writer = testbed.writer(table);
+    ScaleTestWriter writer = testbed.writer(table);
     int round = Math.min(items / 2, ROUND_ITEMS);
     int end = round + items / 100;
     writer.putWrongValues(round, end);
@@ -90,7 +90,7 @@ final class ArchivingMeasurement {
     return seconds;
   }
 
-  private static void writeAtRate(Writer writer, int count, double perSecond)
+  private static void writeAtRate(ScaleTestWriter writer, int count, double perSecond)
       throws IOException, InterruptedException {
     long began = System.nanoTime();
     for (int next = 0; next < count; next += PACED_ITEMS) {
@@ -117,7 +117,8 @@ final class ArchivingMeasurement {
     load.run();
     long written = System.currentTimeMillis();
     long longest = 0;
-    try (Backups backups = Backups.open(location.toString(), Access.READ, null, _ -> {})) {
+    try (BackupManifestStore backups =
+        BackupManifestStore.open(location.toString(), Access.READ, null, _ -> {})) {
       long safe = fromMillis;
       while (safe < written) {
         if (System.currentTimeMillis() - written > POINT_TIMEOUT.toMillis()) {
@@ -126,7 +127,7 @@ final class ArchivingMeasurement {
         Thread.sleep(Duration.ofSeconds(1));
         Archive archive = Archive.of(backups, backups.outlines().readable()).getLast();
         for (Stored file : archive.files(safe + 1, Long.MAX_VALUE)) {
-          String id = Layout.pointId(file.name());
+          String id = RepositoryLayout.pointId(file.name());
           RestorePoint point = id == null ? null : archive.read(id);
           if (point != null && point.startedMillis() > safe && archive.isComplete(point)) {
             longest = Math.max(longest, file.millis() - safe);

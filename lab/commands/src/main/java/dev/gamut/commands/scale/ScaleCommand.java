@@ -7,7 +7,7 @@ import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.Interruption;
 import dev.gamut.cli.OutputOptions;
 import dev.gamut.client.Gamut;
-import dev.gamut.iosystem.program.Programs.Folders;
+import dev.gamut.iosystem.program.ExternalPrograms.Folders;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.server.config.NodeConfig;
 import java.io.IOException;
@@ -115,7 +115,7 @@ public final class ScaleCommand implements Callable<Integer> {
     // The client would warn about every node that the run pauses or stops.
     CLIENT_LOG.setLevel(Level.SEVERE);
     progress("starting three nodes in " + directory);
-    Report report = new Report(this::progress);
+    ScaleTestReport report = new ScaleTestReport(this::progress);
     StealTime stealBefore = StealTime.read();
     try (Interruption _ = Interruption.ofThisThread()) {
       run.run(directory, report);
@@ -153,9 +153,9 @@ public final class ScaleCommand implements Callable<Integer> {
       throw CommandException.usage(
           "the scale test reads CPU time and memory from /proc", "Run it on Linux.");
     }
-    Set<Step> chosen = EnumSet.allOf(Step.class);
+    Set<ScaleTestStep> chosen = EnumSet.allOf(ScaleTestStep.class);
     if (!steps.isEmpty()) {
-      chosen.retainAll(parse("--steps", steps, Step.values(), Text::label));
+      chosen.retainAll(parse("--steps", steps, ScaleTestStep.values(), Text::label));
     }
     List<StrategyKind> kinds =
         parse("--strategy", strategies, StrategyKind.values(), StrategyKind::label);
@@ -170,7 +170,8 @@ public final class ScaleCommand implements Callable<Integer> {
   }
 
   private void requireSpace(Path base, ScaleRun run) throws IOException {
-    boolean isCopied = run.steps().contains(Step.RESTORE) || run.steps().contains(Step.CONVERT);
+    boolean isCopied =
+        run.steps().contains(ScaleTestStep.RESTORE) || run.steps().contains(ScaleTestStep.CONVERT);
     long needed = DISK_BYTES_PER_ITEM * items * (run.strategies().size() + (isCopied ? 1 : 0));
     long free = Files.getFileStore(base).getUsableSpace();
     if (free < needed) {

@@ -6,7 +6,7 @@ import dev.gamut.cli.local.ScratchCluster;
 import dev.gamut.client.ClientOptions;
 import dev.gamut.client.Gamut;
 import dev.gamut.client.GamutException;
-import dev.gamut.commands.faults.Cli;
+import dev.gamut.commands.faults.FaultTestCliRunner;
 import dev.gamut.model.StrategyKind;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,7 +20,8 @@ import java.util.Set;
 /// Runs the steps of `gamut scale-test` on a temporary three-node cluster.
 ///
 /// @param items the size of each strategy's table
-record ScaleRun(List<StrategyKind> strategies, Set<Step> steps, int items, int memoryMebibytes) {
+record ScaleRun(
+    List<StrategyKind> strategies, Set<ScaleTestStep> steps, int items, int memoryMebibytes) {
   private static final double GROWTH_MAX = 1.5;
 
   /// With fewer, the JIT compilers still take most of the CPU time during the next table's load.
@@ -38,14 +39,16 @@ record ScaleRun(List<StrategyKind> strategies, Set<Step> steps, int items, int m
   /// A failed step ends the run, and is recorded in the report.
   ///
   /// @throws IOException if the cluster does not start
-  void run(Path directory, Report report) throws IOException, InterruptedException {
+  void run(Path directory, ScaleTestReport report) throws IOException, InterruptedException {
     try (ScratchCluster cluster = start(directory.resolve("cluster"))) {
       LocalCluster local = cluster.cluster();
       String[] addresses =
           local.nodes().stream().map(node -> node.member().frameAddress()).toArray(String[]::new);
-      Cli cli = new Cli(local.folder(), directory, Cli.TIMEOUT, COMMAND_TIMEOUT, COMMAND_HEAP);
+      FaultTestCliRunner cli =
+          new FaultTestCliRunner(
+              local.folder(), directory, FaultTestCliRunner.TIMEOUT, COMMAND_TIMEOUT, COMMAND_HEAP);
       try (Gamut gamut = Gamut.connect(ClientOptions.of(addresses).inSite(SITES.getFirst()))) {
-        run(new Testbed(directory, cluster, gamut, cli, new NodeUsage(local), report));
+        run(new ScaleTestCluster(directory, cluster, gamut, cli, new NodeUsage(local), report));
       } catch (IOException | GamutException failure) {
         report.error(Objects.toString(failure.getMessage()));
       }
@@ -58,18 +61,19 @@ record ScaleRun(List<StrategyKind> strategies, Set<Step> steps, int items, int m
         : ScratchCluster.start(directory, 3, memoryMebibytes);
   }
 
-  private void run(Testbed testbed) throws IOException, InterruptedException {
+  private void run(ScaleTestCluster testbed) throws IOException, InterruptedException {
     Map<String, StrategyKind> tables = new LinkedHashMap<>();
     for (StrategyKind strategy : strategies) {
       // The baseline directly precedes its large table, so that both share the stores with the
       // same other tables.
       int warmUpItems = Math.max(items / 100, Math.min(items, WARM_UP_ITEMS_MIN));
-      runAndDrop(testbed, new Report(_ -> {}), strategy, warmUpItems);
-      Map<Step, Double> baseline = runAndDrop(testbed, testbed.report(), strategy, items / 10);
+      runAndDrop(testbed, new ScaleTestReport(_ -> {}), strategy, warmUpItems);
+      Map<ScaleTestStep, Double> baseline =
+          runAndDrop(testbed, testbed.report(), strategy, items / 10);
       tables.put(runLarge(testbed, strategy, baseline), strategy);
     }
     double peakMebibytes = testbed.usage().peakMebibytes();
-    if (steps.contains(Step.REBUILD)) {
+    if (steps.contains(ScaleTestStep.REBUILD)) {
       peakMebibytes = Math.max(peakMebibytes, rebuild(testbed, tables));
     }
     testbed
@@ -77,46 +81,49 @@ record ScaleRun(List<StrategyKind> strategies, Set<Step> steps, int items, int m
         .require("cluster", "peak resident memory", peakMebibytes, "MiB", memoryMebibytes);
   }
 
-  private Map<Step, Double> runAndDrop(
-      Testbed testbed, Report report, StrategyKind strategy, int count)
+  private Map<ScaleTestStep, Double> runAndDrop(
+      ScaleTestCluster testbed, ScaleTestReport report, StrategyKind strategy, int count)
       throws IOException, InterruptedException {
     String table = tableName(strategy, count);
-    Map<Step, Double> costs = new TableJobs(testbed, report, table, count).run(strategy, steps);
+    Map<ScaleTestStep, Double> costs =
+        new TableJobMeasurement(testbed, report, table, count).run(strategy, steps);
     testbed.gamut().dropTable(table);
     return costs;
   }
 
-  private String runLarge(Testbed testbed, StrategyKind strategy, Map<Step, Double> baseline)
+  private String runLarge(
+      ScaleTestCluster testbed, StrategyKind strategy, Map<ScaleTestStep, Double> baseline)
       throws IOException, InterruptedException {
     String table = tableName(strategy, items);
-    Report report = testbed.report();
-    Map<Step, Double> costs = new TableJobs(testbed, report, table, items).run(strategy, steps);
+    ScaleTestReport report = testbed.report();
+    Map<ScaleTestStep, Double> costs =
+        new TableJobMeasurement(testbed, report, table, items).run(strategy, steps);
     costs.forEach(
         (step, micros) -> {
           double growth = micros / Objects.requireNonNull(baseline.get(step));
           String name = Text.label(step) + ": growth of CPU per item";
           report.require(table, name, growth, "times", GROWTH_MAX);
         });
-    if (steps.contains(Step.GET)) {
-      new PointReads(testbed, table, items).run();
+    if (steps.contains(ScaleTestStep.GET)) {
+      new PointReadMeasurement(testbed, table, items).run();
     }
-    if (steps.contains(Step.ARCHIVE)) {
+    if (steps.contains(ScaleTestStep.ARCHIVE)) {
       new ArchivingMeasurement(testbed, table, items).run();
     }
-    if (steps.contains(Step.RECLAIM)) {
-      new Reclamation(testbed, strategy, items / 10).run();
+    if (steps.contains(ScaleTestStep.RECLAIM)) {
+      new ReclamationMeasurement(testbed, strategy, items / 10).run();
     }
     return table;
   }
 
   /// A local table has no second replica to rebuild from, so it is dropped first.
-  private double rebuild(Testbed testbed, Map<String, StrategyKind> tables)
+  private double rebuild(ScaleTestCluster testbed, Map<String, StrategyKind> tables)
       throws IOException, InterruptedException {
     String local = tableName(StrategyKind.LOCAL, items);
     if (tables.remove(local) != null) {
       testbed.gamut().dropTable(local);
     }
-    return tables.isEmpty() ? 0 : new Rebuild(testbed, tables, items).run();
+    return tables.isEmpty() ? 0 : new RebuildMeasurement(testbed, tables, items).run();
   }
 
   private static String tableName(StrategyKind strategy, int count) {

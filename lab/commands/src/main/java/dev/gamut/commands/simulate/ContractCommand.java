@@ -4,8 +4,8 @@ import dev.gamut.base.JsonFields;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
 import dev.gamut.commands.simulate.SimulateCommand.Experiment;
+import dev.gamut.contract.check.ContractReport;
 import dev.gamut.contract.check.Guarantee;
-import dev.gamut.contract.check.Report;
 import dev.gamut.contract.check.Violation;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableOptions;
@@ -66,10 +66,10 @@ final class ContractCommand extends Experiment {
   @Override
   int execute() {
     checkOptions();
-    Report total = Report.sum(List.of());
+    ContractReport total = ContractReport.sum(List.of());
     List<Map<String, Object>> violations = new ArrayList<>();
     for (int done = 1; done <= seeds; done++) {
-      total = Report.sum(List.of(total, run(seed + done - 1, violations)));
+      total = ContractReport.sum(List.of(total, run(seed + done - 1, violations)));
       if (done % PROGRESS_SEEDS == 0) {
         output.progressInPlace(
             Text.format("%,d of %,d seeds; violations: %,d", done, seeds, violations.size()));
@@ -100,9 +100,9 @@ final class ContractCommand extends Experiment {
   }
 
   /// Runs one seed, prints its violations, and adds them to the JSON result.
-  private Report run(long current, List<Map<String, Object>> violations) {
+  private ContractReport run(long current, List<Map<String, Object>> violations) {
     ContractRun run = new ContractRun(current, table, !hasNoFaults);
-    Report report = run.run();
+    ContractReport report = run.run();
     for (Violation violation : report.violations()) {
       if (output.isJson()) {
         output.progress("seed " + current + ": " + violation.message());
@@ -152,7 +152,7 @@ final class ContractCommand extends Experiment {
     return options;
   }
 
-  private String summary(Report total) {
+  private String summary(ContractReport total) {
     List<String> lines = new ArrayList<>();
     for (Guarantee guarantee : Guarantee.values()) {
       lines.add(

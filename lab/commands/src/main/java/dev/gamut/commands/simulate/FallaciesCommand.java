@@ -6,8 +6,8 @@ import dev.gamut.base.JsonFields;
 import dev.gamut.base.NameSuggestions;
 import dev.gamut.cli.CommandException;
 import dev.gamut.commands.simulate.SimulateCommand.Experiment;
+import dev.gamut.tutorial.fallacies.ExperimentMetric;
 import dev.gamut.tutorial.fallacies.Fallacy;
-import dev.gamut.tutorial.fallacies.Figure;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -101,7 +101,7 @@ final class FallaciesCommand extends Experiment {
       StringBuilder text = new StringBuilder();
       text.append(format(ROW, "", "fallacy", "measured", "Gamut", "without"));
       for (FallacyReport report : reports) {
-        Figure first = report.figures().getFirst();
+        ExperimentMetric first = report.figures().getFirst();
         text.append(
             format(
                 ROW,
@@ -134,7 +134,7 @@ final class FallaciesCommand extends Experiment {
         text.append(paragraph("without", account.without()));
       }
       text.append(paragraph("missing", account.missing()));
-      for (Figure figure : report.figures()) {
+      for (ExperimentMetric figure : report.figures()) {
         text.append(
             format(
                 "   %-58s %10s%s%s%n",
@@ -146,7 +146,7 @@ final class FallaciesCommand extends Experiment {
       return text.toString();
     }
 
-    private static String promise(Figure figure) {
+    private static String promise(ExperimentMetric figure) {
       return figure.value() > figure.most()
           ? "at most " + value(figure, figure.most())
           : "at least " + value(figure, figure.least());
@@ -167,7 +167,7 @@ final class FallaciesCommand extends Experiment {
       return text.append('\n').toString();
     }
 
-    private static String value(Figure figure, @Nullable Double value) {
+    private static String value(ExperimentMetric figure, @Nullable Double value) {
       if (value == null) {
         return "-";
       }
@@ -202,7 +202,7 @@ final class FallaciesCommand extends Experiment {
       return fields;
     }
 
-    private static Map<String, Object> fields(Figure figure) {
+    private static Map<String, Object> fields(ExperimentMetric figure) {
       return JsonFields.of(
           "what", figure.what(),
           "unit", figure.unit().name().toLowerCase(Locale.ROOT),
@@ -217,7 +217,7 @@ final class FallaciesCommand extends Experiment {
   /// What was measured for a fallacy, and what there is to say about it.
   ///
   /// @param figures the first one says most
-  record FallacyReport(Fallacy fallacy, List<Figure> figures) {
+  record FallacyReport(Fallacy fallacy, List<ExperimentMetric> figures) {
     /// @param injected what the run does to the cluster
     /// @param defence what Gamut does about it
     /// @param without what the other run lacks; empty when there is none
@@ -304,7 +304,7 @@ final class FallaciesCommand extends Experiment {
                 + " unresponsive leader is replaced.");
 
     boolean holds() {
-      return figures.stream().allMatch(Figure::holds);
+      return figures.stream().allMatch(ExperimentMetric::holds);
     }
 
     Account account() {

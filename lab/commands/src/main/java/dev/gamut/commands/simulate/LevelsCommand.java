@@ -2,9 +2,9 @@ package dev.gamut.commands.simulate;
 
 import dev.gamut.base.Text;
 import dev.gamut.commands.simulate.SimulateCommand.Experiment;
-import dev.gamut.tutorial.levels.LevelsRun;
-import dev.gamut.tutorial.levels.Measured;
-import dev.gamut.tutorial.levels.Situation;
+import dev.gamut.tutorial.levels.LevelExperimentResult;
+import dev.gamut.tutorial.levels.LevelExperimentRun;
+import dev.gamut.tutorial.levels.LevelExperimentScenario;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,25 +39,25 @@ final class LevelsCommand extends Experiment {
 
   @Override
   int execute() {
-    List<Measured> all =
-        LevelsRun.all(
+    List<LevelExperimentResult> all =
+        LevelExperimentRun.all(
             seed,
             () ->
                 output.progressInPlace(
-                    Text.format("%d of %d scenarios", ++ended, LevelsRun.COUNT)));
+                    Text.format("%d of %d scenarios", ++ended, LevelExperimentRun.COUNT)));
     output.endProgress();
     output.say(text(all), fields(all));
-    boolean isKept = all.stream().allMatch(Measured::isKept);
+    boolean isKept = all.stream().allMatch(LevelExperimentResult::isKept);
     return code(isKept);
   }
 
-  private static String text(List<Measured> all) {
+  private static String text(List<LevelExperimentResult> all) {
     StringBuilder text = new StringBuilder(Text.format("%-16s", ""));
-    for (Situation situation : Situation.values()) {
+    for (LevelExperimentScenario situation : LevelExperimentScenario.values()) {
       text.append(Text.format("%-21s", situation.label()));
     }
     Map<String, StringBuilder> rows = new LinkedHashMap<>();
-    for (Measured one : all) {
+    for (LevelExperimentResult one : all) {
       rows.computeIfAbsent(one.strategy() + " " + one.call(), _ -> new StringBuilder(head(one)))
           .append(Text.format("%-21s", cell(one)));
     }
@@ -67,12 +67,12 @@ final class LevelsCommand extends Experiment {
         .toString();
   }
 
-  private static String head(Measured one) {
+  private static String head(LevelExperimentResult one) {
     String first = one.call().equals("write") ? one.strategy() + "\n" : "";
     return first + Text.format("  %-14s", one.call());
   }
 
-  private static String cell(Measured one) {
+  private static String cell(LevelExperimentResult one) {
     if (one.answered() == 0) {
       return "none";
     }
@@ -87,9 +87,9 @@ final class LevelsCommand extends Experiment {
         100 * one.answered(), one.roundTrips(), stale, one.isKept() ? "" : " BROKEN");
   }
 
-  private static Map<String, Object> fields(List<Measured> all) {
+  private static Map<String, Object> fields(List<LevelExperimentResult> all) {
     List<Map<String, Object>> rows = new ArrayList<>();
-    for (Measured one : all) {
+    for (LevelExperimentResult one : all) {
       Map<String, Object> row = new LinkedHashMap<>();
       row.put("strategy", one.strategy());
       row.put("call", one.call());

@@ -12,12 +12,12 @@ import dev.gamut.commands.chart.LinePanel.Box;
 import dev.gamut.commands.chart.LinePanel.Point;
 import dev.gamut.commands.simulate.OverloadCommand.OverloadTexts;
 import dev.gamut.commands.simulate.SimulateCommand.Experiment;
-import dev.gamut.iosystem.program.Programs;
+import dev.gamut.iosystem.program.ExternalPrograms;
 import dev.gamut.tutorial.overload.OverloadPlan;
+import dev.gamut.tutorial.overload.OverloadProtections;
 import dev.gamut.tutorial.overload.OverloadReport;
 import dev.gamut.tutorial.overload.OverloadReport.Rates;
 import dev.gamut.tutorial.overload.OverloadRun;
-import dev.gamut.tutorial.overload.Protections;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -99,7 +99,7 @@ final class OverloadCommand extends Experiment {
     if (seconds < 1 || seconds > SECONDS_MAX) {
       throw CommandException.usage("--seconds is " + seconds, "Specify 1 to " + SECONDS_MAX);
     }
-    Protections left = left();
+    OverloadProtections left = left();
     Path drawing = svg;
     if (drawing != null) {
       // Who cannot write there learns of it before the runs.
@@ -108,7 +108,7 @@ final class OverloadCommand extends Experiment {
     OverloadPlan plan = new OverloadPlan(times, seconds, AFTER_SECONDS, seed);
     CompletableFuture<OverloadReport> second =
         CompletableFuture.supplyAsync(() -> new OverloadRun(plan, left).run());
-    OverloadReport protect = new OverloadRun(plan, Protections.ALL).run();
+    OverloadReport protect = new OverloadRun(plan, OverloadProtections.ALL).run();
     OverloadReport bare = second.join();
     String missing = missing(left);
     if (drawing != null) {
@@ -119,11 +119,11 @@ final class OverloadCommand extends Experiment {
     return code(protect.holds());
   }
 
-  private Protections left() {
+  private OverloadProtections left() {
     return switch (without) {
-      case "both" -> Protections.NONE;
-      case "admission" -> new Protections(false, true);
-      case "budget" -> new Protections(true, false);
+      case "both" -> OverloadProtections.NONE;
+      case "admission" -> new OverloadProtections(false, true);
+      case "budget" -> new OverloadProtections(true, false);
       default ->
           throw CommandException.usage(
               "--without is " + without,
@@ -131,7 +131,7 @@ final class OverloadCommand extends Experiment {
     };
   }
 
-  private static String missing(Protections left) {
+  private static String missing(OverloadProtections left) {
     if (left.admission()) {
       return "retry budget";
     }
@@ -245,7 +245,8 @@ final class OverloadCommand extends Experiment {
     /// Goodput cannot be more than what can be served; what is offered may be far more.
     private static final double RATE_SHOWN = 1.4;
 
-    private static final String HEAD = Programs.resource(OverloadChart.class, "overload-head.svg");
+    private static final String HEAD =
+        ExternalPrograms.resource(OverloadChart.class, "overload-head.svg");
 
     private final OverloadReport with;
     private final OverloadReport without;

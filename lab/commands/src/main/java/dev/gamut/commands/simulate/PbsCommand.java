@@ -6,7 +6,7 @@ import dev.gamut.base.JsonFields;
 import dev.gamut.cli.CommandException;
 import dev.gamut.commands.simulate.SimulateCommand.Experiment;
 import dev.gamut.tutorial.pbs.LatencyProfile;
-import dev.gamut.tutorial.pbs.Staleness;
+import dev.gamut.tutorial.pbs.StalenessExperiment;
 import dev.gamut.tutorial.pbs.StalenessReport;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -81,7 +81,7 @@ final class PbsCommand extends Experiment {
     }
     int threads = workers == null ? Runtime.getRuntime().availableProcessors() : workers;
     List<StalenessReport> reports = new ArrayList<>();
-    new Staleness(trials, seed)
+    new StalenessExperiment(trials, seed)
         .measure(
             profiles(),
             threads,

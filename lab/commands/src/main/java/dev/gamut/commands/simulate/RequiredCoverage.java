@@ -36,7 +36,7 @@ final class RequiredCoverage {
     if (isUnrestricted && !new BranchReport(report.branches()).neverTaken().isEmpty()) {
       gaps.add("a defensive branch was never taken");
     }
-    if (isOrdinary && !new PointReport(report.points()).neverFired().isEmpty()) {
+    if (isOrdinary && !new BuggifyPointReport(report.points()).neverFired().isEmpty()) {
       gaps.add("a buggify point never fired");
     }
     return gaps;

@@ -2,7 +2,7 @@ package dev.gamut.commands.simulate;
 
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
-import dev.gamut.simulation.buggify.DeclaredPoints;
+import dev.gamut.simulation.buggify.DeclaredBuggifyPoints;
 import dev.gamut.simulation.cluster.RunKind;
 import dev.gamut.simulation.cluster.RunOptions;
 import dev.gamut.simulation.cluster.Strategies;
@@ -74,7 +74,7 @@ final class RunSelection {
               "--points none cannot be combined with a prefix", "Specify either none or prefixes.");
         }
       } else if (prefix.isEmpty()
-          || DeclaredPoints.names().stream().noneMatch(name -> name.startsWith(prefix))) {
+          || DeclaredBuggifyPoints.names().stream().noneMatch(name -> name.startsWith(prefix))) {
         throw CommandException.usage(
             "--points '" + prefix + "' matches no buggify point",
             "List the points with: gamut lab simulate --seeds 1 --output json");

@@ -16,11 +16,11 @@ import dev.gamut.simulation.cluster.RunOptions;
 import dev.gamut.simulation.cluster.RunReport;
 import dev.gamut.simulation.cluster.Simulation;
 import dev.gamut.simulation.cluster.SimulatorBenchmark;
-import dev.gamut.simulation.failure.Checkout;
 import dev.gamut.simulation.failure.FailureRecorder;
-import dev.gamut.simulation.pairs.ExpectedPairs;
-import dev.gamut.simulation.pairs.Feature;
-import dev.gamut.simulation.pairs.Pairs;
+import dev.gamut.simulation.failure.SourceTree;
+import dev.gamut.simulation.pairs.CoverageFeature;
+import dev.gamut.simulation.pairs.ExpectedFeaturePairs;
+import dev.gamut.simulation.pairs.FeaturePairCounts;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;
@@ -310,7 +310,8 @@ public final class SimulateCommand implements Callable<Integer> {
   private FailureRecorder recorder() throws InterruptedException {
     String checkout = System.getenv("GAMUT_CHECKOUT");
     return new FailureRecorder(
-        checkout == null || checkout.isEmpty() ? null : new Checkout(Path.of(checkout)), failures);
+        checkout == null || checkout.isEmpty() ? null : new SourceTree(Path.of(checkout)),
+        failures);
   }
 
   private int runMany() throws IOException, InterruptedException {
@@ -335,7 +336,7 @@ public final class SimulateCommand implements Callable<Integer> {
     Map<String, Object> fields = CampaignTexts.fields(report, failed, steady);
     BranchReport branches = new BranchReport(report.branches());
     branches.addTo(fields);
-    PointReport points = new PointReport(report.points());
+    BuggifyPointReport points = new BuggifyPointReport(report.points());
     points.addTo(fields);
     PairsFormatter pairs = new PairsFormatter(report.pairs());
     boolean isLarge = report.seeds() >= RequiredCoverage.SEEDS_MIN;
@@ -393,10 +394,10 @@ public final class SimulateCommand implements Callable<Integer> {
   }
 
   /// Shows which features have never met in a campaign.
-  private record PairsFormatter(Pairs pairs) {
+  private record PairsFormatter(FeaturePairCounts pairs) {
     String text() {
-      ExpectedPairs expected = ExpectedPairs.read();
-      List<Pairs.Pair> never = pairs.missing(expected);
+      ExpectedFeaturePairs expected = ExpectedFeaturePairs.read();
+      List<FeaturePairCounts.Pair> never = pairs.missing(expected);
       int all = expected.all().size();
       StringBuilder text = new StringBuilder();
       text.append(
@@ -412,17 +413,18 @@ public final class SimulateCommand implements Callable<Integer> {
     }
 
     /// Each pair once, with that of the two that lacks more.
-    private static Map<Feature, List<String>> byFeature(List<Pairs.Pair> never) {
-      Map<Feature, Integer> counts = new LinkedHashMap<>();
-      for (Pairs.Pair pair : never) {
+    private static Map<CoverageFeature, List<String>> byFeature(
+        List<FeaturePairCounts.Pair> never) {
+      Map<CoverageFeature, Integer> counts = new LinkedHashMap<>();
+      for (FeaturePairCounts.Pair pair : never) {
         counts.merge(pair.one(), 1, Integer::sum);
         counts.merge(pair.other(), 1, Integer::sum);
       }
-      Map<Feature, List<String>> missing = new LinkedHashMap<>();
-      for (Pairs.Pair pair : never) {
+      Map<CoverageFeature, List<String>> missing = new LinkedHashMap<>();
+      for (FeaturePairCounts.Pair pair : never) {
         boolean isFirst =
             counts.getOrDefault(pair.one(), 0) >= counts.getOrDefault(pair.other(), 0);
-        Feature other = isFirst ? pair.other() : pair.one();
+        CoverageFeature other = isFirst ? pair.other() : pair.one();
         missing
             .computeIfAbsent(isFirst ? pair.one() : pair.other(), _ -> new ArrayList<>())
             .add(other.toString().replace(' ', '\u00a0'));
@@ -432,9 +434,9 @@ public final class SimulateCommand implements Callable<Integer> {
 
     /// Adds the same to what a campaign says as JSON.
     Map<String, Object> addTo(Map<String, Object> fields) {
-      ExpectedPairs expected = ExpectedPairs.read();
+      ExpectedFeaturePairs expected = ExpectedFeaturePairs.read();
       Map<String, Object> met = new LinkedHashMap<>();
-      Feature.ALL.forEach(feature -> met.put(feature.toString(), pairs.others(feature)));
+      CoverageFeature.ALL.forEach(feature -> met.put(feature.toString(), pairs.others(feature)));
       List<List<String>> never =
           pairs.missing(expected).stream()
               .map(pair -> List.of(pair.one().toString(), pair.other().toString()))

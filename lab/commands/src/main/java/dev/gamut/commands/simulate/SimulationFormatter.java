@@ -5,7 +5,7 @@ import static dev.gamut.base.Text.format;
 import dev.gamut.base.Json;
 import dev.gamut.base.JsonFields;
 import dev.gamut.checker.history.Operation;
-import dev.gamut.checker.linearizability.problem.KeyResult;
+import dev.gamut.checker.linearizability.problem.KeyCheckResult;
 import dev.gamut.commands.check.CheckCommand.KeyFields;
 import dev.gamut.commands.simulate.CampaignCheckpoint.FailedSeed;
 import dev.gamut.simulation.cluster.Campaign;
@@ -82,7 +82,7 @@ final class SimulationFormatter {
 
   private static Map<String, Object> fields(LinearizabilityFailure misorder) {
     Map<String, Object> fields = new LinkedHashMap<>();
-    List<KeyResult> wrong = misorder.result().violated();
+    List<KeyCheckResult> wrong = misorder.result().violated();
     fields.put("culprits", KeyFields.culprits(wrong, misorder.history()));
     Operation stuck = wrong.getFirst().stuck();
     List<Map<String, Object>> faults = new ArrayList<>();

@@ -1,10 +1,10 @@
 package dev.gamut.commands.verify;
 
-import dev.gamut.contract.Plan;
+import dev.gamut.contract.ContractTestPlan;
+import dev.gamut.contract.driver.ContractTarget;
 import dev.gamut.contract.driver.Driver;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Request.Verb;
-import dev.gamut.contract.driver.Target;
 import dev.gamut.model.Member;
 import java.time.Duration;
 import java.util.List;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// A chain of calls finds a lagging replica only if the calls follow each other immediately.
 /// Callers therefore wait for their turn in the pauses between chains, and within a chain only if
 /// they are more than a second ahead of the rate.
-public class ClusterTarget implements Target {
+public class ClusterTarget implements ContractTarget {
   private static final long SECOND = 1_000_000_000L;
 
   private final List<Driver> drivers;
@@ -54,13 +54,14 @@ public class ClusterTarget implements Target {
   }
 
   /// Returns a plan with every strategy and conflict policy, at about this target's rate.
-  public Plan plan(long seed, String prefix, Duration load, Set<Verb> commands) {
+  public ContractTestPlan plan(long seed, String prefix, Duration load, Set<Verb> commands) {
     int tables = 11;
     int workers = 2;
     int callsPerChain = 4;
     long pauseNanos =
         Math.min(intervalNanos * tables * workers * callsPerChain, load.toNanos() / 4);
-    return new Plan(seed, prefix, tables, workers, load.toNanos(), pauseNanos, Map.of(), commands);
+    return new ContractTestPlan(
+        seed, prefix, tables, workers, load.toNanos(), pauseNanos, Map.of(), commands);
   }
 
   /// Makes every pause and every later call throw a [CancellationException]. Calls in flight

@@ -6,16 +6,16 @@ import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.Interruption;
 import dev.gamut.cli.TcpClient;
 import dev.gamut.client.core.Reply;
-import dev.gamut.commands.verify.driver.Drivers;
+import dev.gamut.commands.verify.driver.ContractDriverFactory;
 import dev.gamut.contract.Contract;
+import dev.gamut.contract.check.ContractReport;
 import dev.gamut.contract.check.Guarantee;
-import dev.gamut.contract.check.Report;
+import dev.gamut.contract.driver.ContractResult;
+import dev.gamut.contract.driver.ContractStatus;
 import dev.gamut.contract.driver.Driver;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Request.Read;
 import dev.gamut.contract.driver.Request.Verb;
-import dev.gamut.contract.driver.Result;
-import dev.gamut.contract.driver.Status;
 import dev.gamut.model.Member;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -45,7 +45,7 @@ final class Verification {
 
   /// @param doubts the reasons why the report proves nothing
   /// @param isClean whether all scratch tables were dropped
-  record Outcome(Report report, List<String> doubts, boolean isClean) {
+  record Outcome(ContractReport report, List<String> doubts, boolean isClean) {
     ExitCode exit() {
       if (!doubts.isEmpty()) {
         return ExitCode.UNKNOWN;
@@ -73,7 +73,7 @@ final class Verification {
     tables = new ScratchTables(client, prefix, options.deadline().toNanos());
   }
 
-  Outcome run(Drivers drivers) throws InterruptedException {
+  Outcome run(ContractDriverFactory drivers) throws InterruptedException {
     ClusterTarget target = connect(drivers);
     long beganNanos = System.nanoTime();
     progress.accept(
@@ -84,7 +84,7 @@ final class Verification {
             tables.prefix(),
             options.seed()));
     CompletableFuture<Boolean> cleaned = new CompletableFuture<>();
-    Report report;
+    ContractReport report;
     try (Interruption _ = new Interruption(() -> stop(target, cleaned))) {
       Thread monitor = Thread.ofVirtual().start(() -> cancelOnFailure(target, beganNanos));
       try {
@@ -97,7 +97,7 @@ final class Verification {
     return new Outcome(report, doubts(report, beganNanos), cleaned.join());
   }
 
-  private ClusterTarget connect(Drivers connections) throws InterruptedException {
+  private ClusterTarget connect(ContractDriverFactory connections) throws InterruptedException {
     List<Member> members = new ArrayList<>();
     for (Reply.MemberStatus node : nodes()) {
       if (node.status() == null) {
@@ -125,10 +125,10 @@ final class Verification {
   }
 
   private void requireReachable(Driver driver) {
-    Result probe =
+    ContractResult probe =
         driver.call(
             new Read(tables.prefix() + "none", Request.Path.GET, List.of("k"), "", "", 0, null));
-    if (probe.status() != Status.NO_TABLE) {
+    if (probe.status() != ContractStatus.NO_TABLE) {
       throw CommandException.unavailable(
           "cannot use " + driver.name() + ": " + probe.message(),
           "Connect as an administrator from a host that reaches both ports of every node, or"
@@ -136,14 +136,14 @@ final class Verification {
     }
   }
 
-  private Report check(ClusterTarget target) {
+  private ContractReport check(ClusterTarget target) {
     try {
       target.warmUp();
       return Contract.run(
           target.plan(options.seed(), tables.prefix(), options.load(), COMMANDS), target);
     } catch (CancellationException _) {
       if (!failures.isEmpty()) {
-        return Report.sum(List.of());
+        return ContractReport.sum(List.of());
       }
       throw CommandException.unknown("the verification was interrupted", "");
     } catch (IllegalStateException e) {
@@ -191,7 +191,7 @@ final class Verification {
     return isClean;
   }
 
-  private List<String> doubts(Report report, long beganNanos) throws InterruptedException {
+  private List<String> doubts(ContractReport report, long beganNanos) throws InterruptedException {
     List<String> found = failures.isEmpty() ? findFailures(beganNanos) : failures;
     boolean isEmpty =
         report.violations().isEmpty()

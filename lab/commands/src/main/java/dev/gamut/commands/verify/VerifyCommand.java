@@ -8,7 +8,7 @@ import dev.gamut.cli.DataOptions;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.OutputOptions;
 import dev.gamut.cli.TcpClient;
-import dev.gamut.commands.verify.driver.Drivers;
+import dev.gamut.commands.verify.driver.ContractDriverFactory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -71,7 +71,7 @@ public final class VerifyCommand implements Callable<Integer> {
       paramLabel = "NAME",
       split = ",",
       description = "The interfaces to use: java, http, grpc, cli. Default: all.")
-  private List<String> interfaces = Drivers.INTERFACES;
+  private List<String> interfaces = ContractDriverFactory.INTERFACES;
 
   @Option(
       names = "--seed",
@@ -103,7 +103,8 @@ public final class VerifyCommand implements Callable<Integer> {
     Verification.Options options = options();
     ConnectionOptions connection = new ConnectionOptions(data, servers, credentials);
     try (TcpClient client = connection.open();
-        Drivers drivers = new Drivers(connection.credentials(), options.deadline(), null)) {
+        ContractDriverFactory drivers =
+            new ContractDriverFactory(connection.credentials(), options.deadline(), null)) {
       Verification.Outcome outcome =
           new Verification(client, options, output::progress).run(drivers);
       print(outcome, options.seed());
@@ -130,7 +131,8 @@ public final class VerifyCommand implements Callable<Integer> {
       throw CommandException.usage("--interfaces is empty", "Omit it to use all interfaces.");
     }
     interfaces.forEach(
-        name -> CommandException.requireKnown("--interfaces", name, Drivers.INTERFACES));
+        name ->
+            CommandException.requireKnown("--interfaces", name, ContractDriverFactory.INTERFACES));
     return new Verification.Options(
         seed == null ? new SecureRandom().nextInt(Integer.MAX_VALUE) : seed,
         Duration.ofSeconds(seconds),
@@ -150,8 +152,8 @@ public final class VerifyCommand implements Callable<Integer> {
             outcome.doubts(),
             "tablesDropped",
             outcome.isClean());
-    fields.putAll(ReportFormat.json(outcome.report()));
-    StringBuilder text = new StringBuilder(ReportFormat.text(outcome.report()));
+    fields.putAll(ContractReportFormat.json(outcome.report()));
+    StringBuilder text = new StringBuilder(ContractReportFormat.text(outcome.report()));
     outcome.doubts().forEach(doubt -> text.append("\nINCONCLUSIVE: ").append(doubt));
     output.say(text.toString(), fields);
   }

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.bench.mix.Mix;
+import dev.gamut.bench.mix.OperationMix;
 import dev.gamut.bench.openloop.OpenLoop.OpenLoopPlan;
 import dev.gamut.bench.openloop.OpenLoop.OpenLoopResult;
 import dev.gamut.bench.openloop.OpenLoop.OpenLoopResult.End;
@@ -23,7 +23,8 @@ final class CapacityReportTest {
 
   private static Step step(int perSecond, double millis, double lateMillis, End end) {
     OpenLoopPlan plan =
-        new OpenLoopPlan(perSecond, Mix.parse("get=1"), 1, Duration.ZERO, Duration.ofSeconds(1), 1);
+        new OpenLoopPlan(
+            perSecond, OperationMix.parse("get=1"), 1, Duration.ZERO, Duration.ofSeconds(1), 1);
     OpenLoopResult load =
         new OpenLoopResult(
             plan,

@@ -3,7 +3,7 @@ package dev.gamut.commands.faults;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.gamut.commands.faults.ResourceUse.Resource;
-import dev.gamut.commands.faults.workload.Findings;
+import dev.gamut.commands.faults.workload.FaultTestFindings;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -15,9 +15,9 @@ final class ResourceUseTest {
       use.record(Resource.THREADS, 1);
       use.endRound();
     }
-    Findings findings = new Findings(_ -> {});
+    FaultTestFindings findings = new FaultTestFindings(_ -> {});
     use.verify(findings);
-    return findings.violations().stream().map(Findings.Violation::kind).toList();
+    return findings.violations().stream().map(FaultTestFindings.Violation::kind).toList();
   }
 
   @Test

@@ -10,7 +10,7 @@ import dev.gamut.simulation.cluster.Campaign;
 import dev.gamut.simulation.cluster.CampaignTotals;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.SimulationSpeed;
-import dev.gamut.simulation.pairs.Pairs;
+import dev.gamut.simulation.pairs.FeaturePairCounts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -40,7 +40,7 @@ final class RequiredCoverageTest {
             others == 0 ? List.of(FaultKind.PAUSED) : List.of(),
             Map.of(DefensiveBranch.values()[0], others),
             Map.of("a.common", 9L, "a.rare", point),
-            new Pairs());
+            new FeaturePairCounts());
     return RequiredCoverage.gaps(report, parse(arguments));
   }
 

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Text;
 import dev.gamut.cli.Run;
-import dev.gamut.simulation.buggify.DeclaredPoints;
+import dev.gamut.simulation.buggify.DeclaredBuggifyPoints;
 import dev.gamut.simulation.cluster.ClusterRun;
 import dev.gamut.simulation.cluster.RunKind;
 import dev.gamut.simulation.cluster.RunOptions;
@@ -56,7 +56,7 @@ final class RunSelectionTest {
 
   @Test
   void pointsAreSelectedByNameOrPrefix() {
-    for (String name : DeclaredPoints.names()) {
+    for (String name : DeclaredBuggifyPoints.names()) {
       String prefix = name.substring(0, name.indexOf('.') + 1);
       assertEquals(List.of(name, prefix), parse("--points=" + name + "," + prefix).points());
     }

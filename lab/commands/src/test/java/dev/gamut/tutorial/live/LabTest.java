@@ -40,7 +40,7 @@ final class LabTest {
   @TempDir private Path temporary = Path.of("replaced");
 
   private final HttpClient browser = HttpClient.newHttpClient();
-  private LabGuard guard = new LabGuard("", 1);
+  private LabOriginCheck guard = new LabOriginCheck("", 1);
 
   private HttpResponse<String> send(String path, String body)
       throws IOException, InterruptedException {
@@ -101,7 +101,7 @@ final class LabTest {
   @Test
   void aSiteThatIsCutOffRefusesOrdersAndFillsCarts() throws Exception {
     int first = ScratchCluster.freePorts(7);
-    guard = LabGuard.create(first);
+    guard = LabOriginCheck.create(first);
     try (ScratchCluster scratch =
             ScratchCluster.startSites(
                 temporary.resolve("cluster"), LabCommand.SITES, first + 1, MEMORY_MEBIBYTES);

@@ -1,47 +1,48 @@
 package dev.gamut.contract.check;
 
 import dev.gamut.base.Text;
-import dev.gamut.contract.driver.Fault;
+import dev.gamut.contract.driver.ContractFault;
+import dev.gamut.contract.driver.ContractResult;
+import dev.gamut.contract.driver.ContractStatus;
 import dev.gamut.contract.driver.Request;
-import dev.gamut.contract.driver.Result;
-import dev.gamut.contract.driver.Status;
-import dev.gamut.contract.history.Auxiliary;
-import dev.gamut.contract.history.Environment;
-import dev.gamut.contract.history.Exchange;
-import dev.gamut.contract.history.Settings;
+import dev.gamut.contract.history.AuxiliaryTable;
+import dev.gamut.contract.history.ContractEnvironment;
+import dev.gamut.contract.history.ContractExchange;
+import dev.gamut.contract.history.ContractTableSettings;
 import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Checks that a request succeeds in time if its quorum is connected (guarantee 30). Where the
-/// round trip is not known, only the deadlines of the drivers enforce the [TimeLimit].
+/// round trip is not known, only the deadlines of the drivers enforce the [ContractCallTimeLimit].
 final class AvailabilityRules {
-  private final Timeline timeline;
-  private final Accesses accesses;
-  private final Findings findings;
+  private final TableSettingsTimeline timeline;
+  private final ContractAccessIndex accesses;
+  private final ContractFindings findings;
   private final RejectionRules rejections;
-  private final @Nullable TimeLimit limit;
+  private final @Nullable ContractCallTimeLimit limit;
 
-  AvailabilityRules(Timeline timeline, Accesses accesses, Findings findings) {
+  AvailabilityRules(
+      TableSettingsTimeline timeline, ContractAccessIndex accesses, ContractFindings findings) {
     this.accesses = accesses;
     this.timeline = timeline;
     this.findings = findings;
-    limit = TimeLimit.of(timeline);
+    limit = ContractCallTimeLimit.of(timeline);
     rejections = new RejectionRules(timeline, findings);
   }
 
-  void check(Exchange call) {
-    Result.Item item = call.firstFailure();
+  void check(ContractExchange call) {
+    ContractResult.Item item = call.firstFailure();
     boolean hasFailed =
-        item.status() == Status.UNAVAILABLE
-            || item.status() == Status.UNKNOWN
+        item.status() == ContractStatus.UNAVAILABLE
+            || item.status() == ContractStatus.UNKNOWN
             || isAbortedAsUnavailable(call);
     boolean usesTable =
         call.request() instanceof Request.Read || call.request() instanceof Request.Write;
     if (usesTable && !rejections.isValid(call)) {
       return;
     }
-    List<Fault> faults = faults(call);
+    List<ContractFault> faults = faults(call);
     if (usesTable
         && faults.stream()
             .anyMatch(
@@ -70,12 +71,14 @@ final class AvailabilityRules {
     } else if (usesTable || call.usesLock() || call.request() instanceof Request.NewClient) {
       boolean isStable =
           faults.stream()
-              .allMatch(fault -> fault.fromNanos() < call.start() - Environment.RECOVERY_NANOS);
-      Quorums quorums = new Quorums(timeline, call, faults);
+              .allMatch(
+                  fault -> fault.fromNanos() < call.start() - ContractEnvironment.RECOVERY_NANOS);
+      QuorumConnectivity quorums = new QuorumConnectivity(timeline, call, faults);
       if (quorums.areConnected()) {
-        findings.covered(Situation.AVAILABILITY_DURING_FAULTS);
-        findings.coveredIf(call.usesLock(), Situation.LOCK_DURING_FAULTS);
-        findings.coveredIf(call.queriesGlobalIndex(), Situation.GLOBAL_INDEX_DURING_FAULTS);
+        findings.covered(ContractCoverageCase.AVAILABILITY_DURING_FAULTS);
+        findings.coveredIf(call.usesLock(), ContractCoverageCase.LOCK_DURING_FAULTS);
+        findings.coveredIf(
+            call.queriesGlobalIndex(), ContractCoverageCase.GLOBAL_INDEX_DURING_FAULTS);
         findings.require(
             isServed,
             Guarantee.AVAILABILITY,
@@ -90,50 +93,53 @@ final class AvailabilityRules {
   }
 
   /// Guarantee 27 lists losses only once the former leader returns, which a lost disk prevents.
-  private boolean mayLackLossReport(Exchange call) {
+  private boolean mayLackLossReport(ContractExchange call) {
     return call.lists(Request.LOSSES) && timeline.environment.lostDisks() > 0;
   }
 
-  private boolean lacksCausalPast(Exchange call, List<Fault> faults) {
+  private boolean lacksCausalPast(ContractExchange call, List<ContractFault> faults) {
     boolean isUnreachable = CausalPast.mayBeUnreachable(call, accesses, faults);
-    if (isUnreachable && !faults.isEmpty() && new Quorums(timeline, call, faults).areConnected()) {
-      findings.covered(Situation.CAUSAL_PAST_UNREACHABLE);
+    if (isUnreachable
+        && !faults.isEmpty()
+        && new QuorumConnectivity(timeline, call, faults).areConnected()) {
+      findings.covered(ContractCoverageCase.CAUSAL_PAST_UNREACHABLE);
     }
     return isUnreachable;
   }
 
   /// A transaction with an operation ID reports an unavailable partition as a conflict, because its
   /// retry needs a new ID. So does one that a failover aborts.
-  private boolean isAbortedAsUnavailable(Exchange call) {
-    return call.result().status() == Status.CONFLICT
+  private boolean isAbortedAsUnavailable(ContractExchange call) {
+    return call.result().status() == ContractStatus.CONFLICT
         && (call.result().message().contains("unavailable: ") || !rejections.mayCollide(call));
   }
 
   /// A replica whose disk may have had the only copy of a write is not rebuilt without force (26).
-  private List<Fault> faults(Exchange call) {
-    List<Fault> recent = timeline.environment.affecting(call);
+  private List<ContractFault> faults(ContractExchange call) {
+    List<ContractFault> recent = timeline.environment.affecting(call);
     return timeline.environment.faults().stream()
         .filter(
             fault ->
                 recent.contains(fault)
-                    || (fault.kind() == Fault.Kind.DISK_LOSS
+                    || (fault.kind() == ContractFault.Kind.DISK_LOSS
                         && fault.fromNanos() < call.end()
                         && mayHaveHadOnlyCopy(fault, call)))
         .toList();
   }
 
   /// A feed also needs the local tables that migrations have replaced since its position (21).
-  private boolean mayHaveHadOnlyCopy(Fault loss, Exchange call) {
-    long position = call.basis() == null ? -Environment.NEVER : call.basis().start();
+  private boolean mayHaveHadOnlyCopy(ContractFault loss, ContractExchange call) {
+    long position = call.basis() == null ? -ContractEnvironment.NEVER : call.basis().start();
     return timeline
-            .settings(loss.fromNanos() - Environment.CONVERGENCE_NANOS, loss.toNanos())
+            .settings(loss.fromNanos() - ContractEnvironment.CONVERGENCE_NANOS, loss.toNanos())
             .stream()
             .anyMatch(table -> table.writeQuorum() == 1)
         || (call.reads(Request.Path.FEED)
-            && timeline.settings(position, loss.toNanos()).stream().anyMatch(Settings::isLocal));
+            && timeline.settings(position, loss.toNanos()).stream()
+                .anyMatch(ContractTableSettings::isLocal));
   }
 
-  private static String kind(Exchange call) {
+  private static String kind(ContractExchange call) {
     return switch (call.request()) {
       case Request.Read read -> Text.label(read.path());
       case Request.Write _ -> "write";
@@ -145,12 +151,12 @@ final class AvailabilityRules {
 
   /// Some retries may fail (guarantee 2). A first attempt without an age looks like the retry of a
   /// write to a former table, if its client ID is older than the table's name (trade-off 6).
-  private boolean mayBeRetry(Exchange call) {
-    return new Retries(timeline).mayFail(call)
+  private boolean mayBeRetry(ContractExchange call) {
+    return new RetryAvailability(timeline).mayFail(call)
         || (call.request() instanceof Request.Write write
             && write.attempt() instanceof Request.Attempt(String client, _, long age)
             && age < 0
-            && call.firstFailure().status() == Status.UNKNOWN
+            && call.firstFailure().status() == ContractStatus.UNKNOWN
             && timeline.table.calls().stream()
                 .filter(
                     grant ->
@@ -167,36 +173,37 @@ final class AvailabilityRules {
   }
 
   /// Trade-off 6: the outcome of a write is unknown if a node that may have it has just failed.
-  private static boolean isInterrupted(Exchange call, List<Fault> faults) {
+  private static boolean isInterrupted(ContractExchange call, List<ContractFault> faults) {
     return call.request() instanceof Request.Write
-        && call.firstFailure().status() == Status.UNKNOWN
+        && call.firstFailure().status() == ContractStatus.UNKNOWN
         && faults.stream()
-            .anyMatch(fault -> fault.fromNanos() > call.start() - Environment.RECOVERY_NANOS);
+            .anyMatch(
+                fault -> fault.fromNanos() > call.start() - ContractEnvironment.RECOVERY_NANOS);
   }
 
   /// Trade-off 12: a transaction that a fault interrupts locks its keys until its coordinator,
   /// which can be in its other table, is available. Participants can learn the outcome after the
   /// client.
-  private boolean mayAwaitCoordinator(Exchange call, List<Fault> faults) {
+  private boolean mayAwaitCoordinator(ContractExchange call, List<ContractFault> faults) {
     return timeline.table.calls().stream()
             .filter(other -> other.witness() != null && other.start() < call.end())
             .filter(other -> other.keys().stream().anyMatch(key -> usesKey(call, key)))
             .anyMatch(other -> faults.stream().anyMatch(fault -> mayInterrupt(fault, other)))
-        && !new Quorums(timeline, call, faults).reaches(Auxiliary.WITNESSES);
+        && !new QuorumConnectivity(timeline, call, faults).reaches(AuxiliaryTable.WITNESSES);
   }
 
-  private static boolean mayInterrupt(Fault fault, Exchange transaction) {
+  private static boolean mayInterrupt(ContractFault fault, ContractExchange transaction) {
     return transaction.start() < fault.fromNanos()
-        && fault.fromNanos() < transaction.end() + Environment.RECOVERY_NANOS;
+        && fault.fromNanos() < transaction.end() + ContractEnvironment.RECOVERY_NANOS;
   }
 
-  private static boolean usesKey(Exchange call, String key) {
+  private static boolean usesKey(ContractExchange call, String key) {
     return (call.request() instanceof Request.Read read && read.keys().isEmpty())
         ? read.covers(key)
         : call.keys().contains(key);
   }
 
-  private boolean isContended(Exchange call) {
+  private boolean isContended(ContractExchange call) {
     return contends(call)
         && timeline.table.calls().stream()
             .anyMatch(
@@ -210,13 +217,13 @@ final class AvailabilityRules {
 
   /// Guarantee 30 excepts contention: transactions, and the Paxos rounds of a key, abort each
   /// other.
-  private boolean contends(Exchange call) {
-    boolean isConvergent = !timeline.mustBe(call, Settings::isOrdered);
+  private boolean contends(ContractExchange call) {
+    boolean isConvergent = !timeline.mustBe(call, ContractTableSettings::isOrdered);
     return switch (call.request()) {
       case Request.Write write ->
           write.form() == Request.Form.TRANSACTION || (isConvergent && isConditional(write));
       case Request.Read read ->
-          timeline.mayBe(call, Settings::isConditionalOnly)
+          timeline.mayBe(call, ContractTableSettings::isConditionalOnly)
               || (isConvergent && read.level().contains("linearizable"));
       default -> false;
     };

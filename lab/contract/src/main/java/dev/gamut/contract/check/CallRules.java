@@ -1,31 +1,32 @@
 package dev.gamut.contract.check;
 
+import dev.gamut.contract.driver.ContractResult;
+import dev.gamut.contract.driver.ContractStatus;
 import dev.gamut.contract.driver.Request;
-import dev.gamut.contract.driver.Result;
-import dev.gamut.contract.driver.Status;
-import dev.gamut.contract.history.Exchange;
-import dev.gamut.contract.history.Settings;
+import dev.gamut.contract.history.ContractExchange;
+import dev.gamut.contract.history.ContractTableSettings;
 import java.util.List;
 import java.util.Objects;
 
 /// Checks receipts, retries, fencing tokens and table names, none of which depend on views.
 final class CallRules {
-  private final Timeline timeline;
-  private final Accesses accesses;
-  private final Findings findings;
+  private final TableSettingsTimeline timeline;
+  private final ContractAccessIndex accesses;
+  private final ContractFindings findings;
 
-  CallRules(Timeline timeline, Accesses accesses, Findings findings) {
+  CallRules(
+      TableSettingsTimeline timeline, ContractAccessIndex accesses, ContractFindings findings) {
     this.timeline = timeline;
     this.accesses = accesses;
     this.findings = findings;
   }
 
-  void check(Exchange call) {
-    for (Access access : accesses.of(call)) {
+  void check(ContractExchange call) {
+    for (ContractAccess access : accesses.of(call)) {
       if (access.mutation != null) {
         checkRetries(access);
         checkFence(access);
-      } else if (access.kind == Access.Kind.READ && !access.receiptLevel().isEmpty()) {
+      } else if (access.kind == ContractAccess.Kind.READ && !access.receiptLevel().isEmpty()) {
         checkReceipt(access);
       }
       if (access.isListedAsLost) {
@@ -52,7 +53,7 @@ final class CallRules {
     }
   }
 
-  private void checkReceipt(Access read) {
+  private void checkReceipt(ContractAccess read) {
     String delivered = read.receiptLevel();
     boolean isPermitted =
         timeline.levels(read.call).stream()
@@ -64,13 +65,14 @@ final class CallRules {
                           case "session" ->
                               read.call.session() == 0 || !delivered.equals("eventual");
                           case "linearizable" ->
-                              timeline.mayBe(read.call, Settings::isSloppy)
+                              timeline.mayBe(read.call, ContractTableSettings::isSloppy)
                                   && delivered.equals("eventual");
                           case "atomic" -> delivered.equals("linearizable");
-                          default -> Demand.isStrong(delivered);
+                          default -> VisibilityRequirement.isStrong(delivered);
                         });
     findings.require(
-        timeline.mayBe(read.call, table -> Support.offers(table, Request.Path.GET, delivered)),
+        timeline.mayBe(
+            read.call, table -> ExpectedFeatureSupport.offers(table, Request.Path.GET, delivered)),
         Guarantee.HONEST_SUCCESS,
         "the table cannot provide the level " + delivered,
         read.item.key(),
@@ -83,11 +85,11 @@ final class CallRules {
         read.call);
   }
 
-  private void checkRetries(Access write) {
+  private void checkRetries(ContractAccess write) {
     String key = write.item.key();
-    for (Exchange other : write.attempts) {
-      Result.Item item = other.item(key);
-      Exchange first = write.attempts.getFirst();
+    for (ContractExchange other : write.attempts) {
+      ContractResult.Item item = other.item(key);
+      ContractExchange first = write.attempts.getFirst();
       if (!((Request.Write) other.request())
           .mutations()
           .equals(((Request.Write) first.request()).mutations())) {
@@ -97,25 +99,25 @@ final class CallRules {
           && write.attempts.stream().noneMatch(timeline::mayUseFormerTable)
           && !timeline.durability().isExceeded(write.attempts.getLast())) {
         boolean differs =
-            item.status() == Status.CONDITION_FAILED
-                || (item.status() == Status.OK
-                    && timeline.settings(write).stream().allMatch(Settings::isOrdered)
+            item.status() == ContractStatus.CONDITION_FAILED
+                || (item.status() == ContractStatus.OK
+                    && timeline.settings(write).stream().allMatch(ContractTableSettings::isOrdered)
                     && !item.values().equals(write.item.values()));
         findings.require(
             !differs,
             Guarantee.EXACTLY_ONCE,
             "a retry received another response",
             key,
-            write.attempts.reversed().toArray(Exchange[]::new));
+            write.attempts.reversed().toArray(ContractExchange[]::new));
       }
     }
   }
 
-  private void checkReuse(Exchange call, Exchange first, String key) {
+  private void checkReuse(ContractExchange call, ContractExchange first, String key) {
     if (timeline.mustRecognize(call, first)) {
-      findings.covered(Situation.REUSED_OPERATION_ID);
+      findings.covered(ContractCoverageCase.REUSED_OPERATION_ID);
       findings.require(
-          call.item(key).status() != Status.OK,
+          call.item(key).status() != ContractStatus.OK,
           Guarantee.HONEST_SUCCESS,
           "a request with the operation ID of another one succeeded",
           key,
@@ -124,11 +126,11 @@ final class CallRules {
     }
   }
 
-  private void checkFence(Access write) {
+  private void checkFence(ContractAccess write) {
     if (write.guard() != Request.Guard.FENCE) {
       return;
     }
-    for (Access earlier : accesses.of(write.item.key())) {
+    for (ContractAccess earlier : accesses.of(write.item.key())) {
       if (earlier.guard() == Request.Guard.FENCE
           && earlier.isOk()
           && earlier.end < write.start
@@ -147,19 +149,19 @@ final class CallRules {
     }
   }
 
-  private static long token(Access write) {
+  private static long token(ContractAccess write) {
     return RejectionRules.fencingToken(Objects.requireNonNull(write.mutation));
   }
 
   /// Names are not reused after a rename.
-  private void checkName(Exchange call) {
-    for (Exchange rename : timeline.commands) {
+  private void checkName(ContractExchange call) {
+    for (ContractExchange rename : timeline.commands) {
       if (rename.requests(Request.Verb.RENAME)
           && rename.table().equals(call.table())
           && timeline.governsName(rename, call)) {
         String key = call.keys().isEmpty() ? "" : call.keys().getFirst();
         findings.require(
-            call.item(key).status() != Status.OK,
+            call.item(key).status() != ContractStatus.OK,
             Guarantee.NAMES,
             "the table was served under its former name",
             key,

@@ -2,9 +2,9 @@ package dev.gamut.contract.check;
 
 import dev.gamut.base.Text;
 import dev.gamut.contract.driver.Request;
-import dev.gamut.contract.history.Environment;
-import dev.gamut.contract.history.Exchange;
-import dev.gamut.contract.history.TableHistory;
+import dev.gamut.contract.history.ContractEnvironment;
+import dev.gamut.contract.history.ContractExchange;
+import dev.gamut.contract.history.TableCallHistory;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,15 +19,18 @@ public final class ContractChecker {
   private ContractChecker() {}
 
   /// Returns the violations and coverage of a history.
-  public static Report check(TableHistory table, Environment environment) {
-    Timeline timeline = new Timeline(table, environment);
-    Findings findings = new Findings(timeline);
-    Accesses all = new Accesses(new Era(timeline, null, null), List.of(), findings);
-    List<Era> eras = Era.of(timeline);
-    List<Accesses> byEra =
+  public static ContractReport check(TableCallHistory table, ContractEnvironment environment) {
+    TableSettingsTimeline timeline = new TableSettingsTimeline(table, environment);
+    ContractFindings findings = new ContractFindings(timeline);
+    ContractAccessIndex all =
+        new ContractAccessIndex(new RestoreInterval(timeline, null, null), List.of(), findings);
+    List<RestoreInterval> eras = RestoreInterval.of(timeline);
+    List<ContractAccessIndex> byEra =
         eras.size() == 1
             ? List.of(all)
-            : eras.stream().map(era -> new Accesses(era, restored(era, all), findings)).toList();
+            : eras.stream()
+                .map(era -> new ContractAccessIndex(era, restored(era, all), findings))
+                .toList();
     byEra.forEach(accesses -> checkViews(accesses, findings));
     RestoreRules restores = new RestoreRules(byEra, findings);
     CallRules calls = new CallRules(timeline, all, findings);
@@ -36,35 +39,36 @@ public final class ContractChecker {
     DegradationRules degradations = new DegradationRules(timeline, findings);
     new LockRules(timeline, findings).check();
     new WitnessRules(timeline, findings).check(all);
-    for (Exchange call : timeline.table.calls()) {
+    for (ContractExchange call : timeline.table.calls()) {
       calls.check(call);
       restores.check(call);
       rejections.check(call);
       availability.check(call);
       degradations.check(call);
       if (call.result().isOk()) {
-        findings.count(Report.SUCCEEDED);
+        findings.count(ContractReport.SUCCEEDED);
       }
     }
     return findings.report();
   }
 
-  private static List<Access> restored(Era era, Accesses all) {
-    Exchange backup = era.opening() == null ? null : era.opening().basis();
+  private static List<ContractAccess> restored(RestoreInterval era, ContractAccessIndex all) {
+    ContractExchange backup = era.opening() == null ? null : era.opening().basis();
     return backup != null
         ? all.of(backup).stream().flatMap(read -> read.returned.stream()).toList()
         : List.of();
   }
 
-  private static void checkViews(Accesses accesses, Findings findings) {
-    Timeline timeline = accesses.era.timeline();
-    Map<Access, Bounds> counted = new HashMap<>();
+  private static void checkViews(ContractAccessIndex accesses, ContractFindings findings) {
+    TableSettingsTimeline timeline = accesses.era.timeline();
+    Map<ContractAccess, PermittedResults> counted = new HashMap<>();
     for (String key : accesses.byKey.keySet()) {
       counted.putAll(new KeyRules(key, accesses, timeline, findings).check());
     }
     TransactionRules.check(accesses, findings);
     FeedAndConflictRules logs = new FeedAndConflictRules(timeline, accesses, findings);
-    for (Exchange call : timeline.table.calls().stream().filter(accesses.era::contains).toList()) {
+    for (ContractExchange call :
+        timeline.table.calls().stream().filter(accesses.era::contains).toList()) {
       logs.check(call);
       if (call.reads(Request.Path.COUNT) && call.result().isOk()) {
         checkCount(call, accesses.of(call), counted, findings);
@@ -73,11 +77,14 @@ public final class ContractChecker {
   }
 
   private static void checkCount(
-      Exchange call, List<Access> keys, Map<Access, Bounds> counted, Findings findings) {
+      ContractExchange call,
+      List<ContractAccess> keys,
+      Map<ContractAccess, PermittedResults> counted,
+      ContractFindings findings) {
     long min = 0;
     long max = 0;
-    for (Access key : keys) {
-      Bounds bounds = counted.get(key);
+    for (ContractAccess key : keys) {
+      PermittedResults bounds = counted.get(key);
       min += bounds == null || bounds.required.isEmpty() ? 0 : 1;
       max += bounds != null && bounds.allowed.isEmpty() ? 0 : 1;
     }

@@ -1,11 +1,11 @@
 package dev.gamut.contract.check;
 
+import dev.gamut.contract.driver.ContractResult;
+import dev.gamut.contract.driver.ContractStatus;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Request.Verb;
-import dev.gamut.contract.driver.Result;
-import dev.gamut.contract.driver.Status;
-import dev.gamut.contract.history.Exchange;
-import dev.gamut.contract.history.Settings;
+import dev.gamut.contract.history.ContractExchange;
+import dev.gamut.contract.history.ContractTableSettings;
 
 /// Checks that weak receipts, exempt nodes and rejected commands have a cause. Each of them
 /// disables other checks, and could otherwise hide a bug.
@@ -13,23 +13,23 @@ final class DegradationRules {
   /// A client can send a second attempt after this time, whose receipt need not know the first.
   private static final long SINGLE_ATTEMPT_NANOS = 150_000_000;
 
-  private final Timeline timeline;
-  private final Findings findings;
-  private final Disturbances disturbances;
+  private final TableSettingsTimeline timeline;
+  private final ContractFindings findings;
+  private final DegradationCauses disturbances;
 
-  DegradationRules(Timeline timeline, Findings findings) {
+  DegradationRules(TableSettingsTimeline timeline, ContractFindings findings) {
     this.timeline = timeline;
     this.findings = findings;
-    disturbances = new Disturbances(timeline);
+    disturbances = new DegradationCauses(timeline);
   }
 
-  void check(Exchange call) {
+  void check(ContractExchange call) {
     if (!disturbances.areKnown()
         || disturbances.isReconfiguredBefore(call)
         || timeline.settings(call).size() > 1) {
       return;
     }
-    Settings table = timeline.settings(call).getFirst();
+    ContractTableSettings table = timeline.settings(call).getFirst();
     switch (call.request()) {
       case Request.Write write ->
           write.mutations().stream()
@@ -42,17 +42,20 @@ final class DegradationRules {
     }
   }
 
-  private static boolean overlapsWrites(Request.Read read, Settings table) {
+  private static boolean overlapsWrites(Request.Read read, ContractTableSettings table) {
     return read.level().isEmpty()
         && !table.policy().equals("ordered")
         && !table.isSloppy()
-        && Demand.isStrong(table.defaultLevel())
+        && VisibilityRequirement.isStrong(table.defaultLevel())
         && read.quorum() + table.writeQuorum() > table.replicas();
   }
 
   /// Trade-off 10 applies only if the view of a write needs more replicas than the write itself.
   private boolean hasFullView(
-      Exchange call, Request.Write write, Request.Mutation mutation, Settings table) {
+      ContractExchange call,
+      Request.Write write,
+      Request.Mutation mutation,
+      ContractTableSettings table) {
     if (table.isOrdered()) {
       return !table.isAsync();
     }
@@ -68,23 +71,24 @@ final class DegradationRules {
     return mutation.action() == Request.Action.DELETE
         && mutation.guard() == Request.Guard.NONE
         && !table.policy().equals("last-writer-wins")
-        && Demand.isStrong(table.strategyLevel())
+        && VisibilityRequirement.isStrong(table.strategyLevel())
         && (isUndisturbed(call) || (!table.isMultiLeader() && readers <= copies));
   }
 
-  private boolean isUndisturbed(Exchange call) {
+  private boolean isUndisturbed(ContractExchange call) {
     return call.end() - call.start() < SINGLE_ATTEMPT_NANOS
         && !disturbances.hasFaultBefore(call)
         && !disturbances.isRedefined(call.start(), call.end())
         && !timeline.isRetry(call);
   }
 
-  private void requireStrongReceipt(Exchange call, String key) {
-    Result.Item item = call.item(key);
-    if (item.status() == Status.OK && item.receipt() instanceof Result.Receipt(var level, _, _)) {
-      findings.covered(Situation.STRONG_RECEIPT);
+  private void requireStrongReceipt(ContractExchange call, String key) {
+    ContractResult.Item item = call.item(key);
+    if (item.status() == ContractStatus.OK
+        && item.receipt() instanceof ContractResult.Receipt(var level, _, _)) {
+      findings.covered(ContractCoverageCase.STRONG_RECEIPT);
       findings.require(
-          Demand.isStrong(level),
+          VisibilityRequirement.isStrong(level),
           Guarantee.HONEST_SUCCESS,
           "the receipt reports " + level + " without a cause",
           key,
@@ -92,9 +96,10 @@ final class DegradationRules {
     }
   }
 
-  private void checkCommand(Exchange call, Settings table) {
+  private void checkCommand(ContractExchange call, ContractTableSettings table) {
     findings.require(
-        call.result().items().stream().noneMatch(node -> node.status() == Status.UNAVAILABLE),
+        call.result().items().stream()
+            .noneMatch(node -> node.status() == ContractStatus.UNAVAILABLE),
         Guarantee.SETTINGS,
         "a command listed a node as unreachable without a fault",
         "",
@@ -104,7 +109,7 @@ final class DegradationRules {
             || (call.requests(Verb.REBUILD) && !table.isOrdered() && table.writeQuorum() > 1);
     if (isValid && timeline.exists(call)) {
       findings.require(
-          call.result().isOk() || call.result().status() == Status.UNSUPPORTED,
+          call.result().isOk() || call.result().status() == ContractStatus.UNSUPPORTED,
           Guarantee.AVAILABILITY,
           "a valid command failed without a fault",
           "",

@@ -1,11 +1,11 @@
 package dev.gamut.contract.check;
 
+import dev.gamut.contract.driver.ContractResult;
 import dev.gamut.contract.driver.Request;
-import dev.gamut.contract.driver.Result;
-import dev.gamut.contract.history.Environment;
-import dev.gamut.contract.history.Exchange;
-import dev.gamut.contract.history.Settings;
-import dev.gamut.contract.history.TableHistory;
+import dev.gamut.contract.history.ContractEnvironment;
+import dev.gamut.contract.history.ContractExchange;
+import dev.gamut.contract.history.ContractTableSettings;
+import dev.gamut.contract.history.TableCallHistory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,28 +17,29 @@ import org.jspecify.annotations.Nullable;
 final class FeedAndConflictRules {
   private static final long CONFLICT_LOG_NANOS = Duration.ofHours(24).toNanos();
 
-  private final Timeline timeline;
-  private final Accesses accesses;
-  private final Findings findings;
+  private final TableSettingsTimeline timeline;
+  private final ContractAccessIndex accesses;
+  private final ContractFindings findings;
 
-  FeedAndConflictRules(Timeline timeline, Accesses accesses, Findings findings) {
+  FeedAndConflictRules(
+      TableSettingsTimeline timeline, ContractAccessIndex accesses, ContractFindings findings) {
     this.timeline = timeline;
     this.accesses = accesses;
     this.findings = findings;
   }
 
-  void check(Exchange call) {
+  void check(ContractExchange call) {
     if (timeline.durability().isExceeded(call)) {
       return;
     }
     if (call.reads(Request.Path.FEED) && call.result().isOk()) {
       if (!checkPosition(call)
-          || !timeline.settings(-Environment.NEVER, call.end()).stream()
-              .allMatch(Settings::isOrdered)) {
+          || !timeline.settings(-ContractEnvironment.NEVER, call.end()).stream()
+              .allMatch(ContractTableSettings::isOrdered)) {
         return;
       }
       accesses.byKey.keySet().stream()
-          .filter(key -> !key.startsWith(TableHistory.COUNTER_PREFIX))
+          .filter(key -> !key.startsWith(TableCallHistory.COUNTER_PREFIX))
           .forEach(key -> checkFeed(call, key));
     } else if (call.lists(Request.CONFLICTS) && call.result().isOk()) {
       accesses.byKey.keySet().forEach(key -> checkConflictLog(call, key));
@@ -49,9 +50,9 @@ final class FeedAndConflictRules {
   }
 
   /// Checks that a position does not outlive its table. Returns whether the table is the same.
-  private boolean checkPosition(Exchange poll) {
-    Exchange previous = poll.basis();
-    for (Exchange command : timeline.commands) {
+  private boolean checkPosition(ContractExchange poll) {
+    ContractExchange previous = poll.basis();
+    for (ContractExchange command : timeline.commands) {
       if (command.requests(Request.Verb.DROP, Request.Verb.RESTORE)
           && timeline.governsName(command, poll)
           && previous != null
@@ -68,12 +69,12 @@ final class FeedAndConflictRules {
         first(poll).start(), poll.end(), Request.Verb.DROP, Request.Verb.RESTORE);
   }
 
-  private static Exchange first(Exchange poll) {
+  private static ContractExchange first(ContractExchange poll) {
     return poll.basis() == null ? poll : first(poll.basis());
   }
 
   /// Returns whether a write was applied after the position at which a feed started.
-  private boolean isInFeed(Access write, Exchange poll) {
+  private boolean isInFeed(ContractAccess write, ContractExchange poll) {
     return write.mutation != null
         && first(poll).feedStart() < write.start
         && write.isOk()
@@ -84,21 +85,21 @@ final class FeedAndConflictRules {
   }
 
   /// A lost disk can have held the only copy of a write, even if the table has more by now.
-  private boolean isDurableAt(Access write, Exchange poll) {
+  private boolean isDurableAt(ContractAccess write, ContractExchange poll) {
     return poll.end() < timeline.durability().protectedUntil(write.call);
   }
 
   /// Checks that a delete between two consecutive values is delivered.
-  private void checkDeletes(Exchange poll, String key) {
-    Access previous = null;
-    for (Result.Item change :
+  private void checkDeletes(ContractExchange poll, String key) {
+    ContractAccess previous = null;
+    for (ContractResult.Item change :
         poll.result().items().stream().filter(item -> item.key().equals(key)).toList()) {
-      Access put =
+      ContractAccess put =
           change.values().isEmpty()
               ? null
               : accesses.writeOf(key, change.values().getFirst().text()).orElse(null);
-      for (Access delete : accesses.of(key)) {
-        if (delete.kind == Access.Kind.DELETE
+      for (ContractAccess delete : accesses.of(key)) {
+        if (delete.kind == ContractAccess.Kind.DELETE
             && delete.isOk()
             && isDurableAt(delete, poll)
             && previous != null
@@ -119,10 +120,11 @@ final class FeedAndConflictRules {
   }
 
   /// Checks that a change reports the previous one's value as replaced, unless that can expire.
-  private void checkReplaced(Exchange poll, Result.Item change, @Nullable Access previous) {
-    List<Result.Value> before = change.before();
+  private void checkReplaced(
+      ContractExchange poll, ContractResult.Item change, @Nullable ContractAccess previous) {
+    List<ContractResult.Value> before = change.before();
     if (before != null && previous != null && poll.end() < previous.earliestExpiry) {
-      findings.covered(Situation.BEFORE_IMAGE);
+      findings.covered(ContractCoverageCase.BEFORE_IMAGE);
       findings.require(
           before.size() == 1
               && accesses
@@ -137,12 +139,12 @@ final class FeedAndConflictRules {
   }
 
   /// Returns the writes whose values a call, and the polls that it continues, listed.
-  private List<Access> listed(@Nullable Exchange call, String key) {
+  private List<ContractAccess> listed(@Nullable ContractExchange call, String key) {
     if (call == null) {
       return new ArrayList<>();
     }
-    List<Access> listed = listed(call.basis(), key);
-    for (Result.Item item : call.result().items()) {
+    List<ContractAccess> listed = listed(call.basis(), key);
+    for (ContractResult.Item item : call.result().items()) {
       if (item.key().equals(key)) {
         item.values().forEach(value -> accesses.writeOf(key, value.text()).ifPresent(listed::add));
       }
@@ -150,11 +152,11 @@ final class FeedAndConflictRules {
     return listed;
   }
 
-  private void checkFeed(Exchange poll, String key) {
+  private void checkFeed(ContractExchange poll, String key) {
     checkDeletes(poll, key);
-    List<Access> delivered = listed(poll, key);
+    List<ContractAccess> delivered = listed(poll, key);
     for (int i = 0; i < delivered.size(); i++) {
-      Access put = delivered.get(i);
+      ContractAccess put = delivered.get(i);
       findings.require(
           put.mayHaveWritten() && delivered.indexOf(put) == i,
           Guarantee.CHANGE_FEEDS,
@@ -162,7 +164,7 @@ final class FeedAndConflictRules {
           key,
           poll,
           put.call);
-      for (Access earlier : accesses.of(key)) {
+      for (ContractAccess earlier : accesses.of(key)) {
         if (earlier.hasValue() && earlier.end < put.start && isInFeed(earlier, poll)) {
           findings.require(
               delivered.subList(0, i).contains(earlier),
@@ -177,15 +179,16 @@ final class FeedAndConflictRules {
     }
   }
 
-  private void checkConflictLog(Exchange log, String key) {
-    List<Access> all = accesses.of(key).stream().filter(each -> each.start < log.start()).toList();
-    Optional<Access> last =
+  private void checkConflictLog(ContractExchange log, String key) {
+    List<ContractAccess> all =
+        accesses.of(key).stream().filter(each -> each.start < log.start()).toList();
+    Optional<ContractAccess> last =
         all.reversed().stream().filter(each -> each.call.reads(Request.Path.EXPORT)).findFirst();
     if (last.isEmpty() || last.get().returned.size() != 1) {
       return;
     }
-    Access winner = last.get().returned.iterator().next();
-    for (Access put : all) {
+    ContractAccess winner = last.get().returned.iterator().next();
+    for (ContractAccess put : all) {
       if (put != winner
           && put.hasValue()
           && put.isOk()
@@ -194,7 +197,8 @@ final class FeedAndConflictRules {
           && log.end() < timeline.durability().protectedUntil(put.call)
           && hasLostTo(put, winner, all)
           && !timeline.ranDuring(put.start, log.end(), Request.Verb.DROP, Request.Verb.RESTORE)
-          && timeline.settings(put.start, log.end()).stream().allMatch(Settings::hasConflictLog)) {
+          && timeline.settings(put.start, log.end()).stream()
+              .allMatch(ContractTableSettings::hasConflictLog)) {
         findings.require(
             listed(log, key).contains(put),
             Guarantee.LAST_WRITER_WINS,
@@ -209,19 +213,21 @@ final class FeedAndConflictRules {
   }
 
   /// Returns whether no write can have seen a put, and thereby replaced it without a conflict.
-  private boolean hasLostTo(Access put, Access winner, List<Access> all) {
+  private boolean hasLostTo(ContractAccess put, ContractAccess winner, List<ContractAccess> all) {
     boolean isPartitioned =
         winner.call.session() == 0
             && winner.guard() == Request.Guard.NONE
             && Stream.of(put, winner)
                 .allMatch(
-                    each -> each.attempts.size() == 1 && Timeline.isServedByEntryNode(each.call))
+                    each ->
+                        each.attempts.size() == 1
+                            && TableSettingsTimeline.isServedByEntryNode(each.call))
             && timeline.environment.faults().stream()
                 .anyMatch(
                     fault ->
                         fault.fromNanos() < put.start
                             && winner.end < fault.toNanos()
-                            && new Links(List.of(fault))
+                            && new UninterruptedLinks(List.of(fault))
                                 .separates(
                                     put.call.node(),
                                     winner.call.node(),
@@ -236,14 +242,15 @@ final class FeedAndConflictRules {
   }
 
   /// The view of a restore is that of a read at the strategy's default level (12).
-  private void checkRestore(Access restore) {
-    Exchange call = restore.call;
-    Exchange log = call.basis();
+  private void checkRestore(ContractAccess restore) {
+    ContractExchange call = restore.call;
+    ContractExchange log = call.basis();
     String key = restore.item.key();
-    if (log == null || !timeline.mustBe(call, each -> Demand.isStrong(each.strategyLevel()))) {
+    if (log == null
+        || !timeline.mustBe(call, each -> VisibilityRequirement.isStrong(each.strategyLevel()))) {
       return;
     }
-    List<Access> later =
+    List<ContractAccess> later =
         accesses.of(key).stream()
             .filter(
                 write ->
@@ -253,7 +260,7 @@ final class FeedAndConflictRules {
                         && write.end < call.start())
             .filter(
                 write ->
-                    !timeline.mayBe(call, Settings::isMultiLeader)
+                    !timeline.mayBe(call, ContractTableSettings::isMultiLeader)
                         || write.call.node().equals(call.node()))
             .toList();
     if (later.isEmpty()) {
@@ -269,7 +276,9 @@ final class FeedAndConflictRules {
       return;
     }
     findings.covered(
-        isDeleted ? Situation.LOST_VALUE_AFTER_DELETE : Situation.LOST_VALUE_AFTER_PUT);
+        isDeleted
+            ? ContractCoverageCase.LOST_VALUE_AFTER_DELETE
+            : ContractCoverageCase.LOST_VALUE_AFTER_PUT);
     if (restore.isOk()) {
       findings.violated(
           List.of(Guarantee.CONDITIONS),

@@ -1,12 +1,12 @@
 package dev.gamut.contract.check;
 
 import dev.gamut.base.Text;
-import dev.gamut.contract.driver.Fault;
+import dev.gamut.contract.driver.ContractFault;
+import dev.gamut.contract.driver.ContractStatus;
 import dev.gamut.contract.driver.Request;
-import dev.gamut.contract.driver.Status;
-import dev.gamut.contract.history.Environment;
-import dev.gamut.contract.history.Exchange;
-import dev.gamut.contract.history.Settings;
+import dev.gamut.contract.history.ContractEnvironment;
+import dev.gamut.contract.history.ContractExchange;
+import dev.gamut.contract.history.ContractTableSettings;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -14,55 +14,59 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Checks the results of one key against their [Bounds], up to the first violation.
+/// Checks the results of one key against their [PermittedResults], up to the first violation.
 final class KeyRules {
   private final String key;
-  private final Accesses table;
-  private final Timeline timeline;
-  private final Findings findings;
-  private final Views views;
+  private final ContractAccessIndex table;
+  private final TableSettingsTimeline timeline;
+  private final ContractFindings findings;
+  private final ExpectedVisibility views;
   private boolean isViolated;
 
-  KeyRules(String key, Accesses table, Timeline timeline, Findings findings) {
+  KeyRules(
+      String key,
+      ContractAccessIndex table,
+      TableSettingsTimeline timeline,
+      ContractFindings findings) {
     this.key = key;
     this.table = table;
     this.timeline = timeline;
     this.findings = findings;
-    views = new Views(key, table, timeline);
+    views = new ExpectedVisibility(key, table, timeline);
   }
 
   /// Checks the key, and returns the bounds of its accesses that belong to counts.
-  Map<Access, Bounds> check() {
-    Map<Access, Bounds> counted = new HashMap<>();
+  Map<ContractAccess, PermittedResults> check() {
+    Map<ContractAccess, PermittedResults> counted = new HashMap<>();
     long protectedUntil = views.protectedUntil();
-    for (Access access : table.of(key)) {
+    for (ContractAccess access : table.of(key)) {
       if (access.call.end() > protectedUntil) {
         continue;
       }
       if (access.showsValues()) {
-        checkValues(access, new Bounds(views, access));
-      } else if (access.kind == Access.Kind.READ) {
-        counted.put(access, new Bounds(views, access));
+        checkValues(access, new PermittedResults(views, access));
+      } else if (access.kind == ContractAccess.Kind.READ) {
+        counted.put(access, new PermittedResults(views, access));
       } else if (access.isConditional() && (access.isOk() || access.failedCondition())) {
-        checkCondition(access, new Bounds(views, access));
+        checkCondition(access, new PermittedResults(views, access));
       }
       if (isViolated) {
         return Map.of();
       }
     }
-    if (protectedUntil == Environment.NEVER) {
+    if (protectedUntil == ContractEnvironment.NEVER) {
       checkAgreement(counted);
       OrderRules.check(table.of(key), views, findings);
     }
     return counted;
   }
 
-  private void checkValues(Access read, Bounds bounds) {
+  private void checkValues(ContractAccess read, PermittedResults bounds) {
     read.returned.forEach(value -> checkAllowed(read, value, bounds));
     if (bounds.policy.returnsAll() || read.returned.isEmpty()) {
       checkRequired(read, read.returned, bounds);
     }
-    if (bounds.policy == Policy.MIXED) {
+    if (bounds.policy == WriteResolutionPolicy.MIXED) {
       bounds
           .latest()
           .filter(value -> !read.returned.contains(value))
@@ -73,7 +77,7 @@ final class KeyRules {
     countCoverage(read, bounds);
   }
 
-  private void checkAllowed(Access access, Access value, Bounds bounds) {
+  private void checkAllowed(ContractAccess access, ContractAccess value, PermittedResults bounds) {
     List<Guarantee> reasons = bounds.stale.get(value);
     if (reasons != null) {
       violated(
@@ -81,7 +85,8 @@ final class KeyRules {
     }
   }
 
-  private void checkRequired(Access access, Set<Access> seen, Bounds bounds) {
+  private void checkRequired(
+      ContractAccess access, Set<ContractAccess> seen, PermittedResults bounds) {
     bounds.required.forEach(
         (value, reason) -> {
           if (!seen.contains(value)) {
@@ -90,12 +95,12 @@ final class KeyRules {
         });
   }
 
-  private void checkCondition(Access write, Bounds bounds) {
+  private void checkCondition(ContractAccess write, PermittedResults bounds) {
     if (write.guard().isComparison()) {
       if (write.basis == null) {
         return;
       }
-      Set<Access> expected = write.basis.returned;
+      Set<ContractAccess> expected = write.basis.returned;
       if (write.isOk()) {
         expected.forEach(value -> checkAllowed(write, value, bounds));
       } else if (bounds.isExact() && bounds.allowed.equals(expected) && hasOneVersion(write)) {
@@ -114,30 +119,33 @@ final class KeyRules {
   }
 
   /// On convergent tables, a plain write can have the version of any attempt (2).
-  private boolean hasOneVersion(Access write) {
-    return views.policyUntil(write.end) == Policy.ORDERED
+  private boolean hasOneVersion(ContractAccess write) {
+    return views.policyUntil(write.end) == WriteResolutionPolicy.ORDERED
         || views.writes.stream().allMatch(each -> each.start > write.end || each.isConditional());
   }
 
-  private void checkAgreement(Map<Access, Bounds> counted) {
+  private void checkAgreement(Map<ContractAccess, PermittedResults> counted) {
     long lastWrite =
         views.writes.stream()
             .mapToLong(write -> write.attempts.getLast().end())
             .max()
-            .orElse(Environment.NEVER);
-    for (Exchange command : timeline.commands) {
+            .orElse(ContractEnvironment.NEVER);
+    for (ContractExchange command : timeline.commands) {
       if (command.mayHaveRun(Request.Verb.MIGRATE)
-          && views.policyUntil(Environment.NEVER) == Policy.MIXED) {
+          && views.policyUntil(ContractEnvironment.NEVER) == WriteResolutionPolicy.MIXED) {
         // Retaining only the latest sibling is a write that the command requested (10).
         lastWrite =
-            Math.max(lastWrite, command.result().isOk() ? command.end() : Environment.NEVER);
+            Math.max(
+                lastWrite, command.result().isOk() ? command.end() : ContractEnvironment.NEVER);
       }
     }
-    long converged = timeline.environment.afterQuiet(lastWrite, Environment.CONVERGENCE_NANOS);
+    long converged =
+        timeline.environment.afterQuiet(lastWrite, ContractEnvironment.CONVERGENCE_NANOS);
     // A feed ends with the final state (21), but its expirations can arrive later (22).
     boolean mayExpire =
-        views.writes.stream().anyMatch(write -> write.earliestExpiry < Environment.NEVER / 2);
-    List<Access> reads =
+        views.writes.stream()
+            .anyMatch(write -> write.earliestExpiry < ContractEnvironment.NEVER / 2);
+    List<ContractAccess> reads =
         table.of(key).stream()
             .filter(
                 read ->
@@ -146,8 +154,8 @@ final class KeyRules {
                         && !views.mayReachNoReplica(read)
                         && !(mayExpire && read.call.reads(Request.Path.FEED)))
             .toList();
-    for (Access count : table.of(key)) {
-      Bounds bounds = counted.get(count);
+    for (ContractAccess count : table.of(key)) {
+      PermittedResults bounds = counted.get(count);
       if (bounds != null
           && count.start > converged
           && !views.mayReachNoReplica(count)
@@ -155,9 +163,9 @@ final class KeyRules {
         bounds.agreeWith(reads.getFirst());
       }
     }
-    for (Access read : reads) {
-      if (!Set.copyOf(Accesses.writtenValues(read.item))
-          .equals(Set.copyOf(Accesses.writtenValues(reads.getFirst().item)))) {
+    for (ContractAccess read : reads) {
+      if (!Set.copyOf(ContractAccessIndex.writtenValues(read.item))
+          .equals(Set.copyOf(ContractAccessIndex.writtenValues(reads.getFirst().item)))) {
         violated(
             read,
             reads.getFirst(),
@@ -167,7 +175,7 @@ final class KeyRules {
     }
   }
 
-  private void countCoverage(Access access, Bounds bounds) {
+  private void countCoverage(ContractAccess access, PermittedResults bounds) {
     Set<Guarantee> used = EnumSet.noneOf(Guarantee.class);
     if (bounds.isExact()) {
       bounds.stale.forEach((value, reasons) -> used.addAll(involved(access, value, reasons)));
@@ -176,27 +184,29 @@ final class KeyRules {
     }
     used.forEach(findings::exercised);
     findings.coveredIf(
-        !used.isEmpty() && access.guard() == Request.Guard.VALUE, Situation.VALUE_CONDITION);
+        !used.isEmpty() && access.guard() == Request.Guard.VALUE,
+        ContractCoverageCase.VALUE_CONDITION);
     if (!used.isEmpty() && access.call.request() instanceof Request.Read read) {
       findings.count("checks." + Text.label(bounds.policy) + "." + Text.label(read.path()));
-      new Coverage(timeline, findings).count(access, read, used);
+      new ContractCoverage(timeline, findings).count(access, read, used);
       if (bounds.stale.keySet().stream().anyMatch(put -> mayReturnFromFirstAttempt(put, access))) {
-        findings.covered(Situation.RETRIED_PUT_REPLACED);
+        findings.covered(ContractCoverageCase.RETRIED_PUT_REPLACED);
       }
     }
   }
 
   /// Returns whether only the retry of a put was acknowledged, and the fault has ended by a read.
-  private boolean mayReturnFromFirstAttempt(Access put, Access read) {
-    return put.kind == Access.Kind.PUT
+  private boolean mayReturnFromFirstAttempt(ContractAccess put, ContractAccess read) {
+    return put.kind == ContractAccess.Kind.PUT
         && put.isOk()
-        && put.attempts.getFirst().item(key).status() == Status.UNKNOWN
-        && !timeline.mayBe(put.call, Settings::isOrdered)
+        && put.attempts.getFirst().item(key).status() == ContractStatus.UNKNOWN
+        && !timeline.mayBe(put.call, ContractTableSettings::isOrdered)
         && timeline.environment.affecting(read.call).isEmpty();
   }
 
   /// Adds the guarantees that extend the given ones to this policy, read path and history.
-  private Set<Guarantee> involved(Access access, Access value, List<Guarantee> reasons) {
+  private Set<Guarantee> involved(
+      ContractAccess access, ContractAccess value, List<Guarantee> reasons) {
     Set<Guarantee> all = EnumSet.of(views.policyUntil(access.end).guarantee);
     all.addAll(reasons);
     if (access.call.request() instanceof Request.Read read && read.path() != Request.Path.GET) {
@@ -219,13 +229,13 @@ final class KeyRules {
         timeline.environment.faults().stream()
             .anyMatch(
                 fault ->
-                    fault.kind() != Fault.Kind.MAINTENANCE
+                    fault.kind() != ContractFault.Kind.MAINTENANCE
                         && fault.cuts().isEmpty()
                         && fault.overlaps(value.start, access.start));
     addIf(
         all,
         hadCrash,
-        timeline.mayBe(value.call, Settings::isAsync)
+        timeline.mayBe(value.call, ContractTableSettings::isAsync)
             ? Guarantee.ASYNCHRONOUS_LOSS
             : Guarantee.DURABILITY);
     return all;
@@ -237,9 +247,10 @@ final class KeyRules {
     }
   }
 
-  private void violated(Access access, Access other, List<Guarantee> reasons, String message) {
+  private void violated(
+      ContractAccess access, ContractAccess other, List<Guarantee> reasons, String message) {
     if (!isViolated) {
-      List<Exchange> related = new ArrayList<>(table.related(access));
+      List<ContractExchange> related = new ArrayList<>(table.related(access));
       related.add(other.call);
       if (reasons.contains(Guarantee.NO_GOING_BACK)) {
         table.of(key).stream()

@@ -1,11 +1,11 @@
 package dev.gamut.contract.check;
 
-import dev.gamut.contract.driver.Fault;
+import dev.gamut.contract.driver.ContractFault;
+import dev.gamut.contract.driver.ContractStatus;
 import dev.gamut.contract.driver.Request;
-import dev.gamut.contract.driver.Status;
-import dev.gamut.contract.history.Auxiliary;
-import dev.gamut.contract.history.Environment;
-import dev.gamut.contract.history.Exchange;
+import dev.gamut.contract.history.AuxiliaryTable;
+import dev.gamut.contract.history.ContractEnvironment;
+import dev.gamut.contract.history.ContractExchange;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -15,15 +15,15 @@ import java.util.stream.Stream;
 
 /// Checks exclusion, tokens, queue order and expiration of one lock (guarantee 28).
 final class LockRules {
-  private final Timeline timeline;
-  private final Findings findings;
-  private final List<Exchange> requests;
-  private final List<Exchange> grants;
+  private final TableSettingsTimeline timeline;
+  private final ContractFindings findings;
+  private final List<ContractExchange> requests;
+  private final List<ContractExchange> grants;
 
   /// For each grant, the other grants whose leases were still valid when it returned.
-  private final Map<Exchange, List<Exchange>> holders = new HashMap<>();
+  private final Map<ContractExchange, List<ContractExchange>> holders = new HashMap<>();
 
-  LockRules(Timeline timeline, Findings findings) {
+  LockRules(TableSettingsTimeline timeline, ContractFindings findings) {
     this.timeline = timeline;
     this.findings = findings;
     requests =
@@ -37,7 +37,7 @@ final class LockRules {
   }
 
   void check() {
-    for (Exchange earlier : grants) {
+    for (ContractExchange earlier : grants) {
       grants.stream()
           .filter(later -> earlier.end() < later.start())
           .forEach(
@@ -46,7 +46,7 @@ final class LockRules {
                       token(earlier) < token(later), "the token did not increase", later, earlier));
     }
     requests.forEach(this::checkExpiration);
-    for (Exchange call : timeline.table.calls()) {
+    for (ContractExchange call : timeline.table.calls()) {
       if (!call.result().isOk()) {
         continue;
       }
@@ -62,35 +62,36 @@ final class LockRules {
     }
   }
 
-  private void checkExclusion(Exchange grant, long heldUntil, Exchange evidence) {
+  private void checkExclusion(ContractExchange grant, long heldUntil, ContractExchange evidence) {
     long validUntil =
         timeline.commands.stream()
             .filter(
                 each ->
                     each.requests(Request.Verb.REVOKE_LOCK)
                         && each.option("token").equals(grant.result().token()))
-            .mapToLong(Exchange::start)
+            .mapToLong(ContractExchange::start)
             .reduce(heldUntil, Math::min);
-    for (Exchange next : grants) {
+    for (ContractExchange next : grants) {
       if (token(next) < token(grant) || next.start() == grant.start()) {
         continue;
       }
-      List<Exchange> others = holders.computeIfAbsent(next, _ -> new ArrayList<>());
+      List<ContractExchange> others = holders.computeIfAbsent(next, _ -> new ArrayList<>());
       if (next.end() <= validUntil) {
         others.add(grant);
       }
-      findings.coveredIf(!others.isEmpty(), Situation.SEMAPHORE);
-      findings.coveredIf(validUntil < next.end() && next.end() < heldUntil, Situation.REVOKED_LOCK);
+      findings.coveredIf(!others.isEmpty(), ContractCoverageCase.SEMAPHORE);
+      findings.coveredIf(
+          validUntil < next.end() && next.end() < heldUntil, ContractCoverageCase.REVOKED_LOCK);
       require(
           others.size() < permits(next),
           "the lock had more holders than permits",
           Stream.concat(
                   Stream.of(next.end() > evidence.end() ? next : evidence, next), others.stream())
-              .toArray(Exchange[]::new));
+              .toArray(ContractExchange[]::new));
     }
   }
 
-  private static int permits(Exchange grant) {
+  private static int permits(ContractExchange grant) {
     return switch (grant.request()) {
       case Request.Acquire acquire -> acquire.permits();
       case Request.Command command ->
@@ -100,28 +101,29 @@ final class LockRules {
   }
 
   /// A lock that no client has requested for 30 seconds without faults is free.
-  private void checkExpiration(Exchange request) {
+  private void checkExpiration(ContractExchange request) {
     if (requests.stream()
         .allMatch(
             other ->
                 other.start() == request.start()
                     || other.start() > request.end()
-                    || timeline.environment.afterQuiet(other.end(), Environment.CONVERGENCE_NANOS)
+                    || timeline.environment.afterQuiet(
+                            other.end(), ContractEnvironment.CONVERGENCE_NANOS)
                         < request.start())) {
       require(
-          request.result().status() != Status.CONDITION_FAILED,
+          request.result().status() != ContractStatus.CONDITION_FAILED,
           "an abandoned lock did not expire",
           request);
     }
   }
 
-  private void checkQueue(Exchange listing) {
-    List<Exchange> queue =
+  private void checkQueue(ContractExchange listing) {
+    List<ContractExchange> queue =
         listing.result().items().stream()
             .flatMap(waiter -> waiting(waiter.key(), listing).stream())
             .toList();
     for (int i = 0; i < queue.size(); i++) {
-      Exchange waiter = queue.get(i);
+      ContractExchange waiter = queue.get(i);
       Stream.concat(
               queue.stream().skip(i + 1L),
               grants.stream().filter(later -> later.start() > listing.end()))
@@ -137,15 +139,16 @@ final class LockRules {
   }
 
   /// Returns the granted request that a listing shows, if no other request can be meant.
-  private Optional<Exchange> waiting(String driver, Exchange listing) {
-    List<Exchange> candidates =
+  private Optional<ContractExchange> waiting(String driver, ContractExchange listing) {
+    List<ContractExchange> candidates =
         requests.stream()
             .filter(
                 each ->
                     each.driver().equals(driver)
                         && each.start() < listing.end()
                         && listing.start()
-                            < each.end() + (each.result().isOk() ? 0 : Environment.RECOVERY_NANOS))
+                            < each.end()
+                                + (each.result().isOk() ? 0 : ContractEnvironment.RECOVERY_NANOS))
             .toList();
     return candidates.stream()
         .filter(each -> candidates.size() == 1 && each.result().isOk() && canRenew(each))
@@ -153,16 +156,17 @@ final class LockRules {
   }
 
   /// The claim of a waiter that cannot reach a quorum expires like an abandoned one.
-  private boolean canRenew(Exchange waiter) {
-    List<Fault> faults = timeline.environment.affecting(waiter);
-    return faults.isEmpty() || new Quorums(timeline, waiter, faults).reaches(Auxiliary.LOCKS);
+  private boolean canRenew(ContractExchange waiter) {
+    List<ContractFault> faults = timeline.environment.affecting(waiter);
+    return faults.isEmpty()
+        || new QuorumConnectivity(timeline, waiter, faults).reaches(AuxiliaryTable.LOCKS);
   }
 
-  private void require(boolean holds, String message, Exchange... calls) {
+  private void require(boolean holds, String message, ContractExchange... calls) {
     findings.require(holds, Guarantee.LOCKS, message, "", calls);
   }
 
-  private static long token(Exchange grant) {
+  private static long token(ContractExchange grant) {
     return Long.parseLong(grant.result().token());
   }
 }

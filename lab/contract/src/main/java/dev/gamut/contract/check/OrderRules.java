@@ -5,7 +5,7 @@ import dev.gamut.checker.linearizability.Limits;
 import dev.gamut.checker.linearizability.LinearizabilityChecker;
 import dev.gamut.checker.linearizability.model.Model;
 import dev.gamut.contract.driver.Request;
-import dev.gamut.contract.history.Environment;
+import dev.gamut.contract.history.ContractEnvironment;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -20,31 +20,35 @@ final class OrderRules {
 
   private OrderRules() {}
 
-  static void check(List<Access> accesses, Views views, Findings findings) {
-    Policy policy = views.policyUntil(Environment.NEVER);
+  static void check(
+      List<ContractAccess> accesses, ExpectedVisibility views, ContractFindings findings) {
+    WriteResolutionPolicy policy = views.policyUntil(ContractEnvironment.NEVER);
     boolean isOrdered =
-        policy == Policy.ORDERED || views.writes.stream().allMatch(Access::isConditional);
+        policy == WriteResolutionPolicy.ORDERED
+            || views.writes.stream().allMatch(ContractAccess::isConditional);
     boolean isRegister =
         views.writes.stream()
             .allMatch(
                 write ->
-                    write.kind != Access.Kind.DROP && write.earliestExpiry > Environment.NEVER / 2);
+                    write.kind != ContractAccess.Kind.DROP
+                        && write.earliestExpiry > ContractEnvironment.NEVER / 2);
     if (!isOrdered || !isRegister || views.writes.isEmpty()) {
       return;
     }
-    List<Access> operations =
+    List<ContractAccess> operations =
         accesses.stream()
             .filter(
                 each ->
                     each.mayHaveWritten()
                         || (each.showsValues()
-                            && ((policy == Policy.ORDERED && views.demand(each).isFinal())
+                            && ((policy == WriteResolutionPolicy.ORDERED
+                                    && views.demand(each).isFinal())
                                 || each.receiptLevel().equals("linearizable"))))
             .toList();
     if (!LinearizabilityChecker.check(history(operations), Model.ITEM, Limits.ofSteps(STEPS_MAX))
         .violated()
         .isEmpty()) {
-      Access last = operations.getLast();
+      ContractAccess last = operations.getLast();
       findings.violated(
           List.of(Guarantee.LINEARIZABILITY),
           "the calls have no linearization",
@@ -54,16 +58,16 @@ final class OrderRules {
     }
   }
 
-  private static History history(List<Access> operations) {
-    TreeMap<Long, Access> events = new TreeMap<>();
-    for (Access operation : operations) {
+  private static History history(List<ContractAccess> operations) {
+    TreeMap<Long, ContractAccess> events = new TreeMap<>();
+    for (ContractAccess operation : operations) {
       events.put(operation.start, operation);
       if (operation.isOk()) {
         events.put(operation.end, operation);
       }
     }
     History.Builder history = History.builder();
-    Map<Access, History.Pending> invoked = new HashMap<>();
+    Map<ContractAccess, History.Pending> invoked = new HashMap<>();
     events.forEach(
         (time, operation) -> {
           History.Pending pending = invoked.get(operation);
@@ -76,8 +80,9 @@ final class OrderRules {
     return history.build();
   }
 
-  private static History.Pending invoke(History.Builder history, int process, Access operation) {
-    if (operation.kind == Access.Kind.READ) {
+  private static History.Pending invoke(
+      History.Builder history, int process, ContractAccess operation) {
+    if (operation.kind == ContractAccess.Kind.READ) {
       return history.invoke(process, operation.start, null, "get", null);
     }
     String value = operation.hasValue() ? operation.value() : null;
@@ -89,7 +94,7 @@ final class OrderRules {
     return history.invoke(process, operation.start, null, value == null ? "delete" : "put", value);
   }
 
-  private static @Nullable String valueOf(@Nullable Access read) {
+  private static @Nullable String valueOf(@Nullable ContractAccess read) {
     return read == null || read.returned.isEmpty() ? null : read.returned.iterator().next().value();
   }
 }

@@ -1,11 +1,11 @@
 package dev.gamut.contract.check;
 
 import dev.gamut.base.Text;
+import dev.gamut.contract.driver.ContractResult;
+import dev.gamut.contract.driver.ContractStatus;
 import dev.gamut.contract.driver.Request;
-import dev.gamut.contract.driver.Result;
-import dev.gamut.contract.driver.Status;
-import dev.gamut.contract.history.Environment;
-import dev.gamut.contract.history.Exchange;
+import dev.gamut.contract.history.ContractEnvironment;
+import dev.gamut.contract.history.ContractExchange;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
@@ -13,15 +13,15 @@ import java.util.stream.Stream;
 /// Checks that every rejection has a cause (guarantee 30), and that requests are rejected if the
 /// table does not support them (3) or their user lacks the privilege (23).
 final class RejectionRules {
-  private final Timeline timeline;
-  private final Findings findings;
+  private final TableSettingsTimeline timeline;
+  private final ContractFindings findings;
 
-  RejectionRules(Timeline timeline, Findings findings) {
+  RejectionRules(TableSettingsTimeline timeline, ContractFindings findings) {
     this.timeline = timeline;
     this.findings = findings;
   }
 
-  void check(Exchange call) {
+  void check(ContractExchange call) {
     if (call.request() instanceof Request.Command command) {
       findings.count(
           "commands." + Text.label(command.verb()) + "." + Text.label(call.result().status()));
@@ -34,16 +34,18 @@ final class RejectionRules {
       checkRetry(call);
       return;
     }
-    Result.Item item = call.firstFailure();
+    ContractResult.Item item = call.firstFailure();
     boolean isServed =
         Stream.concat(Stream.of(item), call.keys().stream().map(call::item))
             .allMatch(
-                each -> each.status() == Status.OK || each.status() == Status.CONDITION_FAILED);
+                each ->
+                    each.status() == ContractStatus.OK
+                        || each.status() == ContractStatus.CONDITION_FAILED);
     String key =
         item.key().isEmpty() && !call.keys().isEmpty() ? call.keys().getFirst() : item.key();
     // An application's transaction function can end after its first read, before it writes.
     boolean onlyRead =
-        item.status() == Status.CONDITION_FAILED
+        item.status() == ContractStatus.CONDITION_FAILED
             && call.request() instanceof Request.Write write
             && write.form() == Request.Form.TRANSACTION
             && write.attempt() == null;
@@ -63,7 +65,7 @@ final class RejectionRules {
           !isServed, Guarantee.SETTINGS, "a user without the privilege was served", key, call);
     }
     if (usesDroppedIndex(call)) {
-      findings.covered(Situation.DROPPED_INDEX);
+      findings.covered(ContractCoverageCase.DROPPED_INDEX);
       findings.require(!isServed, Guarantee.SETTINGS, "a dropped index was served", key, call);
     }
     if (!hasCause(call, item.status())) {
@@ -77,10 +79,10 @@ final class RejectionRules {
   }
 
   /// A retry can receive the original response although its request is no longer valid (2).
-  private void checkRetry(Exchange call) {
-    if (!new Retries(timeline).mayFail(call)) {
-      Result.Item item = call.firstFailure();
-      findings.covered(Situation.RESOLVED_RETRY);
+  private void checkRetry(ContractExchange call) {
+    if (!new RetryAvailability(timeline).mayFail(call)) {
+      ContractResult.Item item = call.firstFailure();
+      findings.covered(ContractCoverageCase.RESOLVED_RETRY);
       findings.require(
           hasCause(call, item.status()),
           Guarantee.AVAILABILITY,
@@ -90,13 +92,13 @@ final class RejectionRules {
     }
   }
 
-  private void checkRestrictions(Exchange call) {
+  private void checkRestrictions(ContractExchange call) {
     for (Request.Mutation mutation : mutations(call).toList()) {
       if (mutation.action() != Request.Action.RESTORE
           && timeline.mustBe(call, each -> each.isTooLarge(mutation.value()))) {
-        findings.covered(Situation.VALUE_TOO_LARGE);
+        findings.covered(ContractCoverageCase.VALUE_TOO_LARGE);
         findings.require(
-            call.item(mutation.key()).status() != Status.OK,
+            call.item(mutation.key()).status() != ContractStatus.OK,
             Guarantee.SETTINGS,
             "a value above the size limit was accepted",
             mutation.key(),
@@ -106,8 +108,8 @@ final class RejectionRules {
     // Snapshots, which exports can use, need not be rejected.
     if (call.request() instanceof Request.Read read
         && !call.readsEverySite()
-        && timeline.mustBe(call, each -> Support.isShed(read, each))) {
-      findings.covered(Situation.SCANS_OFF);
+        && timeline.mustBe(call, each -> ExpectedFeatureSupport.isShed(read, each))) {
+      findings.covered(ContractCoverageCase.SCANS_OFF);
       findings.require(
           !call.result().isOk(),
           Guarantee.SETTINGS,
@@ -118,9 +120,9 @@ final class RejectionRules {
   }
 
   /// A batch is not atomic, so its writes can run on either side of a migration.
-  private boolean mustBeRejected(Exchange call) {
+  private boolean mustBeRejected(ContractExchange call) {
     if (!(call.request() instanceof Request.Write batch) || batch.form() != Request.Form.BATCH) {
-      return is(call, Support.UNSUPPORTED);
+      return is(call, ExpectedFeatureSupport.UNSUPPORTED);
     }
     return batch.mutations().stream()
         .map(
@@ -134,14 +136,20 @@ final class RejectionRules {
                     batch.attempt(),
                     batch.witness()))
         .anyMatch(
-            one -> timeline.mustBe(call, each -> Support.of(one, each) == Support.UNSUPPORTED));
+            one ->
+                timeline.mustBe(
+                    call,
+                    each ->
+                        ExpectedFeatureSupport.of(one, each)
+                            == ExpectedFeatureSupport.UNSUPPORTED));
   }
 
-  private boolean is(Exchange call, Support support) {
-    return timeline.mustBe(call, each -> Support.of(call.request(), each) == support);
+  private boolean is(ContractExchange call, ExpectedFeatureSupport support) {
+    return timeline.mustBe(
+        call, each -> ExpectedFeatureSupport.of(call.request(), each) == support);
   }
 
-  private boolean hasCause(Exchange call, Status status) {
+  private boolean hasCause(ContractExchange call, ContractStatus status) {
     return switch (status) {
       case OK, UNAVAILABLE, UNKNOWN, UNSUPPORTED, OVERLOADED -> true;
       case NO_TABLE -> !timeline.exists(call) || mayBeForbidden(call);
@@ -179,7 +187,7 @@ final class RejectionRules {
   }
 
   /// Guarantee 30 excepts contention. Another write can hold a key until nodes have recovered.
-  boolean mayCollide(Exchange call) {
+  boolean mayCollide(ContractExchange call) {
     return timeline.table.calls().stream()
         .anyMatch(
             other ->
@@ -187,13 +195,16 @@ final class RejectionRules {
                     && other.start() != call.start()
                     && other.start() < call.end()
                     && call.start()
-                        < timeline.environment.afterQuiet(other.end(), Environment.RECOVERY_NANOS)
+                        < timeline.environment.afterQuiet(
+                            other.end(), ContractEnvironment.RECOVERY_NANOS)
                     && !Collections.disjoint(call.keys(), other.keys()));
   }
 
   /// Returns whether a request is supported, and its table and index exist throughout the call.
-  boolean isValid(Exchange call) {
-    if (!is(call, Support.SUPPORTED) || !timeline.exists(call) || mayBeForbidden(call)) {
+  boolean isValid(ContractExchange call) {
+    if (!is(call, ExpectedFeatureSupport.SUPPORTED)
+        || !timeline.exists(call)
+        || mayBeForbidden(call)) {
       return false;
     }
     if (call.basis() != null
@@ -218,7 +229,7 @@ final class RejectionRules {
                         || changesIndex(command, Request.Verb.DROP_INDEX, read)));
   }
 
-  private boolean usesDroppedIndex(Exchange call) {
+  private boolean usesDroppedIndex(ContractExchange call) {
     return call.request() instanceof Request.Read read
         && read.path() == Request.Path.QUERY
         && timeline.holds(
@@ -228,15 +239,16 @@ final class RejectionRules {
             command -> changesIndex(command, Request.Verb.CREATE_INDEX, read));
   }
 
-  private static boolean changesIndex(Exchange command, Request.Verb verb, Request.Read query) {
+  private static boolean changesIndex(
+      ContractExchange command, Request.Verb verb, Request.Read query) {
     return command.mayHaveRun(verb) && command.option("name").equals(query.argument());
   }
 
-  private static boolean isOfUser(Exchange call) {
+  private static boolean isOfUser(ContractExchange call) {
     return call.driver().startsWith(Request.USER + "@");
   }
 
-  private boolean mayBeForbidden(Exchange call) {
+  private boolean mayBeForbidden(ContractExchange call) {
     return isOfUser(call)
         && (call.witness() != null
             || !isLatest(call, call.table(), Request.Verb.GRANT, Request.Verb.REVOKE));
@@ -244,7 +256,7 @@ final class RejectionRules {
 
   /// Returns whether the user lacks the privilege on a name that the table received before a time.
   /// A node that is exempt from a rename applies the privileges of the former name (trade-off 8).
-  private boolean lacksPrivilege(Exchange call, String name, long time) {
+  private boolean lacksPrivilege(ContractExchange call, String name, long time) {
     return isLatest(call, name, Request.Verb.REVOKE, Request.Verb.GRANT)
         && timeline.commands.stream()
             .filter(each -> each.mayHaveRun(Request.Verb.RENAME) && each.option("to").equals(name))
@@ -253,7 +265,8 @@ final class RejectionRules {
   }
 
   /// Privileges belong to a name, and are initially revoked.
-  private boolean isLatest(Exchange call, String name, Request.Verb verb, Request.Verb opposite) {
+  private boolean isLatest(
+      ContractExchange call, String name, Request.Verb verb, Request.Verb opposite) {
     return timeline.holds(
         call,
         verb == Request.Verb.REVOKE,
@@ -261,13 +274,13 @@ final class RejectionRules {
         command -> command.mayHaveRun(opposite) && command.table().equals(name));
   }
 
-  private static Stream<Request.Mutation> mutations(Exchange call) {
+  private static Stream<Request.Mutation> mutations(ContractExchange call) {
     return call.request() instanceof Request.Write write
         ? write.mutations().stream()
         : Stream.empty();
   }
 
-  private static long fencingToken(Exchange call) {
+  private static long fencingToken(ContractExchange call) {
     return mutations(call).mapToLong(RejectionRules::fencingToken).max().orElse(0);
   }
 

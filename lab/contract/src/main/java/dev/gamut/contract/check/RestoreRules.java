@@ -1,9 +1,9 @@
 package dev.gamut.contract.check;
 
+import dev.gamut.contract.driver.ContractResult;
+import dev.gamut.contract.driver.ContractStatus;
 import dev.gamut.contract.driver.Request;
-import dev.gamut.contract.driver.Result;
-import dev.gamut.contract.driver.Status;
-import dev.gamut.contract.history.Exchange;
+import dev.gamut.contract.history.ContractExchange;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,18 +11,18 @@ import java.util.Map;
 /// Checks the reads that overlap a restore. It is a write to every key (guarantee 24), so the
 /// result for each key must be permitted either before or after it.
 final class RestoreRules {
-  private record KeyOfEra(String key, Accesses era) {}
+  private record KeyOfEra(String key, ContractAccessIndex era) {}
 
-  private final List<Accesses> eras;
-  private final Findings findings;
-  private final Map<KeyOfEra, Views> views = new HashMap<>();
+  private final List<ContractAccessIndex> eras;
+  private final ContractFindings findings;
+  private final Map<KeyOfEra, ExpectedVisibility> views = new HashMap<>();
 
-  RestoreRules(List<Accesses> eras, Findings findings) {
+  RestoreRules(List<ContractAccessIndex> eras, ContractFindings findings) {
     this.eras = eras;
     this.findings = findings;
   }
 
-  void check(Exchange call) {
+  void check(ContractExchange call) {
     if (!(call.request() instanceof Request.Read read)
         || eras.stream().anyMatch(each -> each.era.contains(call))) {
       return;
@@ -31,16 +31,16 @@ final class RestoreRules {
         switch (read.path()) {
           case GET, BATCH -> read.keys();
           case SCAN, EXPORT, SNAPSHOT -> List.copyOf(eras.getFirst().byKey.keySet());
-          case QUERY -> call.result().items().stream().map(Result.Item::key).toList();
+          case QUERY -> call.result().items().stream().map(ContractResult.Item::key).toList();
           case COUNT, FEED, LOST_VALUES -> List.of();
         };
     keys.stream()
-        .filter(key -> read.covers(key) && call.item(key).status() == Status.OK)
+        .filter(key -> read.covers(key) && call.item(key).status() == ContractStatus.OK)
         .forEach(key -> check(call, key));
   }
 
-  private void check(Exchange call, String key) {
-    findings.covered(Situation.READ_DURING_RESTORE);
+  private void check(ContractExchange call, String key) {
+    findings.covered(ContractCoverageCase.READ_DURING_RESTORE);
     if (eras.stream().noneMatch(each -> each.era.mayContain(call) && permits(each, call, key))) {
       findings.violated(
           List.of(Guarantee.NAMES),
@@ -53,16 +53,17 @@ final class RestoreRules {
     }
   }
 
-  private boolean permits(Accesses table, Exchange call, String key) {
-    Views own =
+  private boolean permits(ContractAccessIndex table, ContractExchange call, String key) {
+    ExpectedVisibility own =
         views.computeIfAbsent(
-            new KeyOfEra(key, table), _ -> new Views(key, table, table.era.timeline()));
-    Access read = new Access(Access.Kind.READ, call, call.item(key));
-    for (String text : Accesses.writtenValues(read.item)) {
+            new KeyOfEra(key, table),
+            _ -> new ExpectedVisibility(key, table, table.era.timeline()));
+    ContractAccess read = new ContractAccess(ContractAccess.Kind.READ, call, call.item(key));
+    for (String text : ContractAccessIndex.writtenValues(read.item)) {
       if (!table.writeOf(key, text).map(read.returned::add).orElse(false)) {
         return false;
       }
     }
-    return own.protectedUntil() < call.end() || new Bounds(own, read).permitsResult();
+    return own.protectedUntil() < call.end() || new PermittedResults(own, read).permitsResult();
   }
 }

@@ -7,9 +7,9 @@ import dev.gamut.checker.transaction.Isolation;
 import dev.gamut.checker.transaction.TransactionChecker;
 import dev.gamut.checker.transaction.TransactionModel;
 import dev.gamut.contract.driver.Request;
-import dev.gamut.contract.history.Environment;
-import dev.gamut.contract.history.Exchange;
-import dev.gamut.contract.history.Settings;
+import dev.gamut.contract.history.ContractEnvironment;
+import dev.gamut.contract.history.ContractExchange;
+import dev.gamut.contract.history.ContractTableSettings;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -24,12 +24,12 @@ import java.util.TreeMap;
 final class TransactionRules {
   private TransactionRules() {}
 
-  static void check(Accesses accesses, Findings findings) {
-    Timeline timeline = accesses.era.timeline();
-    Map<Long, List<Access>> events = new TreeMap<>();
-    Set<Access> writes = new HashSet<>();
-    for (Exchange call : timeline.table.calls()) {
-      List<Access> parts = accesses.of(call);
+  static void check(ContractAccessIndex accesses, ContractFindings findings) {
+    TableSettingsTimeline timeline = accesses.era.timeline();
+    Map<Long, List<ContractAccess>> events = new TreeMap<>();
+    Set<ContractAccess> writes = new HashSet<>();
+    for (ContractExchange call : timeline.table.calls()) {
+      List<ContractAccess> parts = accesses.of(call);
       if (!parts.isEmpty() && isAtomic(parts, timeline)) {
         writes.addAll(parts);
         events.put(parts.getFirst().start, parts);
@@ -38,8 +38,8 @@ final class TransactionRules {
         }
       }
     }
-    List<Access> processes = new ArrayList<>();
-    Map<Access, History.Pending> invoked = new HashMap<>();
+    List<ContractAccess> processes = new ArrayList<>();
+    Map<ContractAccess, History.Pending> invoked = new HashMap<>();
     History.Builder history = History.builder();
     events.forEach(
         (time, parts) -> {
@@ -54,10 +54,10 @@ final class TransactionRules {
           }
         });
     for (Anomaly anomaly : anomalies(history.build())) {
-      List<Exchange> calls =
+      List<ContractExchange> calls =
           anomaly.operations().stream()
               .map(each -> processes.get(each.index()).call)
-              .sorted(Comparator.comparingLong(Exchange::end))
+              .sorted(Comparator.comparingLong(ContractExchange::end))
               .toList();
       findings.violated(
           List.of(Guarantee.TRANSACTIONS),
@@ -68,29 +68,30 @@ final class TransactionRules {
     }
   }
 
-  private static boolean isAtomic(List<Access> parts, Timeline timeline) {
-    Access first = parts.getFirst();
+  private static boolean isAtomic(List<ContractAccess> parts, TableSettingsTimeline timeline) {
+    ContractAccess first = parts.getFirst();
     if (first.mutation != null && first.mutation.action() == Request.Action.RESTORE) {
       return false;
     }
     boolean isAtomic =
         first.call.reads(Request.Path.GET)
-            ? Demand.of(first, timeline).isFinal()
-            : parts.equals(first.transaction) && parts.stream().anyMatch(Access::mayHaveWritten);
+            ? VisibilityRequirement.of(first, timeline).isFinal()
+            : parts.equals(first.transaction)
+                && parts.stream().anyMatch(ContractAccess::mayHaveWritten);
     return isAtomic
-        && timeline.settings(first).stream().allMatch(Settings::hasTransactions)
-        && timeline.durability().protectedUntil(first.call) == Environment.NEVER;
+        && timeline.settings(first).stream().allMatch(ContractTableSettings::hasTransactions)
+        && timeline.durability().protectedUntil(first.call) == ContractEnvironment.NEVER;
   }
 
   /// Omits counters and absent items, which do not identify one write.
-  private static List<List<String>> steps(List<Access> parts, Set<Access> writes) {
+  private static List<List<String>> steps(List<ContractAccess> parts, Set<ContractAccess> writes) {
     List<List<String>> steps = new ArrayList<>();
-    for (Access part : parts) {
-      Access read = part.guard().isComparison() && part.basis != null ? part.basis : part;
+    for (ContractAccess part : parts) {
+      ContractAccess read = part.guard().isComparison() && part.basis != null ? part.basis : part;
       read.returned.stream()
-          .filter(write -> write.kind == Access.Kind.PUT && writes.contains(write))
+          .filter(write -> write.kind == ContractAccess.Kind.PUT && writes.contains(write))
           .forEach(write -> steps.add(List.of("r", part.item.key(), write.value())));
-      if (part.kind == Access.Kind.PUT || part.kind == Access.Kind.DELETE) {
+      if (part.kind == ContractAccess.Kind.PUT || part.kind == ContractAccess.Kind.DELETE) {
         steps.add(
             List.of(
                 "w", part.item.key(), part.hasValue() ? part.value() : "deleted at " + part.start));

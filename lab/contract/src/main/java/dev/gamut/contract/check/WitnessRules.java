@@ -1,34 +1,34 @@
 package dev.gamut.contract.check;
 
 import dev.gamut.contract.driver.Request;
-import dev.gamut.contract.history.Auxiliary;
-import dev.gamut.contract.history.Environment;
-import dev.gamut.contract.history.Exchange;
+import dev.gamut.contract.history.AuxiliaryTable;
+import dev.gamut.contract.history.ContractEnvironment;
+import dev.gamut.contract.history.ContractExchange;
 import java.util.List;
 import java.util.Objects;
 
 /// Checks that the part of a transaction in another table is applied once, and at the same moment
 /// as the other parts (guarantees 2 and 19).
-record WitnessRules(Timeline timeline, Findings findings) {
+record WitnessRules(TableSettingsTimeline timeline, ContractFindings findings) {
   /// Returns when a read of its witness first showed that a transaction had been committed.
-  static long firstSeen(Exchange write, Timeline timeline) {
+  static long firstSeen(ContractExchange write, TableSettingsTimeline timeline) {
     Request.Witness witness = write.witness();
     return witness == null
-        ? Environment.NEVER
-        : timeline.callsOn(Auxiliary.WITNESSES).stream()
+        ? ContractEnvironment.NEVER
+        : timeline.callsOn(AuxiliaryTable.WITNESSES).stream()
             .filter(read -> !read.item(witness.key()).values().isEmpty())
-            .mapToLong(Exchange::end)
-            .reduce(Environment.NEVER, Math::min);
+            .mapToLong(ContractExchange::end)
+            .reduce(ContractEnvironment.NEVER, Math::min);
   }
 
-  void check(Accesses accesses) {
-    List<Access> writes =
+  void check(ContractAccessIndex accesses) {
+    List<ContractAccess> writes =
         timeline.table.calls().stream()
             .filter(call -> call.witness() != null)
             .flatMap(call -> accesses.of(call).stream())
-            .filter(part -> part.kind != Access.Kind.CHECK)
+            .filter(part -> part.kind != ContractAccess.Kind.CHECK)
             .toList();
-    for (Exchange read : timeline.callsOn(Auxiliary.WITNESSES)) {
+    for (ContractExchange read : timeline.callsOn(AuxiliaryTable.WITNESSES)) {
       if (!(read.request() instanceof Request.Read) || timeline.durability().isExceeded(read)) {
         continue;
       }
@@ -45,15 +45,16 @@ record WitnessRules(Timeline timeline, Findings findings) {
     }
   }
 
-  private void check(Exchange read, Access write, Accesses accesses) {
+  private void check(ContractExchange read, ContractAccess write, ContractAccessIndex accesses) {
     String key = Objects.requireNonNull(write.call.witness()).key();
     if (!read.keys().isEmpty() && !read.keys().contains(key)) {
       return;
     }
-    List<String> sum = Accesses.writtenValues(read.item(key));
+    List<String> sum = ContractAccessIndex.writtenValues(read.item(key));
     boolean isCommitted =
-        Math.min(write.isOk() ? write.end : Environment.NEVER, write.firstSeen) < read.start();
-    findings.coveredIf(isCommitted, Situation.MULTI_TABLE_TRANSACTION);
+        Math.min(write.isOk() ? write.end : ContractEnvironment.NEVER, write.firstSeen)
+            < read.start();
+    findings.coveredIf(isCommitted, ContractCoverageCase.MULTI_TABLE_TRANSACTION);
     if (sum.isEmpty() ? isCommitted : !(write.mayHaveWritten() && sum.equals(List.of("1")))) {
       findings.violated(
           List.of(Guarantee.TRANSACTIONS),

@@ -9,6 +9,7 @@ public interface Driver {
   String node();
 
   /// Sends a request and waits for its result. Failures are results, not exceptions. Returns
-  /// [Status#UNSUPPORTED], and sends nothing, if the interface cannot express the whole request.
-  Result call(Request request);
+  /// [ContractStatus#UNSUPPORTED], and sends nothing, if the interface cannot express the whole
+  /// request.
+  ContractResult call(Request request);
 }

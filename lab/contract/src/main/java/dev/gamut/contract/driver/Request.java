@@ -13,7 +13,7 @@ public sealed interface Request {
   /// The indexed field. It is 1 in every document.
   String INDEXED_FIELD = "g";
 
-  /// The user of [Target#userDrivers].
+  /// The user of [ContractTarget#userDrivers].
   String USER = "user";
 
   /// The argument of [Path#LOST_VALUES] for the writes that failovers lost.
@@ -32,7 +32,7 @@ public sealed interface Request {
   /// The option of a command that lets it proceed although unreachable nodes could form a quorum.
   String FORCE = "force";
 
-  /// A feature flag that is on for everyone if [Target#hasAllVariants].
+  /// A feature flag that is on for everyone if [ContractTarget#hasAllVariants].
   String FLAG = "lite";
 
   /// A way to read. Paths other than `GET` and `BATCH` cover the table and follow all pages.
@@ -42,17 +42,17 @@ public sealed interface Request {
     /// Reads the keys with the prefix `argument`, or those of a half-open range such as `k2-k5`. A
     /// slash precedes a sort key.
     SCAN,
-    /// Returns the number of items as [Result#token].
+    /// Returns the number of items as [ContractResult#token].
     COUNT,
     /// Queries the index that `argument` names for the value 1.
     QUERY,
     EXPORT,
     /// Reads a snapshot, a backup or the result of an SQL query. If `argument` is not empty, a
-    /// driver that can restore the result retains it, and identifies it in [Result#token].
+    /// driver that can restore the result retains it, and identifies it in [ContractResult#token].
     SNAPSHOT,
     /// Polls from the position in `argument`, or from the start if that is empty, until the feed
     /// reports that it has caught up. Returns one item per change, in order, and the next position
-    /// as [Result#token].
+    /// as [ContractResult#token].
     FEED,
     /// Returns one item per value in the list that `argument` names, including those from before a
     /// migration. Fails as unavailable if the list is incomplete.
@@ -153,7 +153,8 @@ public sealed interface Request {
   /// and -1 if the age is omitted.
   record Attempt(String client, long sequence, long ageMillis) {}
 
-  /// Obtains a client ID, as [Result#token]. It is used only with drivers of the same class.
+  /// Obtains a client ID, as [ContractResult#token]. It is used only with drivers of the same
+  /// class.
   record NewClient() implements Request {}
 
   /// An administrative action. Table options have the names of the HTTP API.
@@ -197,7 +198,7 @@ public sealed interface Request {
   /// A command on a table.
   record Command(String table, Verb verb, Map<String, String> options) implements Request {}
 
-  /// Acquires a lock within `waitMillis`, and returns the fencing token as [Result#token].
+  /// Acquires a lock within `waitMillis`, and returns the fencing token as [ContractResult#token].
   record Acquire(String lock, long leaseMillis, long waitMillis, int permits) implements Request {
     /// Acquires an exclusive lock.
     public Acquire(String lock, long leaseMillis, long waitMillis) {

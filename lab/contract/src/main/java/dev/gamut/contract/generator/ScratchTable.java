@@ -1,14 +1,14 @@
 package dev.gamut.contract.generator;
 
+import dev.gamut.contract.driver.ContractResult;
+import dev.gamut.contract.driver.ContractStatus;
+import dev.gamut.contract.driver.ContractTarget;
 import dev.gamut.contract.driver.Driver;
 import dev.gamut.contract.driver.Request;
-import dev.gamut.contract.driver.Result;
-import dev.gamut.contract.driver.Status;
-import dev.gamut.contract.driver.Target;
-import dev.gamut.contract.history.Auxiliary;
-import dev.gamut.contract.history.Exchange;
-import dev.gamut.contract.history.Settings;
-import dev.gamut.contract.history.TableHistory;
+import dev.gamut.contract.history.AuxiliaryTable;
+import dev.gamut.contract.history.ContractExchange;
+import dev.gamut.contract.history.ContractTableSettings;
+import dev.gamut.contract.history.TableCallHistory;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -29,7 +29,7 @@ final class ScratchTable {
   /// A key and the number of its writes.
   record Slot(String key, AtomicInteger writes, AtomicBoolean isRetired) {
     boolean isCounter() {
-      return key.startsWith(TableHistory.COUNTER_PREFIX);
+      return key.startsWith(TableCallHistory.COUNTER_PREFIX);
     }
 
     boolean isUsable() {
@@ -37,30 +37,34 @@ final class ScratchTable {
     }
   }
 
-  final Settings settings;
-  final Target target;
+  final ContractTableSettings settings;
+  final ContractTarget target;
 
   /// The commands that run on this table during the load.
   final Set<Request.Verb> verbs;
 
   /// The settings after the last command that succeeded.
-  volatile Settings current;
+  volatile ContractTableSettings current;
 
   /// Every name that the table has or may have had. The last one is current.
   final List<String> names = new CopyOnWriteArrayList<>();
 
   final List<String> indexes = new CopyOnWriteArrayList<>();
-  final Witnesses witnesses = new Witnesses(this);
+  final WitnessTableGenerator witnesses = new WitnessTableGenerator(this);
   volatile boolean hasLocks;
 
-  private final List<Exchange> calls = new ArrayList<>();
+  private final List<ContractExchange> calls = new ArrayList<>();
   private final AtomicLong numbers = new AtomicLong();
   private final long originNanos;
   private long lastNanos;
   private final Map<Integer, Slot> shared = new HashMap<>();
 
   ScratchTable(
-      String name, Settings settings, Set<Request.Verb> verbs, Target target, long originNanos) {
+      String name,
+      ContractTableSettings settings,
+      Set<Request.Verb> verbs,
+      ContractTarget target,
+      long originNanos) {
     this.verbs = verbs;
     current = settings;
     this.settings = settings;
@@ -80,20 +84,21 @@ final class ScratchTable {
     return numbers.incrementAndGet();
   }
 
-  Slot newKey(Draws draws) {
+  Slot newKey(ContractRandomChoices draws) {
     // A sum has no single TTL, and no convergent policy stores both sums and documents.
     boolean canCount =
         settings.isOrdered() && settings.ttlMillis() == 0 && !verbs.contains(Request.Verb.MIGRATE);
     boolean isCounter = settings.policy().equals("counter") || (canCount && draws.chance(0.2));
     return new Slot(
-        new Variants(this, draws).keyPrefix(isCounter ? TableHistory.COUNTER_PREFIX : "k")
+        new RequestVariantGenerator(this, draws)
+                .keyPrefix(isCounter ? TableCallHistory.COUNTER_PREFIX : "k")
             + nextNumber(),
         new AtomicInteger(),
         new AtomicBoolean());
   }
 
   /// Returns one of the keys that all workers use concurrently.
-  synchronized Slot sharedKey(int index, Draws draws) {
+  synchronized Slot sharedKey(int index, ContractRandomChoices draws) {
     return shared.compute(
         index, (_, slot) -> slot != null && slot.isUsable() ? slot : newKey(draws));
   }
@@ -105,14 +110,15 @@ final class ScratchTable {
   }
 
   /// Sends a request through a driver or, if that cannot express it, another one of its node.
-  Exchange call(Driver driver, Request request, long session, @Nullable Exchange basis) {
+  ContractExchange call(
+      Driver driver, Request request, long session, @Nullable ContractExchange basis) {
     target.beforeCall();
-    Exchange call = record(driver, request, session, basis);
+    ContractExchange call = record(driver, request, session, basis);
     boolean hasClientId =
         request instanceof Request.NewClient
             || (request instanceof Request.Write write && write.attempt() != null);
     for (Driver other : target.drivers()) {
-      if (call.result().status() == Status.UNSUPPORTED
+      if (call.result().status() == ContractStatus.UNSUPPORTED
           && !hasClientId
           && other.node().equals(driver.node())) {
         call = record(other, request, session, basis);
@@ -121,12 +127,14 @@ final class ScratchTable {
     return call;
   }
 
-  private Exchange record(Driver driver, Request request, long session, @Nullable Exchange basis) {
+  private ContractExchange record(
+      Driver driver, Request request, long session, @Nullable ContractExchange basis) {
     long start = now();
-    Result result = driver.call(request);
-    Exchange call =
-        new Exchange(driver.name(), driver.node(), session, request, result, start, now(), basis);
-    if (result.status() != Status.UNSUPPORTED) {
+    ContractResult result = driver.call(request);
+    ContractExchange call =
+        new ContractExchange(
+            driver.name(), driver.node(), session, request, result, start, now(), basis);
+    if (result.status() != ContractStatus.UNSUPPORTED) {
       synchronized (this) {
         calls.add(call);
       }
@@ -135,7 +143,7 @@ final class ScratchTable {
   }
 
   /// Returns the driver that made a call.
-  Driver driverOf(Exchange call) {
+  Driver driverOf(ContractExchange call) {
     return target.drivers().stream()
         .filter(each -> each.name().equals(call.driver()))
         .findFirst()
@@ -143,37 +151,37 @@ final class ScratchTable {
   }
 
   /// Records where the replicas are, and returns their sets.
-  List<Result.Item> describe(Draws draws) {
+  List<ContractResult.Item> describe(ContractRandomChoices draws) {
     if (witnesses.exist()) {
       describe(witnesses.name(), draws);
     }
     if (target.hasAllVariants() && hasLocks) {
-      describe(Auxiliary.LOCKS.nameFor(""), draws);
+      describe(AuxiliaryTable.LOCKS.nameFor(""), draws);
     }
-    if (target.hasAllVariants() && indexes.contains(TableHistory.GLOBAL_INDEX)) {
-      describe(Auxiliary.GLOBAL_INDEX.nameFor(names.getLast()), draws);
+    if (target.hasAllVariants() && indexes.contains(TableCallHistory.GLOBAL_INDEX)) {
+      describe(AuxiliaryTable.GLOBAL_INDEX.nameFor(names.getLast()), draws);
     }
     return describe(names.getLast(), draws);
   }
 
-  private List<Result.Item> describe(String name, Draws draws) {
+  private List<ContractResult.Item> describe(String name, ContractRandomChoices draws) {
     return callAny(new Request.Command(name, Request.Verb.DESCRIBE, Map.of()), draws).items();
   }
 
   /// Sends a request through a random driver that supports it.
-  Result callAny(Request request, Draws draws) {
+  ContractResult callAny(Request request, ContractRandomChoices draws) {
     List<Driver> drivers = new ArrayList<>(target.drivers());
-    Result result = Result.UNSUPPORTED;
-    while (result.status() == Status.UNSUPPORTED && !drivers.isEmpty()) {
+    ContractResult result = ContractResult.UNSUPPORTED;
+    while (result.status() == ContractStatus.UNSUPPORTED && !drivers.isEmpty()) {
       result = call(drivers.remove(draws.below(drivers.size())), request, 0, null).result();
     }
     return result;
   }
 
-  synchronized TableHistory history() {
-    return new TableHistory(
+  synchronized TableCallHistory history() {
+    return new TableCallHistory(
         names.getFirst(),
         settings,
-        calls.stream().sorted(Comparator.comparingLong(Exchange::start)).toList());
+        calls.stream().sorted(Comparator.comparingLong(ContractExchange::start)).toList());
   }
 }

@@ -1,9 +1,9 @@
 package dev.gamut.contract.history;
 
 import dev.gamut.base.Text;
-import dev.gamut.contract.driver.Fault;
+import dev.gamut.contract.driver.ContractFault;
+import dev.gamut.contract.driver.ContractResult;
 import dev.gamut.contract.driver.Request;
-import dev.gamut.contract.driver.Result;
 import java.util.Arrays;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -13,7 +13,7 @@ public final class HistoryText {
   private HistoryText() {}
 
   /// Describes a fault.
-  public static String of(Fault fault) {
+  public static String of(ContractFault fault) {
     return Text.format(
         "%s fault %s, nodes %s, cut links %s",
         interval(fault.fromNanos(), fault.toNanos()),
@@ -23,10 +23,10 @@ public final class HistoryText {
   }
 
   /// Describes a call, as far as it concerns a key.
-  public static String of(Exchange call, String key) {
-    Result.Item item = call.item(key);
-    Result.Receipt receipt = item.receipt();
-    Exchange basis = call.basis();
+  public static String of(ContractExchange call, String key) {
+    ContractResult.Item item = call.item(key);
+    ContractResult.Receipt receipt = item.receipt();
+    ContractExchange basis = call.basis();
     return words(
         interval(call.start(), call.end()),
         call.driver(),
@@ -35,7 +35,7 @@ public final class HistoryText {
         basis == null ? "" : Text.format("(from %.4f)", basis.start() / 1e9),
         "->",
         Text.label(item.status()),
-        item.values().stream().map(Result.Value::text).collect(Collectors.joining(" ")),
+        item.values().stream().map(ContractResult.Value::text).collect(Collectors.joining(" ")),
         call.requests(Request.Verb.DESCRIBE, Request.Verb.LIST_WAITERS)
             ? listing(call.result())
             : "",
@@ -46,7 +46,7 @@ public final class HistoryText {
         call.result().message());
   }
 
-  private static String listing(Result result) {
+  private static String listing(ContractResult result) {
     return result.items().stream()
         .map(
             item ->

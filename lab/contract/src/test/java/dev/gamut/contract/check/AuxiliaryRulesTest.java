@@ -1,9 +1,9 @@
 package dev.gamut.contract.check;
 
+import dev.gamut.contract.driver.ContractResult;
+import dev.gamut.contract.driver.ContractStatus;
 import dev.gamut.contract.driver.Request;
-import dev.gamut.contract.driver.Result;
-import dev.gamut.contract.driver.Status;
-import dev.gamut.contract.history.Auxiliary;
+import dev.gamut.contract.history.AuxiliaryTable;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -11,13 +11,13 @@ import org.junit.jupiter.api.Test;
 
 /// Calls that need a second table: transactions, locks and global queries.
 final class AuxiliaryRulesTest {
-  private static final String WITNESSES = Auxiliary.WITNESSES.nameFor("t");
+  private static final String WITNESSES = AuxiliaryTable.WITNESSES.nameFor("t");
 
   private final Script script = new Script();
 
   @Test
   void aVisibleTransactionHasItsWitness() {
-    transact(Status.UNKNOWN);
+    transact(ContractStatus.UNKNOWN);
     readWitness();
     script.get("", "a");
     script.assertViolatedBy(Guarantee.TRANSACTIONS, this::readWitness);
@@ -25,7 +25,7 @@ final class AuxiliaryRulesTest {
 
   @Test
   void aWitnessMakesItsTransactionVisible() {
-    transact(Status.UNKNOWN);
+    transact(ContractStatus.UNKNOWN);
     script.get("");
     readWitness("1");
     script.assertViolatedBy(Guarantee.TRANSACTIONS, () -> script.get(""));
@@ -33,26 +33,26 @@ final class AuxiliaryRulesTest {
 
   @Test
   void aRejectedTransactionHasNoWitness() {
-    transact(Status.UNAVAILABLE);
+    transact(ContractStatus.UNAVAILABLE);
     script.assertViolatedBy(Guarantee.TRANSACTIONS, () -> readWitness("1"));
   }
 
   @Test
   void aWitnessCountsOnce() {
-    transact(Status.OK);
+    transact(ContractStatus.OK);
     script.assertViolatedBy(Guarantee.TRANSACTIONS, () -> readWitness("2"));
   }
 
   @Test
   void aLockIsAvailableWithItsMajority() {
-    assertOnlyTheMinorityMayFail(Auxiliary.LOCKS, new Request.Acquire("lock", 5_000, 0));
+    assertOnlyTheMinorityMayFail(AuxiliaryTable.LOCKS, new Request.Acquire("lock", 5_000, 0));
   }
 
   @Test
   void aGlobalIndexIsAvailableWithItsMajority() {
     script.command(Request.Verb.CREATE_INDEX, Map.of("name", "global"));
     assertOnlyTheMinorityMayFail(
-        Auxiliary.GLOBAL_INDEX,
+        AuxiliaryTable.GLOBAL_INDEX,
         new Request.Read("t", Request.Path.QUERY, List.of(), "global", "", 0, null));
   }
 
@@ -76,8 +76,8 @@ final class AuxiliaryRulesTest {
   }
 
   private void isolateAfterTransaction(long pauseMillis, String... witnessReplicas) {
-    describe(Auxiliary.WITNESSES, witnessReplicas);
-    transact(Status.OK);
+    describe(AuxiliaryTable.WITNESSES, witnessReplicas);
+    transact(ContractStatus.OK);
     script.time += pauseMillis;
     script.cutFrom("n2", "n3");
     script.time += 11_000;
@@ -86,20 +86,20 @@ final class AuxiliaryRulesTest {
 
   private void failToGet(String key) {
     script.key = key;
-    script.status = Status.UNAVAILABLE;
+    script.status = ContractStatus.UNAVAILABLE;
     script.get("");
   }
 
-  private void describe(Auxiliary table, String... replicas) {
+  private void describe(AuxiliaryTable table, String... replicas) {
     script.describe("n1", "n2", "n3");
     script.add(
         new Request.Command(table.nameFor("t"), Request.Verb.DESCRIBE, Map.of()),
-        Result.ok(List.of(script.item(replicas)), ""),
+        ContractResult.ok(List.of(script.item(replicas)), ""),
         null);
   }
 
-  private void assertOnlyTheMinorityMayFail(Auxiliary table, Request request) {
-    Result failed = Result.of(Status.UNAVAILABLE, "");
+  private void assertOnlyTheMinorityMayFail(AuxiliaryTable table, Request request) {
+    ContractResult failed = ContractResult.of(ContractStatus.UNAVAILABLE, "");
     describe(table, "n1", "n2", "n3");
     script.cutFrom("n2", "n3");
     script.time += 11_000;
@@ -108,7 +108,7 @@ final class AuxiliaryRulesTest {
     script.assertViolatedBy(Guarantee.AVAILABILITY, () -> script.add(request, failed, null));
   }
 
-  private void transact(Status outcome) {
+  private void transact(ContractStatus outcome) {
     List<Request.Mutation> puts =
         Stream.of("k", "k2")
             .map(
@@ -125,14 +125,14 @@ final class AuxiliaryRulesTest {
             null,
             null,
             new Request.Witness(WITNESSES, "k", true)),
-        Result.of(outcome, ""),
+        ContractResult.of(outcome, ""),
         null);
   }
 
   private void readWitness(String... sum) {
     script.add(
         new Request.Read(WITNESSES, Request.Path.GET, List.of("k"), "", "", 0, null),
-        Result.ok(List.of(script.item(sum)), ""),
+        ContractResult.ok(List.of(script.item(sum)), ""),
         null);
   }
 }

@@ -2,12 +2,12 @@ package dev.gamut.contract.check;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.gamut.contract.driver.ContractResult;
+import dev.gamut.contract.driver.ContractStatus;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Request.Path;
 import dev.gamut.contract.driver.Request.Verb;
-import dev.gamut.contract.driver.Result;
-import dev.gamut.contract.driver.Status;
-import dev.gamut.contract.history.Exchange;
+import dev.gamut.contract.history.ContractExchange;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -68,7 +68,7 @@ final class CommandRulesTest {
     script.command(Verb.GRANT, Map.of());
     forceWithoutN1(script, Verb.RENAME, Map.of("to", "u"));
     Request rename = new Request.Command("u", Verb.RENAME, Map.of("to", "v"));
-    script.add(rename, Result.confirmed(List.of("n1")), null);
+    script.add(rename, ContractResult.confirmed(List.of("n1")), null);
     getAsUser("n1", "v");
     script.time += 3_611_000;
     script.assertViolatedBy(Guarantee.SETTINGS, () -> getAsUser("n1", "v"));
@@ -87,7 +87,7 @@ final class CommandRulesTest {
     script.use(node, "eventual");
     script.add(
         new Request.Read(table, Path.GET, List.of(script.key), "", "eventual", 0, null),
-        Result.ok(List.of(script.item()), ""),
+        ContractResult.ok(List.of(script.item()), ""),
         null);
   }
 
@@ -107,25 +107,31 @@ final class CommandRulesTest {
     forced.put(Request.FORCE, "true");
     script.cutFrom("n2", "n3");
     script.node = "n2";
-    script.add(new Request.Command("t", verb, forced), Result.confirmed(List.of("n1")), null);
+    script.add(
+        new Request.Command("t", verb, forced), ContractResult.confirmed(List.of("n1")), null);
   }
 
   @Test
   void onlyARetryWithoutAnAgeMayRepeatALostWriteAfterARestore() {
     assertEquals(List.of(), retryAfterRestore(true, -1).violations());
-    assertEquals(Report.Verdict.VIOLATED, retryAfterRestore(true, 9).verdict(Guarantee.NAMES));
-    assertEquals(Report.Verdict.VIOLATED, retryAfterRestore(false, -1).verdict(Guarantee.NAMES));
+    assertEquals(
+        ContractReport.Verdict.VIOLATED, retryAfterRestore(true, 9).verdict(Guarantee.NAMES));
+    assertEquals(
+        ContractReport.Verdict.VIOLATED, retryAfterRestore(false, -1).verdict(Guarantee.NAMES));
   }
 
-  private static Report retryAfterRestore(boolean isDiskLost, long ageMillis) {
+  private static ContractReport retryAfterRestore(boolean isDiskLost, long ageMillis) {
     Script local = new Script("strategy=local", "replicas=1");
-    Exchange backup = local.readAll(Path.SNAPSHOT, "id");
+    ContractExchange backup = local.readAll(Path.SNAPSHOT, "id");
     local.attempt = new Request.Attempt("x", 1, -1);
     local.put("a");
     if (isDiskLost) {
       local.loseDisk();
     }
-    local.add(new Request.Command("t", Verb.RESTORE, Map.of()), Result.of(Status.OK, ""), backup);
+    local.add(
+        new Request.Command("t", Verb.RESTORE, Map.of()),
+        ContractResult.of(ContractStatus.OK, ""),
+        backup);
     local.attempt = new Request.Attempt("x", 1, ageMillis);
     local.put("a");
     local.get("", "a");
@@ -136,10 +142,10 @@ final class CommandRulesTest {
   void aFeedMayMissOnlyWritesWhoseCopiesWereLost() {
     assertEquals(List.of(), feedAfterMigration(true).violations());
     assertEquals(
-        Report.Verdict.VIOLATED, feedAfterMigration(false).verdict(Guarantee.CHANGE_FEEDS));
+        ContractReport.Verdict.VIOLATED, feedAfterMigration(false).verdict(Guarantee.CHANGE_FEEDS));
   }
 
-  private static Report feedAfterMigration(boolean isDiskLost) {
+  private static ContractReport feedAfterMigration(boolean isDiskLost) {
     Script local = new Script("strategy=local", "replicas=1");
     local.put("a");
     if (isDiskLost) {
@@ -147,7 +153,9 @@ final class CommandRulesTest {
     }
     Map<String, String> replicated = Map.of("strategy", "consensus", "replicas", "3");
     local.add(
-        new Request.Command("t", Verb.MIGRATE, replicated), Result.confirmed(List.of()), null);
+        new Request.Command("t", Verb.MIGRATE, replicated),
+        ContractResult.confirmed(List.of()),
+        null);
     local.put("b");
     local.readAll(Path.FEED, "", local.item("b"));
     return local.check();
@@ -157,7 +165,7 @@ final class CommandRulesTest {
   void aSizeLimitGovernsOnlyLaterWrites() {
     script.put("large");
     script.command(Verb.ALTER, Map.of("maxValueSize", "4"));
-    script.status = Status.REJECTED;
+    script.status = ContractStatus.REJECTED;
     script.put("larger");
     script.get("", "large");
     script.assertViolatedBy(Guarantee.SETTINGS, () -> script.put("largest"));
@@ -181,7 +189,7 @@ final class CommandRulesTest {
   @Test
   void anOrderedTableRejectsAReusedId() {
     putWithId(script, "a");
-    script.status = Status.REJECTED;
+    script.status = ContractStatus.REJECTED;
     putWithId(script, "b");
     script.assertViolatedBy(Guarantee.HONEST_SUCCESS, () -> putWithId(script, "c"));
   }
@@ -198,7 +206,7 @@ final class CommandRulesTest {
     Script table = new Script("strategy=leaderless", "sloppy=true");
     putWithId(table, "a");
     putWithId(table, "b");
-    table.status = Status.REJECTED;
+    table.status = ContractStatus.REJECTED;
     putWithId(table, "c");
     table.get("", "a", "b");
     table.assertViolatedBy(Guarantee.NO_INVENTED_DATA, () -> table.get("", "a", "b", "c"));

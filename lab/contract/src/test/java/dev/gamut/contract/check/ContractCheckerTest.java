@@ -3,14 +3,14 @@ package dev.gamut.contract.check;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.contract.driver.ContractResult;
+import dev.gamut.contract.driver.ContractStatus;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Request.Action;
 import dev.gamut.contract.driver.Request.Guard;
 import dev.gamut.contract.driver.Request.Path;
 import dev.gamut.contract.driver.Request.Verb;
-import dev.gamut.contract.driver.Result;
-import dev.gamut.contract.driver.Status;
-import dev.gamut.contract.history.Exchange;
+import dev.gamut.contract.history.ContractExchange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +22,7 @@ final class ContractCheckerTest {
 
   @Test
   void aRejectedWriteMustNotAppear() {
-    ordered.status = Status.UNAVAILABLE;
+    ordered.status = ContractStatus.UNAVAILABLE;
     ordered.cutFrom("n2", "n3");
     ordered.put("a");
     ordered.assertViolatedBy(Guarantee.NO_INVENTED_DATA, () -> ordered.get("eventual", "a"));
@@ -51,7 +51,7 @@ final class ContractCheckerTest {
   void anIsolatedFirstAttemptDoesNotUndoTheDeleteOfItsRetry() {
     siblings.cutFrom("n2", "n3");
     siblings.attempt = new Request.Attempt("x", 1, 0);
-    siblings.status = Status.UNKNOWN;
+    siblings.status = ContractStatus.UNKNOWN;
     siblings.put("a");
     siblings.node = "n2";
     siblings.attempt = new Request.Attempt("x", 1, 2);
@@ -65,7 +65,7 @@ final class ContractCheckerTest {
 
   @Test
   void aReceiptNamesAPermittedLevel() {
-    ordered.receipt = new Result.Receipt("eventual", "n1", 1);
+    ordered.receipt = new ContractResult.Receipt("eventual", "n1", 1);
     ordered.get("linearizable<50ms | eventual");
     ordered.assertViolatedBy(Guarantee.HONEST_SUCCESS, () -> ordered.get("linearizable"));
   }
@@ -73,7 +73,7 @@ final class ContractCheckerTest {
   @Test
   void onlyAnAtomicReadMakesAnUnknownWriteFinal() {
     siblings.cutFrom("n2");
-    siblings.status = Status.UNKNOWN;
+    siblings.status = ContractStatus.UNKNOWN;
     siblings.put("a");
     siblings.get("regular", "a");
     siblings.get("regular");
@@ -113,7 +113,7 @@ final class ContractCheckerTest {
   @Test
   void aCausalReadSeesWhatAnAuthorHadObserved() {
     siblings.cutFrom("n2");
-    siblings.status = Status.UNKNOWN;
+    siblings.status = ContractStatus.UNKNOWN;
     siblings.put("a");
     siblings.session = 1;
     siblings.get("session", "a");
@@ -146,7 +146,7 @@ final class ContractCheckerTest {
   @Test
   void aContextReplacesOnlyWhatItsReadSaw() {
     siblings.put("a");
-    Exchange read = siblings.get("", "a");
+    ContractExchange read = siblings.get("", "a");
     siblings.put("b");
     siblings.write(Action.PUT, "c", Guard.CONTEXT, "", read);
     siblings.get("", "b", "c");
@@ -178,7 +178,7 @@ final class ContractCheckerTest {
   void anAddSurvivesADeleteThatDidNotSeeIt() {
     Script script = new Script("strategy=leaderless", "conflict=add-wins");
     script.put("a");
-    Exchange read = script.get("", "a");
+    ContractExchange read = script.get("", "a");
     script.put("b");
     script.write(Action.DELETE, "", Guard.CONTEXT, "", read);
     script.assertViolatedBy(Guarantee.ADD_WINS, () -> script.get(""));
@@ -193,7 +193,7 @@ final class ContractCheckerTest {
 
   @Test
   void aRestoreDoesNotOverwriteALaterWrite() {
-    Exchange log = siblings.get("");
+    ContractExchange log = siblings.get("");
     siblings.put("b");
     siblings.assertViolatedBy(
         Guarantee.CONDITIONS, () -> siblings.write(Action.RESTORE, "a", Guard.NONE, "", log));
@@ -258,11 +258,13 @@ final class ContractCheckerTest {
   @Test
   void aLockHasOneHolder() {
     Request acquire = new Request.Acquire("lock", 1, 1);
-    Exchange first = ordered.add(acquire, Result.ok(List.of(), "1"), null);
-    ordered.add(acquire, Result.ok(List.of(), "2"), null);
+    ContractExchange first = ordered.add(acquire, ContractResult.ok(List.of(), "1"), null);
+    ordered.add(acquire, ContractResult.ok(List.of(), "2"), null);
     ordered.assertViolatedBy(
         Guarantee.LOCKS,
-        () -> ordered.add(new Request.Release("lock", "1"), Result.of(Status.OK, ""), first));
+        () ->
+            ordered.add(
+                new Request.Release("lock", "1"), ContractResult.of(ContractStatus.OK, ""), first));
   }
 
   @Test
@@ -277,10 +279,10 @@ final class ContractCheckerTest {
     ordered.describe("n1", "n2", "n3");
     ordered.cutFrom("n2", "n3");
     ordered.time += 11_000;
-    ordered.status = Status.UNAVAILABLE;
+    ordered.status = ContractStatus.UNAVAILABLE;
     ordered.put("a");
     ordered.node = "n2";
-    ordered.status = Status.UNAVAILABLE;
+    ordered.status = ContractStatus.UNAVAILABLE;
     ordered.assertViolatedBy(Guarantee.AVAILABILITY, () -> ordered.put("b"));
   }
 
@@ -289,15 +291,15 @@ final class ContractCheckerTest {
     ordered.command(Verb.MOVE, Map.of());
     ordered.describe("n1", "n2", "n3");
     ordered.cutFrom("n2");
-    ordered.status = Status.UNAVAILABLE;
+    ordered.status = ContractStatus.UNAVAILABLE;
     ordered.assertViolatedBy(Guarantee.AVAILABILITY, () -> ordered.get(""));
   }
 
   @Test
   void onlyAnUnsupportedRequestMayBeRejected() {
-    ordered.status = Status.REJECTED;
+    ordered.status = ContractStatus.REJECTED;
     ordered.get("atomic");
-    ordered.status = Status.REJECTED;
+    ordered.status = ContractStatus.REJECTED;
     ordered.assertViolatedBy(Guarantee.AVAILABILITY, () -> ordered.get("causal"));
   }
 
@@ -311,7 +313,7 @@ final class ContractCheckerTest {
   @Test
   void aSloppyTableCannotReportARegularRead() {
     Script script = new Script("strategy=leaderless", "sloppy=true");
-    script.receipt = new Result.Receipt("regular", "n1", 2);
+    script.receipt = new ContractResult.Receipt("regular", "n1", 2);
     script.assertViolatedBy(Guarantee.HONEST_SUCCESS, () -> script.get(""));
   }
 
@@ -327,10 +329,13 @@ final class ContractCheckerTest {
   @Test
   void aRetryIsNotAppliedToARestoredTable() {
     ordered.put("a");
-    Exchange backup = ordered.readAll(Path.SNAPSHOT, "id", ordered.item("a"));
+    ContractExchange backup = ordered.readAll(Path.SNAPSHOT, "id", ordered.item("a"));
     ordered.attempt = new Request.Attempt("x", 1, -1);
     ordered.put("b");
-    ordered.add(new Request.Command("t", Verb.RESTORE, Map.of()), Result.of(Status.OK, ""), backup);
+    ordered.add(
+        new Request.Command("t", Verb.RESTORE, Map.of()),
+        ContractResult.of(ContractStatus.OK, ""),
+        backup);
     ordered.attempt = new Request.Attempt("x", 1, -1);
     ordered.put("b");
     ordered.get("", "a");
@@ -350,27 +355,28 @@ final class ContractCheckerTest {
 
   @Test
   void writeSkewIsNotSerializable() {
-    List<Result.Item> items = new ArrayList<>();
+    List<ContractResult.Item> items = new ArrayList<>();
     for (String key : List.of("k1", "k2")) {
       ordered.key = key;
       ordered.put("a");
       items.add(ordered.item("a"));
     }
-    Exchange read = ordered.readAll(Path.SCAN, "", items.toArray(Result.Item[]::new));
+    ContractExchange read =
+        ordered.readAll(Path.SCAN, "", items.toArray(ContractResult.Item[]::new));
     ordered.duration = 10;
     putIfUnchanged("k1", "k2", read);
     ordered.time -= 5;
     ordered.assertViolatedBy(Guarantee.TRANSACTIONS, () -> putIfUnchanged("k2", "k1", read));
   }
 
-  private void putIfUnchanged(String written, String checked, Exchange read) {
+  private void putIfUnchanged(String written, String checked, ContractExchange read) {
     List<Request.Mutation> parts =
         List.of(
             new Request.Mutation(written, Action.PUT, "b", Guard.VERSION, "", 0),
             new Request.Mutation(checked, Action.CHECK, "", Guard.VERSION, "", 0));
     ordered.add(
         new Request.Write("t", Request.Form.TRANSACTION, parts, 0, null, null),
-        Result.of(Status.OK, ""),
+        ContractResult.of(ContractStatus.OK, ""),
         read);
   }
 
@@ -378,16 +384,16 @@ final class ContractCheckerTest {
   void aListedWaiterIsNotOvertaken() {
     Request acquire = new Request.Acquire("lock", 1, 1);
     ordered.duration = 100;
-    ordered.add(acquire, Result.ok(List.of(), "2"), null);
+    ordered.add(acquire, ContractResult.ok(List.of(), "2"), null);
     ordered.time = 10;
     ordered.duration = 1;
     ordered.key = ordered.driver;
     ordered.add(
         new Request.Command("", Verb.LIST_WAITERS, Map.of()),
-        Result.ok(List.of(ordered.item()), ""),
+        ContractResult.ok(List.of(ordered.item()), ""),
         null);
     ordered.assertViolatedBy(
-        Guarantee.LOCKS, () -> ordered.add(acquire, Result.ok(List.of(), "1"), null));
+        Guarantee.LOCKS, () -> ordered.add(acquire, ContractResult.ok(List.of(), "1"), null));
   }
 
   @Test
@@ -402,7 +408,7 @@ final class ContractCheckerTest {
   @Test
   void aRestoreDoesNotUndoALaterDelete() {
     siblings.put("a");
-    Exchange log = siblings.list(Request.CONFLICTS, siblings.item("a"));
+    ContractExchange log = siblings.list(Request.CONFLICTS, siblings.item("a"));
     siblings.delete();
     siblings.assertViolatedBy(
         Guarantee.CONDITIONS, () -> siblings.write(Action.RESTORE, "a", Guard.NONE, "", log));
@@ -411,10 +417,13 @@ final class ContractCheckerTest {
   @Test
   void aReadDuringARestoreSeesOneOfTheTwoTables() {
     ordered.put("a");
-    Exchange backup = ordered.readAll(Path.SNAPSHOT, "id", ordered.item("a"));
+    ContractExchange backup = ordered.readAll(Path.SNAPSHOT, "id", ordered.item("a"));
     ordered.put("b");
     ordered.duration = 100;
-    ordered.add(new Request.Command("t", Verb.RESTORE, Map.of()), Result.of(Status.OK, ""), backup);
+    ordered.add(
+        new Request.Command("t", Verb.RESTORE, Map.of()),
+        ContractResult.of(ContractStatus.OK, ""),
+        backup);
     ordered.time -= 50;
     ordered.duration = 1;
     ordered.get("", "b");

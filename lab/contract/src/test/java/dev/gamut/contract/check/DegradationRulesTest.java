@@ -1,8 +1,8 @@
 package dev.gamut.contract.check;
 
+import dev.gamut.contract.driver.ContractResult;
+import dev.gamut.contract.driver.ContractStatus;
 import dev.gamut.contract.driver.Request;
-import dev.gamut.contract.driver.Result;
-import dev.gamut.contract.driver.Status;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -43,13 +43,13 @@ class DegradationRulesTest {
     Script script = simulated();
     Request grant = new Request.Command("t", Request.Verb.GRANT, Map.of());
     script.assertViolatedBy(
-        Guarantee.SETTINGS, () -> script.add(grant, Result.confirmed(List.of("n2")), null));
+        Guarantee.SETTINGS, () -> script.add(grant, ContractResult.confirmed(List.of("n2")), null));
   }
 
   @Test
   void aValidCommandIsNotRejected() {
     Script script = simulated();
-    script.status = Status.REJECTED;
+    script.status = ContractStatus.REJECTED;
     script.assertViolatedBy(
         Guarantee.AVAILABILITY, () -> script.command(Request.Verb.DROP, Map.of()));
   }
@@ -59,7 +59,7 @@ class DegradationRulesTest {
     var put = new Request.Mutation(key, Request.Action.PUT, key, Request.Guard.ABSENT, "", 0);
     script.add(
         new Request.Write("t", Request.Form.SINGLE, List.of(put), 0, session, null),
-        Result.ok(List.of(script.item("")), ""),
+        ContractResult.ok(List.of(script.item("")), ""),
         null);
   }
 
@@ -68,7 +68,7 @@ class DegradationRulesTest {
     script.put("v" + sequence);
     script.time += ageMillis;
     script.attempt = new Request.Attempt("client", sequence, ageMillis);
-    script.status = Status.UNKNOWN;
+    script.status = ContractStatus.UNKNOWN;
     script.put("v" + sequence);
   }
 

@@ -2,10 +2,10 @@ package dev.gamut.contract.check;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.gamut.contract.driver.ContractResult;
+import dev.gamut.contract.driver.ContractStatus;
 import dev.gamut.contract.driver.Request;
-import dev.gamut.contract.driver.Result;
-import dev.gamut.contract.driver.Status;
-import dev.gamut.contract.history.Exchange;
+import dev.gamut.contract.history.ContractExchange;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -37,9 +37,9 @@ final class PutWithoutAgeTest {
     script.assertViolatedBy(
         Guarantee.AVAILABILITY,
         () -> {
-          script.add(new Request.NewClient(), Result.ok(List.of(), "new"), null);
+          script.add(new Request.NewClient(), ContractResult.ok(List.of(), "new"), null);
           script.attempt = new Request.Attempt("new", 1, -1);
-          script.status = Status.UNAVAILABLE;
+          script.status = ContractStatus.UNAVAILABLE;
           script.put("b");
         });
   }
@@ -50,7 +50,7 @@ final class PutWithoutAgeTest {
     script.describe("n1", "n2", "n3");
     script.cutFrom("n2", "n3");
     script.session = 1;
-    Exchange read = script.get("eventual");
+    ContractExchange read = script.get("eventual");
     script.node = "n2";
     script.write(Request.Action.PUT, "b", Request.Guard.CONTEXT, "", read);
     reject(script, -1);
@@ -121,9 +121,9 @@ final class PutWithoutAgeTest {
     script.time += 11_000;
     script.attempt = new Request.Attempt("x", 1, -1);
     script.put("a");
-    script.receipt = new Result.Receipt("regular", "n1", 1);
+    script.receipt = new ContractResult.Receipt("regular", "n1", 1);
     script.assertViolatedBy(Guarantee.EXACTLY_ONCE, () -> script.get("regular", "a"));
-    assertEquals(Report.Verdict.VIOLATED, script.check().verdict(Guarantee.ADD_WINS));
+    assertEquals(ContractReport.Verdict.VIOLATED, script.check().verdict(Guarantee.ADD_WINS));
   }
 
   private static Script table(String policy) {
@@ -148,14 +148,14 @@ final class PutWithoutAgeTest {
   private static void enter(Script script, String node) {
     script.node = node;
     script.version = "1";
-    script.receipt = new Result.Receipt("eventual", node, 1);
+    script.receipt = new ContractResult.Receipt("eventual", node, 1);
   }
 
   private static void reject(Script script, long age) {
     script.session = 0;
     script.version = "";
     script.attempt = new Request.Attempt("x", script.time, age);
-    script.status = Status.UNAVAILABLE;
+    script.status = ContractStatus.UNAVAILABLE;
     script.put("rejected at " + script.time);
   }
 

@@ -2,12 +2,12 @@ package dev.gamut.contract.check;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.gamut.contract.driver.ContractResult;
+import dev.gamut.contract.driver.ContractStatus;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Request.Path;
 import dev.gamut.contract.driver.Request.Verb;
-import dev.gamut.contract.driver.Result;
-import dev.gamut.contract.driver.Status;
-import dev.gamut.contract.history.Exchange;
+import dev.gamut.contract.history.ContractExchange;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -27,7 +27,7 @@ final class TradeOffsTest {
   @Test
   void aRebuildDoesNotMakeAnOutcomeUnknown() {
     siblings.command(Verb.REBUILD, Map.of("node", "n1"));
-    siblings.status = Status.UNKNOWN;
+    siblings.status = ContractStatus.UNKNOWN;
     siblings.assertViolatedBy(
         Guarantee.AVAILABILITY,
         () -> siblings.write(Request.Action.PUT, "a", Request.Guard.ABSENT, "", null));
@@ -37,7 +37,7 @@ final class TradeOffsTest {
   void aRebuildDoesNotDiscardTheOnlyCopy() {
     siblings.quorum = 1;
     siblings.version = "1";
-    siblings.receipt = new Result.Receipt("regular", "n1", 1);
+    siblings.receipt = new ContractResult.Receipt("regular", "n1", 1);
     siblings.put("a");
     siblings.command(Verb.REBUILD, Map.of("node", "n1"));
     siblings.time += 31_000;
@@ -58,13 +58,13 @@ final class TradeOffsTest {
   @Test
   void aSessionWhoseObservationWasLostMayOnlyFail() {
     siblings.loseDisk();
-    siblings.status = Status.UNKNOWN;
+    siblings.status = ContractStatus.UNKNOWN;
     siblings.put("a");
     siblings.session = 1;
     siblings.get("session", "a");
     siblings.loseDisk();
     siblings.time += 60_000;
-    siblings.status = Status.UNAVAILABLE;
+    siblings.status = ContractStatus.UNAVAILABLE;
     siblings.get("session");
     siblings.assertViolatedBy(Guarantee.SESSIONS, () -> siblings.get("session"));
   }
@@ -75,10 +75,10 @@ final class TradeOffsTest {
     async.version = "1";
     async.put("a");
     async.list(Request.LOSSES, async.item("a"));
-    async.status = Status.UNAVAILABLE;
+    async.status = ContractStatus.UNAVAILABLE;
     async.get("session");
     async.session = 2;
-    async.status = Status.UNAVAILABLE;
+    async.status = ContractStatus.UNAVAILABLE;
     async.assertViolatedBy(Guarantee.AVAILABILITY, () -> async.get("session"));
   }
 
@@ -98,18 +98,18 @@ final class TradeOffsTest {
 
   @Test
   void onlyAClientIdFromBeforeADropMakesAFirstAttemptUnknown() {
-    siblings.add(new Request.NewClient(), Result.ok(List.of(), "old"), null);
+    siblings.add(new Request.NewClient(), ContractResult.ok(List.of(), "old"), null);
     siblings.command(Verb.DROP, Map.of());
     siblings.command(Verb.CREATE, Map.of());
     siblings.time += 2_000;
-    siblings.add(new Request.NewClient(), Result.ok(List.of(), "new"), null);
+    siblings.add(new Request.NewClient(), ContractResult.ok(List.of(), "new"), null);
     putWithoutAge("old");
     siblings.assertViolatedBy(Guarantee.AVAILABILITY, () -> putWithoutAge("new"));
   }
 
   private void putWithoutAge(String client) {
     siblings.attempt = new Request.Attempt(client, 1, -1);
-    siblings.status = Status.UNKNOWN;
+    siblings.status = ContractStatus.UNKNOWN;
     siblings.put(client);
   }
 
@@ -120,10 +120,10 @@ final class TradeOffsTest {
     script.put("a");
     script.cutFrom("n2", "n3");
     script.attempt = new Request.Attempt("x", 1, -1);
-    script.status = Status.UNAVAILABLE;
+    script.status = ContractStatus.UNAVAILABLE;
     script.delete();
     script.attempt = new Request.Attempt("x", 2, 0);
-    script.status = Status.UNAVAILABLE;
+    script.status = ContractStatus.UNAVAILABLE;
     script.assertViolatedBy(Guarantee.AVAILABILITY, script::delete);
   }
 
@@ -133,7 +133,7 @@ final class TradeOffsTest {
     script.describe("n1", "n2", "n3");
     script.cutFrom("n2", "n3");
     script.attempt = new Request.Attempt("x", 1, -1);
-    script.status = Status.UNAVAILABLE;
+    script.status = ContractStatus.UNAVAILABLE;
     script.assertViolatedBy(Guarantee.AVAILABILITY, script::delete);
   }
 
@@ -156,7 +156,7 @@ final class TradeOffsTest {
   void aTokenOverflowDoesNotMakeARequestInvalid() {
     siblings.session = 1;
     siblings.command(Verb.OVERFLOW_SESSION, Map.of());
-    siblings.status = Status.REJECTED;
+    siblings.status = ContractStatus.REJECTED;
     siblings.assertViolatedBy(Guarantee.AVAILABILITY, siblings::delete);
   }
 
@@ -165,10 +165,10 @@ final class TradeOffsTest {
     Script script = new Script("strategy=leaderless", "readQuorum=1", "writeQuorum=3");
     script.describe("n1", "n2", "n3");
     script.cutFrom("n2", "n3");
-    script.status = Status.UNAVAILABLE;
+    script.status = ContractStatus.UNAVAILABLE;
     script.readAll(Path.SNAPSHOT, "");
     script.node = "n2";
-    script.status = Status.UNAVAILABLE;
+    script.status = ContractStatus.UNAVAILABLE;
     script.assertViolatedBy(Guarantee.AVAILABILITY, () -> script.readAll(Path.SNAPSHOT, ""));
   }
 
@@ -191,10 +191,10 @@ final class TradeOffsTest {
     script.node = "n2";
     script.command(Verb.ALTER, Map.of("writeQuorum", "2"));
     script.quorum = 2;
-    script.status = Status.UNAVAILABLE;
+    script.status = ContractStatus.UNAVAILABLE;
     script.get("");
     script.quorum = 1;
-    script.status = Status.UNAVAILABLE;
+    script.status = ContractStatus.UNAVAILABLE;
     script.assertViolatedBy(Guarantee.AVAILABILITY, () -> script.get(""));
   }
 
@@ -216,7 +216,7 @@ final class TradeOffsTest {
     Script script = new Script("strategy=local", "replicas=1");
     script.command(Verb.MIGRATE, Map.of("strategy", "consensus", "replicas", "3"));
     script.drain();
-    script.status = Status.GONE;
+    script.status = ContractStatus.GONE;
     script.assertViolatedBy(Guarantee.AVAILABILITY, () -> script.readAll(Path.FEED, ""));
   }
 
@@ -227,10 +227,11 @@ final class TradeOffsTest {
         new Request.Mutation("k", Request.Action.DELETE, "", Request.Guard.NONE, "", 0);
     Request transaction =
         new Request.Write("t", Request.Form.TRANSACTION, List.of(delete), 0, null, null);
-    Result aborted = Result.of(Status.CONFLICT, "'k' of table t: unavailable: no leader");
+    ContractResult aborted =
+        ContractResult.of(ContractStatus.CONFLICT, "'k' of table t: unavailable: no leader");
     script.describe("n1", "n2", "n3");
     script.cutFrom("n2", "n3");
-    script.add(transaction, Result.of(Status.CONFLICT, ""), null);
+    script.add(transaction, ContractResult.of(ContractStatus.CONFLICT, ""), null);
     script.add(transaction, aborted, null);
     script.node = "n2";
     script.assertViolatedBy(Guarantee.AVAILABILITY, () -> script.add(transaction, aborted, null));
@@ -238,14 +239,14 @@ final class TradeOffsTest {
     Script healthy = new Script();
     healthy.assertViolatedBy(
         Guarantee.AVAILABILITY,
-        () -> healthy.add(transaction, Result.of(Status.CONFLICT, ""), null));
+        () -> healthy.add(transaction, ContractResult.of(ContractStatus.CONFLICT, ""), null));
   }
 
   @Test
   void onlyALostDeleteMayBeRestoredToADeletedKey() {
     siblings.put("a");
-    Exchange log = siblings.list(Request.CONFLICTS, siblings.item("a"), siblings.item(""));
-    siblings.status = Status.CONDITION_FAILED;
+    ContractExchange log = siblings.list(Request.CONFLICTS, siblings.item("a"), siblings.item(""));
+    siblings.status = ContractStatus.CONDITION_FAILED;
     siblings.write(Request.Action.RESTORE, "", Request.Guard.NONE, "", log);
     siblings.delete();
     siblings.write(Request.Action.RESTORE, "", Request.Guard.NONE, "", log);
@@ -257,20 +258,24 @@ final class TradeOffsTest {
 
   @Test
   void aCausalReadMayFailOnlyWithoutAWriteBelowTheQuorum() {
-    assertEquals(List.of(), readAfterIsolatingAnAuthorsPast(1, Status.UNAVAILABLE).violations());
     assertEquals(
-        Report.Verdict.VIOLATED,
-        readAfterIsolatingAnAuthorsPast(2, Status.UNAVAILABLE).verdict(Guarantee.AVAILABILITY));
+        List.of(), readAfterIsolatingAnAuthorsPast(1, ContractStatus.UNAVAILABLE).violations());
     assertEquals(
-        Report.Verdict.VIOLATED,
-        readAfterIsolatingAnAuthorsPast(1, Status.OK).verdict(Guarantee.CAUSALITY));
+        ContractReport.Verdict.VIOLATED,
+        readAfterIsolatingAnAuthorsPast(2, ContractStatus.UNAVAILABLE)
+            .verdict(Guarantee.AVAILABILITY));
+    assertEquals(
+        ContractReport.Verdict.VIOLATED,
+        readAfterIsolatingAnAuthorsPast(1, ContractStatus.OK).verdict(Guarantee.CAUSALITY));
   }
 
-  private static Report readAfterIsolatingAnAuthorsPast(int copies, Status outcome) {
+  private static ContractReport readAfterIsolatingAnAuthorsPast(
+      int copies, ContractStatus outcome) {
     return readAfterIsolatingAnAuthorsPast(new Script("strategy=leaderless"), copies, outcome);
   }
 
-  private static Report readAfterIsolatingAnAuthorsPast(Script script, int copies, Status outcome) {
+  private static ContractReport readAfterIsolatingAnAuthorsPast(
+      Script script, int copies, ContractStatus outcome) {
     script.describe("n1", "n2", "n3");
     script.session = 1;
     script.quorum = copies;
@@ -281,7 +286,7 @@ final class TradeOffsTest {
     script.key = "k2";
     script.put("b");
     script.session = 2;
-    script.receipt = new Result.Receipt("causal", "n2", 2);
+    script.receipt = new ContractResult.Receipt("causal", "n2", 2);
     script.get("causal", "b");
     script.key = "k";
     script.status = outcome;
@@ -296,7 +301,9 @@ final class TradeOffsTest {
       script.upgrade();
       assertEquals(
           copies == 1,
-          readAfterIsolatingAnAuthorsPast(script, copies, Status.OK).violations().isEmpty());
+          readAfterIsolatingAnAuthorsPast(script, copies, ContractStatus.OK)
+              .violations()
+              .isEmpty());
     }
   }
 
@@ -304,7 +311,9 @@ final class TradeOffsTest {
   void aClientIdNeedsTheCatalogOnlyDuringAnUpgrade() {
     Script script = new Script("strategy=leaderless", "writeQuorum=1");
     Runnable failedGrant =
-        () -> script.add(new Request.NewClient(), Result.of(Status.UNAVAILABLE, ""), null);
+        () ->
+            script.add(
+                new Request.NewClient(), ContractResult.of(ContractStatus.UNAVAILABLE, ""), null);
     script.describe("n1", "n2", "n3");
     script.upgrade();
     script.cutFrom("n2", "n3");
@@ -331,7 +340,7 @@ final class TradeOffsTest {
 
   @Test
   void anotherVersionProvesALossOnlyOnAnOrderedTable() {
-    siblings.status = Status.UNKNOWN;
+    siblings.status = ContractStatus.UNKNOWN;
     siblings.cutFrom("n2");
     siblings.command(Verb.MIGRATE, Map.of("strategy", "single-leader", "acknowledge", "async"));
     async.cutFrom("n2");
@@ -356,23 +365,23 @@ final class TradeOffsTest {
     siblings.cutFrom("n2", "n3");
     siblings.restart();
     siblings.time = 30_000;
-    siblings.status = Status.UNAVAILABLE;
+    siblings.status = ContractStatus.UNAVAILABLE;
     siblings.get("eventual");
     siblings.time = 90_000;
-    siblings.status = Status.UNAVAILABLE;
+    siblings.status = ContractStatus.UNAVAILABLE;
     siblings.assertViolatedBy(Guarantee.AVAILABILITY, () -> siblings.get("eventual"));
   }
 
   @Test
   void aFeedNeedsAReplacedTableOnlyFromAPositionInIt() {
     Script script = new Script("strategy=local", "replicas=1");
-    Exchange before = script.readAll(Path.FEED, "1");
+    ContractExchange before = script.readAll(Path.FEED, "1");
     script.command(Verb.MIGRATE, Map.of("strategy", "consensus", "replicas", "3"));
-    Exchange after = script.readAll(Path.FEED, "2");
+    ContractExchange after = script.readAll(Path.FEED, "2");
     script.describe("n1", "n2", "n3");
     script.cutFrom("n2", "n3");
     script.node = "n2";
-    Result failed = Result.of(Status.UNAVAILABLE, "");
+    ContractResult failed = ContractResult.of(ContractStatus.UNAVAILABLE, "");
     script.add(before.request(), failed, before);
     script.assertViolatedBy(
         Guarantee.AVAILABILITY, () -> script.add(after.request(), failed, after));
@@ -381,14 +390,14 @@ final class TradeOffsTest {
   @Test
   void aLostDiskBlocksAFeedOnlyFromAPositionInAReplacedLocalTable() {
     Script script = new Script("strategy=local", "replicas=1");
-    Exchange before = script.readAll(Path.FEED, "1");
+    ContractExchange before = script.readAll(Path.FEED, "1");
     script.command(Verb.MIGRATE, Map.of("strategy", "consensus", "replicas", "3"));
-    Exchange after = script.readAll(Path.FEED, "2");
+    ContractExchange after = script.readAll(Path.FEED, "2");
     script.describe("n1", "n2", "n3");
     script.time += 60_000;
     script.loseDisk();
     script.time += 60_000;
-    Result failed = Result.of(Status.UNAVAILABLE, "");
+    ContractResult failed = ContractResult.of(ContractStatus.UNAVAILABLE, "");
     script.add(before.request(), failed, before);
     script.assertViolatedBy(
         Guarantee.AVAILABILITY, () -> script.add(after.request(), failed, after));
@@ -412,13 +421,13 @@ final class TradeOffsTest {
     assertEquals(1, readAfterDelete(false, "eventual").violations().size());
   }
 
-  private static Report readAfterDelete(boolean hasFault, String level) {
+  private static ContractReport readAfterDelete(boolean hasFault, String level) {
     Script script = new Script("strategy=multi-leader", "replicas=1");
     if (hasFault) {
       script.restart();
     }
     script.version = "1";
-    script.receipt = new Result.Receipt(level, "n1", 1);
+    script.receipt = new ContractResult.Receipt(level, "n1", 1);
     script.put("a");
     script.delete();
     script.receipt = null;
@@ -431,14 +440,14 @@ final class TradeOffsTest {
     siblings.command(Verb.REBUILD, Map.of("node", "n1"));
     siblings.session = 1;
     siblings.put("a");
-    siblings.status = Status.UNAVAILABLE;
+    siblings.status = ContractStatus.UNAVAILABLE;
     siblings.assertViolatedBy(Guarantee.AVAILABILITY, () -> siblings.get("session"));
   }
 
   @Test
   void replacedReplicasDoNotEndAConvergentFeed() {
     List.of("n1", "n2", "n3").forEach(node -> siblings.command(Verb.REBUILD, Map.of("node", node)));
-    siblings.status = Status.GONE;
+    siblings.status = ContractStatus.GONE;
     siblings.assertViolatedBy(Guarantee.AVAILABILITY, () -> siblings.readAll(Path.FEED, ""));
   }
 
@@ -448,9 +457,9 @@ final class TradeOffsTest {
     siblings.command(Verb.RESTORE, Map.of());
     siblings.duration = 1;
     siblings.time = 10;
-    siblings.status = Status.REJECTED;
+    siblings.status = ContractStatus.REJECTED;
     siblings.readAll(Path.SCAN, "");
-    siblings.status = Status.UNAVAILABLE;
+    siblings.status = ContractStatus.UNAVAILABLE;
     siblings.assertViolatedBy(Guarantee.AVAILABILITY, () -> siblings.readAll(Path.SCAN, ""));
   }
 }

@@ -1,13 +1,13 @@
 package dev.gamut.contract.check;
 
+import dev.gamut.contract.driver.ContractResult;
+import dev.gamut.contract.driver.ContractStatus;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Request.Action;
 import dev.gamut.contract.driver.Request.Guard;
 import dev.gamut.contract.driver.Request.Path;
 import dev.gamut.contract.driver.Request.Verb;
-import dev.gamut.contract.driver.Result;
-import dev.gamut.contract.driver.Status;
-import dev.gamut.contract.history.Exchange;
+import dev.gamut.contract.history.ContractExchange;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -29,7 +29,7 @@ final class VariantRulesTest {
   @Test
   void aReplacedValueSatisfiesNoCondition() {
     script.put("a");
-    Exchange read = script.get("", "a");
+    ContractExchange read = script.get("", "a");
     script.write(Action.PUT, "b", Guard.VALUE, "a", read);
     script.assertViolatedBy(
         Guarantee.CONDITIONS, () -> script.write(Action.PUT, "c", Guard.VALUE, "a", read));
@@ -54,12 +54,12 @@ final class VariantRulesTest {
   @Test
   void aFeedFromNowOmitsOnlyEarlierWrites() {
     script.put("a");
-    Exchange start = read(Path.FEED, Request.NOW);
+    ContractExchange start = read(Path.FEED, Request.NOW);
     script.key = "k2";
     script.put("b");
     Request next = new Request.Read("t", Path.FEED, List.of(), "1", "", 0, null);
     script.assertViolatedBy(
-        Guarantee.CAUGHT_UP, () -> script.add(next, Result.ok(List.of(), ""), start));
+        Guarantee.CAUGHT_UP, () -> script.add(next, ContractResult.ok(List.of(), ""), start));
   }
 
   @Test
@@ -81,34 +81,42 @@ final class VariantRulesTest {
 
   @Test
   void onlyARevokedHolderExceedsThePermits() {
-    Exchange first = acquire("1");
-    Exchange second = acquire("2");
+    ContractExchange first = acquire("1");
+    ContractExchange second = acquire("2");
     script.command(Verb.REVOKE_LOCK, Map.of("token", "1"));
-    Exchange third = acquire("3");
+    ContractExchange third = acquire("3");
     acquire("4");
     release(first);
     release(second);
     script.assertViolatedBy(Guarantee.LOCKS, () -> release(third));
   }
 
-  private Exchange acquire(String token) {
-    return script.add(new Request.Acquire("lock", 5_000, 0, 2), Result.ok(List.of(), token), null);
+  private ContractExchange acquire(String token) {
+    return script.add(
+        new Request.Acquire("lock", 5_000, 0, 2), ContractResult.ok(List.of(), token), null);
   }
 
-  private void release(Exchange grant) {
+  private void release(ContractExchange grant) {
     script.add(
-        new Request.Release("lock", grant.result().token()), Result.of(Status.OK, ""), grant);
+        new Request.Release("lock", grant.result().token()),
+        ContractResult.of(ContractStatus.OK, ""),
+        grant);
   }
 
-  private Result.Item change(String value, String... before) {
-    return new Result.Item(
-        script.key, Status.OK, script.item(value).values(), "", null, script.item(before).values());
+  private ContractResult.Item change(String value, String... before) {
+    return new ContractResult.Item(
+        script.key,
+        ContractStatus.OK,
+        script.item(value).values(),
+        "",
+        null,
+        script.item(before).values());
   }
 
-  private Exchange read(Path path, String argument, Result.Item... items) {
+  private ContractExchange read(Path path, String argument, ContractResult.Item... items) {
     return script.add(
         new Request.Read("t", path, List.of(), argument, "", 0, null),
-        Result.ok(List.of(items), ""),
+        ContractResult.ok(List.of(items), ""),
         null);
   }
 }

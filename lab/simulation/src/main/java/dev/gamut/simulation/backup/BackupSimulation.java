@@ -2,11 +2,11 @@ package dev.gamut.simulation.backup;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.gamut.backup.archive.ScheduleRun;
+import dev.gamut.backup.archive.BackupScheduleRun;
 import dev.gamut.backup.read.BackupJob;
+import dev.gamut.backup.repository.BackupRetentionPolicy;
 import dev.gamut.backup.repository.ChunkWriter;
 import dev.gamut.backup.repository.PruneRun;
-import dev.gamut.backup.repository.Retention;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.RandomSource;
@@ -15,15 +15,15 @@ import dev.gamut.base.Text;
 import dev.gamut.client.core.ClientConfig;
 import dev.gamut.client.core.call.ClientCore;
 import dev.gamut.io.BatonSteps;
-import dev.gamut.jobs.TableWorkers;
+import dev.gamut.jobs.TableJobSupervisor;
 import dev.gamut.jobs.lease.JobContext;
 import dev.gamut.model.BackupSchedule;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
 import dev.gamut.node.Node;
-import dev.gamut.simulation.backup.WriteHistory.Period;
+import dev.gamut.simulation.backup.BackupWriteHistory.Period;
 import dev.gamut.simulation.cluster.RunReport;
-import dev.gamut.simulation.cluster.ServerCluster;
+import dev.gamut.simulation.cluster.SimulatedServerCluster;
 import dev.gamut.simulation.cluster.Simulation;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.FaultMix;
@@ -57,21 +57,21 @@ import org.jspecify.annotations.Nullable;
 ///
 /// It omits clock jumps, disk corruption, directories, S3, encryption and restores into another
 /// cluster.
-public final class BackupSimulation implements Simulation, ServerCluster.Setup {
+public final class BackupSimulation implements Simulation, SimulatedServerCluster.Setup {
   private static final long SECOND = 1_000_000_000L;
 
   private final SimulatedWorld world;
   private final RandomSource random;
   private final int nodes;
-  private final ServerCluster cluster;
-  private final WriteHistory history = new WriteHistory();
-  private final WriteLoad load = new WriteLoad(history);
-  private final List<Dataset> datasets = new ArrayList<>();
+  private final SimulatedServerCluster cluster;
+  private final BackupWriteHistory history = new BackupWriteHistory();
+  private final BackupWriteLoad load = new BackupWriteLoad(history);
+  private final List<BackupSimulationData> datasets = new ArrayList<>();
   private final List<SimulatedMachine> background = new ArrayList<>();
   private final SimulatedRepository repository;
   private final RepositoryChecks checks;
-  private final CommandRunner commands;
-  private final TableOperator operator;
+  private final SimulatedCommandRunner commands;
+  private final BackupTableOperator operator;
   private final double interruptionRate;
   private final BackupSchedule schedule;
   private final boolean isScheduled;
@@ -87,7 +87,7 @@ public final class BackupSimulation implements Simulation, ServerCluster.Setup {
         new SimulatedWorld(
             seed, FaultMix.drawn(random).without(FaultKind.CLOCK_JUMPED, FaultKind.CLOCK_STROBED));
     nodes = random.chance(0.8) ? 3 : 4;
-    cluster = new ServerCluster(world, nodes, this);
+    cluster = new SimulatedServerCluster(world, nodes, this);
     interruptionRate = random.below(4) * 0.001;
     isScheduled = random.chance(0.7);
     long keepMillis = isScheduled && random.chance(0.6) ? random.between(1, 5_000) : 0;
@@ -103,8 +103,8 @@ public final class BackupSimulation implements Simulation, ServerCluster.Setup {
     checks =
         new RepositoryChecks(
             repository, history, () -> keepMillis == 0 ? 0 : world.wallMillis() - keepMillis);
-    commands = new CommandRunner(world);
-    operator = new TableOperator(world, commands, history, this::latestCatalog);
+    commands = new SimulatedCommandRunner(world);
+    operator = new BackupTableOperator(world, commands, history, this::latestCatalog);
   }
 
   @Override
@@ -130,7 +130,7 @@ public final class BackupSimulation implements Simulation, ServerCluster.Setup {
     }
     ClientCore client =
         new SimulatedCommand(process, config().withSite(siteOf(node.self())), 0).core();
-    new TableWorkers(
+    new TableJobSupervisor(
             new JobContext(
                 client::submit,
                 process.loops().getFirst(),
@@ -200,9 +200,9 @@ public final class BackupSimulation implements Simulation, ServerCluster.Setup {
     commands.run(
         "fill the tables",
         command -> {
-          for (int key = 0; key < Dataset.KEYS - 2; key++) {
-            for (Dataset data : datasets) {
-              load.write(command, data, Dataset.key(key));
+          for (int key = 0; key < BackupSimulationData.KEYS - 2; key++) {
+            for (BackupSimulationData data : datasets) {
+              load.write(command, data, BackupSimulationData.key(key));
             }
           }
         });
@@ -253,7 +253,7 @@ public final class BackupSimulation implements Simulation, ServerCluster.Setup {
             });
   }
 
-  private Dataset anyDataset() {
+  private BackupSimulationData anyDataset() {
     return datasets.get(random.below(datasets.size()));
   }
 
@@ -262,14 +262,14 @@ public final class BackupSimulation implements Simulation, ServerCluster.Setup {
     load.write(
         command,
         random.chance(0.1) ? anyDataset() : datasets.get(random.below(2)),
-        Dataset.key(random.below(random.chance(0.5) ? 3 : Dataset.KEYS)));
+        BackupSimulationData.key(random.below(random.chance(0.5) ? 3 : BackupSimulationData.KEYS)));
   }
 
   private void runSchedule(SimulatedCommand command, int turn) throws InterruptedException {
     int term = scheduleTerm;
     if (term % 2 == turn) {
       boolean[] hasReturned = {false};
-      ScheduleRun.run(
+      BackupScheduleRun.run(
           new SimulatedScheduleHost(
               command, repository, checks, () -> term == scheduleTerm && !hasReturned[0]),
           schedule,
@@ -312,7 +312,7 @@ public final class BackupSimulation implements Simulation, ServerCluster.Setup {
     Set<String> former = history.names();
     former.removeIf(
         name -> !forgetsFormerTables || datasets.stream().anyMatch(data -> data.name.equals(name)));
-    Retention.Policy policy = new Retention.Policy(keep, former, Set.of());
+    BackupRetentionPolicy.Policy policy = new BackupRetentionPolicy.Policy(keep, former, Set.of());
     checks.allow(policy);
     PruneRun.Plan plan =
         new PruneRun(repository.open(command), policy, command::progress).run(command.platform());
@@ -386,7 +386,7 @@ public final class BackupSimulation implements Simulation, ServerCluster.Setup {
     Invariant.check(
         hasPoint, "liveness: the schedule archives a restore point: %s", latestCatalog().backups());
     background.forEach(SimulatedMachine::retire);
-    operator.apply(new CatalogChange.SetFlag(TableOperator.FLAG));
+    operator.apply(new CatalogChange.SetFlag(BackupTableOperator.FLAG));
     commands.run("back up", command -> backUp(command, BackupJob.Options.DEFAULT));
     checks.checkAll();
     repository.advance(Duration.ofDays(8));

@@ -2,26 +2,26 @@ package dev.gamut.simulation.backup;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.gamut.backup.item.KeptValue;
+import dev.gamut.backup.item.ValueWithExpiry;
 import dev.gamut.backup.repository.Archive;
 import dev.gamut.backup.repository.ArchiveCheck;
+import dev.gamut.backup.repository.BackupManifestStore;
+import dev.gamut.backup.repository.BackupManifestStore.Saved;
+import dev.gamut.backup.repository.BackupRetentionPolicy;
 import dev.gamut.backup.repository.BackupSelector;
 import dev.gamut.backup.repository.BackupSelector.Incomplete;
 import dev.gamut.backup.repository.BackupSelector.Selection;
-import dev.gamut.backup.repository.Backups;
-import dev.gamut.backup.repository.Backups.Saved;
-import dev.gamut.backup.repository.BaseFallback;
+import dev.gamut.backup.repository.BaseBackupFallback;
 import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.repository.Manifest.TableBackup;
-import dev.gamut.backup.repository.RecoveryWindows;
-import dev.gamut.backup.repository.Retention;
+import dev.gamut.backup.repository.RestorableTimeRanges;
 import dev.gamut.backup.storage.BackupStorage;
-import dev.gamut.backup.storage.Layout;
+import dev.gamut.backup.storage.RepositoryLayout;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.RandomSource;
 import dev.gamut.model.BackupStatus;
 import dev.gamut.model.Key;
-import dev.gamut.simulation.backup.WriteHistory.Period;
+import dev.gamut.simulation.backup.BackupWriteHistory.Period;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -44,8 +44,8 @@ final class RepositoryChecks {
   /// The archiver never uses a time twice, so its clock can be slightly ahead.
   private static final long ARCHIVER_AHEAD_MILLIS = 10;
 
-  private final Backups backups;
-  private final WriteHistory history;
+  private final BackupManifestStore backups;
+  private final BackupWriteHistory history;
   private final Map<String, Manifest> manifests = new TreeMap<>();
   private final Map<String, Period> reported = new TreeMap<>();
 
@@ -58,22 +58,24 @@ final class RepositoryChecks {
   private final LongSupplier horizon;
 
   /// Deletes at least as much as any manual prune so far.
-  private Retention.Policy policy = new Retention.Policy(Integer.MAX_VALUE, Set.of(), Set.of());
+  private BackupRetentionPolicy.Policy policy =
+      new BackupRetentionPolicy.Policy(Integer.MAX_VALUE, Set.of(), Set.of());
 
   private interface Check {
     void run() throws IOException;
   }
 
-  RepositoryChecks(SimulatedRepository repository, WriteHistory history, LongSupplier horizon) {
+  RepositoryChecks(
+      SimulatedRepository repository, BackupWriteHistory history, LongSupplier horizon) {
     this.backups = repository.inspect();
     this.history = history;
     this.horizon = horizon;
   }
 
-  void allow(Retention.Policy next) {
+  void allow(BackupRetentionPolicy.Policy next) {
     Set<String> forgotten = new TreeSet<>(policy.forgottenTables());
     forgotten.addAll(next.forgottenTables());
-    policy = new Retention.Policy(next.keep(), forgotten, Set.of());
+    policy = new BackupRetentionPolicy.Policy(next.keep(), forgotten, Set.of());
   }
 
   /// Returns when the last reported restore point started, even if a prune may delete it.
@@ -211,10 +213,10 @@ final class RepositoryChecks {
     return ids.isEmpty() ? null : withId(ids.get(random.below(ids.size())));
   }
 
-  Map<Key, List<KeptValue>> read(Selection selection, String name) throws IOException {
-    Dataset data = history.lastBinding(name).table.data;
-    Map<Key, List<KeptValue>> items = new LinkedHashMap<>();
-    new BaseFallback(
+  Map<Key, List<ValueWithExpiry>> read(Selection selection, String name) throws IOException {
+    BackupSimulationData data = history.lastBinding(name).table.data;
+    Map<Key, List<ValueWithExpiry>> items = new LinkedHashMap<>();
+    new BaseBackupFallback(
             backups,
             line -> {
               throw new AssertionError(line);
@@ -223,7 +225,7 @@ final class RepositoryChecks {
             selection,
             name,
             (item, _) -> {
-              List<KeptValue> values =
+              List<ValueWithExpiry> values =
                   item.values().stream()
                       .flatMap(each -> data.writtenValues(each).stream())
                       .toList();
@@ -242,12 +244,12 @@ final class RepositoryChecks {
         "a backup has all tables: %s has %s",
         selection.id(),
         manifest.tableNames());
-    Map<String, Map<Key, List<KeptValue>>> tables = new TreeMap<>();
+    Map<String, Map<Key, List<ValueWithExpiry>>> tables = new TreeMap<>();
     List<String> ofOneMoment = new ArrayList<>();
     long moment = period.fromMillis();
     for (TableBackup table : manifest.tables()) {
       if (table.isComplete() && history.names().contains(table.name())) {
-        Map<Key, List<KeptValue>> items = read(selection, table.name());
+        Map<Key, List<ValueWithExpiry>> items = read(selection, table.name());
         tables.put(table.name(), items);
         if (table.spec().strategy().ordersWrites() && table.spec().strategy().isReplicated()) {
           ofOneMoment.add(table.name());
@@ -276,7 +278,7 @@ final class RepositoryChecks {
     require(
         () -> {
           List<Saved> remaining = stored();
-          Set<String> chunks = files(Layout.CHUNKS);
+          Set<String> chunks = files(RepositoryLayout.CHUNKS);
           for (String id : reported.keySet()) {
             if (backups.ids().contains(id)) {
               manifest(id)
@@ -345,13 +347,14 @@ final class RepositoryChecks {
   private void checkArchive(Archive archive) throws IOException {
     List<String> faults = ArchiveCheck.after(archive, archive.bases().getLast(), _ -> {}).faults();
     Invariant.check(faults.isEmpty(), "the archive is intact: %s", faults);
-    RecoveryWindows windows = RecoveryWindows.of(archive);
-    for (RecoveryWindows.Window window : windows.ofCluster()) {
+    RestorableTimeRanges windows = RestorableTimeRanges.of(archive);
+    for (RestorableTimeRanges.Window window : windows.ofCluster()) {
       checkContents(at(window.fromMillis()));
       checkContents(at(window.toMillis()));
     }
     for (String id : archive.ids(0, Long.MAX_VALUE)) {
-      if (!points.containsKey(Layout.millis(id)) && isRetained(archive.read(id).startedMillis())) {
+      if (!points.containsKey(RepositoryLayout.millis(id))
+          && isRetained(archive.read(id).startedMillis())) {
         checkContents(withId(id));
       }
     }
@@ -362,8 +365,8 @@ final class RepositoryChecks {
   /// @param hasRemovedBase whether it has deleted a base backup, and therefore restore points
   void checkFreed(boolean hasRemovedBase) throws IOException {
     List<Saved> remaining = stored();
-    Set<String> garbage = files(Layout.CHUNKS);
-    garbage.addAll(files(Layout.LEASES));
+    Set<String> garbage = files(RepositoryLayout.CHUNKS);
+    garbage.addAll(files(RepositoryLayout.LEASES));
     for (Saved each : remaining) {
       each.manifest().chunks().forEach(chunk -> garbage.remove(chunk.file()));
       if (each.manifest().link() == null && !each.equals(remaining.getLast())) {
@@ -381,7 +384,11 @@ final class RepositoryChecks {
         bases.subList(0, bases.size() - 1).forEach(each -> garbage.add(each.id()));
       }
       long first =
-          bases.stream().map(Archive::follows).mapToLong(Layout::millis).min().orElseThrow();
+          bases.stream()
+              .map(Archive::follows)
+              .mapToLong(RepositoryLayout::millis)
+              .min()
+              .orElseThrow();
       archive.files(0, hasRemovedBase ? first : 0).forEach(file -> garbage.add(file.name()));
     }
     Invariant.check(garbage.isEmpty(), "prune deletes what is not needed: %s", garbage);

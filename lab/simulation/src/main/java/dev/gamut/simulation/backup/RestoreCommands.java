@@ -3,12 +3,12 @@ package dev.gamut.simulation.backup;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.backup.BackupException;
+import dev.gamut.backup.repository.BackupChunkReader;
+import dev.gamut.backup.repository.BackupManifestStore;
 import dev.gamut.backup.repository.BackupSelector;
 import dev.gamut.backup.repository.BackupSelector.Selection;
-import dev.gamut.backup.repository.Backups;
-import dev.gamut.backup.repository.BaseFallback;
-import dev.gamut.backup.repository.Chunks;
-import dev.gamut.backup.repository.Lineage;
+import dev.gamut.backup.repository.BaseBackupFallback;
+import dev.gamut.backup.repository.ClusterLineage;
 import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.repository.Manifest.TableBackup;
 import dev.gamut.backup.restore.ClusterRestore;
@@ -21,7 +21,7 @@ import dev.gamut.base.RandomSource;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableRestore;
-import dev.gamut.model.internal.TableSwap;
+import dev.gamut.model.internal.RestoredTableSwap;
 import dev.gamut.wire.RestoreStep;
 import java.io.IOException;
 import java.util.List;
@@ -69,10 +69,10 @@ final class RestoreCommands {
 
   void restore(SimulatedCommand command, Runnable beforeSwap)
       throws IOException, InterruptedException {
-    Backups backups = repository.open(command);
+    BackupManifestStore backups = repository.open(command);
     Selection selected =
         new BackupSelector(backups, backup.id(), BackupSelector.Incomplete.REJECT)
-            .forTables(savedNames.values(), Lineage.of(command.catalog()));
+            .forTables(savedNames.values(), ClusterLineage.of(command.catalog()));
     RestoreCalls calls = command.restoreCalls();
     if (isFinishing) {
       // The last step may still take effect, after which the command would reject a repeat.
@@ -84,7 +84,7 @@ final class RestoreCommands {
     RestoreRun run;
     try {
       run =
-          new BaseFallback(backups, command::progress)
+          new BaseBackupFallback(backups, command::progress)
               .run(selected, each -> publish(each, command, beforeSwap));
     } catch (BackupException failure) {
       if (failure.file() != null) {
@@ -110,7 +110,7 @@ final class RestoreCommands {
     cluster.restore();
     Catalog catalog = calls.catalog();
     Invariant.check(
-        catalog.flags().containsKey(TableOperator.FLAG.name())
+        catalog.flags().containsKey(BackupTableOperator.FLAG.name())
             && !TableRestore.isRestoringCluster(catalog)
             && TableRestore.unfinished(catalog).isEmpty()
             && catalog.counters().table() > backup.manifest().numbers().table() + 1_000,
@@ -121,7 +121,7 @@ final class RestoreCommands {
   private RestoreRun newRun(Selection selected, SimulatedCommand command) {
     return new RestoreRun(
         command.restoreCalls(),
-        new Chunks(repository.open(command).storage()),
+        new BackupChunkReader(repository.open(command).storage()),
         selected.id(),
         targets(selected),
         command);
@@ -145,7 +145,7 @@ final class RestoreCommands {
                   beforeSwap.run();
                   targets.keySet().stream()
                       .filter(name -> replaces && TableRestore.stagedFor(catalog, name) != null)
-                      .forEach(name -> expected.put(name, name + TableOperator.KEPT));
+                      .forEach(name -> expected.put(name, name + BackupTableOperator.KEPT));
                 });
     Invariant.check(kept.equals(expected), "a restore reports the replaced tables: %s", kept);
     Invariant.check(
@@ -156,8 +156,8 @@ final class RestoreCommands {
   }
 
   private void checkRepeats(RestoreRun run, Catalog catalog) {
-    List<TableSwap> swaps = TableSwap.all(catalog).toList();
-    for (TableSwap swap : swaps) {
+    List<RestoredTableSwap> swaps = RestoredTableSwap.all(catalog).toList();
+    for (RestoredTableSwap swap : swaps) {
       boolean isOwn = replaces && swap.number() == swaps.getLast().number();
       boolean mayRepeat =
           savedNames.containsKey(swap.name()) && swap.source().startsWith(backup.id());

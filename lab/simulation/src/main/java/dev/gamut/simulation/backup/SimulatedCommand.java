@@ -1,13 +1,13 @@
 package dev.gamut.simulation.backup;
 
 import dev.gamut.backup.BackupException;
-import dev.gamut.backup.ProgressListener;
+import dev.gamut.backup.BackupProgressListener;
 import dev.gamut.backup.restore.RestoreCalls;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.RandomSource;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.CallExceptionPolicy;
 import dev.gamut.client.core.ClientConfig;
-import dev.gamut.client.core.Defects;
 import dev.gamut.client.core.MigrationCall;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.TableBoundCall;
@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /// A process that uses the cluster and the repository. It can be killed or paused at any request.
-final class SimulatedCommand implements ClusterClient, ProgressListener {
+final class SimulatedCommand implements ClusterClient, BackupProgressListener {
   static final long TIMEOUT_NANOS = 2_000_000_000L;
 
   private final SimulatedPlatform platform;
@@ -51,7 +51,7 @@ final class SimulatedCommand implements ClusterClient, ProgressListener {
                 _ -> {}),
             config,
             process.machine().id() == null ? ClientApi.JAVA : ClientApi.NODE,
-            Defects.ESCAPE);
+            CallExceptionPolicy.ESCAPE);
   }
 
   ClientCore core() {

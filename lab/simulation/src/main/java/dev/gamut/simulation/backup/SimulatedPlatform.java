@@ -1,6 +1,6 @@
 package dev.gamut.simulation.backup;
 
-import dev.gamut.backup.Platform;
+import dev.gamut.backup.BackupPlatform;
 import dev.gamut.io.Loop;
 import dev.gamut.simulation.world.SimulatedProcess;
 import java.time.Duration;
@@ -14,7 +14,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /// Runs the blocking code of backups and restores in a simulated process, one thread at a time.
-record SimulatedPlatform(SimulatedProcess process) implements Platform {
+record SimulatedPlatform(SimulatedProcess process) implements BackupPlatform {
   /// Returns the true time, so that the times of restore points are comparable to those of writes.
   @Override
   public Instant instant() {

@@ -1,7 +1,7 @@
 package dev.gamut.simulation.backup;
 
-import dev.gamut.backup.Platform;
-import dev.gamut.backup.repository.Backups;
+import dev.gamut.backup.BackupPlatform;
+import dev.gamut.backup.repository.BackupManifestStore;
 import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.backup.storage.BackupStorage.Stored;
 import dev.gamut.base.Bytes;
@@ -49,18 +49,18 @@ final class SimulatedRepository {
     return () -> files.put(name, lost);
   }
 
-  Backups open(SimulatedCommand command) {
-    return new Backups(new Remote(command));
+  BackupManifestStore open(SimulatedCommand command) {
+    return new BackupManifestStore(new Remote(command));
   }
 
   /// Returns a view for checks, whose requests neither fail nor take time.
-  Backups inspect() {
-    return new Backups(new Direct());
+  BackupManifestStore inspect() {
+    return new BackupManifestStore(new Direct());
   }
 
-  private class Direct implements BackupStorage, Platform {
+  private class Direct implements BackupStorage, BackupPlatform {
     @Override
-    public Platform platform() {
+    public BackupPlatform platform() {
       return this;
     }
 
@@ -128,7 +128,7 @@ final class SimulatedRepository {
     }
 
     @Override
-    public Platform platform() {
+    public BackupPlatform platform() {
       return command.platform();
     }
 

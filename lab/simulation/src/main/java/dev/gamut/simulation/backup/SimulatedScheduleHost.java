@@ -1,19 +1,19 @@
 package dev.gamut.simulation.backup;
 
-import dev.gamut.backup.Platform;
-import dev.gamut.backup.archive.ScheduleHost;
-import dev.gamut.backup.repository.Backups;
+import dev.gamut.backup.BackupPlatform;
+import dev.gamut.backup.archive.BackupScheduleHost;
+import dev.gamut.backup.repository.BackupManifestStore;
 import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.client.snapshot.ClusterClient;
 import dev.gamut.model.BackupSchedule;
 import dev.gamut.model.Priority;
-import dev.gamut.simulation.backup.WriteHistory.Period;
+import dev.gamut.simulation.backup.BackupWriteHistory.Period;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Runs the backup schedule in place of a node, and passes its reports to the checks.
-final class SimulatedScheduleHost implements ScheduleHost {
+final class SimulatedScheduleHost implements BackupScheduleHost {
   private static final Pattern FINISHED =
       Pattern.compile("backup-finished.*?(\\d{4}-\\S+Z-\\p{XDigit}+)");
 
@@ -40,12 +40,12 @@ final class SimulatedScheduleHost implements ScheduleHost {
   }
 
   @Override
-  public Platform platform() {
+  public BackupPlatform platform() {
     return command.platform();
   }
 
   @Override
-  public Backups openRepository(
+  public BackupManifestStore openRepository(
       BackupSchedule schedule, BackupStorage.Access access, boolean mustExist) {
     if (access == BackupStorage.Access.BACKUP) {
       backupStartMillis = millis();

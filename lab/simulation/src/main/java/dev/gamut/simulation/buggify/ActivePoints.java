@@ -64,7 +64,7 @@ public final class ActivePoints implements Buggify.Controller {
   /// Runs a simulation with these points.
   public <T> T during(Supplier<T> simulation) {
     // This initializes the declaring classes, so that no static field receives a value of this run.
-    var _ = DeclaredPoints.names();
+    var _ = DeclaredBuggifyPoints.names();
     Buggify.setController(this);
     try {
       return simulation.get();
@@ -124,7 +124,7 @@ public final class ActivePoints implements Buggify.Controller {
   private State draw(Point point) {
     State state = new State(random.purpose(point.name()));
     boolean isPreferred =
-        ScarcePoints.NAMES.contains(point.name())
+        RareBuggifyPoints.NAMES.contains(point.name())
             || preferred.stream().anyMatch(point.name()::startsWith);
     boolean isSelected = state.random.fraction() < (isPreferred ? PREFERRED_SHARE : share);
     boolean isActive =

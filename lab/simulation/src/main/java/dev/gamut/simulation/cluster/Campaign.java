@@ -5,7 +5,7 @@ import dev.gamut.base.Invariant;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.SimulationSpeed;
 import dev.gamut.simulation.event.Stopwatch;
-import dev.gamut.simulation.pairs.Pairs;
+import dev.gamut.simulation.pairs.FeaturePairCounts;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -96,7 +96,7 @@ public final class Campaign {
       List<FaultKind> silent,
       Map<DefensiveBranch, Long> branches,
       Map<String, Long> points,
-      Pairs pairs) {
+      FeaturePairCounts pairs) {
     public Report {
       failed = List.copyOf(failed);
       silent = List.copyOf(silent);

@@ -1,11 +1,11 @@
 package dev.gamut.simulation.cluster;
 
 import dev.gamut.base.DefensiveBranch;
-import dev.gamut.simulation.buggify.DeclaredPoints;
+import dev.gamut.simulation.buggify.DeclaredBuggifyPoints;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.SimulationSpeed;
 import dev.gamut.simulation.event.Stopwatch;
-import dev.gamut.simulation.pairs.Pairs;
+import dev.gamut.simulation.pairs.FeaturePairCounts;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
@@ -78,7 +78,7 @@ public final class CampaignTotals {
             .filter(kind -> get(FAULT + kind.name()) == 0)
             .toList();
     Map<String, Long> points = new TreeMap<>();
-    DeclaredPoints.names().forEach(name -> points.put(name, get(POINT + name)));
+    DeclaredBuggifyPoints.names().forEach(name -> points.put(name, get(POINT + name)));
     return new Campaign.Report(
         seeds(),
         failed,
@@ -91,7 +91,7 @@ public final class CampaignTotals {
         silent,
         counts(DefensiveBranch.class, BRANCH),
         points,
-        Pairs.ofCounts(name -> Math.toIntExact(get(PAIR + name))));
+        FeaturePairCounts.ofCounts(name -> Math.toIntExact(get(PAIR + name))));
   }
 
   private <K extends Enum<K>> Map<K, Long> counts(Class<K> type, String prefix) {

@@ -1,7 +1,7 @@
 package dev.gamut.simulation.cluster;
 
 import dev.gamut.model.Catalog;
-import dev.gamut.simulation.invariant.OrphanedRecords;
+import dev.gamut.simulation.invariant.OrphanedRecordCheck;
 import dev.gamut.simulation.invariant.TransientState;
 import dev.gamut.simulation.world.SimulatedWorld;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +26,8 @@ record CleanupWait(SimulatedWorld world, SimulatedCluster cluster) {
 
   private @Nullable String poll(TransientState memory) {
     Catalog catalog = cluster.latest();
-    String orphan = new OrphanedRecords(cluster.replicas).find(catalog, NodeChecks::hasIntactDisk);
+    String orphan =
+        new OrphanedRecordCheck(cluster.replicas).find(catalog, NodeChecks::hasIntactDisk);
     return orphan == null ? memory.poll(catalog, cluster::node) : orphan;
   }
 }

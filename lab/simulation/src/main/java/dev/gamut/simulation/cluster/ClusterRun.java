@@ -12,14 +12,14 @@ import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableSpec;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.FaultMix;
-import dev.gamut.simulation.invariant.UniqueDots;
+import dev.gamut.simulation.invariant.UniqueDotInvariant;
 import dev.gamut.simulation.nemesis.Nemesis;
-import dev.gamut.simulation.pairs.PairRecorder;
-import dev.gamut.simulation.workload.Focus;
-import dev.gamut.simulation.workload.Load;
+import dev.gamut.simulation.pairs.FeaturePairRecorder;
+import dev.gamut.simulation.workload.BasicWorkload;
 import dev.gamut.simulation.workload.RunParameters;
-import dev.gamut.simulation.workload.RunRecords;
+import dev.gamut.simulation.workload.SimulationFocus;
 import dev.gamut.simulation.workload.Workload;
+import dev.gamut.simulation.workload.WorkloadRecorders;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.simulation.world.ProtocolSteps;
 import dev.gamut.simulation.world.SimulatedMachine;
@@ -57,12 +57,12 @@ public final class ClusterRun implements Simulation {
   private final RandomLimits limits;
   private final SimulatedWorld world;
   private final SimulatedCluster cluster;
-  private final UniqueDots dots = new UniqueDots();
-  private final PairRecorder pairs;
+  private final UniqueDotInvariant dots = new UniqueDotInvariant();
+  private final FeaturePairRecorder pairs;
   private final ConvergenceWait settling;
   private final History.Builder history = History.builder();
-  private final SideWorkloads sideWorkloads;
-  private final Load load;
+  private final FeatureWorkloads sideWorkloads;
+  private final BasicWorkload load;
   private final List<NetworkPartition> clientPartitions = new ArrayList<>();
   private long faultyNanos;
   private boolean isThrottled;
@@ -82,9 +82,9 @@ public final class ClusterRun implements Simulation {
     boolean isSmall = RandomSource.seeded(seed ^ SMALL_SALT).chance(0.5);
     RunParameters basic = isSmall ? drawn.withFewNodes() : drawn;
     RunParameters shape = basic.with(Workload.drawnBy(seed, basic.strategy()));
-    Focus focus = FocusedRun.draw(seed, shape);
+    SimulationFocus focus = FocusedRun.draw(seed, shape);
     FocusedRun focused = new FocusedRun(seed, focus);
-    boolean isOrdinary = focus == Focus.NONE;
+    boolean isOrdinary = focus == SimulationFocus.NONE;
     this(
         seed,
         (isOrdinary ? aimed(seed, mix, shape) : focused.mix(mix)).withAll(also),
@@ -176,14 +176,15 @@ public final class ClusterRun implements Simulation {
     this.cluster = new SimulatedCluster(world, shape, dots, limits);
     MessageInspector inspector = new MessageInspector(cluster);
     world.network().inspect(inspector);
-    world.messageFaults().setFormat(new WireFormat(inspector::isLeaderless));
+    world.messageFaults().setFormat(new SimulatedWireFormat(inspector::isLeaderless));
     ProtocolSteps steps = world.network().steps();
     steps.decodeWith(new StepDecoder(steps, inspector::isLeaderless));
-    this.pairs = new PairRecorder(world::nowNanos, cluster::latest);
+    this.pairs = new FeaturePairRecorder(world::nowNanos, cluster::latest);
     this.settling = new ConvergenceWait(world, cluster);
-    var records = new RunRecords(history, cluster::mayLose, cluster, pairs, limits.replicas());
-    this.sideWorkloads = new SideWorkloads(world, shape, table, records);
-    this.load = new Load(world, shape, table, records, sideWorkloads);
+    var records =
+        new WorkloadRecorders(history, cluster::mayLose, cluster, pairs, limits.replicas());
+    this.sideWorkloads = new FeatureWorkloads(world, shape, table, records);
+    this.load = new BasicWorkload(world, shape, table, records, sideWorkloads);
     long seconds = world.entropy("run").between(10, 40) + shape.focus().extraSeconds();
     this.faultyNanos = seconds * SECOND;
   }

@@ -4,8 +4,8 @@ import dev.gamut.base.Text;
 import dev.gamut.model.Catalog;
 import dev.gamut.node.statemachine.ReplicaLimits;
 import dev.gamut.simulation.event.LinkProfile;
-import dev.gamut.simulation.invariant.PendingOperations;
-import dev.gamut.simulation.workload.Load;
+import dev.gamut.simulation.invariant.PendingCatalogOperations;
+import dev.gamut.simulation.workload.BasicWorkload;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
 import java.util.ArrayList;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// changes, a migration can be slower than the writes, so links between sites take 1 ms while this
 /// check waits for it.
 record CompletionWait(
-    SimulatedWorld world, SimulatedCluster cluster, Load load, ReplicaLimits limits) {
+    SimulatedWorld world, SimulatedCluster cluster, BasicWorkload load, ReplicaLimits limits) {
   private static final long SECOND = 1_000_000_000L;
 
   /// Failed cutover attempts are retried with a backoff of up to 30 seconds.
@@ -38,7 +38,8 @@ record CompletionWait(
     load.pauseOperators();
     List<String> pending = cluster.preconditions.pendingOperations();
     advanceTimeForCutovers();
-    boolean converts = pending.stream().anyMatch(op -> op.startsWith(PendingOperations.CONVERSION));
+    boolean converts =
+        pending.stream().anyMatch(op -> op.startsWith(PendingCatalogOperations.CONVERSION));
     boolean hasSmallPages = limits.pageCount() < ReplicaLimits.DEFAULT.pageCount();
     List<Runnable> restore = converts && hasSmallPages ? shortenLinks() : List.of();
     long deadline = world.nowNanos() + BOUND_SECONDS * SECOND;
@@ -47,7 +48,7 @@ record CompletionWait(
       world.runFor(SECOND / 4);
       pending.retainAll(cluster.preconditions.pendingOperations());
     }
-    if (!pending.isEmpty() && pending.stream().allMatch(PendingOperations::movesReplicas)) {
+    if (!pending.isEmpty() && pending.stream().allMatch(PendingCatalogOperations::movesReplicas)) {
       awaitMoves(pending);
     }
     restore.forEach(Runnable::run);
@@ -76,7 +77,7 @@ record CompletionWait(
   /// Clients can write faster than a tight window replicates to a distant site. Guarantee 30 does
   /// not apply to such overload, so they stop if a replica has a backlog.
   private void awaitMoves(List<String> pending) {
-    MoveProgress progress = new MoveProgress(cluster, cluster.shape.tight());
+    ReplicaMoveCoverage progress = new ReplicaMoveCoverage(cluster, cluster.shape.tight());
     String _ =
         new ProgressWait(world, cluster.machines())
             .await(

@@ -3,9 +3,9 @@ package dev.gamut.simulation.cluster;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.Table;
-import dev.gamut.simulation.invariant.CatalogRules;
+import dev.gamut.simulation.invariant.CatalogInvariants;
 import dev.gamut.simulation.invariant.FeedEquality;
-import dev.gamut.simulation.invariant.FrontierGrowth;
+import dev.gamut.simulation.invariant.FrontierGrowthInvariant;
 import dev.gamut.simulation.invariant.IndexEquality;
 import dev.gamut.simulation.invariant.LeaderlessQuiescence;
 import dev.gamut.simulation.world.SimulatedMachine;
@@ -27,12 +27,12 @@ final class ConvergenceWait {
   private final SimulatedCluster cluster;
   private final IndexEquality indexes;
   private final FeedEquality feeds;
-  private final FrontierGrowth frontiers;
+  private final FrontierGrowthInvariant frontiers;
 
   ConvergenceWait(SimulatedWorld world, SimulatedCluster cluster) {
     this.indexes = new IndexEquality(cluster.replicas);
     this.feeds = new FeedEquality(cluster.replicas);
-    this.frontiers = new FrontierGrowth(cluster.replicas, cluster.damage);
+    this.frontiers = new FrontierGrowthInvariant(cluster.replicas, cluster.damage);
     this.world = world;
     this.cluster = cluster;
   }
@@ -115,7 +115,7 @@ final class ConvergenceWait {
   @Nullable String wrongNow() {
     String lost = cluster.inLeaderless(frontiers::loss);
     String wrong = lost == null ? cluster.inAnyTable(indexes::difference) : lost;
-    String unsound = wrong == null ? CatalogRules.fault(cluster.latest()) : wrong;
+    String unsound = wrong == null ? CatalogInvariants.fault(cluster.latest()) : wrong;
     return unsound == null ? cluster.inAnyTable(feeds::difference) : unsound;
   }
 

@@ -4,8 +4,8 @@ import dev.gamut.base.RandomSource;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.FaultMix;
-import dev.gamut.simulation.workload.Focus;
 import dev.gamut.simulation.workload.RunParameters;
+import dev.gamut.simulation.workload.SimulationFocus;
 import dev.gamut.simulation.workload.Workload;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Reduces the run that a seed draws to a run with a [Focus].
+/// Reduces the run that a seed draws to a run with a [SimulationFocus].
 final class FocusedRun {
   private static final long SALT = 0xf0c05edL;
   private static final double SHARE = 0.5;
@@ -35,21 +35,21 @@ final class FocusedRun {
           FaultKind.WRITE_LOST);
 
   private final RandomSource entropy;
-  private final Focus focus;
+  private final SimulationFocus focus;
 
-  FocusedRun(long seed, Focus focus) {
+  FocusedRun(long seed, SimulationFocus focus) {
     this.entropy = RandomSource.seeded(~seed ^ SALT);
     this.focus = focus;
   }
 
   /// Draws the focus of a seed.
-  static Focus draw(long seed, RunParameters shape) {
+  static SimulationFocus draw(long seed, RunParameters shape) {
     RandomSource entropy = RandomSource.seeded(seed ^ SALT);
     if (!entropy.chance(SHARE)) {
-      return Focus.NONE;
+      return SimulationFocus.NONE;
     }
-    List<Focus> weighted = new ArrayList<>();
-    for (Focus each : Focus.values()) {
+    List<SimulationFocus> weighted = new ArrayList<>();
+    for (SimulationFocus each : SimulationFocus.values()) {
       for (int i = 0; i < each.weight(shape); i++) {
         weighted.add(each);
       }
@@ -118,7 +118,7 @@ final class FocusedRun {
         strategy,
         ordinary.partitionBy(),
         ordinary.quorums(),
-        ordinary.tight() || (focus == Focus.FAILOVER && entropy.chance(0.5)),
+        ordinary.tight() || (focus == SimulationFocus.FAILOVER && entropy.chance(0.5)),
         false,
         workloads(ordinary.beside()),
         focus);
@@ -145,9 +145,9 @@ final class FocusedRun {
 
   /// Replicas move only if some node has none.
   private int nodes(RunParameters ordinary, int replicas) {
-    boolean moves = focus == Focus.REPLICA_MOVES;
+    boolean moves = focus == SimulationFocus.REPLICA_MOVES;
     if (ordinary.strategy().canBeResized()) {
-      boolean hasSpares = moves || entropy.chance(focus == Focus.SNAPSHOTS ? 0.4 : 0.1);
+      boolean hasSpares = moves || entropy.chance(focus == SimulationFocus.SNAPSHOTS ? 0.4 : 0.1);
       return Math.max(3, replicas + (hasSpares ? 1 + entropy.below(2) : 0));
     }
     if (!moves || ordinary.nodes() > replicas * ordinary.sites()) {
@@ -161,14 +161,15 @@ final class FocusedRun {
     Set<Workload> workloads = EnumSet.noneOf(Workload.class);
     workloads.addAll(focus.workloads());
     List<Workload> candidates = new ArrayList<>(ordinary);
-    int others = focus == Focus.WORKLOAD ? 2 : entropy.below(3);
+    int others = focus == SimulationFocus.WORKLOAD ? 2 : entropy.below(3);
     for (int i = 0; i < others && !candidates.isEmpty(); i++) {
       workloads.add(candidates.remove(entropy.below(candidates.size())));
     }
-    if (focus == Focus.FAILOVER && entropy.chance(0.4)) {
+    if (focus == SimulationFocus.FAILOVER && entropy.chance(0.4)) {
       workloads.add(Workload.CHOSEN_LEADERS);
     }
-    if ((focus == Focus.MIGRATION || focus == Focus.SNAPSHOTS) && entropy.chance(0.4)) {
+    if ((focus == SimulationFocus.MIGRATION || focus == SimulationFocus.SNAPSHOTS)
+        && entropy.chance(0.4)) {
       workloads.add(Workload.TRANSACTIONS);
     }
     for (Workload application : applications()) {

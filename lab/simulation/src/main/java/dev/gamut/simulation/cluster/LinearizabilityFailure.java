@@ -1,15 +1,15 @@
 package dev.gamut.simulation.cluster;
 
 import dev.gamut.base.Text;
-import dev.gamut.checker.history.Completion;
 import dev.gamut.checker.history.History;
+import dev.gamut.checker.history.HistoryValueText;
 import dev.gamut.checker.history.Operation;
-import dev.gamut.checker.history.Values;
+import dev.gamut.checker.history.OperationCompletion;
 import dev.gamut.checker.linearizability.CheckResult;
-import dev.gamut.checker.linearizability.problem.KeyResult;
-import dev.gamut.checker.timeline.BrokenRule;
+import dev.gamut.checker.linearizability.problem.KeyCheckResult;
 import dev.gamut.checker.timeline.HtmlTimeline;
 import dev.gamut.checker.timeline.TextTimeline;
+import dev.gamut.checker.timeline.ViolationExplanation;
 import dev.gamut.simulation.event.FaultReport;
 import java.util.List;
 import java.util.Locale;
@@ -35,12 +35,12 @@ public record LinearizabilityFailure(History history, CheckResult result, FaultR
 
   /// The key, and what it broke, in a sentence.
   public String rule() {
-    KeyResult key = result.violated().getFirst();
-    String rule = BrokenRule.of(key, history);
+    KeyCheckResult key = result.violated().getFirst();
+    String rule = ViolationExplanation.of(key, history);
     Operation stuck = key.stuck();
     String why =
         rule != null ? rule : "no order explains " + (stuck == null ? "it" : stuck.describe());
-    return "key " + Values.show(key.key()) + ": " + why;
+    return "key " + HistoryValueText.show(key.key()) + ": " + why;
   }
 
   /// The page that `gamut check --html` draws.
@@ -50,7 +50,7 @@ public record LinearizabilityFailure(History history, CheckResult result, FaultR
 
   /// The last faults that had struck when an operation ended.
   public List<FaultReport.Strike> nearby(Operation operation) {
-    boolean isOpen = operation.completion().event() == Completion.NEVER;
+    boolean isOpen = operation.completion().event() == OperationCompletion.NEVER;
     long end = isOpen ? operation.invocation().nanos() : operation.completion().nanos();
     List<FaultReport.Strike> nearby =
         faults.strikes().stream()

@@ -7,9 +7,9 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.node.strategy.MessageKind;
-import dev.gamut.node.strategy.leaderless.OvertakenMessage;
+import dev.gamut.node.strategy.leaderless.WorstCaseMessageDelay;
 import dev.gamut.simulation.event.FaultKind;
-import dev.gamut.simulation.invariant.StoredReplicas;
+import dev.gamut.simulation.invariant.ReplicaStoreInspector;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedNetwork;
 import dev.gamut.storage.MemoryStore;
@@ -110,10 +110,10 @@ final class MessageInspector implements SimulatedNetwork.Contents {
   }
 
   /// When a message between replicas of a leaderless partition has been overtaken, by what the
-  /// nodes of a simulated cluster store: see [OvertakenMessage].
+  /// nodes of a simulated cluster store: see [WorstCaseMessageDelay].
   ///
   /// @param replicas of that cluster
-  record OvertakenMessages(SimulatedCluster cluster, StoredReplicas replicas) {
+  record OvertakenMessages(SimulatedCluster cluster, ReplicaStoreInspector replicas) {
     /// Null for a message that waits for nothing.
     @Nullable BooleanSupplier event(PartitionId id, ByteReader message, SimulatedMachine to)
         throws MalformedException {
@@ -122,7 +122,7 @@ final class MessageInspector implements SimulatedNetwork.Contents {
         return null;
       }
       NodeId receiver = Objects.requireNonNull(to.id());
-      List<OvertakenMessage> others =
+      List<WorstCaseMessageDelay> others =
           partition.replicas().stream()
               .filter(node -> !node.equals(receiver))
               .map(node -> at(node, partition))
@@ -130,13 +130,13 @@ final class MessageInspector implements SimulatedNetwork.Contents {
       return at(receiver, partition).event(message, others);
     }
 
-    private OvertakenMessage at(NodeId node, PartitionDescriptor partition) {
-      return new OvertakenMessage(partition, key -> find(key, partition, node));
+    private WorstCaseMessageDelay at(NodeId node, PartitionDescriptor partition) {
+      return new WorstCaseMessageDelay(partition, key -> find(key, partition, node));
     }
 
     private @Nullable Bytes find(Bytes key, PartitionDescriptor partition, NodeId at) {
       MemoryStore store = replicas.running(at, partition.id());
-      return store == null ? null : StoredReplicas.get(store, key);
+      return store == null ? null : ReplicaStoreInspector.get(store, key);
     }
   }
 }

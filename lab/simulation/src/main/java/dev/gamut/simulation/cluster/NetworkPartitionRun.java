@@ -50,7 +50,7 @@ public final class NetworkPartitionRun {
   private final SimulatedWorld world;
   private final SimulatedCluster cluster;
   private final RandomSource draws;
-  private final List<NodeClient> clients = new ArrayList<>();
+  private final List<SimulatedColocatedClient> clients = new ArrayList<>();
   private final int writes;
   private final long spacingNanos;
   private final byte[] payload;
@@ -132,7 +132,7 @@ public final class NetworkPartitionRun {
   private void begin() {
     cluster.start();
     for (SimulatedMachine node : cluster.machines()) {
-      clients.add(new NodeClient(world, node, cluster.addresses()));
+      clients.add(new SimulatedColocatedClient(world, node, cluster.addresses()));
     }
     TableSpec table =
         TableSpec.leaderless(TABLE)
@@ -158,7 +158,7 @@ public final class NetworkPartitionRun {
   }
 
   private Call put(String key) {
-    WriteTerms terms = new WriteTerms(true, 0, NodeClient.TIMEOUT_NANOS);
+    WriteTerms terms = new WriteTerms(true, 0, SimulatedColocatedClient.TIMEOUT_NANOS);
     Value value = Value.bytes(Bytes.copyOf(payload));
     return new Call.Put(TABLE, Key.of(key), value, new Condition.Always(), terms);
   }
@@ -169,13 +169,13 @@ public final class NetworkPartitionRun {
     }
     String key = "k" + begun;
     int at = (int) (begun++ % NODES);
-    NodeClient client = clients.get(at);
+    SimulatedColocatedClient client = clients.get(at);
     count(key, at < 2);
     long from = world.nowNanos();
     client.submit(
         put(key),
         reply -> {
-          note(NodeClient.isApplied(reply), from);
+          note(SimulatedColocatedClient.isApplied(reply), from);
           ended++;
           if (ended % READ_ONE_IN == 0) {
             read(client, key);
@@ -184,12 +184,14 @@ public final class NetworkPartitionRun {
     world.after(draws.between(1, 2 * spacingNanos), this::beginNext);
   }
 
-  private void read(NodeClient client, String key) {
+  private void read(SimulatedColocatedClient client, String key) {
     long from = world.nowNanos();
     reads++;
     client.submit(
         new Call.Get(
-            TABLE, Key.of(key), new ReadTerms(Level.OF_TABLE, false, 0, NodeClient.TIMEOUT_NANOS)),
+            TABLE,
+            Key.of(key),
+            new ReadTerms(Level.OF_TABLE, false, 0, SimulatedColocatedClient.TIMEOUT_NANOS)),
         reply -> note(reply instanceof Reply.Read(var item, _) && item != null, from));
   }
 

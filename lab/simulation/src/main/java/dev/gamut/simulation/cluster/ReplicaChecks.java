@@ -9,17 +9,17 @@ import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.node.Node;
 import dev.gamut.node.strategy.replica.ReplicaObserver;
-import dev.gamut.simulation.invariant.AppliedStates;
-import dev.gamut.simulation.invariant.Convergence;
+import dev.gamut.simulation.invariant.AppliedStateEquality;
+import dev.gamut.simulation.invariant.ConvergenceInvariant;
 import dev.gamut.simulation.invariant.FeedEquality;
 import dev.gamut.simulation.invariant.IndexEquality;
-import dev.gamut.simulation.invariant.OrphanedRecords;
+import dev.gamut.simulation.invariant.OrphanedRecordCheck;
 import dev.gamut.simulation.invariant.Preconditions;
 import dev.gamut.simulation.invariant.RaftInvariants;
 import dev.gamut.simulation.invariant.ReplicaEquality;
-import dev.gamut.simulation.invariant.StoredReplicas;
+import dev.gamut.simulation.invariant.ReplicaStoreInspector;
 import dev.gamut.simulation.invariant.TransientState;
-import dev.gamut.simulation.invariant.UniqueDots;
+import dev.gamut.simulation.invariant.UniqueDotInvariant;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
 import java.util.ArrayList;
@@ -31,11 +31,12 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Applies the protocol invariants of cluster runs to a [ServerCluster] whose disks lose no data.
+/// Applies the protocol invariants of cluster runs to a [SimulatedServerCluster] whose disks lose
+/// no data.
 public final class ReplicaChecks {
   private final SimulatedWorld world;
   private final Map<NodeId, Node> nodes;
-  private final StoredReplicas replicas;
+  private final ReplicaStoreInspector replicas;
   private final Preconditions preconditions;
   private final RaftInvariants invariants;
   private final TransientState memory = new TransientState();
@@ -48,10 +49,10 @@ public final class ReplicaChecks {
       Catalog first) {
     this.world = world;
     this.nodes = nodes;
-    replicas = new StoredReplicas(machines);
+    replicas = new ReplicaStoreInspector(machines);
     preconditions = new Preconditions(world, replicas, first, this::catalogOf);
-    invariants = new RaftInvariants(world, new UniqueDots(), preconditions);
-    invariants.onApplied(new AppliedStates(replicas, this::partition)::applied);
+    invariants = new RaftInvariants(world, new UniqueDotInvariant(), preconditions);
+    invariants.onApplied(new AppliedStateEquality(replicas, this::partition)::applied);
   }
 
   ReplicaObserver watch(SimulatedMachine machine) {
@@ -86,7 +87,7 @@ public final class ReplicaChecks {
     boolean mayRetainGarbage = ConvergenceWait.mayRetainGarbage(table);
     if (table.spec().strategy().hasQuorums()) {
       // A rebuild can discard writes that were never acknowledged.
-      Convergence convergence = new Convergence(replicas, true);
+      ConvergenceInvariant convergence = new ConvergenceInvariant(replicas, true);
       found.add(mayRetainGarbage ? convergence.disagreement(table) : convergence.difference(table));
     } else {
       for (PartitionDescriptor partition : table.partitions()) {
@@ -125,6 +126,6 @@ public final class ReplicaChecks {
 
   /// Returns which node stores records of a replica that it no longer has, or null.
   public @Nullable String leftover() {
-    return new OrphanedRecords(replicas).find(preconditions.catalog(), _ -> true);
+    return new OrphanedRecordCheck(replicas).find(preconditions.catalog(), _ -> true);
   }
 }

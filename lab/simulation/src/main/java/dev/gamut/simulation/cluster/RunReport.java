@@ -1,7 +1,7 @@
 package dev.gamut.simulation.cluster;
 
 import dev.gamut.simulation.event.FaultReport;
-import dev.gamut.simulation.pairs.Pairs;
+import dev.gamut.simulation.pairs.FeaturePairCounts;
 import dev.gamut.simulation.world.SimulatedWorld;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -29,7 +29,7 @@ public record RunReport(
     long events,
     double simulatedSeconds,
     FaultReport faults,
-    Pairs pairs,
+    FeaturePairCounts pairs,
     long traceHash,
     List<String> lastEvents,
     @Nullable LinearizabilityFailure misorder,
@@ -57,7 +57,7 @@ public record RunReport(
         world.events(),
         world.nowNanos() / 1e9,
         world.faults(),
-        new Pairs(),
+        new FeaturePairCounts(),
         world.traceHash(),
         failure == null ? List.of() : world.recentTrace(),
         null,

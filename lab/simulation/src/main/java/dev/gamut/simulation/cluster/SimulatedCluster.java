@@ -21,16 +21,16 @@ import dev.gamut.node.catalog.Rebalancing;
 import dev.gamut.node.environment.NodeEnvironment;
 import dev.gamut.node.strategy.ReplicaStarter;
 import dev.gamut.simulation.event.LinkProfile;
-import dev.gamut.simulation.invariant.AppliedStates;
-import dev.gamut.simulation.invariant.Convergence;
+import dev.gamut.simulation.invariant.AppliedStateEquality;
+import dev.gamut.simulation.invariant.ConvergenceInvariant;
 import dev.gamut.simulation.invariant.CoordinatedWriteListener;
 import dev.gamut.simulation.invariant.Preconditions;
 import dev.gamut.simulation.invariant.RaftInvariants;
 import dev.gamut.simulation.invariant.ReplicaEquality;
-import dev.gamut.simulation.invariant.StoredReplicas;
+import dev.gamut.simulation.invariant.ReplicaStoreInspector;
 import dev.gamut.simulation.nemesis.DamagePolicy;
 import dev.gamut.simulation.workload.RunParameters;
-import dev.gamut.simulation.workload.RunRecords;
+import dev.gamut.simulation.workload.WorkloadRecorders;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.simulation.world.SimulatedWorld;
@@ -59,7 +59,7 @@ import org.jspecify.annotations.Nullable;
 /// A cluster of whole nodes in a simulated world. Everything is tiny: segments of a few KiB, logs
 /// of a few entries, snapshots of a few items, so that what is rare in a server happens all the
 /// time.
-public final class SimulatedCluster implements RunRecords.Machines {
+public final class SimulatedCluster implements WorkloadRecorders.Machines {
   private static final long MILLI = 1_000_000;
 
   private final SimulatedWorld world;
@@ -75,16 +75,16 @@ public final class SimulatedCluster implements RunRecords.Machines {
   /// Which nodes' disks may lose what they had synced.
   final DamagePolicy damage;
 
-  final StoredReplicas replicas;
+  final ReplicaStoreInspector replicas;
   final Preconditions preconditions;
   private final ReplicaEquality equality;
-  final Convergence convergence;
-  final ForwardedRequests forwarded;
+  final ConvergenceInvariant convergence;
+  final ForwardingCoverage forwarded;
 
-  private final NodeExits exits = new NodeExits(this::latest);
-  private final TinySettings settings;
+  private final UnexpectedExitCheck exits = new UnexpectedExitCheck(this::latest);
+  private final SimulatedNodeSettings settings;
   private final Map<NodeId, Node> running = new TreeMap<>();
-  final StartupOptions startup = new StartupOptions();
+  final SimulatedStartupOptions startup = new SimulatedStartupOptions();
 
   /// Whose disks a scenario replaces, whatever is drawn.
   private final Set<SimulatedMachine> replaced = new HashSet<>();
@@ -102,9 +102,10 @@ public final class SimulatedCluster implements RunRecords.Machines {
       RandomLimits limits) {
     this.world = world;
     this.shape = shape;
-    this.settings = new TinySettings(shape, limits, !shape.isForUsersOnly(world), world.mix());
+    this.settings =
+        new SimulatedNodeSettings(shape, limits, !shape.isForUsersOnly(world), world.mix());
 
-    this.forwarded = new ForwardedRequests(world);
+    this.forwarded = new ForwardingCoverage(world);
     world.network().clients(settings.isOpen() ? Caller.ANYBODY : Caller.ADMINISTRATOR);
     RandomSource entropy = world.entropy("cluster");
     this.id = new UUID(entropy.nextLong(), entropy.nextLong());
@@ -114,14 +115,14 @@ public final class SimulatedCluster implements RunRecords.Machines {
       machines.add(world.addNode(node, shape.loops()));
     }
     separateSites(shape);
-    replicas = new StoredReplicas(machines);
+    replicas = new ReplicaStoreInspector(machines);
     equality = new ReplicaEquality(replicas);
     preconditions = new Preconditions(world, replicas, Catalog.first(id, members), this::catalogOf);
     invariants = new RaftInvariants(world, writes, preconditions);
-    invariants.onApplied(new AppliedStates(replicas, this::partition)::applied);
+    invariants.onApplied(new AppliedStateEquality(replicas, this::partition)::applied);
     damage = DamagePolicy.some(machines, shape.damagedDisks(world.seed()), world.entropy("damage"));
     boolean lossy = members.stream().anyMatch(member -> mayLose(member.id()));
-    convergence = new Convergence(replicas, lossy);
+    convergence = new ConvergenceInvariant(replicas, lossy);
   }
 
   /// Nodes of different sites are far from each other.
@@ -397,7 +398,7 @@ public final class SimulatedCluster implements RunRecords.Machines {
       node.metrics(figures -> told.put(figures.node(), figures.allReplicas()));
     }
     world.runFor(1_000 * MILLI);
-    return inLeaderless(table -> Convergence.uncompared(table, told, withinMillis));
+    return inLeaderless(table -> ConvergenceInvariant.uncompared(table, told, withinMillis));
   }
 
   /// Returns the items of a leaderless table whose replicas have converged, by encoded key.

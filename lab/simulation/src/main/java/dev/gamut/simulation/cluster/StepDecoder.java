@@ -10,12 +10,12 @@ import dev.gamut.simulation.world.ProtocolStep;
 import dev.gamut.simulation.world.ProtocolSteps;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.wire.CatalogChange;
+import dev.gamut.wire.FrameSendTime;
 import dev.gamut.wire.MessageBatch;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Response;
 import dev.gamut.wire.Result;
-import dev.gamut.wire.SendTime;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
@@ -52,7 +52,7 @@ final class StepDecoder implements ProtocolSteps.Decoder {
   @Override
   public void requests(long connection, SimulatedMachine from, SimulatedMachine to, Bytes frame) {
     forEachMessage(
-        SendTime.messages(frame),
+        FrameSendTime.messages(frame),
         message -> {
           Request request = Request.read(message);
           var step =
@@ -65,7 +65,7 @@ final class StepDecoder implements ProtocolSteps.Decoder {
   @Override
   public void responses(long connection, SimulatedMachine from, SimulatedMachine to, Bytes frame) {
     forEachMessage(
-        SendTime.messages(frame),
+        FrameSendTime.messages(frame),
         message -> {
           Response response = Response.read(message);
           ProtocolStep request = unanswered.remove(new RequestId(connection, response.requestId()));

@@ -2,9 +2,9 @@ package dev.gamut.simulation.contract;
 
 import dev.gamut.base.RandomSource;
 import dev.gamut.base.Text;
-import dev.gamut.contract.Plan;
+import dev.gamut.contract.ContractTestPlan;
+import dev.gamut.contract.check.ContractReport;
 import dev.gamut.contract.check.Guarantee;
-import dev.gamut.contract.check.Report;
 import dev.gamut.contract.check.Violation;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.io.BatonSteps;
@@ -29,11 +29,11 @@ public final class ContractRun {
   private static final long LIMIT_NANOS = 1_800 * SECOND;
 
   private final long seed;
-  private final Topology topology;
+  private final SimulatedSiteTopology topology;
   private final FaultMode mode;
   private final FaultMix mix;
-  private final Maintenance.Kind maintenance;
-  private final Plan plan;
+  private final ClusterMaintenanceOperator.Kind maintenance;
+  private final ContractTestPlan plan;
 
   /// Prepares a run whose table has the given options. Without `hasFaults`, it injects no faults.
   public ContractRun(long seed, Map<String, String> options, boolean hasFaults) {
@@ -44,18 +44,20 @@ public final class ContractRun {
   ContractRun(long seed, Map<String, String> options, @Nullable FaultMode faults) {
     this.seed = seed;
     RandomSource random = new SeededRandom(seed).purpose("contract");
-    topology = Topology.draw(random);
+    topology = SimulatedSiteTopology.draw(random);
     FaultMode drawn = FaultMode.draw(random);
     mode = faults == null ? drawn : faults;
     mix = mode.mix(random);
     boolean isMaintained =
         mode != FaultMode.DAYS && mode != FaultMode.OUTDATED_DISK && random.chance(0.16);
-    Maintenance.Kind work =
-        random.chance(0.5) ? Maintenance.Kind.SCALING : Maintenance.Kind.UPGRADE;
-    maintenance = isMaintained ? work : Maintenance.Kind.NONE;
+    ClusterMaintenanceOperator.Kind work =
+        random.chance(0.5)
+            ? ClusterMaintenanceOperator.Kind.SCALING
+            : ClusterMaintenanceOperator.Kind.UPGRADE;
+    maintenance = isMaintained ? work : ClusterMaintenanceOperator.Kind.NONE;
     long duration = mode.loadNanos + (isMaintained ? MAINTENANCE_NANOS : 0);
     plan =
-        new Plan(
+        new ContractTestPlan(
             random.nextLong(),
             "t",
             1,
@@ -71,11 +73,11 @@ public final class ContractRun {
   }
 
   /// Runs the simulation. Any exception is reported as a loss of availability.
-  public Report run() {
+  public ContractReport run() {
     return runIn(newWorld());
   }
 
-  Report runIn(SimulatedWorld world) {
+  ContractReport runIn(SimulatedWorld world) {
     return BatonSteps.onVirtualThread(
         () -> {
           try {
@@ -89,18 +91,18 @@ public final class ContractRun {
         });
   }
 
-  private Report simulate(SimulatedWorld world) {
-    List<Report> reports = new ArrayList<>();
+  private ContractReport simulate(SimulatedWorld world) {
+    List<ContractReport> reports = new ArrayList<>();
     try {
       SimulatedTarget target = new SimulatedTarget(world, topology, mode, maintenance);
       world.runFor(STARTUP_NANOS);
-      Plan whole =
+      ContractTestPlan whole =
           plan.followedBy(
               (history, environment) -> {
-                new MedianLatency(history, environment).check();
+                new MedianLatencyCheck(history, environment).check();
                 // Scaling can outlast the load, and prevent a migration.
-                if (maintenance != Maintenance.Kind.SCALING) {
-                  new Epilogue(world, target).run(history, environment);
+                if (maintenance != ClusterMaintenanceOperator.Kind.SCALING) {
+                  new PostRunScenarios(world, target).run(history, environment);
                 }
               });
       target.start(() -> target.run(whole), reports::add);
@@ -112,8 +114,8 @@ public final class ContractRun {
     }
   }
 
-  private static Report aborted(String message, List<String> details) {
-    return new Report(
+  private static ContractReport aborted(String message, List<String> details) {
+    return new ContractReport(
         0,
         List.of(new Violation(List.of(Guarantee.AVAILABILITY), "", message, details)),
         Map.of(),

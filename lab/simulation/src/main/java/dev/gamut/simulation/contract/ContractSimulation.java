@@ -3,7 +3,7 @@ package dev.gamut.simulation.contract;
 import static java.util.stream.Collectors.joining;
 
 import dev.gamut.base.Text;
-import dev.gamut.contract.check.Report;
+import dev.gamut.contract.check.ContractReport;
 import dev.gamut.contract.check.Violation;
 import dev.gamut.simulation.cluster.RunReport;
 import dev.gamut.simulation.cluster.Simulation;
@@ -34,7 +34,7 @@ public final class ContractSimulation implements Simulation {
 
   @Override
   public RunReport run() {
-    Report report = run.runIn(world);
+    ContractReport report = run.runIn(world);
     String violations =
         report.violations().stream().map(ContractSimulation::describe).collect(joining("\n"));
     return RunReport.of(

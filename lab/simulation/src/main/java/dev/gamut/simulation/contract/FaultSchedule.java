@@ -1,9 +1,9 @@
 package dev.gamut.simulation.contract;
 
 import dev.gamut.base.RandomSource;
-import dev.gamut.contract.driver.Fault;
+import dev.gamut.contract.driver.ContractFault;
 import dev.gamut.contract.driver.Request;
-import dev.gamut.contract.history.Environment;
+import dev.gamut.contract.history.ContractEnvironment;
 import dev.gamut.simulation.nemesis.DamagePolicy;
 import dev.gamut.simulation.nemesis.Nemesis;
 import dev.gamut.simulation.world.NetworkPartition;
@@ -24,11 +24,11 @@ final class FaultSchedule {
   private static final long DRAIN_NANOS = 10 * SECOND;
 
   private final SimulatedWorld world;
-  private final List<Place> places;
+  private final List<SimulatedNodeLocation> places;
   private final long delayNanos;
   private final FaultMode mode;
   private final RandomSource random;
-  private final List<Fault> ended = new ArrayList<>();
+  private final List<ContractFault> ended = new ArrayList<>();
   private final List<Runnable> active = new ArrayList<>();
   private boolean isOver;
 
@@ -38,7 +38,8 @@ final class FaultSchedule {
   /// Whether that episode waits for a value that its caller can resend through another node.
   private boolean awaitsResendable;
 
-  FaultSchedule(SimulatedWorld world, List<Place> places, FaultMode mode, long delayNanos) {
+  FaultSchedule(
+      SimulatedWorld world, List<SimulatedNodeLocation> places, FaultMode mode, long delayNanos) {
     this.world = world;
     this.places = places;
     this.mode = mode;
@@ -59,13 +60,15 @@ final class FaultSchedule {
     if (mode == FaultMode.DISK_LOSS) {
       later(
           seconds(1, 12),
-          () -> replaceDisk(shuffled().getFirst().node(), StorageImage.EMPTY, Environment.NEVER));
+          () ->
+              replaceDisk(
+                  shuffled().getFirst().node(), StorageImage.EMPTY, ContractEnvironment.NEVER));
     } else if (mode == FaultMode.DAYS) {
       later(seconds(20, 30), this::suspend);
     }
   }
 
-  void record(Fault fault) {
+  void record(ContractFault fault) {
     ended.add(fault);
   }
 
@@ -78,7 +81,7 @@ final class FaultSchedule {
     if (isArmed
         && (awaitsResendable ? isResendable(request) : !(request instanceof Request.Read))) {
       isArmed = false;
-      List<Place> order = shuffled();
+      List<SimulatedNodeLocation> order = shuffled();
       order.sort(Comparator.comparing(place -> !place.node().name().equals(node)));
       if (awaitsResendable) {
         later(0, () -> isolate(order));
@@ -91,7 +94,7 @@ final class FaultSchedule {
   /// Isolates another node, because force matters only while some nodes are unreachable.
   void beforeForce(String node) {
     if ((mode == FaultMode.SHORT || mode == FaultMode.LONG) && active.isEmpty()) {
-      List<Place> order = shuffled();
+      List<SimulatedNodeLocation> order = shuffled();
       order.sort(Comparator.comparing(place -> place.node().name().equals(node)));
       later(0, () -> cut(order.subList(0, 1), order.subList(1, order.size()), seconds(10, 30)));
     }
@@ -105,7 +108,7 @@ final class FaultSchedule {
   }
 
   /// Isolates the first place until the load ends, by when the others have forgotten the attempt.
-  private void isolate(List<Place> order) {
+  private void isolate(List<SimulatedNodeLocation> order) {
     cut(order.subList(0, 1), order.subList(1, order.size()), true, mode.loadNanos);
   }
 
@@ -113,25 +116,25 @@ final class FaultSchedule {
     return random.between(min * SECOND, max * SECOND);
   }
 
-  private List<Place> shuffled() {
-    List<Place> order = new ArrayList<>();
+  private List<SimulatedNodeLocation> shuffled() {
+    List<SimulatedNodeLocation> order = new ArrayList<>();
     places.forEach(place -> order.add(random.below(order.size() + 1), place));
     return order;
   }
 
   private void suspend() {
     world.machines().forEach(machine -> machine.pause(mode.suspendedNanos()));
-    ended.add(Fault.other(world.nowNanos(), world.nowNanos() + mode.suspendedNanos()));
+    ended.add(ContractFault.other(world.nowNanos(), world.nowNanos() + mode.suspendedNanos()));
   }
 
   private void startNemesis() {
-    List<SimulatedMachine> nodes = places.stream().map(Place::node).toList();
+    List<SimulatedMachine> nodes = places.stream().map(SimulatedNodeLocation::node).toList();
     Nemesis nemesis =
         new Nemesis(
             world,
             new Nemesis.Targets(
                 nodes,
-                places.stream().map(Place::clients).toList(),
+                places.stream().map(SimulatedNodeLocation::clients).toList(),
                 nodes::getFirst,
                 DamagePolicy.nobody()));
     nemesis.start();
@@ -139,36 +142,38 @@ final class FaultSchedule {
     active.add(
         () -> {
           nemesis.heal();
-          ended.add(Fault.other(fromNanos, world.nowNanos() + DRAIN_NANOS));
+          ended.add(ContractFault.other(fromNanos, world.nowNanos() + DRAIN_NANOS));
         });
   }
 
   private void emptyDisks(int index) {
     long recoveryNanos = 10 * SECOND + 40 * delayNanos;
     replaceDisk(places.get(index % places.size()).node(), StorageImage.EMPTY, recoveryNanos);
-    later(recoveryNanos + Environment.CONVERGENCE_NANOS + SECOND, () -> emptyDisks(index + 1));
+    later(
+        recoveryNanos + ContractEnvironment.CONVERGENCE_NANOS + SECOND,
+        () -> emptyDisks(index + 1));
   }
 
   /// Saves a disk, runs on it or on an empty one until all peers know of a later state (trade-off
   /// 11), and returns to the saved one when the running majority changes.
   private void outdateDisk() {
-    List<Place> order = shuffled();
+    List<SimulatedNodeLocation> order = shuffled();
     SimulatedMachine node = order.getLast().node();
     StorageImage former = Objects.requireNonNull(StorageImage.of(node));
     if (random.chance(0.5)) {
-      replaceDisk(node, StorageImage.EMPTY, Environment.NEVER);
+      replaceDisk(node, StorageImage.EMPTY, ContractEnvironment.NEVER);
     }
     later(
         seconds(8, 12) + 20 * delayNanos,
         () -> {
           long nanos = seconds(6, 12);
           changeMajority(order, nanos);
-          later(nanos + SECOND / 2, () -> replaceDisk(node, former, Environment.NEVER));
+          later(nanos + SECOND / 2, () -> replaceDisk(node, former, ContractEnvironment.NEVER));
         });
   }
 
   /// Stops a minority for some time. After a power failure, another minority stays down as long.
-  private void changeMajority(List<Place> order, long nanos) {
+  private void changeMajority(List<SimulatedNodeLocation> order, long nanos) {
     int minority = (order.size() - 1) / 2;
     order.subList(0, minority).forEach(place -> stop(place.node(), nanos + SECOND / 4));
     later(
@@ -189,8 +194,8 @@ final class FaultSchedule {
       node.restart();
     }
     track(
-        new Fault(
-            Fault.Kind.DISK_LOSS,
+        new ContractFault(
+            ContractFault.Kind.DISK_LOSS,
             world.nowNanos(),
             world.nowNanos() + recoveryNanos,
             List.of(node.name()),
@@ -198,7 +203,7 @@ final class FaultSchedule {
         () -> {});
   }
 
-  List<Fault> end() {
+  List<ContractFault> end() {
     isOver = true;
     active.forEach(Runnable::run);
     return ended;
@@ -212,7 +217,7 @@ final class FaultSchedule {
     }
   }
 
-  private void episode(List<Place> order) {
+  private void episode(List<SimulatedNodeLocation> order) {
     long nanos =
         switch (mode) {
           case VERY_LONG, DAYS -> mode.loadNanos - 10 * SECOND;
@@ -228,7 +233,7 @@ final class FaultSchedule {
       case 6 -> changeMajority(order, nanos / 2);
       default -> cut(order.subList(0, split), order.subList(split, order.size()), total);
     }
-    Place restarted = random.chance(0.7) ? order.getFirst() : order.getLast();
+    SimulatedNodeLocation restarted = random.chance(0.7) ? order.getFirst() : order.getLast();
     // A machine that restarted during the suspension would run alone for days.
     long earliest = mode == FaultMode.DAYS ? total - nanos + 30 * SECOND : 0;
     if (random.chance(0.5)) {
@@ -244,11 +249,16 @@ final class FaultSchedule {
     later(total + seconds(1, 6), this::nextEpisode);
   }
 
-  private void cut(List<Place> left, List<Place> right, long nanos) {
+  private void cut(
+      List<SimulatedNodeLocation> left, List<SimulatedNodeLocation> right, long nanos) {
     cut(left, right, random.chance(0.6), nanos);
   }
 
-  private void cut(List<Place> left, List<Place> right, boolean cutsClients, long nanos) {
+  private void cut(
+      List<SimulatedNodeLocation> left,
+      List<SimulatedNodeLocation> right,
+      boolean cutsClients,
+      long nanos) {
     NetworkPartition cut =
         world.network().partition(side(left, cutsClients), side(right, cutsClients));
     List<List<String>> links = new ArrayList<>();
@@ -259,13 +269,19 @@ final class FaultSchedule {
       links.add(List.of("clients", "other side"));
     }
     track(
-        new Fault(Fault.Kind.NETWORK, world.nowNanos(), world.nowNanos() + nanos, List.of(), links),
+        new ContractFault(
+            ContractFault.Kind.NETWORK,
+            world.nowNanos(),
+            world.nowNanos() + nanos,
+            List.of(),
+            links),
         () -> world.network().mend(cut));
   }
 
-  private static List<SimulatedMachine> side(List<Place> members, boolean withClients) {
+  private static List<SimulatedMachine> side(
+      List<SimulatedNodeLocation> members, boolean withClients) {
     List<SimulatedMachine> machines = new ArrayList<>();
-    for (Place member : members) {
+    for (SimulatedNodeLocation member : members) {
       machines.addAll(member.nodes());
       if (withClients) {
         machines.add(member.clients());
@@ -298,8 +314,8 @@ final class FaultSchedule {
 
   private void trackOutage(SimulatedMachine node, long nanos, Runnable repair) {
     track(
-        new Fault(
-            Fault.Kind.NETWORK,
+        new ContractFault(
+            ContractFault.Kind.NETWORK,
             world.nowNanos(),
             world.nowNanos() + nanos,
             List.of(node.name()),
@@ -308,12 +324,12 @@ final class FaultSchedule {
   }
 
   /// Repairs a fault at its planned end, or at the end of the load if that comes first.
-  private void track(Fault planned, Runnable repair) {
+  private void track(ContractFault planned, Runnable repair) {
     Runnable end =
         () -> {
           repair.run();
           ended.add(
-              new Fault(
+              new ContractFault(
                   planned.kind(),
                   planned.fromNanos(),
                   world.nowNanos(),

@@ -6,9 +6,9 @@ import dev.gamut.base.RandomSource;
 import dev.gamut.client.Gamut;
 import dev.gamut.client.Snapshot;
 import dev.gamut.client.WriteResult;
+import dev.gamut.contract.driver.ContractResult;
+import dev.gamut.contract.driver.ContractStatus;
 import dev.gamut.contract.driver.Request;
-import dev.gamut.contract.driver.Result;
-import dev.gamut.contract.driver.Status;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.LossReports;
 import dev.gamut.model.PartitionBy;
@@ -30,7 +30,8 @@ import java.util.function.Predicate;
 /// runs first rebuild replicas, which must preserve the conflict log.
 ///
 /// @param isSettled whether a key has converged, and is not written any more
-record FinalMigrations(Epilogue epilogue, JavaCommands commands, Predicate<String> isSettled) {
+record FinalMigrations(
+    PostRunScenarios epilogue, JavaCommands commands, Predicate<String> isSettled) {
   private static final double SHARE = 0.5;
   private static final int REBUILD_SECONDS_MAX = 300;
 
@@ -44,9 +45,9 @@ record FinalMigrations(Epilogue epilogue, JavaCommands commands, Predicate<Strin
     }
     boolean isDrawn = random.chance(SHARE);
     if (isDrawn && table.spec().strategy().hasQuorums() && LossReports.areKeptBy(table.spec())) {
-      MigratedLosses.addConflicts(epilogue, table);
+      MigratedLostValueCheck.addConflicts(epilogue, table);
     }
-    MigratedLosses losses = new MigratedLosses(gamut, table, isSettled);
+    MigratedLostValueCheck losses = new MigratedLostValueCheck(gamut, table, isSettled);
     if (table.spec().strategy().hasQuorums() && random.chance(SHARE)) {
       rebuildTwoReplicas(table);
     }
@@ -56,7 +57,8 @@ record FinalMigrations(Epilogue epilogue, JavaCommands commands, Predicate<Strin
         && !(losses.exist() && table.spec().strategy().ordersWrites())) {
       return;
     }
-    PausedReads reads = new PausedReads(gamut, random, isSettled.and(key -> !losses.includes(key)));
+    PausedReadScenario reads =
+        new PausedReadScenario(gamut, random, isSettled.and(key -> !losses.includes(key)));
     reads.addScansAndQueries(catalog.withGlobalIndexes(table));
     try (Snapshot snapshot = gamut.snapshot(name)) {
       if (table.spec().strategy().hasQuorums()) {
@@ -82,12 +84,12 @@ record FinalMigrations(Epilogue epilogue, JavaCommands commands, Predicate<Strin
     List<NodeId> rebuilt = new ArrayList<>();
     int first = epilogue.random.below(nodes.size());
     for (NodeId node : List.of(nodes.get(first), nodes.get((first + 1) % nodes.size()))) {
-      Result result =
+      ContractResult result =
           commands.change(
               new CatalogChange.RebuildReplica(
                   partition.id(), node, partition.originOf(node), false));
       Invariant.check(
-          result.status() != Status.UNKNOWN, "a rebuild starts or is rejected: %s", result);
+          result.status() != ContractStatus.UNKNOWN, "a rebuild starts or is rejected: %s", result);
       if (result.isOk()) {
         rebuilt.add(node);
       }
@@ -115,14 +117,14 @@ record FinalMigrations(Epilogue epilogue, JavaCommands commands, Predicate<Strin
             && table.delete(key) instanceof WriteResult.Applied,
         "a table accepts writes during a snapshot");
     String position = snapshot.position(name).toString();
-    Result feed =
+    ContractResult feed =
         new JavaReads(commands.gamut(), commands.deadline())
             .read(
                 new Request.Read(name, Request.Path.FEED, List.of(), position, "", 0, null), null);
     Invariant.check(
         feed.items().stream()
             .filter(change -> !change.values().isEmpty())
-            .map(Result.Item::key)
+            .map(ContractResult.Item::key)
             .toList()
             .equals(List.of(key)),
         "a feed continues its snapshot: %s",
@@ -145,7 +147,8 @@ record FinalMigrations(Epilogue epilogue, JavaCommands commands, Predicate<Strin
       options.put("partitionBy", "hash");
       options.put("partitions", spec.partitionCount() == 2 ? "1" : "2");
     }
-    Result result = commands.run(new Request.Command(spec.name(), Request.Verb.MIGRATE, options));
+    ContractResult result =
+        commands.run(new Request.Command(spec.name(), Request.Verb.MIGRATE, options));
     Invariant.check(result.isOk(), "a migration to %s succeeds: %s", options, result);
   }
 }

@@ -6,9 +6,9 @@ import dev.gamut.client.GamutException;
 import dev.gamut.client.ReadOptions;
 import dev.gamut.client.Row;
 import dev.gamut.client.Table;
+import dev.gamut.contract.driver.ContractResult;
 import dev.gamut.contract.driver.Driver;
 import dev.gamut.contract.driver.Request;
-import dev.gamut.contract.driver.Result;
 import dev.gamut.model.Level;
 import dev.gamut.model.PartitionBy;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ public record IteratingDriver(Driver others, Gamut gamut, Runnable pause) implem
   }
 
   @Override
-  public Result call(Request request) {
+  public ContractResult call(Request request) {
     if (!(request instanceof Request.Read read) || read.session() != null) {
       return others.call(request);
     }
@@ -42,11 +42,11 @@ public record IteratingDriver(Driver others, Gamut gamut, Runnable pause) implem
         default -> others.call(read);
       };
     } catch (GamutException e) {
-      return Replies.failure(e);
+      return ContractReplyConverter.failure(e);
     }
   }
 
-  private Result scan(Request.Read read) {
+  private ContractResult scan(Request.Read read) {
     List<Row> rows = collect(gamut.table(read.table()).scan().with(options(read)));
     Invariant.check(
         Stream.of(PartitionBy.values())
@@ -54,12 +54,12 @@ public record IteratingDriver(Driver others, Gamut gamut, Runnable pause) implem
             .anyMatch(keys -> keys.equals(keys.stream().distinct().sorted().toList())),
         "a scan returns items once and in order: %s",
         rows);
-    return Result.ok(JavaReads.items(rows), "");
+    return ContractResult.ok(JavaReads.items(rows), "");
   }
 
-  private Result query(Request.Read read) {
+  private ContractResult query(Request.Read read) {
     Table table = gamut.table(read.table());
-    return Result.ok(
+    return ContractResult.ok(
         JavaReads.items(collect(table.query(read.argument()).equalTo(1).with(options(read)))), "");
   }
 

@@ -7,9 +7,9 @@ import dev.gamut.client.core.AdminCall;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.LockCall;
 import dev.gamut.client.core.Reply;
+import dev.gamut.contract.driver.ContractResult;
+import dev.gamut.contract.driver.ContractStatus;
 import dev.gamut.contract.driver.Request;
-import dev.gamut.contract.driver.Result;
-import dev.gamut.contract.driver.Status;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.CopyRules;
 import dev.gamut.model.IndexSpec;
@@ -45,7 +45,7 @@ record JavaCommands(Gamut gamut, Duration deadline, LongSupplier nanoTime, LongC
   /// Faults can last until every call has returned.
   private static final Duration MIGRATION_TIME_MAX = Duration.ofMinutes(5);
 
-  Result run(Request.Command command) {
+  ContractResult run(Request.Command command) {
     String table = command.table();
     Map<String, String> options = new TreeMap<>(command.options());
     boolean isForced = options.remove(Request.FORCE) != null;
@@ -73,9 +73,11 @@ record JavaCommands(Gamut gamut, Duration deadline, LongSupplier nanoTime, LongC
             gamut.call(
                 new Call.ChooseLeader(
                     table, node(command, "node"), deadline.plus(COMMAND_TIME).toNanos()));
-        yield reply instanceof Reply.Changed ? Result.of(Status.OK, "") : Replies.failure(reply);
+        yield reply instanceof Reply.Changed
+            ? ContractResult.of(ContractStatus.OK, "")
+            : ContractReplyConverter.failure(reply);
       }
-      case RESTORE -> Result.UNSUPPORTED;
+      case RESTORE -> ContractResult.UNSUPPORTED;
       case GRANT ->
           change(
               new CatalogChange.ChangeRights(
@@ -91,33 +93,35 @@ record JavaCommands(Gamut gamut, Duration deadline, LongSupplier nanoTime, LongC
         Reply reply = gamut.call(new Call.GetTable(table, deadline.toNanos()));
         yield reply instanceof Reply.TableIs found
             ? onPartitions(command, found.table().partitions())
-            : Replies.failure(reply);
+            : ContractReplyConverter.failure(reply);
       }
     };
   }
 
   /// Drops the marks of all tables, which is cheaper than using a hundred other partitions.
-  private static Result overflow(String text) {
+  private static ContractResult overflow(String text) {
     if (text.isEmpty()) {
-      return Result.UNSUPPORTED;
+      return ContractResult.UNSUPPORTED;
     }
     SessionToken token = SessionToken.parse(text);
     var marks = new LinkedHashMap<>(token.marks());
     marks.keySet().retainAll(List.of(PartitionId.CATALOG));
-    return Result.of(Status.OK, "")
+    return ContractResult.of(ContractStatus.OK, "")
         .inSession(new SessionToken(token.stamp(), marks, true, token.hasTransacted()).text());
   }
 
-  private Result waiters(String lock) {
-    return Result.ok(
+  private ContractResult waiters(String lock) {
+    return ContractResult.ok(
         gamut.lock(lock).view().stream()
             .flatMap(view -> view.waiters().stream())
-            .map(waiter -> new Result.Item(waiter.owner(), Status.OK, List.of(), "", null))
+            .map(
+                waiter ->
+                    new ContractResult.Item(waiter.owner(), ContractStatus.OK, List.of(), "", null))
             .toList(),
         "");
   }
 
-  private Result abandon(Request.Command command) {
+  private ContractResult abandon(Request.Command command) {
     Claim claim =
         new Claim(
             new ClaimId(1, Long.parseLong(option(command, "number"))),
@@ -128,24 +132,24 @@ record JavaCommands(Gamut gamut, Duration deadline, LongSupplier nanoTime, LongC
     Reply reply =
         gamut.call(new LockCall.Acquire(claim, deadline.toNanos(), 2 * deadline.toNanos()));
     if (!(reply instanceof Reply.LockIs(LockAnswer answer, _))) {
-      return Replies.failure(reply);
+      return ContractReplyConverter.failure(reply);
     }
     return answer.state() == LockAnswer.State.HELD
-        ? Result.ok(List.of(), "" + answer.token())
-        : Result.of(Status.CONDITION_FAILED, "");
+        ? ContractResult.ok(List.of(), "" + answer.token())
+        : ContractResult.of(ContractStatus.CONDITION_FAILED, "");
   }
 
   /// Migrates as with `--siblings latest`. The client's own wait cannot be combined with that step.
-  private Result migrate(String name, Map<String, String> options) {
+  private ContractResult migrate(String name, Map<String, String> options) {
     String cancelAfter = options.remove(Request.CANCEL_AFTER);
     TableAlteration alteration = TableAlteration.parse(options);
     Catalog catalog = gamut.catalog();
     var before = catalog.table(name);
     if (before == null) {
-      return Result.of(Status.NO_TABLE, "");
+      return ContractResult.of(ContractStatus.NO_TABLE, "");
     }
     var wanted = alteration.ofCopy(before.spec(), catalog.members());
-    Result started =
+    ContractResult started =
         change(new CatalogChange.MigrateTable(CopyRules.plannedFor(before, wanted, catalog)));
     if (!started.isOk()) {
       return started;
@@ -153,13 +157,13 @@ record JavaCommands(Gamut gamut, Duration deadline, LongSupplier nanoTime, LongC
     if (cancelAfter != null) {
       sleep.accept(Duration.ofMillis(Long.parseLong(cancelAfter)).toNanos());
       if (cancel(before)) {
-        return Result.CANCELED;
+        return ContractResult.CANCELED;
       }
     }
     return awaitReplacement(before);
   }
 
-  private Result awaitReplacement(Table before) {
+  private ContractResult awaitReplacement(Table before) {
     long remainingNanos = MIGRATION_TIME_MAX.toNanos();
     for (long polls = MIGRATION_TIME.plus(deadline.multipliedBy(4)).dividedBy(POLL_TIME);
         polls > 0 && remainingNanos > 0;
@@ -169,7 +173,7 @@ record JavaCommands(Gamut gamut, Duration deadline, LongSupplier nanoTime, LongC
           instanceof Reply.TableIs found)) {
         polls -= deadline.dividedBy(POLL_TIME);
       } else if (!found.table().id().equals(before.id())) {
-        return Result.of(Status.OK, "");
+        return ContractResult.of(ContractStatus.OK, "");
       } else if (!TableState.of(found.table()).takesLatest()) {
         change(
             new CatalogChange.AdvanceMigration(
@@ -180,7 +184,7 @@ record JavaCommands(Gamut gamut, Duration deadline, LongSupplier nanoTime, LongC
       remainingNanos -=
           Math.min(nanoTime.getAsLong() - startNanos, deadline.plus(COMMAND_TIME).toNanos());
     }
-    return Result.of(Status.UNKNOWN, "the migration did not finish");
+    return ContractResult.of(ContractStatus.UNKNOWN, "the migration did not finish");
   }
 
   /// Returns whether the latest catalog has the table without a migration.
@@ -192,7 +196,7 @@ record JavaCommands(Gamut gamut, Duration deadline, LongSupplier nanoTime, LongC
             .anyMatch(now -> now.id().equals(before.id()) && latest.copyOf(now) == null);
   }
 
-  private Result revoke(String lock, long token) {
+  private ContractResult revoke(String lock, long token) {
     return gamut.lock(lock).view().stream()
         .flatMap(view -> view.holders().stream())
         .filter(holder -> holder.token() == token)
@@ -200,13 +204,16 @@ record JavaCommands(Gamut gamut, Duration deadline, LongSupplier nanoTime, LongC
         .map(holder -> gamut.call(new LockCall.Release(holder.claim(), deadline.toNanos())))
         .map(
             reply ->
-                reply instanceof Reply.LockIs ? Result.of(Status.OK, "") : Replies.failure(reply))
-        .orElseGet(() -> Result.of(Status.REJECTED, "the lease has ended"));
+                reply instanceof Reply.LockIs
+                    ? ContractResult.of(ContractStatus.OK, "")
+                    : ContractReplyConverter.failure(reply))
+        .orElseGet(() -> ContractResult.of(ContractStatus.REJECTED, "the lease has ended"));
   }
 
-  private Result onPartitions(Request.Command command, List<PartitionDescriptor> partitions) {
+  private ContractResult onPartitions(
+      Request.Command command, List<PartitionDescriptor> partitions) {
     if (command.verb() == Request.Verb.DESCRIBE) {
-      return Result.ok(
+      return ContractResult.ok(
           partitions.stream()
               .flatMap(each -> replicaSets(each).stream().map(nodes -> placement(each, nodes)))
               .toList(),
@@ -221,7 +228,7 @@ record JavaCommands(Gamut gamut, Duration deadline, LongSupplier nanoTime, LongC
     }
     NodeId node = node(command, "node");
     if (!partition.replicas().contains(node)) {
-      return Result.of(Status.REJECTED, node + " has no replica");
+      return ContractResult.of(ContractStatus.REJECTED, node + " has no replica");
     }
     return change(
         new CatalogChange.RebuildReplica(partition.id(), node, partition.originOf(node), false));
@@ -240,34 +247,36 @@ record JavaCommands(Gamut gamut, Duration deadline, LongSupplier nanoTime, LongC
     return List.of(partition.replicas(), other);
   }
 
-  private static Result.Item placement(PartitionDescriptor partition, List<NodeId> nodes) {
-    return new Result.Item(
+  private static ContractResult.Item placement(PartitionDescriptor partition, List<NodeId> nodes) {
+    return new ContractResult.Item(
         partition.id().toString(),
-        Status.OK,
+        ContractStatus.OK,
         nodes.stream()
             .map(
                 node ->
-                    new Result.Value(
+                    new ContractResult.Value(
                         node.toString(), partition.isRebuilding(node) ? "rebuilding" : ""))
             .toList(),
         "",
         null);
   }
 
-  Result change(CatalogChange change) {
+  ContractResult change(CatalogChange change) {
     return change(change, false);
   }
 
-  Result change(CatalogChange change, boolean isForced) {
+  ContractResult change(CatalogChange change, boolean isForced) {
     Reply reply =
         gamut.call(
             new AdminCall(change, isForced, Math.max(deadline.toNanos(), COMMAND_TIME.toNanos())));
     if (reply instanceof Reply.Confirmed(_, var unreachable, boolean isInForce)) {
       return isInForce
-          ? Result.confirmed(unreachable.stream().map(NodeId::toString).toList())
-          : Result.of(Status.UNKNOWN, "not confirmed by " + unreachable);
+          ? ContractResult.confirmed(unreachable.stream().map(NodeId::toString).toList())
+          : ContractResult.of(ContractStatus.UNKNOWN, "not confirmed by " + unreachable);
     }
-    return reply instanceof Reply.Changed ? Result.of(Status.OK, "") : Replies.failure(reply);
+    return reply instanceof Reply.Changed
+        ? ContractResult.of(ContractStatus.OK, "")
+        : ContractReplyConverter.failure(reply);
   }
 
   private static NodeId node(Request.Command command, String name) {

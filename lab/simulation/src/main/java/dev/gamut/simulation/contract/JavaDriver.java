@@ -14,10 +14,10 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.SessionMarks;
 import dev.gamut.client.core.SiteScope;
 import dev.gamut.client.core.WriteTerms;
+import dev.gamut.contract.driver.ContractResult;
+import dev.gamut.contract.driver.ContractStatus;
 import dev.gamut.contract.driver.Driver;
 import dev.gamut.contract.driver.Request;
-import dev.gamut.contract.driver.Result;
-import dev.gamut.contract.driver.Status;
 import dev.gamut.model.Change;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Context;
@@ -82,7 +82,7 @@ public final class JavaDriver implements Driver {
   }
 
   @Override
-  public Result call(Request request) {
+  public ContractResult call(Request request) {
     try {
       return switch (request) {
         case Request.Read read ->
@@ -94,34 +94,34 @@ public final class JavaDriver implements Driver {
         case Request.Release release -> release(release);
       };
     } catch (GamutException e) {
-      return Replies.failure(e);
+      return ContractReplyConverter.failure(e);
     }
   }
 
   /// Sends a numbered write as a gateway does if the request has a site token.
-  Result confined(Request.Write write, SiteScope scope) {
+  ContractResult confined(Request.Write write, SiteScope scope) {
     return inSession(write.session(), marks -> write(write, marks, scope));
   }
 
-  private static Result inSession(
-      @Nullable String token, Function<@Nullable SessionMarks, Result> call) {
+  private static ContractResult inSession(
+      @Nullable String token, Function<@Nullable SessionMarks, ContractResult> call) {
     if (token == null) {
       return call.apply(null);
     }
     SessionMarks marks =
         new SessionMarks(token.isEmpty() ? SessionToken.EMPTY : SessionToken.parse(token));
-    Result result = call.apply(marks);
+    ContractResult result = call.apply(marks);
     if (TestMode.ENABLED) {
-      TokenCheck.run(marks);
+      SessionTokenCheck.run(marks);
     }
     return result.inSession(marks.token().text());
   }
 
-  private Result write(
+  private ContractResult write(
       Request.Write write, @Nullable SessionMarks session, @Nullable SiteScope scope) {
     List<Request.Mutation> mutations = write.mutations();
     if (mutations.getFirst().action() == Request.Action.RESTORE) {
-      return Result.UNSUPPORTED;
+      return ContractResult.UNSUPPORTED;
     }
     WriteTerms plain = new WriteTerms(true, write.quorum(), deadline.toNanos());
     WriteTerms terms = session == null ? plain : plain.in(session);
@@ -138,19 +138,23 @@ public final class JavaDriver implements Driver {
     }
     Reply reply = gamut.call(call);
     if (ConfinedCall.REJECTED.equals(reply)) {
-      return Result.of(Status.UNAVAILABLE, TOKEN_REJECTED);
+      return ContractResult.of(ContractStatus.UNAVAILABLE, TOKEN_REJECTED);
     }
     if (write.form() == Request.Form.TRANSACTION) {
       return reply instanceof Reply.Written written && written.outcome().written() != null
-          ? Result.of(Status.OK, "")
-          : Replies.failure(reply);
+          ? ContractResult.of(ContractStatus.OK, "")
+          : ContractReplyConverter.failure(reply);
     }
-    return Replies.ofKeys(mutations.stream().map(Request.Mutation::key).toList(), reply);
+    return ContractReplyConverter.ofKeys(
+        mutations.stream().map(Request.Mutation::key).toList(), reply);
   }
 
   static List<Call.Entry> entries(List<Request.Mutation> puts) {
     return puts.stream()
-        .map(each -> new Call.Entry(Keys.parse(each.key()), value(each), condition(each)))
+        .map(
+            each ->
+                new Call.Entry(
+                    ContractKeyConverter.parse(each.key()), value(each), condition(each)))
         .toList();
   }
 
@@ -166,14 +170,14 @@ public final class JavaDriver implements Driver {
   }
 
   private static Call.Part part(String table, Request.Mutation mutation, WriteTerms terms) {
-    Key key = Keys.parse(mutation.key());
+    Key key = ContractKeyConverter.parse(mutation.key());
     return mutation.action() == Request.Action.CHECK
         ? new Call.Part(table, key, condition(mutation), null)
         : new Call.Part(table, key, new Condition.Always(), single(table, mutation, terms));
   }
 
   private static Call.ItemWrite single(String table, Request.Mutation mutation, WriteTerms terms) {
-    Key key = Keys.parse(mutation.key());
+    Key key = ContractKeyConverter.parse(mutation.key());
     return switch (mutation.action()) {
       case PUT, RESTORE -> new Call.Put(table, key, value(mutation), condition(mutation), terms);
       case CHANGE -> new Call.Update(table, key, fieldChange(mutation), condition(mutation), terms);
@@ -213,11 +217,11 @@ public final class JavaDriver implements Driver {
     }
   }
 
-  private Result newClient() {
+  private ContractResult newClient() {
     Reply reply = gamut.call(new Call.GrantClient(CLIENT_ID_MILLIS, deadline.toNanos()));
     return reply instanceof Reply.Granted granted
-        ? Result.ok(List.of(), granted.client() + ":" + granted.expires().value())
-        : Replies.failure(reply);
+        ? ContractResult.ok(List.of(), granted.client() + ":" + granted.expires().value())
+        : ContractReplyConverter.failure(reply);
   }
 
   private static Call.Named named(Call write, Request.Attempt attempt) {
@@ -235,7 +239,7 @@ public final class JavaDriver implements Driver {
         age < 0 ? AttemptAge.UNKNOWN : new AttemptAge(age == 0, 0).plus(age * 1_000_000));
   }
 
-  private Result acquire(Request.Acquire request) {
+  private ContractResult acquire(Request.Acquire request) {
     HeldLock lock =
         gamut
             .semaphore(request.lock(), request.permits())
@@ -246,16 +250,17 @@ public final class JavaDriver implements Driver {
     synchronized (locks) {
       locks.put(new Request.Release(request.lock(), token), lock);
     }
-    return Result.ok(List.of(), token);
+    return ContractResult.ok(List.of(), token);
   }
 
-  private Result release(Request.Release request) {
+  private ContractResult release(Request.Release request) {
     HeldLock lock;
     synchronized (locks) {
       lock = locks.remove(request);
     }
     try (lock) {
-      return Result.of(lock != null && lock.isHeld() ? Status.OK : Status.REJECTED, "");
+      return ContractResult.of(
+          lock != null && lock.isHeld() ? ContractStatus.OK : ContractStatus.REJECTED, "");
     }
   }
 }

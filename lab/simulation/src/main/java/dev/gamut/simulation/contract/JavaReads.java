@@ -14,9 +14,9 @@ import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ScanRange;
 import dev.gamut.client.core.SessionMarks;
+import dev.gamut.contract.driver.ContractResult;
+import dev.gamut.contract.driver.ContractStatus;
 import dev.gamut.contract.driver.Request;
-import dev.gamut.contract.driver.Result;
-import dev.gamut.contract.driver.Status;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.IndexRange;
 import dev.gamut.model.Key;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 record JavaReads(Gamut gamut, Duration deadline) {
   static final int PAGE_ROWS = 16;
 
-  Result read(Request.Read read, @Nullable SessionMarks session) {
+  ContractResult read(Request.Read read, @Nullable SessionMarks session) {
     ReadTerms plain =
         new ReadTerms(
             read.level().isEmpty() ? Level.OF_TABLE : Level.parse(read.level()),
@@ -44,12 +44,18 @@ record JavaReads(Gamut gamut, Duration deadline) {
             deadline.toNanos());
     ReadTerms terms = session == null ? plain : plain.in(session);
     String table = read.table();
-    List<Key> keys = read.keys().stream().map(Keys::parse).toList();
+    List<Key> keys = read.keys().stream().map(ContractKeyConverter::parse).toList();
     return switch (read.path()) {
       case GET ->
-          Replies.ofKeys(read.keys(), gamut.call(new Call.Get(table, keys.getFirst(), terms)));
-      case BATCH -> Replies.ofKeys(read.keys(), gamut.call(new Call.GetMany(table, keys, terms)));
-      case SCAN -> pages(page -> new Call.Scan(table, Keys.range(read.argument()), page, terms));
+          ContractReplyConverter.ofKeys(
+              read.keys(), gamut.call(new Call.Get(table, keys.getFirst(), terms)));
+      case BATCH ->
+          ContractReplyConverter.ofKeys(
+              read.keys(), gamut.call(new Call.GetMany(table, keys, terms)));
+      case SCAN ->
+          pages(
+              page ->
+                  new Call.Scan(table, ContractKeyConverter.range(read.argument()), page, terms));
       case COUNT -> count(scan(table, terms));
       case QUERY ->
           pages(
@@ -67,15 +73,15 @@ record JavaReads(Gamut gamut, Duration deadline) {
   }
 
   /// The client reads all sites and handoff nodes only in a snapshot.
-  private Result export(String table) {
+  private ContractResult export(String table) {
     Reply reply = gamut.call(new Call.GetTable(table, deadline.toNanos()));
     if (!(reply instanceof Reply.TableIs found)) {
-      return Replies.failure(reply);
+      return ContractReplyConverter.failure(reply);
     }
     if (needsSnapshot(found.table().spec())) {
       return snapshot(table);
     }
-    Result rows = scan(table, ReadTerms.allAcknowledged(deadline.toNanos()));
+    ContractResult rows = scan(table, ReadTerms.allAcknowledged(deadline.toNanos()));
     // Like `gamut export`, this restarts if the scan shows that the catalog was outdated.
     boolean restarts =
         rows.isOk()
@@ -89,12 +95,12 @@ record JavaReads(Gamut gamut, Duration deadline) {
     return spec.quorums().sloppy() || spec.strategy().isOfSites();
   }
 
-  private Result scan(String table, ReadTerms terms) {
+  private ContractResult scan(String table, ReadTerms terms) {
     return pages(page -> new Call.Scan(table, new ScanRange.All(), page, terms));
   }
 
-  private Result pages(Function<PageRequest, Call> call) {
-    List<Result.Item> items = new ArrayList<>();
+  private ContractResult pages(Function<PageRequest, Call> call) {
+    List<ContractResult.Item> items = new ArrayList<>();
     Bytes resume = null;
     do {
       Reply reply =
@@ -103,15 +109,16 @@ record JavaReads(Gamut gamut, Duration deadline) {
         reply = new Reply.Page(queried.rows(), queried.resume());
       }
       if (!(reply instanceof Reply.Page page)) {
-        return Replies.failure(reply).afterRows(items.size());
+        return ContractReplyConverter.failure(reply).afterRows(items.size());
       }
-      page.rows().forEach(row -> items.add(Replies.row(row.key(), row.item().siblings())));
+      page.rows()
+          .forEach(row -> items.add(ContractReplyConverter.row(row.key(), row.item().siblings())));
       resume = page.resume();
     } while (resume != null);
-    return Result.ok(items, "");
+    return ContractResult.ok(items, "");
   }
 
-  private Result snapshot(String table) {
+  private ContractResult snapshot(String table) {
     return collect(rows -> readSnapshot(table, rows));
   }
 
@@ -124,26 +131,26 @@ record JavaReads(Gamut gamut, Duration deadline) {
   }
 
   /// Runs a read that adds its rows to a list as they arrive, so that a failure can count them.
-  static Result collect(Consumer<List<Row>> read) {
+  static ContractResult collect(Consumer<List<Row>> read) {
     List<Row> rows = new ArrayList<>();
     try {
       read.accept(rows);
-      return Result.ok(items(rows), "");
+      return ContractResult.ok(items(rows), "");
     } catch (GamutException e) {
-      return Replies.failure(e).afterRows(rows.size());
+      return ContractReplyConverter.failure(e).afterRows(rows.size());
     }
   }
 
-  static Result count(Result rows) {
-    return rows.isOk() ? Result.ok(List.of(), "" + rows.items().size()) : rows;
+  static ContractResult count(ContractResult rows) {
+    return rows.isOk() ? ContractResult.ok(List.of(), "" + rows.items().size()) : rows;
   }
 
-  static List<Result.Item> items(List<Row> rows) {
-    return rows.stream().map(row -> Replies.row(row.key(), row.siblings())).toList();
+  static List<ContractResult.Item> items(List<Row> rows) {
+    return rows.stream().map(row -> ContractReplyConverter.row(row.key(), row.siblings())).toList();
   }
 
-  private Result feed(String table, String position) {
-    List<Result.Item> items = new ArrayList<>();
+  private ContractResult feed(String table, String position) {
+    List<ContractResult.Item> items = new ArrayList<>();
     try (Changes changes =
         gamut
             .table(table)
@@ -152,17 +159,18 @@ record JavaReads(Gamut gamut, Duration deadline) {
       for (Duration waited = wait; waited.compareTo(deadline) < 0; ) {
         Optional<ChangeEvent> change = changes.poll(wait);
         if (change.isPresent()) {
-          items.add(Replies.change(change.get()));
+          items.add(ContractReplyConverter.change(change.get()));
         } else if (changes.isCaughtUp()) {
-          return Result.ok(items, changes.position().toString());
+          return ContractResult.ok(items, changes.position().toString());
         } else {
           waited = waited.plus(wait);
           wait = deadline.dividedBy(2);
         }
       }
     } catch (GamutException e) {
-      return Replies.failure(e).afterRows(items.size());
+      return ContractReplyConverter.failure(e).afterRows(items.size());
     }
-    return Result.of(Status.UNAVAILABLE, "the feed did not catch up").afterRows(items.size());
+    return ContractResult.of(ContractStatus.UNAVAILABLE, "the feed did not catch up")
+        .afterRows(items.size());
   }
 }

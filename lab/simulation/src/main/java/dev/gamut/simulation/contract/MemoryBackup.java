@@ -6,8 +6,8 @@ import dev.gamut.client.Gamut;
 import dev.gamut.client.Row;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
-import dev.gamut.contract.driver.Result;
-import dev.gamut.contract.driver.Status;
+import dev.gamut.contract.driver.ContractResult;
+import dev.gamut.contract.driver.ContractStatus;
 import dev.gamut.jobs.migration.StagedTable;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.CounterTotal;
@@ -39,20 +39,21 @@ record MemoryBackup(String name, List<Row> rows) {
   private static final int ENTRY_BYTES = 64 << 10;
 
   /// Replaces the table, by sending the last step with `swap`. `id` must differ between restores.
-  Result restore(JavaCommands commands, String id, Function<CatalogChange, Result> swap) {
+  ContractResult restore(
+      JavaCommands commands, String id, Function<CatalogChange, ContractResult> swap) {
     Gamut gamut = commands.gamut();
     // Unlike GetCatalog, this never returns an isolated node's outdated settings.
     Reply latest = gamut.call(new Call.GetUsers(commands.deadline().toNanos()));
     if (!(latest instanceof Reply.CatalogIs(Catalog catalog))) {
-      return unpublished(Replies.failure(latest));
+      return unpublished(ContractReplyConverter.failure(latest));
     }
     Table current = catalog.table(name);
     if (current == null
         || !catalog.indexTables(current).isEmpty()
         || TableRestore.stagedFor(catalog, name) != null) {
-      return Result.UNSUPPORTED;
+      return ContractResult.UNSUPPORTED;
     }
-    Result result =
+    ContractResult result =
         take(
             commands,
             new RestoreStep.Stage(TableCopy.forNew(current.spec()), null, id + "/" + name));
@@ -81,20 +82,23 @@ record MemoryBackup(String name, List<Row> rows) {
     return result;
   }
 
-  private static Result unpublished(Result cause) {
-    return Result.of(
-        cause.status() == Status.REJECTED ? Status.REJECTED : Status.UNAVAILABLE, cause.message());
+  private static ContractResult unpublished(ContractResult cause) {
+    return ContractResult.of(
+        cause.status() == ContractStatus.REJECTED
+            ? ContractStatus.REJECTED
+            : ContractStatus.UNAVAILABLE,
+        cause.message());
   }
 
-  private static Result take(JavaCommands commands, RestoreStep step) {
+  private static ContractResult take(JavaCommands commands, RestoreStep step) {
     return commands.change(new CatalogChange.OfRestore(step));
   }
 
-  private Result load(Gamut gamut, StagedTable staged) {
+  private ContractResult load(Gamut gamut, StagedTable staged) {
     for (Call call : staged.load(items(staged))) {
       Reply reply = gamut.call(call);
       if (reply instanceof Reply.Failed || reply instanceof Reply.Written(Outcome.Unknown _, _)) {
-        return Replies.failure(reply);
+        return ContractReplyConverter.failure(reply);
       }
     }
     for (PartitionDescriptor partition : staged.table().partitions()) {
@@ -102,15 +106,15 @@ record MemoryBackup(String name, List<Row> rows) {
       for (Call call : staged.open(partition)) {
         Reply reply = gamut.call(call);
         if (!(reply instanceof Reply.Part(MigrationState state))) {
-          return Replies.failure(reply);
+          return ContractReplyConverter.failure(reply);
         }
         hashes.add(state.state());
       }
       if (hashes.size() > 1) {
-        return Result.of(Status.UNAVAILABLE, "the restored replicas differ");
+        return ContractResult.of(ContractStatus.UNAVAILABLE, "the restored replicas differ");
       }
     }
-    return Result.of(Status.OK, "");
+    return ContractResult.of(ContractStatus.OK, "");
   }
 
   private Map<Key, Item> items(StagedTable staged) {

@@ -13,11 +13,11 @@ import dev.gamut.client.Table;
 import dev.gamut.client.TransactionTable;
 import dev.gamut.client.WriteOptions;
 import dev.gamut.client.WriteResult;
+import dev.gamut.contract.driver.ContractResult;
+import dev.gamut.contract.driver.ContractStatus;
 import dev.gamut.contract.driver.Driver;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Request.Guard;
-import dev.gamut.contract.driver.Result;
-import dev.gamut.contract.driver.Status;
 import dev.gamut.model.Change;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
@@ -59,53 +59,55 @@ public final class PublicApiDriver implements Driver {
   }
 
   @Override
-  public Result call(Request request) {
-    Result result = calls.incrementAndGet() % 2 == 0 ? send(request) : Result.UNSUPPORTED;
-    return result.status() == Status.UNSUPPORTED ? core.call(request) : result;
+  public ContractResult call(Request request) {
+    ContractResult result =
+        calls.incrementAndGet() % 2 == 0 ? send(request) : ContractResult.UNSUPPORTED;
+    return result.status() == ContractStatus.UNSUPPORTED ? core.call(request) : result;
   }
 
-  private Result send(Request request) {
+  private ContractResult send(Request request) {
     return switch (request) {
       case Request.Read read ->
           inSession(read.session(), tables -> read(read, tables.apply(read.table())));
       case Request.Write write when write.attempt() == null ->
           inSession(write.session(), tables -> write(write, tables));
-      default -> Result.UNSUPPORTED;
+      default -> ContractResult.UNSUPPORTED;
     };
   }
 
-  private Result inSession(@Nullable String token, Function<Function<String, Table>, Result> call) {
+  private ContractResult inSession(
+      @Nullable String token, Function<Function<String, Table>, ContractResult> call) {
     Session session = token == null || token.isEmpty() ? gamut.session() : gamut.session(token);
-    Result result;
+    ContractResult result;
     try {
       result =
           call.apply(
               name -> (token == null ? gamut.table(name) : session.table(name)).within(deadline));
     } catch (GamutException e) {
-      result = Replies.failure(e);
+      result = ContractReplyConverter.failure(e);
     }
     return token == null ? result : result.inSession(session.token());
   }
 
-  private static Result read(Request.Read read, Table table) {
+  private static ContractResult read(Request.Read read, Table table) {
     ReadOptions options =
         ReadOptions.DEFAULT
             .at(read.level().isEmpty() ? Level.OF_TABLE : Level.parse(read.level()))
             .quorum(read.quorum())
             .withReceipt();
-    List<Key> keys = read.keys().stream().map(Keys::parse).toList();
+    List<Key> keys = read.keys().stream().map(ContractKeyConverter::parse).toList();
     return switch (read.path()) {
       case GET -> single(readItem(read.keys().getFirst(), table.get(keys.getFirst(), options)));
       case BATCH -> batch(read.keys(), table.getAll(keys, options), PublicApiDriver::readItem);
       case SCAN ->
           read.argument().contains("-")
-              ? Result.UNSUPPORTED
+              ? ContractResult.UNSUPPORTED
               : JavaReads.collect(
                   rows -> readPages(table.scan(prefix(read.argument())).with(options), rows));
       case COUNT -> JavaReads.count(collect(table.scan().with(options).stream())).iterated();
       case QUERY ->
           collect(table.query(read.argument()).equalTo(1).with(options).stream()).iterated();
-      default -> Result.UNSUPPORTED;
+      default -> ContractResult.UNSUPPORTED;
     };
   }
 
@@ -117,7 +119,7 @@ public final class PublicApiDriver implements Driver {
     return parts.length == 1 ? KeyRange.prefix(text) : KeyRange.within(parts[0], parts[1]);
   }
 
-  private static Result collect(Stream<Row> stream) {
+  private static ContractResult collect(Stream<Row> stream) {
     return JavaReads.collect(rows -> stream.forEachOrdered(rows::add));
   }
 
@@ -130,7 +132,7 @@ public final class PublicApiDriver implements Driver {
     }
   }
 
-  private Result write(Request.Write write, Function<String, Table> tables) {
+  private ContractResult write(Request.Write write, Function<String, Table> tables) {
     Table table = tables.apply(write.table());
     WriteOptions options = WriteOptions.DEFAULT.quorum(write.quorum()).withReceipt();
     List<Request.Mutation> mutations = write.mutations();
@@ -146,29 +148,29 @@ public final class PublicApiDriver implements Driver {
   }
 
   /// The results of changes and increments have no receipt, which the checker needs.
-  private static Result write(Request.Mutation mutation, Table table, WriteOptions plain) {
-    Key key = Keys.parse(mutation.key());
+  private static ContractResult write(Request.Mutation mutation, Table table, WriteOptions plain) {
+    Key key = ContractKeyConverter.parse(mutation.key());
     WriteOptions options = plain.when(JavaDriver.condition(mutation));
     return switch (mutation.action()) {
       case PUT ->
           single(writtenItem(mutation.key(), table.put(key, JavaDriver.value(mutation), options)));
       case DELETE -> single(writtenItem(mutation.key(), table.delete(key, options)));
-      default -> Result.UNSUPPORTED;
+      default -> ContractResult.UNSUPPORTED;
     };
   }
 
-  private Result transact(Request.Write write, Function<String, Table> tables) {
+  private ContractResult transact(Request.Write write, Function<String, Table> tables) {
     if (write.mutations().stream()
         .anyMatch(
             each -> EnumSet.of(Guard.CONTEXT, Guard.VERSION, Guard.FENCE).contains(each.guard()))) {
-      return Result.UNSUPPORTED;
+      return ContractResult.UNSUPPORTED;
     }
     return gamut.inTransaction(
         deadline,
         transaction -> {
           TransactionTable<Value> table = transaction.in(tables.apply(write.table()));
           if (!write.mutations().stream().allMatch(each -> isSatisfied(each, table))) {
-            return Result.of(Status.CONDITION_FAILED, "");
+            return ContractResult.of(ContractStatus.CONDITION_FAILED, "");
           }
           List<Runnable> steps = new ArrayList<>();
           write.mutations().forEach(each -> steps.add(() -> apply(each, table)));
@@ -179,7 +181,7 @@ public final class PublicApiDriver implements Driver {
                 () -> transaction.in(tables.apply(name)).change(key, Change.add(1)));
           }
           steps.forEach(Runnable::run);
-          return Result.of(Status.OK, "");
+          return ContractResult.of(ContractStatus.OK, "");
         });
   }
 
@@ -188,14 +190,14 @@ public final class PublicApiDriver implements Driver {
       return true;
     }
     Optional<String> found =
-        table.get(Keys.parse(mutation.key())).map(value -> value.bytes().toUtf8());
+        table.get(ContractKeyConverter.parse(mutation.key())).map(value -> value.bytes().toUtf8());
     return mutation.guard() == Guard.VALUE
         ? found.equals(Optional.of(mutation.token()))
         : found.isPresent() == (mutation.guard() == Guard.PRESENT);
   }
 
   private static void apply(Request.Mutation mutation, TransactionTable<Value> table) {
-    Key key = Keys.parse(mutation.key());
+    Key key = ContractKeyConverter.parse(mutation.key());
     switch (mutation.action()) {
       case PUT, RESTORE -> table.put(key, JavaDriver.value(mutation));
       case CHANGE -> table.change(key, JavaDriver.fieldChange(mutation));
@@ -205,43 +207,51 @@ public final class PublicApiDriver implements Driver {
     }
   }
 
-  private static Result single(Result.Item item) {
-    return new Result(item.status(), "", List.of(item), null, "");
+  private static ContractResult single(ContractResult.Item item) {
+    return new ContractResult(item.status(), "", List.of(item), null, "");
   }
 
-  private static <T> Result batch(
-      List<String> keys, List<PerItem<T>> results, BiFunction<String, T, Result.Item> convert) {
-    List<Result.Item> items = new ArrayList<>();
+  private static <T> ContractResult batch(
+      List<String> keys,
+      List<PerItem<T>> results,
+      BiFunction<String, T, ContractResult.Item> convert) {
+    List<ContractResult.Item> items = new ArrayList<>();
     String message = "";
     for (int i = 0; i < keys.size(); i++) {
       try {
         items.add(convert.apply(keys.get(i), results.get(i).get()));
       } catch (GamutException e) {
-        Result failure = Replies.failure(e);
-        items.add(new Result.Item(keys.get(i), failure.status(), List.of(), "", null));
+        ContractResult failure = ContractReplyConverter.failure(e);
+        items.add(new ContractResult.Item(keys.get(i), failure.status(), List.of(), "", null));
         message = failure.message();
       }
     }
-    return new Result(Status.OK, message, items, null, "");
+    return new ContractResult(ContractStatus.OK, message, items, null, "");
   }
 
-  private static Result.Item readItem(String key, ReadResult read) {
-    return new Result.Item(
+  private static ContractResult.Item readItem(String key, ReadResult read) {
+    return new ContractResult.Item(
         key,
-        Status.OK,
-        Replies.values(read.siblings()),
+        ContractStatus.OK,
+        ContractReplyConverter.values(read.siblings()),
         read.isPresent() ? read.context().token() : "",
-        Replies.receipt(read.receipt().orElse(null)));
+        ContractReplyConverter.receipt(read.receipt().orElse(null)));
   }
 
-  private static Result.Item writtenItem(String key, WriteResult write) {
-    Result.Receipt receipt = Replies.receipt(write.receipt().orElse(null));
+  private static ContractResult.Item writtenItem(String key, WriteResult write) {
+    ContractResult.Receipt receipt = ContractReplyConverter.receipt(write.receipt().orElse(null));
     if (write instanceof WriteResult.Applied applied) {
-      return new Result.Item(
-          key, Status.OK, List.of(new Result.Value("", applied.version().token())), "", receipt);
+      return new ContractResult.Item(
+          key,
+          ContractStatus.OK,
+          List.of(new ContractResult.Value("", applied.version().token())),
+          "",
+          receipt);
     }
-    Status status =
-        write instanceof WriteResult.Rejected ? Status.CONDITION_FAILED : Status.UNKNOWN;
-    return new Result.Item(key, status, List.of(), "", receipt);
+    ContractStatus status =
+        write instanceof WriteResult.Rejected
+            ? ContractStatus.CONDITION_FAILED
+            : ContractStatus.UNKNOWN;
+    return new ContractResult.Item(key, status, List.of(), "", receipt);
   }
 }

@@ -1,24 +1,25 @@
 package dev.gamut.simulation.contract;
 
 import dev.gamut.base.Invariant;
-import dev.gamut.contract.driver.Target;
+import dev.gamut.contract.driver.ContractTarget;
 import dev.gamut.simulation.cluster.ReplicaChecks;
-import dev.gamut.simulation.cluster.ServerCluster;
+import dev.gamut.simulation.cluster.SimulatedServerCluster;
 import dev.gamut.simulation.invariant.LeaderlessQuiescence;
-import dev.gamut.simulation.invariant.StoredReplicas;
+import dev.gamut.simulation.invariant.ReplicaStoreInspector;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Checks that a cluster without faults and load finishes its work. The guarantees set no time
 /// limit for garbage collection, so the limit here only detects work that never ends.
-record QuiescenceWait(Target target, ServerCluster cluster) {
+record QuiescenceWait(ContractTarget target, SimulatedServerCluster cluster) {
   private static final long POLL_NANOS = 1_000_000_000L;
   private static final int POLLS_MAX = 400;
 
   void beforeDrop() {
     await(ReplicaChecks::unfinished);
     await(ReplicaChecks::growingLogs);
-    var memory = new LeaderlessQuiescence(new StoredReplicas(cluster.machines()), cluster::node);
+    var memory =
+        new LeaderlessQuiescence(new ReplicaStoreInspector(cluster.machines()), cluster::node);
     await(_ -> memory.poll());
   }
 

@@ -7,10 +7,10 @@ import dev.gamut.client.Gamut;
 import dev.gamut.client.GamutException;
 import dev.gamut.client.Row;
 import dev.gamut.client.core.SiteScope;
+import dev.gamut.contract.driver.ContractResult;
+import dev.gamut.contract.driver.ContractStatus;
 import dev.gamut.contract.driver.Driver;
 import dev.gamut.contract.driver.Request;
-import dev.gamut.contract.driver.Result;
-import dev.gamut.contract.driver.Status;
 import dev.gamut.io.Caller;
 import dev.gamut.io.Connection;
 import dev.gamut.model.User;
@@ -82,19 +82,20 @@ final class SimulatedDriver implements Driver {
   }
 
   @Override
-  public Result call(Request request) {
+  public ContractResult call(Request request) {
     if (!supports(request) || !target.admits(node, request)) {
-      return Result.UNSUPPORTED;
+      return ContractResult.UNSUPPORTED;
     }
     pending.add(request);
-    Result result = target.runOn(process, () -> send(request));
+    ContractResult result = target.runOn(process, () -> send(request));
     pending.remove(request);
     // The load is too light for overload to be an excuse.
-    return result.mapStatus(status -> status == Status.OVERLOADED ? Status.UNAVAILABLE : status);
+    return result.mapStatus(
+        status -> status == ContractStatus.OVERLOADED ? ContractStatus.UNAVAILABLE : status);
   }
 
   /// Changes the catalog without a record in the history.
-  Result change(CatalogChange change) {
+  ContractResult change(CatalogChange change) {
     return target.runOn(process, () -> client().commands().change(change));
   }
 
@@ -112,7 +113,7 @@ final class SimulatedDriver implements Driver {
     return write.mutations().getFirst().action() == Request.Action.RESTORE;
   }
 
-  private Result send(Request request) {
+  private ContractResult send(Request request) {
     List<Row> rows = new ArrayList<>();
     try {
       if (request instanceof Request.Read read
@@ -122,7 +123,7 @@ final class SimulatedDriver implements Driver {
             .readSnapshot(read.table(), rows);
         String id = node + "-" + backups.size();
         backups.put(id, new MemoryBackup(read.table(), rows));
-        return Result.ok(JavaReads.items(rows), id);
+        return ContractResult.ok(JavaReads.items(rows), id);
       }
       if (request instanceof Request.Command command && command.verb() == Request.Verb.RESTORE) {
         String id = Objects.requireNonNull(command.options().get("backup"));
@@ -140,7 +141,7 @@ final class SimulatedDriver implements Driver {
                 process.machine().world().wallMillis());
       }
     } catch (GamutException e) {
-      return Replies.failure(e).afterRows(rows.size());
+      return ContractReplyConverter.failure(e).afterRows(rows.size());
     }
     if (request instanceof Request.Command command) {
       announceForce(command);
@@ -149,7 +150,8 @@ final class SimulatedDriver implements Driver {
         request instanceof Request.Release release
             ? Objects.requireNonNull(holders.get(release))
             : client().driver();
-    Result result = target.tokens.send(node, request, token -> respond(sender, request, token));
+    ContractResult result =
+        target.tokens.send(node, request, token -> respond(sender, request, token));
     if (request instanceof Request.Acquire acquire) {
       holders.put(new Request.Release(acquire.lock(), result.token()), sender);
     }
@@ -157,21 +159,21 @@ final class SimulatedDriver implements Driver {
   }
 
   /// Treats a site token as the gateway of this driver's node does.
-  private SiteTokens.Response respond(Driver sender, Request request, String token) {
+  private SiteConfinedWriteIds.Response respond(Driver sender, Request request, String token) {
     if (!(request instanceof Request.Write write) || write.attempt() == null) {
-      return new SiteTokens.Response(sender.call(request), "");
+      return new SiteConfinedWriteIds.Response(sender.call(request), "");
     }
     SiteScope scope = target.scopeOf(node);
     if (token.isEmpty()) {
       String offered = scope == null || scope.isEmpty() ? "" : scope.token();
-      return new SiteTokens.Response(sender.call(request), offered);
+      return new SiteConfinedWriteIds.Response(sender.call(request), offered);
     }
     if (scope == null) {
-      return new SiteTokens.Response(Result.UNSUPPORTED, token);
+      return new SiteConfinedWriteIds.Response(ContractResult.UNSUPPORTED, token);
     }
-    Result result = client().core().confined(write, scope.forToken(token));
+    ContractResult result = client().core().confined(write, scope.forToken(token));
     boolean isRejected = result.message().equals(JavaDriver.TOKEN_REJECTED);
-    return new SiteTokens.Response(result, isRejected ? scope.token() : "");
+    return new SiteConfinedWriteIds.Response(result, isRejected ? scope.token() : "");
   }
 
   /// Returns whether a command is forced, and if so, lets a fault start.

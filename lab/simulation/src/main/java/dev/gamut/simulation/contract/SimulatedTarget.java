@@ -4,28 +4,28 @@ import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.RandomSource;
 import dev.gamut.client.ClientOptions;
+import dev.gamut.client.core.CallExceptionPolicy;
 import dev.gamut.client.core.ClientConfig;
-import dev.gamut.client.core.Defects;
 import dev.gamut.client.core.SiteScope;
 import dev.gamut.client.core.call.ClientCore;
 import dev.gamut.contract.Contract;
-import dev.gamut.contract.Plan;
-import dev.gamut.contract.check.Report;
-import dev.gamut.contract.check.Situation;
+import dev.gamut.contract.ContractTestPlan;
+import dev.gamut.contract.check.ContractCoverageCase;
+import dev.gamut.contract.check.ContractReport;
+import dev.gamut.contract.driver.ContractFault;
+import dev.gamut.contract.driver.ContractResult;
+import dev.gamut.contract.driver.ContractTarget;
 import dev.gamut.contract.driver.Driver;
-import dev.gamut.contract.driver.Fault;
 import dev.gamut.contract.driver.Request;
-import dev.gamut.contract.driver.Result;
-import dev.gamut.contract.driver.Target;
 import dev.gamut.io.Loop;
-import dev.gamut.jobs.TableWorkers;
+import dev.gamut.jobs.TableJobSupervisor;
 import dev.gamut.jobs.lease.JobContext;
 import dev.gamut.model.Flag;
 import dev.gamut.model.User;
 import dev.gamut.node.Node;
-import dev.gamut.node.environment.Bootstrap;
+import dev.gamut.node.environment.ClusterBootstrapPolicy;
 import dev.gamut.node.environment.NodeSettings;
-import dev.gamut.simulation.cluster.ServerCluster;
+import dev.gamut.simulation.cluster.SimulatedServerCluster;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.simulation.world.SimulatedWorld;
@@ -45,41 +45,45 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// A simulated cluster with production settings, and a client next to each node.
-final class SimulatedTarget implements Target {
+final class SimulatedTarget implements ContractTarget {
   private static final long MILLI = 1_000_000;
   private static final long WORKER_LEASE_MILLIS = 10_000;
   private static final int WORKER_ENTRY_BYTES = 64 << 10;
 
-  final SiteTokens tokens = new SiteTokens();
+  final SiteConfinedWriteIds tokens = new SiteConfinedWriteIds();
 
   private final SimulatedWorld world;
-  private final Topology topology;
-  private final ServerCluster cluster;
+  private final SimulatedSiteTopology topology;
+  private final SimulatedServerCluster cluster;
   private final SimulatedProcess tasks;
   private final List<SimulatedDriver> drivers = new ArrayList<>();
   private final List<Driver> userDrivers = new ArrayList<>();
-  private final List<Place> places = new ArrayList<>();
-  private final Maintenance maintenance;
+  private final List<SimulatedNodeLocation> places = new ArrayList<>();
+  private final ClusterMaintenanceOperator maintenance;
   private final RandomSource random;
   private final SortedMap<String, String> sites = new TreeMap<>();
   private final FaultSchedule faults;
   private final long skewMillis;
 
-  SimulatedTarget(SimulatedWorld world, Topology topology, FaultMode mode, Maintenance.Kind work) {
+  SimulatedTarget(
+      SimulatedWorld world,
+      SimulatedSiteTopology topology,
+      FaultMode mode,
+      ClusterMaintenanceOperator.Kind work) {
     this.world = world;
     this.topology = topology;
-    cluster = new ServerCluster(world, topology.nodes(), new NodeSetup(mode));
+    cluster = new SimulatedServerCluster(world, topology.nodes(), new NodeSetup(mode));
     SimulatedMachine generator = world.addClient("generator", 1);
     generator.start(_ -> {});
     tasks = Objects.requireNonNull(generator.process());
     random = world.entropy("target");
-    maintenance = new Maintenance(work, this, cluster, random);
+    maintenance = new ClusterMaintenanceOperator(work, this, cluster, random);
     skewMillis = random.chance(0.3) ? random.between(1, 400) : 0;
-    boolean isPinned = work != Maintenance.Kind.SCALING && random.chance(0.4);
+    boolean isPinned = work != ClusterMaintenanceOperator.Kind.SCALING && random.chance(0.4);
     for (int i = 0; i < topology.nodes(); i++) {
       addPlace(i, isPinned);
     }
-    if (work == Maintenance.Kind.SCALING) {
+    if (work == ClusterMaintenanceOperator.Kind.SCALING) {
       places
           .get(random.below(places.size()))
           .nodes()
@@ -105,8 +109,8 @@ final class SimulatedTarget implements Target {
     SimulatedMachine node = cluster.machines().get(index);
     node.setClock(random.between(0, skewMillis));
     sites.put(node.name(), topology.site(index));
-    Place place =
-        new Place(
+    SimulatedNodeLocation place =
+        new SimulatedNodeLocation(
             new ArrayList<>(List.of(node)),
             world.addClient("c-" + node.name(), 1),
             new ArrayList<>());
@@ -130,7 +134,7 @@ final class SimulatedTarget implements Target {
     List<String> seeds = new ArrayList<>(cluster.addresses());
     Collections.rotate(seeds, -node);
     String joining = new NodeId(topology.nodes() + 1) + ":1";
-    if (maintenance.kind == Maintenance.Kind.SCALING && !seeds.contains(joining)) {
+    if (maintenance.kind == ClusterMaintenanceOperator.Kind.SCALING && !seeds.contains(joining)) {
       // It can become the only node that a new client reaches.
       seeds.add(joining);
     }
@@ -153,21 +157,21 @@ final class SimulatedTarget implements Target {
   }
 
   /// Creates the user and the flag, and runs the contract test.
-  Report run(Plan plan) {
-    Result created =
+  ContractReport run(ContractTestPlan plan) {
+    ContractResult created =
         change(
             new CatalogChange.SetUser(
                 new User(Request.USER, SimulatedDriver.USER_DIGEST, Map.of()),
                 CatalogChange.SetUser.Part.NEW));
     Invariant.check(created.isOk(), "cannot create the user: %s", created);
-    Result flagged = change(new CatalogChange.SetFlag(Flag.on(Request.FLAG)));
+    ContractResult flagged = change(new CatalogChange.SetFlag(Flag.on(Request.FLAG)));
     Invariant.check(flagged.isOk(), "cannot set the flag: %s", flagged);
-    Report report = Contract.run(plan, this);
+    ContractReport report = Contract.run(plan, this);
     new QuiescenceWait(this, cluster).afterDrop();
     return switch (topology.clients()) {
       case NEAR_ONE_NODE -> report;
-      case NEAR_ALL_NODES -> report.covering(Situation.NEARBY_CLIENTS);
-      case FAR_FROM_ALL_NODES -> report.covering(Situation.DISTANT_CLIENTS);
+      case NEAR_ALL_NODES -> report.covering(ContractCoverageCase.NEARBY_CLIENTS);
+      case FAR_FROM_ALL_NODES -> report.covering(ContractCoverageCase.DISTANT_CLIENTS);
     };
   }
 
@@ -181,7 +185,7 @@ final class SimulatedTarget implements Target {
   }
 
   /// Changes the catalog through any node.
-  Result change(CatalogChange change) {
+  ContractResult change(CatalogChange change) {
     return places.get(random.below(places.size())).drivers().getFirst().change(change);
   }
 
@@ -308,7 +312,7 @@ final class SimulatedTarget implements Target {
   public void startFaults() {
     start(
         () -> {
-          if (maintenance.kind == Maintenance.Kind.UPGRADE) {
+          if (maintenance.kind == ClusterMaintenanceOperator.Kind.UPGRADE) {
             maintenance.upgrade(faults);
           } else {
             faults.start();
@@ -322,7 +326,7 @@ final class SimulatedTarget implements Target {
   }
 
   @Override
-  public List<Fault> endFaults() {
+  public List<ContractFault> endFaults() {
     return tasks
         .steps()
         .await(
@@ -331,18 +335,18 @@ final class SimulatedTarget implements Target {
                     0,
                     () -> {
                       maintenance.end(faults);
-                      List<Fault> injected = faults.end();
+                      List<ContractFault> injected = faults.end();
                       long endNanos =
                           injected.stream()
-                              .filter(fault -> fault.kind() != Fault.Kind.MAINTENANCE)
-                              .mapToLong(Fault::toNanos)
+                              .filter(fault -> fault.kind() != ContractFault.Kind.MAINTENANCE)
+                              .mapToLong(ContractFault::toNanos)
                               .reduce(world.nowNanos(), Math::max);
                       world.at(endNanos, () -> wake(_ -> resume.accept(injected)));
                     }));
   }
 
   /// Runs the workers for migrations and global indexes on every node, as a server does.
-  private final class NodeSetup implements ServerCluster.Setup {
+  private final class NodeSetup implements SimulatedServerCluster.Setup {
     private final FaultMode mode;
 
     NodeSetup(FaultMode mode) {
@@ -380,7 +384,7 @@ final class SimulatedTarget implements Target {
           usual.collecting(),
           usual.admission(),
           usual.isOpen(),
-          hasFirstDisk ? usual.bootstrap() : Bootstrap.NEW_DISK,
+          hasFirstDisk ? usual.bootstrap() : ClusterBootstrapPolicy.NEW_DISK,
           maintenance.supportedBy(usual.self()));
     }
 
@@ -407,8 +411,8 @@ final class SimulatedTarget implements Target {
                       .findFirst()
                       .orElseThrow()),
               ClientApi.NODE,
-              Defects.ESCAPE);
-      new TableWorkers(
+              CallExceptionPolicy.ESCAPE);
+      new TableJobSupervisor(
               new JobContext(
                   client::submit,
                   loop,

@@ -40,7 +40,7 @@ final class FailureRecord {
 
   private FailureRecord() {}
 
-  static FailureRecord open(Checkout.Revision revision, String command, String message) {
+  static FailureRecord open(SourceTree.Revision revision, String command, String message) {
     FailureRecord record = new FailureRecord();
     FIELDS.forEach(name -> record.fields.put(name, ""));
     record.fields.put("status", "open");

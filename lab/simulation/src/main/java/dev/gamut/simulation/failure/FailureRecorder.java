@@ -20,7 +20,7 @@ public final class FailureRecorder {
   static final int OPEN_MAX = 20;
   static final int SIMILAR_MAX = 3;
 
-  private final Checkout.Revision revision;
+  private final SourceTree.Revision revision;
   private final boolean isCheckout;
   private final @Nullable Path directory;
 
@@ -31,9 +31,9 @@ public final class FailureRecorder {
   ///
   /// @param checkout from which the running code was built; null for a release
   /// @param directory for the records; null for that of the checkout, or else to only print them
-  public FailureRecorder(@Nullable Checkout checkout, @Nullable Path directory)
+  public FailureRecorder(@Nullable SourceTree checkout, @Nullable Path directory)
       throws InterruptedException {
-    this.revision = checkout == null ? Checkout.Revision.ofRelease() : checkout.revision();
+    this.revision = checkout == null ? SourceTree.Revision.ofRelease() : checkout.revision();
     this.isCheckout = checkout != null;
     this.directory = directory == null && checkout != null ? checkout.failures() : directory;
   }

@@ -1,8 +1,8 @@
 package dev.gamut.simulation.invariant;
 
 import dev.gamut.base.Invariant;
-import dev.gamut.node.strategy.replica.StepObserver.AcceptorKey;
-import dev.gamut.node.strategy.replica.StepObserver.BallotNumber;
+import dev.gamut.node.strategy.replica.IrreversibleStepObserver.AcceptorKey;
+import dev.gamut.node.strategy.replica.IrreversibleStepObserver.BallotNumber;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;

@@ -9,10 +9,10 @@ import dev.gamut.model.OperationId;
 import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.simulation.world.TappedConnections;
 import dev.gamut.wire.Envelope;
+import dev.gamut.wire.FrameSendTime;
 import dev.gamut.wire.MessageBatch;
 import dev.gamut.wire.OperationKind;
 import dev.gamut.wire.Request;
-import dev.gamut.wire.SendTime;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -58,7 +58,7 @@ public final class CarriedDeadlines implements TappedConnections.Tap {
   }
 
   private static void read(Bytes frame, Listener listener) {
-    ByteReader in = SendTime.messages(frame);
+    ByteReader in = FrameSendTime.messages(frame);
     try {
       while (in.remaining() > 0) {
         listener.hears(Request.read(new ByteReader(MessageBatch.next(in))));

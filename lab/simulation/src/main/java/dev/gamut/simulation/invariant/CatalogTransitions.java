@@ -19,7 +19,7 @@ final class CatalogTransitions {
   private CatalogTransitions() {}
 
   static void check(Catalog previous, Catalog next) {
-    String fault = CatalogRules.fault(next);
+    String fault = CatalogInvariants.fault(next);
     Invariant.check(fault == null, "%s", String.valueOf(fault));
     Invariant.check(
         previous.table(LocksTable.NAME) == null
@@ -52,8 +52,8 @@ final class CatalogTransitions {
       Invariant.check(
           (earlier != null && earlier.participants().contains(node))
               || previous.member(node) == null
-              || CatalogRules.takesReplicas(previous, node)
-              || CatalogRules.takesReplicas(next, node),
+              || CatalogInvariants.takesReplicas(previous, node)
+              || CatalogInvariants.takesReplicas(next, node),
           "catalog: %s is leaving, but receives a replica of %s",
           node,
           partition);

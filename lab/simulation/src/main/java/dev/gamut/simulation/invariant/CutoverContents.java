@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Compares the stored items of the source and the target of a conversion at its cutover. A store
 /// may lag behind its log, so only replicas that have reached the cutover are read.
-record CutoverContents(StoredReplicas replicas) {
+record CutoverContents(ReplicaStoreInspector replicas) {
   private static final long SKEW_MILLIS = 1_000;
   private static final Comparator<Item.Sibling> BY_VERSION =
       Comparator.comparing(Item.Sibling::version);
@@ -47,7 +47,7 @@ record CutoverContents(StoredReplicas replicas) {
   /// @param writes all of its writes, if it is leaderless
   record Position(long index, Frontier writes) {}
 
-  /// The cutover attempts in the stored [MigrationMarks] of a replica.
+  /// The cutover attempts in the stored [ReplicaMigrationProgress] of a replica.
   private record Attempts(long lockedFor, long openedFor) {}
 
   void check(Table source, Table target, Map<PartitionId, Position> positions) {
@@ -82,12 +82,14 @@ record CutoverContents(StoredReplicas replicas) {
     for (NodeId node : partition.replicas()) {
       MemoryStore store = intactStore(node, partition);
       Bytes applied =
-          store == null ? null : StoredReplicas.get(store, StoreKeys.position(partition.id()));
+          store == null
+              ? null
+              : ReplicaStoreInspector.get(store, StoreKeys.position(partition.id()));
       if (store != null
           && applied != null
           && attempts(store, partition).lockedFor() == attempt
           && AppliedPosition.decode(applied).index() >= position.index()
-          && FrontierGrowth.frontier(store, partition).coversAll(position.writes())) {
+          && FrontierGrowthInvariant.frontier(store, partition).coversAll(position.writes())) {
         return store;
       }
     }
@@ -97,14 +99,15 @@ record CutoverContents(StoredReplicas replicas) {
   /// Returns null while the node is down or installs a snapshot.
   private @Nullable MemoryStore intactStore(NodeId node, PartitionDescriptor partition) {
     MemoryStore store = replicas.running(node, partition.id());
-    return store == null || StoredReplicas.get(store, StoreKeys.installing(partition.id())) != null
+    return store == null
+            || ReplicaStoreInspector.get(store, StoreKeys.installing(partition.id())) != null
         ? null
         : store;
   }
 
   private static Attempts attempts(MemoryStore store, PartitionDescriptor partition)
       throws MalformedException {
-    Bytes record = StoredReplicas.get(store, StoreKeys.state(partition, "copy"));
+    Bytes record = ReplicaStoreInspector.get(store, StoreKeys.state(partition, "copy"));
     if (record == null) {
       return new Attempts(0, 0);
     }
@@ -118,7 +121,8 @@ record CutoverContents(StoredReplicas replicas) {
       throws MalformedException {
     Map<Key, Item> items = new LinkedHashMap<>();
     Bytes from = StoreKeys.itemsFrom(partition);
-    for (Store.Entry entry : StoredReplicas.entries(store, from, StoreKeys.itemsTo(partition))) {
+    for (Store.Entry entry :
+        ReplicaStoreInspector.entries(store, from, StoreKeys.itemsTo(partition))) {
       Key key = Key.fromEncodedKey(table.spec().partitionBy(), StoreKeys.encodedKeyOf(entry.key()));
       items.put(key, Item.decode(entry.value()));
     }

@@ -10,7 +10,7 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
 import dev.gamut.model.internal.TableState;
-import dev.gamut.node.strategy.replica.StepObserver.LeaderlessProgress;
+import dev.gamut.node.strategy.replica.IrreversibleStepObserver.LeaderlessProgress;
 import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.Result;
 import java.util.HashMap;
@@ -60,7 +60,7 @@ final class CutoverPreconditions {
   CutoverPreconditions(
       TransactionPreconditions transactions,
       LeaderlessPreconditions leaderless,
-      StoredReplicas replicas) {
+      ReplicaStoreInspector replicas) {
     this.transactions = transactions;
     this.leaderless = leaderless;
     this.contents = new CutoverContents(replicas);

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The change feed of every replica leads to its items, at any time: each change of a key begins
 /// with what the one before left, and the last one left what is there.
-public record FeedEquality(StoredReplicas replicas) {
-  // The positions of fields in the record of MigrationMarks.
+public record FeedEquality(ReplicaStoreInspector replicas) {
+  // The positions of fields in the record of ReplicaMigrationProgress.
   private static final int LOCKED_FOR = 0;
   private static final int OPENED_AT = 3;
 
@@ -38,14 +38,14 @@ public record FeedEquality(StoredReplicas replicas) {
         || TableState.of(table).isTarget()) {
       return null;
     }
-    return StoredReplicas.first(
+    return ReplicaStoreInspector.first(
         table,
         (partition, node) -> {
           MemoryStore store = replicas.running(node, partition.id());
           // Of a snapshot the items come before their changes.
           boolean isWhole =
               store != null
-                  && StoredReplicas.get(store, StoreKeys.installing(partition.id())) == null
+                  && ReplicaStoreInspector.get(store, StoreKeys.installing(partition.id())) == null
                   && !hasDroppedItems(store, partition);
           String wrong = store == null || !isWhole ? null : difference(table, partition, store);
           return wrong == null
@@ -62,7 +62,7 @@ public record FeedEquality(StoredReplicas replicas) {
   }
 
   private static long copyMark(MemoryStore store, PartitionDescriptor partition, int field) {
-    Bytes marks = StoredReplicas.get(store, StoreKeys.state(partition, "copy"));
+    Bytes marks = ReplicaStoreInspector.get(store, StoreKeys.state(partition, "copy"));
     if (marks == null) {
       return 0;
     }
@@ -84,7 +84,7 @@ public record FeedEquality(StoredReplicas replicas) {
     Map<Bytes, @Nullable Item> last = new HashMap<>();
     Store.Range all = ChangeFeed.all(partition);
     long openedAt = copyMark(store, partition, OPENED_AT);
-    for (Store.Entry entry : StoredReplicas.entries(store, all.from(), all.to())) {
+    for (Store.Entry entry : ReplicaStoreInspector.entries(store, all.from(), all.to())) {
       if (StoreKeys.changeIndex(entry.key()) <= openedAt) {
         // Consumers start after the announcements of aborted cutovers.
         continue;
@@ -106,7 +106,8 @@ public record FeedEquality(StoredReplicas replicas) {
       }
     }
     for (Map.Entry<Bytes, @Nullable Item> each : last.entrySet()) {
-      Bytes stored = StoredReplicas.get(store, StoreKeys.item(partition.table(), each.getKey()));
+      Bytes stored =
+          ReplicaStoreInspector.get(store, StoreKeys.item(partition.table(), each.getKey()));
       Item held = stored == null ? null : ItemWriter.decode(stored);
       held =
           isOrdered || held == null ? held : values(table.spec().quorums().conflict().shown(held));

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 final class GroupLogs {
   private static final int LISTS_MAX = 4;
 
-  private final ByEntry<Written> written = new ByEntry<>();
-  private final Map<NodeId, ReplicaLogs> replicas = new HashMap<>();
+  private final LogEntryObservations<Written> written = new LogEntryObservations<>();
+  private final Map<NodeId, ObservedReplicaLogs> replicas = new HashMap<>();
   private @Nullable Applied[] applied = new Applied[64];
   private @Nullable Applied newest;
 
@@ -50,8 +50,8 @@ final class GroupLogs {
     return latest != null && latest.nodes().contains(node);
   }
 
-  ReplicaLogs logs(NodeId node) {
-    return replicas.computeIfAbsent(node, _ -> new ReplicaLogs());
+  ObservedReplicaLogs logs(NodeId node) {
+    return replicas.computeIfAbsent(node, _ -> new ObservedReplicaLogs());
   }
 
   long appliedAnywhere() {
@@ -139,7 +139,7 @@ final class GroupLogs {
   }
 
   private boolean hasDurable(NodeId voter, LogEntry entry) {
-    ReplicaLogs logs = replicas.get(voter);
+    ObservedReplicaLogs logs = replicas.get(voter);
     return logs != null && logs.holdDurably(entry);
   }
 }

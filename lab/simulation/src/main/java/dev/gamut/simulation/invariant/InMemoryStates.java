@@ -10,9 +10,9 @@ import java.util.Map;
 /// Checks that the state machines of a partition have the same state in memory at each log
 /// position.
 ///
-/// [AppliedStates] compares the stores, which are equal if all replicas fail to save the same
-/// change. Such a change, or one that is saved but not loaded, is missing only from the memory of a
-/// replica that has restarted or installed a snapshot.
+/// [AppliedStateEquality] compares the stores, which are equal if all replicas fail to save the
+/// same change. Such a change, or one that is saved but not loaded, is missing only from the memory
+/// of a replica that has restarted or installed a snapshot.
 final class InMemoryStates {
   private final Map<Part, First> firsts = new HashMap<>();
 

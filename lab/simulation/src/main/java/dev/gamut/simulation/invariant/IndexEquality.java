@@ -6,7 +6,7 @@ import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Item;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
-import dev.gamut.node.statemachine.DerivedEntries;
+import dev.gamut.node.statemachine.IndexAndExpiryEntries;
 import dev.gamut.node.statemachine.ItemWriter;
 import dev.gamut.node.statemachine.LocalIndexes;
 import dev.gamut.node.statemachine.StoreKeys;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Every replica has in each index that it has built exactly the entries of its own items, at any
 /// time; and in the end it has built all, and let go of items whose time is up.
-public record IndexEquality(StoredReplicas replicas) {
+public record IndexEquality(ReplicaStoreInspector replicas) {
   /// What some replica does not do yet that it must in the end; null for nothing.
   ///
   /// @param millis the true time
@@ -39,7 +39,7 @@ public record IndexEquality(StoredReplicas replicas) {
   }
 
   private @Nullable String each(Table table, boolean areAllNeeded, Look look) {
-    return StoredReplicas.first(
+    return ReplicaStoreInspector.first(
         table,
         (partition, node) -> {
           MemoryStore store = replicas.running(node, partition.id());
@@ -54,7 +54,8 @@ public record IndexEquality(StoredReplicas replicas) {
   private static SortedMap<Bytes, Item> items(PartitionDescriptor partition, MemoryStore store) {
     SortedMap<Bytes, Item> items = new TreeMap<>();
     Bytes end = StoreKeys.itemsTo(partition);
-    for (Store.Entry entry : StoredReplicas.entries(store, StoreKeys.itemsFrom(partition), end)) {
+    for (Store.Entry entry :
+        ReplicaStoreInspector.entries(store, StoreKeys.itemsFrom(partition), end)) {
       items.put(StoreKeys.encodedKeyOf(entry.key()), ItemWriter.decode(entry.value()));
     }
     return items;
@@ -68,7 +69,7 @@ public record IndexEquality(StoredReplicas replicas) {
       }
     }
     for (IndexSpec index : table.indexes()) {
-      if (!LocalIndexes.isBuilt(partition, index, key -> StoredReplicas.get(store, key))) {
+      if (!LocalIndexes.isBuilt(partition, index, key -> ReplicaStoreInspector.get(store, key))) {
         return "has not built " + index;
       }
     }
@@ -83,15 +84,15 @@ public record IndexEquality(StoredReplicas replicas) {
     }
     SortedMap<Bytes, Item> items = items(partition, store);
     for (IndexSpec index : table.indexes()) {
-      if (!LocalIndexes.isBuilt(partition, index, key -> StoredReplicas.get(store, key))) {
+      if (!LocalIndexes.isBuilt(partition, index, key -> ReplicaStoreInspector.get(store, key))) {
         continue;
       }
       Store.Range range = LocalIndexes.entries(partition, index.id(), Bytes.EMPTY, null);
       SortedMap<Bytes, Bytes> held = new TreeMap<>();
-      StoredReplicas.entries(store, range.from(), range.to())
+      ReplicaStoreInspector.entries(store, range.from(), range.to())
           .forEach(entry -> held.put(StoreKeys.positionOf(entry.key()), entry.value()));
       SortedMap<Bytes, Bytes> wanted = new TreeMap<>();
-      DerivedEntries entries = DerivedEntries.of(index);
+      IndexAndExpiryEntries entries = IndexAndExpiryEntries.of(index);
       items.forEach(
           (encodedKey, item) ->
               entries

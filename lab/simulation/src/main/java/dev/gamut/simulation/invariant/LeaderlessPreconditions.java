@@ -11,7 +11,7 @@ import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.internal.GuaranteedCopies;
 import dev.gamut.model.internal.TableState;
-import dev.gamut.node.strategy.replica.StepObserver.LeaderlessProgress;
+import dev.gamut.node.strategy.replica.IrreversibleStepObserver.LeaderlessProgress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

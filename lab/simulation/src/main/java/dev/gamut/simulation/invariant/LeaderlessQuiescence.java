@@ -1,6 +1,6 @@
 package dev.gamut.simulation.invariant;
 
-import static dev.gamut.simulation.invariant.NodeMemory.at;
+import static dev.gamut.simulation.invariant.NodeMemoryInspector.at;
 
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.Bytes;
@@ -18,7 +18,7 @@ import dev.gamut.model.internal.TableState;
 import dev.gamut.node.Node;
 import dev.gamut.node.shard.Shard;
 import dev.gamut.node.shard.Shards;
-import dev.gamut.node.statemachine.InheritedWrites;
+import dev.gamut.node.statemachine.MigratedWriteOutcomes;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.node.strategy.leaderless.LeaderlessReplica;
 import dev.gamut.node.strategy.leaderless.state.ClientSequences;
@@ -100,11 +100,12 @@ public final class LeaderlessQuiescence {
   private static final List<String> FRONTIERS =
       names("core.antiEntropy.", "seen common convergedWrites.implicit");
 
-  private final StoredReplicas replicas;
+  private final ReplicaStoreInspector replicas;
   private final Function<NodeId, @Nullable Node> nodes;
   private final SortedSet<String> findings = new TreeSet<>();
 
-  public LeaderlessQuiescence(StoredReplicas replicas, Function<NodeId, @Nullable Node> nodes) {
+  public LeaderlessQuiescence(
+      ReplicaStoreInspector replicas, Function<NodeId, @Nullable Node> nodes) {
     this.replicas = replicas;
     this.nodes = nodes;
   }
@@ -143,7 +144,7 @@ public final class LeaderlessQuiescence {
 
   private void checkNode(
       Catalog catalog, Node node, Map<PartitionId, Map<Long, SequenceWindow>> numbers) {
-    checkPending(node.self().toString(), new NodeMemory(at(node, "causal"), CAUSAL));
+    checkPending(node.self().toString(), new NodeMemoryInspector(at(node, "causal"), CAUSAL));
     for (Table table : catalog.tables().values()) {
       // The tables of an unfinished migration are not idle, and its target exchanges nothing.
       if (TableState.of(table).isTarget()
@@ -164,7 +165,7 @@ public final class LeaderlessQuiescence {
     }
   }
 
-  private void checkPending(String name, NodeMemory memory) {
+  private void checkPending(String name, NodeMemoryInspector memory) {
     for (String field : PENDING) {
       expect(memory.retained(List.of(field)) == null, name, "retains " + field);
     }
@@ -172,7 +173,7 @@ public final class LeaderlessQuiescence {
 
   private void checkReplica(
       String name, Table table, PartitionDescriptor partition, LeaderlessReplica replica) {
-    checkPending(name, new NodeMemory(replica, NODE, PROTOCOL));
+    checkPending(name, new NodeMemoryInspector(replica, NODE, PROTOCOL));
     for (String path : EPOCHS) {
       expect(at(replica, path).equals(partition.epoch()), name, "has an outdated " + path);
     }
@@ -225,7 +226,7 @@ public final class LeaderlessQuiescence {
     }
     expect(stored.equals(held), name, "has not stored its write numbers");
     // Each node evicts expired clients by itself.
-    if (!held.containsKey(InheritedWrites.EVICTED_IDS)) {
+    if (!held.containsKey(MigratedWriteOutcomes.EVICTED_IDS)) {
       Map<Long, SequenceWindow> shared = new TreeMap<>();
       machine.listSequences((client, used) -> shared.merge(client, used, SequenceWindow::union));
       expect(

@@ -16,10 +16,10 @@ import dev.gamut.model.lock.ClaimId;
 import dev.gamut.model.lock.LockRequest;
 import dev.gamut.node.statemachine.Command;
 import dev.gamut.node.statemachine.LogEntry;
-import dev.gamut.node.strategy.replica.StepObserver;
-import dev.gamut.node.strategy.replica.StepObserver.AcceptorKey;
-import dev.gamut.node.strategy.replica.StepObserver.BallotNumber;
-import dev.gamut.node.strategy.replica.StepObserver.LeaderlessProgress;
+import dev.gamut.node.strategy.replica.IrreversibleStepObserver;
+import dev.gamut.node.strategy.replica.IrreversibleStepObserver.AcceptorKey;
+import dev.gamut.node.strategy.replica.IrreversibleStepObserver.BallotNumber;
+import dev.gamut.node.strategy.replica.IrreversibleStepObserver.LeaderlessProgress;
 import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.MigrationRequest;
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 /// turn it into visible damage.
 ///
 /// Steps in a replicated log are checked when the first replica applies them. Nodes report the
-/// others to a [StepObserver].
+/// others to a [IrreversibleStepObserver].
 ///
 /// A failure message starts with the name of the precondition:
 ///
@@ -80,7 +80,7 @@ import org.jspecify.annotations.Nullable;
 /// only if each source partition has a running replica that has reached the lock. The removal of
 /// acceptor state and of change feed entries is checked only by its effects.
 public final class Preconditions {
-  private final StoredReplicas replicas;
+  private final ReplicaStoreInspector replicas;
   private final Function<NodeId, @Nullable Catalog> nodeCatalogs;
   private final CommittedCatalog catalog;
   private final Map<PartitionId, MembershipPreconditions> groups = new HashMap<>();
@@ -97,7 +97,7 @@ public final class Preconditions {
   /// @param nodeCatalogs returns the catalog that a node has applied, or null if it is not running
   public Preconditions(
       SimulatedWorld world,
-      StoredReplicas replicas,
+      ReplicaStoreInspector replicas,
       Catalog first,
       Function<NodeId, @Nullable Catalog> nodeCatalogs) {
     this.replicas = replicas;
@@ -122,7 +122,7 @@ public final class Preconditions {
 
   /// Describes the operations that have started and not completed.
   public List<String> pendingOperations() {
-    List<String> pending = new ArrayList<>(PendingOperations.in(catalog.get()));
+    List<String> pending = new ArrayList<>(PendingCatalogOperations.in(catalog.get()));
     pending.addAll(transactions.unfinished());
     return pending;
   }
@@ -218,7 +218,7 @@ public final class Preconditions {
   }
 
   /// The steps of one process of a node.
-  final class NodeSteps implements StepObserver {
+  final class NodeSteps implements IrreversibleStepObserver {
     private final NodeId node;
     private final boolean mayLose;
     private final AcceptorPreconditions acceptors;

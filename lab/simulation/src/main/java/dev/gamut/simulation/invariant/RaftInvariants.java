@@ -12,9 +12,9 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.node.statemachine.Command;
 import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.node.statemachine.StoreKeys;
+import dev.gamut.node.strategy.replica.IrreversibleStepObserver;
 import dev.gamut.node.strategy.replica.ReplicaObserver;
 import dev.gamut.node.strategy.replica.ReplicaObserver.Voters;
-import dev.gamut.node.strategy.replica.StepObserver;
 import dev.gamut.simulation.invariant.GroupLogs.Applied;
 import dev.gamut.simulation.invariant.GroupLogs.Written;
 import dev.gamut.simulation.world.SimulatedMachine;
@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 /// - replicas only go forward: none on a sound disk takes a snapshot that is older than what it has
 ///   applied, unless it then knows that it lacks something;
 /// - quorum durability: when an entry is applied first, a majority of the voters has it durable;
-/// - voters keep what they counted for: see [ReplicaLogs];
+/// - voters keep what they counted for: see [ObservedReplicaLogs];
 /// - own durability: a node applies what its own journal holds;
 /// - journals keep what they said was durable, or know that they are damaged;
 ///
@@ -145,7 +145,7 @@ public final class RaftInvariants {
     }
 
     @Override
-    public StepObserver steps() {
+    public IrreversibleStepObserver steps() {
       return steps;
     }
 
@@ -193,7 +193,7 @@ public final class RaftInvariants {
     /// A damaged disk may lose its tail as in a crash: a bad record there looks like a torn one.
     /// What had been durable for a while must be missed, unless writes were lost that claimed
     /// success. What was being replaced may be there, or what replaces it, or a part of that.
-    private void checkKept(PartitionId partition, ReplicaLogs logs, RecoveredState start) {
+    private void checkKept(PartitionId partition, ObservedReplicaLogs logs, RecoveredState start) {
       MirroredLog log = logs.durable();
       if (mayLose && hasLostWrites()) {
         return;
@@ -321,7 +321,7 @@ public final class RaftInvariants {
 
     private boolean isIncomplete(PartitionId partition) {
       MemoryStore store = machine.storeOf(partition);
-      return store != null && StoredReplicas.get(store, StoreKeys.behind(partition)) != null;
+      return store != null && ReplicaStoreInspector.get(store, StoreKeys.behind(partition)) != null;
     }
 
     @Override
@@ -447,7 +447,7 @@ public final class RaftInvariants {
     static final long UNKNOWN = -1;
 
     final GroupLogs group;
-    final ReplicaLogs logs;
+    final ObservedReplicaLogs logs;
     final ReadFreshness reads = new ReadFreshness();
 
     /// Who votes, by the lists that this process has appended, from their indexes on.

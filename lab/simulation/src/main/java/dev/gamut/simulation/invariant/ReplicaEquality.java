@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Replicas that have applied the same entries hold the same bytes: items, and the outcomes of
 /// writes beside them.
-public record ReplicaEquality(StoredReplicas replicas) {
+public record ReplicaEquality(ReplicaStoreInspector replicas) {
   /// What differs in a partition; null when nothing does.
   @Nullable
   public String difference(PartitionDescriptor partition) {
@@ -78,11 +78,13 @@ public record ReplicaEquality(StoredReplicas replicas) {
 
   private List<Store.Entry> contents(NodeId node, PartitionDescriptor partition) {
     MemoryStore store = replicas.running(node, partition.id());
-    return store == null ? List.of() : StoredReplicas.contents(store, partition);
+    return store == null ? List.of() : ReplicaStoreInspector.contents(store, partition);
   }
 
   private @Nullable Bytes position(NodeId node, PartitionDescriptor partition) {
     MemoryStore store = replicas.running(node, partition.id());
-    return store == null ? null : StoredReplicas.get(store, StoreKeys.position(partition.id()));
+    return store == null
+        ? null
+        : ReplicaStoreInspector.get(store, StoreKeys.position(partition.id()));
   }
 }

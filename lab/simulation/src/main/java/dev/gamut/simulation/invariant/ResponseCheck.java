@@ -9,10 +9,10 @@ import dev.gamut.io.Connection;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.simulation.world.TappedConnections;
+import dev.gamut.wire.FrameSendTime;
 import dev.gamut.wire.MessageBatch;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Response;
-import dev.gamut.wire.SendTime;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -129,7 +129,7 @@ public final class ResponseCheck implements Connection.Handler {
   private static <T> List<T> decode(
       Bytes frame, Decoder<T> decoder, BiConsumer<T, ByteWriter> encoder) {
     List<T> messages = new ArrayList<>();
-    ByteReader in = SendTime.messages(frame);
+    ByteReader in = FrameSendTime.messages(frame);
     try {
       while (in.remaining() > 0) {
         Bytes encoded = MessageBatch.next(in);

@@ -123,7 +123,7 @@ public final class TransientState {
   private @Nullable String poll(NodeId node, Object root, List<String> all, String... packages) {
     List<String> fields = remaining.computeIfAbsent(root, _ -> new ArrayList<>(all));
     if (!fields.isEmpty()) {
-      NodeMemory memory = new NodeMemory(root, packages);
+      NodeMemoryInspector memory = new NodeMemoryInspector(root, packages);
       fields.removeIf(field -> memory.retained(List.of(field)) == null);
     }
     return fields.isEmpty() ? null : "quiescence: " + node + " never clears " + fields;

@@ -2,7 +2,7 @@ package dev.gamut.simulation.nemesis;
 
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.SeededRandom;
-import dev.gamut.simulation.world.Fault;
+import dev.gamut.simulation.world.SimulatedFault;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
 
@@ -39,7 +39,7 @@ record ClockNemesis(SimulatedWorld world, SeededRandom draws, ActiveFaults lasti
     long offset = 1L << draws.between(2, 18);
     long period = MILLI << draws.between(0, 10);
     world.note(machine + "'s wall clock strobes by " + offset + " ms");
-    Fault fault = world.fault(FaultKind.CLOCK_STROBED);
+    SimulatedFault fault = world.fault(FaultKind.CLOCK_STROBED);
     lastings.alternate(
         period,
         away -> machine.clock().jumpTo(away ? offset : 0, away ? fault : null),

@@ -2,8 +2,8 @@ package dev.gamut.simulation.nemesis;
 
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.SeededRandom;
-import dev.gamut.simulation.world.Fault;
 import dev.gamut.simulation.world.NetworkPartition;
+import dev.gamut.simulation.world.SimulatedFault;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedNetwork;
 import dev.gamut.simulation.world.SimulatedWorld;
@@ -32,7 +32,7 @@ record LeaderNemesis(
       return;
     }
     List<SimulatedMachine> others = others(leader);
-    Fault fault = world.fault(FaultKind.LEADER_OUTLIVED);
+    SimulatedFault fault = world.fault(FaultKind.LEADER_OUTLIVED);
     NetworkPartition clients = network.newCut(FaultKind.LEADER_OUTLIVED);
     SimulatedMachine reader = placeClients(clients, leader, others);
     cutFor(clients, 3 * SECOND, 10 * SECOND);
@@ -48,11 +48,11 @@ record LeaderNemesis(
   /// How late answers to a leader are.
   private final class Lateness {
     private final Outlived who;
-    private final Fault fault;
+    private final SimulatedFault fault;
     private long nanos;
     private boolean stopped;
 
-    Lateness(Outlived who, Fault fault) {
+    Lateness(Outlived who, SimulatedFault fault) {
       this.who = who;
       this.fault = fault;
     }
@@ -81,7 +81,7 @@ record LeaderNemesis(
       }
     }
 
-    private void delayBy(long late, @Nullable Fault cause) {
+    private void delayBy(long late, @Nullable SimulatedFault cause) {
       who.others().forEach(other -> network.link(other, who.leader()).delayBy(late, cause));
     }
 

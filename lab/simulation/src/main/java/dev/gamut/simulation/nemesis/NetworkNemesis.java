@@ -2,9 +2,9 @@ package dev.gamut.simulation.nemesis;
 
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.SeededRandom;
-import dev.gamut.simulation.world.Fault;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.simulation.world.SimulatedConnection;
+import dev.gamut.simulation.world.SimulatedFault;
 import dev.gamut.simulation.world.SimulatedLink;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedNetwork;
@@ -137,7 +137,7 @@ record NetworkNemesis(
     SimulatedMachine from = victims.anyNode();
     SimulatedMachine only = draws.chance(0.5) ? victims.anyNode() : null;
     double slowness = 10 * (1 + draws.below(100));
-    Fault fault = world.fault(FaultKind.LINK_SLOW);
+    SimulatedFault fault = world.fault(FaultKind.LINK_SLOW);
     List<SimulatedLink> links =
         victims.nodes().stream()
             .filter(to -> only == null || only == to)

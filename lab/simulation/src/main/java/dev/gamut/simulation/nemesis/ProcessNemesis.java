@@ -3,7 +3,7 @@ package dev.gamut.simulation.nemesis;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.SeededRandom;
 import dev.gamut.simulation.world.CompactionDebt;
-import dev.gamut.simulation.world.Fault;
+import dev.gamut.simulation.world.SimulatedFault;
 import dev.gamut.simulation.world.SimulatedLoop;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedProcess;
@@ -182,7 +182,7 @@ record ProcessNemesis(
   void slowCompaction(@Nullable SimulatedMachine node) {
     SimulatedProcess process = node == null ? null : node.process();
     if (process != null) {
-      Fault fault = world.fault(FaultKind.COMPACTION_SLOW);
+      SimulatedFault fault = world.fault(FaultKind.COMPACTION_SLOW);
       long bytesMax = 1L << draws.between(13, 19);
       long bytesPerSecond = bytesMax * draws.below(5) / 8;
       for (SimulatedStore store : process.stores()) {
@@ -198,7 +198,7 @@ record ProcessNemesis(
   void slowReads(@Nullable SimulatedMachine node) {
     SimulatedProcess process = node == null ? null : node.process();
     if (process != null) {
-      Fault fault = world.fault(FaultKind.READS_SLOW);
+      SimulatedFault fault = world.fault(FaultKind.READS_SLOW);
       long meanNanos = MILLI << draws.below(6);
       process.stores().forEach(store -> store.slowReads(meanNanos, fault));
       lastings.add(
@@ -209,7 +209,7 @@ record ProcessNemesis(
   void stallStores(@Nullable SimulatedMachine node) {
     SimulatedProcess process = node == null ? null : node.process();
     if (process != null) {
-      Fault fault = world.fault(FaultKind.STORE_STALLED);
+      SimulatedFault fault = world.fault(FaultKind.STORE_STALLED);
       process.stores().forEach(store -> store.stall(fault));
       lastings.add(
           () -> process.stores().forEach(store -> store.stall(null)), 50 * MILLI, 10 * SECOND);

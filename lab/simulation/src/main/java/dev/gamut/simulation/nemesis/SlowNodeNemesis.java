@@ -3,10 +3,10 @@ package dev.gamut.simulation.nemesis;
 import dev.gamut.base.PartitionId;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.SeededRandom;
-import dev.gamut.simulation.world.Fault;
 import dev.gamut.simulation.world.MessageFaults;
 import dev.gamut.simulation.world.MessageFormat.Message;
 import dev.gamut.simulation.world.NetworkPartition;
+import dev.gamut.simulation.world.SimulatedFault;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.simulation.world.SimulatedWorld;
@@ -48,7 +48,7 @@ final class SlowNodeNemesis {
       return;
     }
     long nanos = draws.between(NANOS_MIN, NANOS_MAX);
-    Fault fault = world.fault(FaultKind.REPLICA_LAGGING);
+    SimulatedFault fault = world.fault(FaultKind.REPLICA_LAGGING);
     Runnable end = draws.chance(0.15) ? stallApply(node, fault) : holdMessages(node, fault);
     isLagging = true;
     active.add(
@@ -64,7 +64,7 @@ final class SlowNodeNemesis {
   }
 
   /// The node continues to log and acknowledge entries, but cannot apply them.
-  private Runnable stallApply(SimulatedMachine node, Fault fault) {
+  private Runnable stallApply(SimulatedMachine node, SimulatedFault fault) {
     SimulatedProcess process = Objects.requireNonNull(node.process());
     world.note(node + " lags: its stores accept no writes");
     process.stores().forEach(store -> store.stall(fault));
@@ -72,7 +72,7 @@ final class SlowNodeNemesis {
   }
 
   /// A replica that misses only data still receives heartbeats and answers reads and votes.
-  private Runnable holdMessages(SimulatedMachine node, Fault fault) {
+  private Runnable holdMessages(SimulatedMachine node, SimulatedFault fault) {
     Scope scope = Scope.values()[draws.below(Scope.values().length)];
     int parity = draws.below(2);
     boolean onlyData = draws.chance(0.65);
@@ -137,7 +137,7 @@ final class SlowNodeNemesis {
     if (process == null || isOverloaded) {
       return;
     }
-    Fault fault = world.fault(FaultKind.NODE_OVERLOADED);
+    SimulatedFault fault = world.fault(FaultKind.NODE_OVERLOADED);
     int symptoms = draws.below(3);
     long turnNanos = symptoms == 0 ? 0 : draws.between(5 * MILLI, 120 * MILLI);
     world.note(node + " is overloaded: loop iterations take up to " + turnNanos / MILLI + " ms");
@@ -158,7 +158,8 @@ final class SlowNodeNemesis {
         NANOS_MAX);
   }
 
-  private static void slowDown(SimulatedProcess process, long turnNanos, @Nullable Fault fault) {
+  private static void slowDown(
+      SimulatedProcess process, long turnNanos, @Nullable SimulatedFault fault) {
     for (int i = 0; i < process.loops().size(); i++) {
       process.loop(i).slowDown(turnNanos, fault);
     }

@@ -2,9 +2,9 @@ package dev.gamut.simulation.nemesis;
 
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.SeededRandom;
-import dev.gamut.simulation.world.Fault;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.simulation.world.ProtocolStep;
+import dev.gamut.simulation.world.SimulatedFault;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.simulation.world.SimulatedWorld;
@@ -202,7 +202,7 @@ final class StepFault {
   private void stallStores() {
     SimulatedProcess process = victim.process();
     if (process != null) {
-      Fault fault = world.fault(FaultKind.STORE_STALLED);
+      SimulatedFault fault = world.fault(FaultKind.STORE_STALLED);
       world.after(0, () -> unlessOver(() -> process.stores().forEach(each -> each.stall(fault))));
       repairs.add(() -> process.stores().forEach(each -> each.stall(null)));
     }

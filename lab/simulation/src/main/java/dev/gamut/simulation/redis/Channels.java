@@ -3,9 +3,9 @@ package dev.gamut.simulation.redis;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Invariant;
 import dev.gamut.redis.RedisHost;
-import dev.gamut.redis.cluster.Broker;
-import dev.gamut.redis.cluster.Topic;
-import dev.gamut.redis.command.Publication;
+import dev.gamut.redis.cluster.PubSubBroker;
+import dev.gamut.redis.cluster.PubSubTopic;
+import dev.gamut.redis.command.PubSubMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
@@ -19,7 +19,7 @@ final class Channels {
 
   private final List<Listener> listeners = new ArrayList<>();
 
-  private static final class Listener implements Broker.Subscriber {
+  private static final class Listener implements PubSubBroker.Subscriber {
     final RedisCaller caller;
     final NavigableSet<Long> received = new TreeSet<>();
     boolean isSubscribed;
@@ -30,7 +30,7 @@ final class Channels {
     }
 
     @Override
-    public void deliver(Topic topic, Publication message) {
+    public void deliver(PubSubTopic topic, PubSubMessage message) {
       if (isSubscribed) {
         Invariant.check(
             received.add(Long.parseLong(message.payload().toUtf8())),
@@ -50,8 +50,8 @@ final class Channels {
 
   /// Returns a step that subscribes again after an interruption.
   Runnable subscriber(RedisCaller caller) {
-    List<Topic> topics = List.of(new Topic(Topic.Kind.PATTERN, Bytes.utf8("n*")));
-    Broker broker = caller.service.broker();
+    List<PubSubTopic> topics = List.of(new PubSubTopic(PubSubTopic.Kind.PATTERN, Bytes.utf8("n*")));
+    PubSubBroker broker = caller.service.broker();
     Listener[] current = new Listener[1];
     return () -> {
       if (current[0] == null || current[0].isInterrupted) {

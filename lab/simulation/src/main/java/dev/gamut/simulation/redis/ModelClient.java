@@ -6,7 +6,7 @@ import dev.gamut.base.RandomSource;
 import dev.gamut.base.Text;
 import dev.gamut.base.Version;
 import dev.gamut.redis.command.Job;
-import dev.gamut.redis.optimistic.MissingWatches;
+import dev.gamut.redis.optimistic.WatchedMissingKeys;
 import dev.gamut.redis.protocol.Resp;
 import dev.gamut.simulation.redis.RedisCaller.Answer;
 import dev.gamut.simulation.redis.model.ModelDatabase;
@@ -93,7 +93,7 @@ final class ModelClient {
         caller.progress.isReadOnly()
             && keys.table.equals(RedisRun.TABLE)
             && !text.matches("(?s).*\\b(script|keys|scan|dbsize|randomkey)\\b.*")
-            && (caller.progress.phase == Progress.Phase.DETACHED
+            && (caller.progress.phase == RedisRunProgress.Phase.DETACHED
                 || !text.matches("(?s).*(eval|block).*"));
     Answer last = keys.run(caller, jobs).getLast();
     Invariant.check(
@@ -124,7 +124,7 @@ final class ModelClient {
     List<Job.Watched> states = names.isEmpty() ? List.of() : caller.watch(watched.table, names);
     List<Job.Watched> own = isOwn ? states : caller.watch(keys.table, List.of(ownKey));
     watched.model.watch(names);
-    MissingWatches missing = new MissingWatches();
+    WatchedMissingKeys missing = new WatchedMissingKeys();
     if (states.isEmpty()
         || own.isEmpty()
         || !caller.track(missing, watched.table, states)

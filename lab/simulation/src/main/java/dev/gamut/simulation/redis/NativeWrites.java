@@ -10,7 +10,7 @@ import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
 import dev.gamut.model.Value;
 import dev.gamut.redis.command.Job;
-import dev.gamut.redis.optimistic.TableClient;
+import dev.gamut.redis.optimistic.RedisTableClient;
 import dev.gamut.redis.protocol.Resp;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +24,7 @@ final class NativeWrites {
 
   private NativeWrites() {}
 
-  static void race(RedisCaller caller, RedisShape shape) {
+  static void race(RedisCaller caller, RedisRunTopology shape) {
     String prefix = "raced:" + caller.entropy.nextLong() + ":";
     List<String> keys = IntStream.range(0, KEY_COUNT).mapToObj(i -> prefix + i).toList();
     List<Reply> replies = new ArrayList<>();
@@ -49,7 +49,7 @@ final class NativeWrites {
     List<RedisCaller.Answer> values =
         caller.pipeline(keys.stream().map(key -> "getdel " + key).toList());
     for (int i = 0; i <= replies.size(); i++) {
-      if ((i == 0 || TableClient.isDone(replies.get(i - 1))) && !values.get(i).isError()) {
+      if ((i == 0 || RedisTableClient.isDone(replies.get(i - 1))) && !values.get(i).isError()) {
         String suffix =
             appended.isEmpty() ? ".?" : i > 0 && appended.get(i).equals(Resp.of(1)) ? "" : ".";
         String value = String.join("", values.get(i).strings());
@@ -85,7 +85,7 @@ final class NativeWrites {
   /// Stops at the first failure.
   private static List<Reply> overwrite(RedisCaller caller, List<String> keys) {
     List<Reply> replies = new ArrayList<>();
-    while (replies.size() < keys.size() && replies.stream().allMatch(TableClient::isDone)) {
+    while (replies.size() < keys.size() && replies.stream().allMatch(RedisTableClient::isDone)) {
       caller.sleep(caller.entropy.below(30_000_000));
       replies.add(
           caller.callNative(

@@ -3,12 +3,12 @@ package dev.gamut.simulation.redis;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.RandomSource;
-import dev.gamut.redis.command.CommandTable;
 import dev.gamut.redis.command.Job;
+import dev.gamut.redis.command.RedisCommandTable;
 import dev.gamut.redis.protocol.Resp;
 import dev.gamut.simulation.redis.RedisCaller.Answer;
-import dev.gamut.simulation.redis.model.CommandGenerator;
 import dev.gamut.simulation.redis.model.ModelDatabase;
+import dev.gamut.simulation.redis.model.RedisCommandGenerator;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
 /// Keys of one database that only one client uses, and their model. It outlives the client's node.
 final class OwnKeys {
   /// A gateway sends the commands that list keys to an executor only within a transaction. A pop
-  /// outside of one may be undone later, which [Queues] checks.
+  /// outside of one may be undone later, which [RedisQueueWorkload] checks.
   private static final Pattern IN_TRANSACTION =
       Pattern.compile("keys|scan|dbsize|randomkey|script|b.m?pop(min|max)?");
 
   final String table;
   final boolean hasExecutor;
   final ModelDatabase model;
-  final CommandGenerator generator;
+  final RedisCommandGenerator generator;
 
   private final boolean hasTransactions;
 
@@ -46,19 +46,19 @@ final class OwnKeys {
     this.hasExecutor = hasExecutor;
     this.hasTransactions = hasTransactions;
     this.model = new ModelDatabase(nowMillis);
-    this.generator = new CommandGenerator(random, model, prefix, hasExecutor);
+    this.generator = new RedisCommandGenerator(random, model, prefix, hasExecutor);
   }
 
   boolean isInDoubt() {
     return !inDoubt.isEmpty();
   }
 
-  List<Job.Command> nextCommands(CommandTable known, int count, boolean mayWrite) {
+  List<Job.Command> nextCommands(RedisCommandTable known, int count, boolean mayWrite) {
     List<Job.Command> commands = new ArrayList<>();
     // A table without transactions would reject most longer writes.
     while (commands.size() < (hasTransactions || !mayWrite ? count : 1)) {
       List<String> words = generator.next(mayWrite);
-      String script = CommandGenerator.scriptOf(words);
+      String script = RedisCommandGenerator.scriptOf(words);
       if (script != null) {
         var _ = known.scripts().load(Bytes.utf8(script));
       }
@@ -68,7 +68,7 @@ final class OwnKeys {
   }
 
   /// Returns a command that needs no transaction although it can have several keys.
-  Job nextDivisible(CommandTable known) {
+  Job nextDivisible(RedisCommandTable known) {
     return RedisCaller.command(known, generator.nextOf(List.of("mset", "del", "mget", "exists")));
   }
 
@@ -118,7 +118,7 @@ final class OwnKeys {
     requireNone(difference(job, answer));
   }
 
-  Job dump(CommandTable known) {
+  Job dump(RedisCommandTable known) {
     return jobOf(
         generator.keys().stream()
             .flatMap(key -> generator.dump(key).stream())

@@ -8,15 +8,15 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.redis.RedisHost;
 import dev.gamut.redis.cluster.RedisService;
-import dev.gamut.redis.cluster.Ticket;
-import dev.gamut.redis.command.CommandTable;
+import dev.gamut.redis.cluster.SubmittedRedisJob;
 import dev.gamut.redis.command.ForeignWatch;
 import dev.gamut.redis.command.Job;
-import dev.gamut.redis.optimistic.KeyJob;
-import dev.gamut.redis.optimistic.KeyPipeline;
-import dev.gamut.redis.optimistic.KeyTransaction;
-import dev.gamut.redis.optimistic.MissingWatches;
-import dev.gamut.redis.optimistic.TableClient;
+import dev.gamut.redis.command.RedisCommandTable;
+import dev.gamut.redis.optimistic.OptimisticRedisJob;
+import dev.gamut.redis.optimistic.OptimisticRedisPipeline;
+import dev.gamut.redis.optimistic.OptimisticRedisTransaction;
+import dev.gamut.redis.optimistic.RedisTableClient;
+import dev.gamut.redis.optimistic.WatchedMissingKeys;
 import dev.gamut.redis.protocol.Resp;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -36,11 +36,11 @@ final class RedisCaller {
   /// Unique in the run.
   final long id;
 
-  final CommandTable commands;
-  final Progress progress;
+  final RedisCommandTable commands;
+  final RedisRunProgress progress;
 
-  private final TableClient tables;
-  private final KeyPipeline pipeline;
+  private final RedisTableClient tables;
+  private final OptimisticRedisPipeline pipeline;
 
   /// @param wasReceived false if the client left before it read the reply of a pop
   record Answer(Resp reply, boolean wasReceived) {
@@ -91,13 +91,14 @@ final class RedisCaller {
     }
   }
 
-  RedisCaller(SimulatedTableClient node, Progress progress, long id) {
+  RedisCaller(SimulatedTableClient node, RedisRunProgress progress, long id) {
     this.host = node.host();
     this.service = node.service();
     this.commands = node.commands();
     this.tables = node;
     this.pipeline =
-        new KeyPipeline(node, job -> new KeyTransaction(node, List.of(job), () -> {}).begin());
+        new OptimisticRedisPipeline(
+            node, job -> new OptimisticRedisTransaction(node, List.of(job), () -> {}).begin());
     this.progress = progress;
     this.id = id;
     this.entropy = RandomSource.seeded(host.entropy().nextLong());
@@ -130,7 +131,7 @@ final class RedisCaller {
   }
 
   /// @param words with one character per byte
-  static Job.Command command(CommandTable commands, List<String> words) {
+  static Job.Command command(RedisCommandTable commands, List<String> words) {
     return commands
         .scripts()
         .prepare(
@@ -147,12 +148,12 @@ final class RedisCaller {
   }
 
   /// Tracks the missing keys of a `WATCH` as a gateway does, and returns false if that fails.
-  boolean track(MissingWatches missing, String table, List<Job.Watched> states) {
+  boolean track(WatchedMissingKeys missing, String table, List<Job.Watched> states) {
     return await(done -> missing.add(tables, RedisHost.NODE, table, states, done)).isEmpty();
   }
 
   /// Returns the reply with which a gateway would end an `EXEC` because of missing keys, if any.
-  Optional<Resp> check(MissingWatches missing) {
+  Optional<Resp> check(WatchedMissingKeys missing) {
     return await(done -> missing.check(tables, RedisHost.NODE, done));
   }
 
@@ -205,7 +206,7 @@ final class RedisCaller {
     Answer failure = answers.stream().filter(Answer::isFailure).findFirst().orElse(null);
     Invariant.check(
         failure == null
-            || progress.phase != Progress.Phase.CALM
+            || progress.phase != RedisRunProgress.Phase.CALM
             || failure.errorContains("can no longer be checked"),
         "a command succeeds without faults: %s",
         answers);
@@ -215,24 +216,24 @@ final class RedisCaller {
   }
 
   private void send(String table, Job job, List<Runnable> releases, Consumer<Answer> done) {
-    Ticket[] ticket = new Ticket[1];
+    SubmittedRedisJob[] ticket = new SubmittedRedisJob[1];
     ticket[0] =
-        new Ticket(
+        new SubmittedRedisJob(
             table,
             id,
             RedisHost.NODE,
             job,
             100L * (1 + job.commands().size()),
-            new Ticket.Listener() {
+            new SubmittedRedisJob.Listener() {
               @Override
-              public void replied(Resp reply, Ticket.Hold hold) {
-                boolean isReceived = hold != Ticket.Hold.DELIVERY || entropy.chance(0.9);
-                if (hold == Ticket.Hold.FAILURE) {
+              public void replied(Resp reply, SubmittedRedisJob.Hold hold) {
+                boolean isReceived = hold != SubmittedRedisJob.Hold.DELIVERY || entropy.chance(0.9);
+                if (hold == SubmittedRedisJob.Hold.FAILURE) {
                   releases.add(() -> service.release(ticket[0], true));
-                } else if (hold == Ticket.Hold.DELIVERY) {
+                } else if (hold == SubmittedRedisJob.Hold.DELIVERY) {
                   // A worker takes a moment to record its job, and loses it if the node fails
                   // before. Few random faults would fall into that moment.
-                  if (progress.phase == Progress.Phase.FAULTS && entropy.chance(0.1)) {
+                  if (progress.phase == RedisRunProgress.Phase.FAULTS && entropy.chance(0.1)) {
                     host.crash();
                   }
                   host.loop()
@@ -243,7 +244,7 @@ final class RedisCaller {
                             done.accept(new Answer(reply, isReceived));
                           });
                   return;
-                } else if (hold == Ticket.Hold.FLOW) {
+                } else if (hold == SubmittedRedisJob.Hold.FLOW) {
                   host.loop()
                       .schedule(
                           host.nanos() + entropy.below(20_000_000),
@@ -258,7 +259,7 @@ final class RedisCaller {
               @Override
               public void rerouted() {
                 pipeline.add(
-                    KeyJob.of(
+                    OptimisticRedisJob.of(
                             RedisHost.NODE,
                             table,
                             job,

@@ -4,7 +4,7 @@ import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.RandomSource;
 import dev.gamut.redis.protocol.Resp;
-import dev.gamut.simulation.redis.Progress.Phase;
+import dev.gamut.simulation.redis.RedisRunProgress.Phase;
 import dev.gamut.simulation.world.SimulatedWorld;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,13 +15,13 @@ import java.util.function.Function;
 
 /// The clients of a [RedisRun]. Every node has a [ModelClient], and the seed selects the others.
 final class RedisLoad {
-  final Progress progress = new Progress();
-  final Queues queues;
+  final RedisRunProgress progress = new RedisRunProgress();
+  final RedisQueueWorkload queues;
   final Channels channels = new Channels();
 
   private final SimulatedWorld world;
   private final RandomSource random;
-  private final RedisShape shape;
+  private final RedisRunTopology shape;
   private final boolean hasQueues;
   private final long pauseMillis;
   private final List<Function<RedisCaller, Runnable>> workloads = new ArrayList<>();
@@ -43,17 +43,17 @@ final class RedisLoad {
   }
 
   /// @param pauseMillis the longest pause of a model client; the others together are as active
-  RedisLoad(SimulatedWorld world, Set<Clients> selected, RedisShape shape, long pauseMillis) {
+  RedisLoad(SimulatedWorld world, Set<Clients> selected, RedisRunTopology shape, long pauseMillis) {
     this.pauseMillis = pauseMillis;
     this.world = world;
     this.random = world.entropy("redis load");
     this.shape = shape;
-    this.queues = new Queues(random.chance(0.4));
-    Counters counters = new Counters();
-    Claims claims = new Claims();
+    this.queues = new RedisQueueWorkload(random.chance(0.4));
+    RedisCounterWorkload counters = new RedisCounterWorkload();
+    RedisClaimWorkload claims = new RedisClaimWorkload();
     hasQueues = selected.contains(Clients.QUEUES);
-    if (shape.second() == RedisShape.SecondTable.PARTITIONED) {
-      workloads.add(it -> () -> Counters.moveToken(it));
+    if (shape.second() == RedisRunTopology.SecondTable.PARTITIONED) {
+      workloads.add(it -> () -> RedisCounterWorkload.moveToken(it));
     }
     for (Clients clients : selected) {
       workloads.addAll(
@@ -66,7 +66,8 @@ final class RedisLoad {
             case CLAIMS -> List.of(it -> () -> claims.compete(it));
             case NATIVE_WRITES -> List.of(it -> () -> NativeWrites.race(it, shape));
             case EXPIRATIONS ->
-                List.of(it -> () -> Expirations.expire(it, () -> world.nowNanos() / 1_000_000));
+                List.of(
+                    it -> () -> RedisExpiryWorkload.expire(it, () -> world.nowNanos() / 1_000_000));
           });
     }
   }

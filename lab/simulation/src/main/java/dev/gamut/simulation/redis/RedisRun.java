@@ -17,19 +17,19 @@ import dev.gamut.model.Acknowledgement;
 import dev.gamut.model.TableSpec;
 import dev.gamut.node.Node;
 import dev.gamut.node.environment.NodeSettings;
-import dev.gamut.redis.Tuning;
+import dev.gamut.redis.RedisSizeLimits;
 import dev.gamut.redis.cluster.RedisService;
-import dev.gamut.redis.command.CommandTable;
-import dev.gamut.redis.data.Database;
-import dev.gamut.simulation.cluster.ProgramClient;
+import dev.gamut.redis.command.RedisCommandTable;
+import dev.gamut.redis.data.RedisDatabaseInfo;
 import dev.gamut.simulation.cluster.RunReport;
-import dev.gamut.simulation.cluster.ServerCluster;
+import dev.gamut.simulation.cluster.SimulatedApplicationClient;
+import dev.gamut.simulation.cluster.SimulatedServerCluster;
 import dev.gamut.simulation.cluster.Simulation;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.invariant.TransientState;
 import dev.gamut.simulation.nemesis.Nemesis;
-import dev.gamut.simulation.redis.Progress.Phase;
+import dev.gamut.simulation.redis.RedisRunProgress.Phase;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.simulation.world.SimulatedWorld;
@@ -58,7 +58,7 @@ import org.jspecify.annotations.Nullable;
 /// - no acknowledged job is lost, and no worker waits while its queue has jobs;
 /// - a connected subscriber misses no message, and `SCRIPT LOAD` and `FLUSH` reach every node;
 /// - reads succeed while a `sync` table accepts no writes.
-public final class RedisRun implements Simulation, ServerCluster.Setup {
+public final class RedisRun implements Simulation, SimulatedServerCluster.Setup {
   static final String TABLE = "redis";
 
   static final List<String> TABLES = List.of(TABLE, "other");
@@ -89,10 +89,10 @@ public final class RedisRun implements Simulation, ServerCluster.Setup {
 
   private final SimulatedWorld world;
   private final RandomSource random;
-  private final ServerCluster cluster;
-  private final Tuning tuning;
+  private final SimulatedServerCluster cluster;
+  private final RedisSizeLimits tuning;
   private final RedisLoad load;
-  private final RedisShape shape;
+  private final RedisRunTopology shape;
   private final boolean prefersOwnPoints;
 
   /// Prepares a seed with the faults that it selects.
@@ -104,21 +104,21 @@ public final class RedisRun implements Simulation, ServerCluster.Setup {
   RedisRun(long seed, FaultMix mix, RedisLoad.@Nullable Clients only) {
     world = new SimulatedWorld(seed, mix);
     random = world.entropy("redis");
-    shape = RedisShape.draw(random);
+    shape = RedisRunTopology.draw(random);
     prefersOwnPoints = random.chance(0.5);
     cluster =
-        new ServerCluster(
+        new SimulatedServerCluster(
             world,
             Acknowledgement.SYNC.equals(shape.mode()) || random.chance(0.75)
                 ? 3
                 : 4 + random.below(2),
             this);
     tuning =
-        new Tuning(
-            new Database.Layout(random.chance(0.7) ? 4 : 16, 256, 4),
+        new RedisSizeLimits(
+            new RedisDatabaseInfo.Layout(random.chance(0.7) ? 4 : 16, 256, 4),
             (random.chance(0.5) ? 20 : 500) << 10,
             (random.chance(0.6) || !shape.isUpgraded() ? 2 : 32) << 10,
-            Database.COMMAND_BYTES_MAX);
+            RedisDatabaseInfo.COMMAND_BYTES_MAX);
     Set<RedisLoad.Clients> clients = EnumSet.allOf(RedisLoad.Clients.class);
     clients.removeIf(it -> only == null ? random.chance(0.6) : it != only);
     if (only == null && !shape.isUpgraded()) {
@@ -187,7 +187,7 @@ public final class RedisRun implements Simulation, ServerCluster.Setup {
   @Override
   public void started(SimulatedProcess process, Node node) {
     SimulatedRedisHost host = new SimulatedRedisHost(process, node, cluster.addresses());
-    CommandTable commands = new CommandTable();
+    RedisCommandTable commands = new RedisCommandTable();
     RedisService service = new RedisService(host, commands, tuning, 1, TABLES);
     host.start(service);
     load.start(new SimulatedTableClient(host, service, commands));
@@ -195,13 +195,14 @@ public final class RedisRun implements Simulation, ServerCluster.Setup {
 
   private void phases() {
     world.takeChances(false);
-    new MemoryDatabase(random, tuning.layout()).check(1_500);
+    new InMemoryRedisModelCheck(random, tuning.layout()).check(1_500);
     cluster.start();
     world.runFor(3 * SECOND);
-    ProgramClient admin =
-        new ProgramClient(world, "admin", ClientConfig.of(cluster.addresses()), _ -> {});
+    SimulatedApplicationClient admin =
+        new SimulatedApplicationClient(
+            world, "admin", ClientConfig.of(cluster.addresses()), _ -> {});
     shape.tables().forEach(spec -> create(admin, spec));
-    SharedScripts scripts = new SharedScripts(load.connect().getFirst());
+    RedisScriptWorkload scripts = new RedisScriptWorkload(load.connect().getFirst());
     scripts.change();
     runPhase(Phase.CALM, 2);
     Invariant.check(load.queues.redeliveries() == 0, "without faults, no job is delivered twice");
@@ -239,7 +240,7 @@ public final class RedisRun implements Simulation, ServerCluster.Setup {
     }
   }
 
-  private static void create(ProgramClient admin, TableSpec spec) {
+  private static void create(SimulatedApplicationClient admin, TableSpec spec) {
     Reply reply = admin.await(new Call.CreateTable(spec, 10 * SECOND));
     Invariant.check(reply instanceof Reply.Changed, "the table is created: %s", reply);
   }
@@ -293,7 +294,7 @@ public final class RedisRun implements Simulation, ServerCluster.Setup {
     return answer;
   }
 
-  private void check(ProgramClient admin) {
+  private void check(SimulatedApplicationClient admin) {
     var _ = await(20, () -> load.queues.isDelivered() && load.queues.isDrained(this::call));
     load.queues.check(this::call);
     runPhase(Phase.CHECKING, 1);

@@ -15,11 +15,11 @@ import dev.gamut.model.Right;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
 import dev.gamut.node.Node;
-import dev.gamut.node.request.Mode;
+import dev.gamut.node.request.NodeOperatingMode;
 import dev.gamut.redis.RedisHost;
 import dev.gamut.redis.cluster.RedisService;
-import dev.gamut.redis.data.KeyClock;
-import dev.gamut.redis.data.Meter;
+import dev.gamut.redis.data.RedisAttemptClock;
+import dev.gamut.redis.data.RedisResourceMeter;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.world.Steps;
@@ -32,7 +32,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Runs a [RedisService] in the process of a simulated node.
-final class SimulatedRedisHost implements RedisHost, Meter {
+final class SimulatedRedisHost implements RedisHost, RedisResourceMeter {
   /// Collects the reported problems of a test that provokes them; null if they fail the run.
   @Nullable List<String> reports;
 
@@ -43,7 +43,7 @@ final class SimulatedRedisHost implements RedisHost, Meter {
   private final Set<PartitionId> needingFullDisk = new HashSet<>();
 
   private final ClientCore client;
-  private Mode mode = Mode.RECOVERING;
+  private NodeOperatingMode mode = NodeOperatingMode.RECOVERING;
 
   SimulatedRedisHost(SimulatedProcess process, Node node, List<String> addresses) {
     this.process = process;
@@ -125,7 +125,7 @@ final class SimulatedRedisHost implements RedisHost, Meter {
   }
 
   @Override
-  public Meter meter() {
+  public RedisResourceMeter meter() {
     return this;
   }
 
@@ -146,7 +146,7 @@ final class SimulatedRedisHost implements RedisHost, Meter {
 
   @Override
   public boolean isRecovering() {
-    return mode == Mode.RECOVERING;
+    return mode == NodeOperatingMode.RECOVERING;
   }
 
   @Override
@@ -165,8 +165,8 @@ final class SimulatedRedisHost implements RedisHost, Meter {
   }
 
   @Override
-  public KeyClock clock(TableSpec table) {
-    return new KeyClock(
+  public RedisAttemptClock clock(TableSpec table) {
+    return new RedisAttemptClock(
         process.clock().wall().latestMillis(), 0, table.ttlMillis(), catalog().clusterVersion());
   }
 

@@ -6,26 +6,31 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.TableSpec;
 import dev.gamut.redis.cluster.RedisService;
-import dev.gamut.redis.command.CommandTable;
-import dev.gamut.redis.data.Database;
-import dev.gamut.redis.data.ItemSource;
-import dev.gamut.redis.data.Keyspace;
-import dev.gamut.redis.optimistic.TableClient;
+import dev.gamut.redis.command.RedisCommandTable;
+import dev.gamut.redis.data.RedisDatabaseInfo;
+import dev.gamut.redis.data.RedisItemSource;
+import dev.gamut.redis.data.RedisKeyspace;
+import dev.gamut.redis.optimistic.RedisTableClient;
 import dev.gamut.redis.protocol.Resp;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The access of a simulated node to the tables without an executor.
-record SimulatedTableClient(SimulatedRedisHost host, RedisService service, CommandTable commands)
-    implements TableClient {
+record SimulatedTableClient(
+    SimulatedRedisHost host, RedisService service, RedisCommandTable commands)
+    implements RedisTableClient {
   @Override
-  public Keyspace keyspace(String name, ItemSource source) {
+  public RedisKeyspace keyspace(String name, RedisItemSource source) {
     TableSpec spec = Objects.requireNonNull(table(name)).spec();
-    Database database =
-        new Database(
-            spec, restriction(name), false, Database.Layout.DEFAULT, Database.COMMAND_BYTES_MAX);
-    return new Keyspace(database, host.clock(spec), source, host.entropy(), host);
+    RedisDatabaseInfo database =
+        new RedisDatabaseInfo(
+            spec,
+            restriction(name),
+            false,
+            RedisDatabaseInfo.Layout.DEFAULT,
+            RedisDatabaseInfo.COMMAND_BYTES_MAX);
+    return new RedisKeyspace(database, host.clock(spec), source, host.entropy(), host);
   }
 
   @Override
@@ -50,7 +55,8 @@ record SimulatedTableClient(SimulatedRedisHost host, RedisService service, Comma
 
   @Override
   public void create(String principal, String name, Consumer<@Nullable Resp> done) {
-    Call call = new Call.CreateTable(Database.defaultTable(name, host.catalog()), timeoutNanos());
+    Call call =
+        new Call.CreateTable(RedisDatabaseInfo.defaultTable(name, host.catalog()), timeoutNanos());
     ask(principal, call, reply -> done.accept(RedisService.creationError(name, reply)));
   }
 

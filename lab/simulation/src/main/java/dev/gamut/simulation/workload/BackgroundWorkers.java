@@ -4,7 +4,7 @@ import dev.gamut.base.RandomSource;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.call.ClientCore;
-import dev.gamut.jobs.TableWorkers;
+import dev.gamut.jobs.TableJobSupervisor;
 import dev.gamut.jobs.lease.JobContext;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -26,7 +26,7 @@ public final class BackgroundWorkers extends LogicalProcess {
   private final Supplier<ClientCore> client;
 
   /// Null before the start and after the stop.
-  private @Nullable TableWorkers workers;
+  private @Nullable TableJobSupervisor workers;
 
   /// Lets a workload observe, change or delay the calls of the workers.
   @FunctionalInterface
@@ -74,10 +74,10 @@ public final class BackgroundWorkers extends LogicalProcess {
     }
   }
 
-  private TableWorkers newWorkers() {
+  private TableJobSupervisor newWorkers() {
     ClientCore core = client.get();
     BiConsumer<Call, Consumer<Reply>> calls = (call, answer) -> submitIfAlive(core, call, answer);
-    return new TableWorkers(
+    return new TableJobSupervisor(
         new JobContext(
             (call, answer) -> interceptor.submit(call, answer, calls),
             seat.process().loops().getFirst(),

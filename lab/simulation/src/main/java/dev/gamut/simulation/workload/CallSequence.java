@@ -71,7 +71,7 @@ abstract class CallSequence extends LogicalProcess {
     PageRequest page = first;
     while (page != null) {
       Consumer<Reply> answered = scanning(range, page);
-      ReadTerms terms = ReadTerms.within(Load.TIMEOUT_NANOS);
+      ReadTerms terms = ReadTerms.within(BasicWorkload.TIMEOUT_NANOS);
       Reply reply = call(new Call.Scan(load.table(), range, page, terms));
       load.settled();
       load.succeeded(reply instanceof Reply.Page ? 1 : 0);

@@ -25,13 +25,13 @@ import java.util.function.Consumer;
 /// collection need to reach their invariants. The results of such calls are checked on the tables
 /// of [dev.gamut.simulation.workload.contract.ContractLoad].
 final class ConvergentWorker extends CallSequence {
-  private final ItemSteps steps;
+  private final ItemOperationGenerator steps;
   private final ItemHistory history;
   private final Map<String, Context> contexts = new HashMap<>();
 
   ConvergentWorker(Seat seat) {
     super(seat);
-    steps = new ItemSteps(load, entropy);
+    steps = new ItemOperationGenerator(load, entropy);
     history = new ItemHistory(load);
     load.rivals.put(seat.process().machine(), this);
   }
@@ -54,8 +54,13 @@ final class ConvergentWorker extends CallSequence {
           call(
               dice < 75
                   ? new Call.Put(
-                      load.table(), Key.of(key), nextValue(), condition, Load.TIMEOUT_NANOS)
-                  : new Call.Delete(load.table(), Key.of(key), condition, Load.TIMEOUT_NANOS)));
+                      load.table(),
+                      Key.of(key),
+                      nextValue(),
+                      condition,
+                      BasicWorkload.TIMEOUT_NANOS)
+                  : new Call.Delete(
+                      load.table(), Key.of(key), condition, BasicWorkload.TIMEOUT_NANOS)));
     }
   }
 
@@ -94,7 +99,7 @@ final class ConvergentWorker extends CallSequence {
             .map(key -> new Call.Entry(Key.of(key), nextValue(), drawCondition(key)))
             .toList();
     if (!keys.isEmpty()) {
-      callAll(keys, new Call.PutMany(load.table(), entries, Load.TIMEOUT_NANOS));
+      callAll(keys, new Call.PutMany(load.table(), entries, BasicWorkload.TIMEOUT_NANOS));
     }
   }
 
@@ -110,7 +115,7 @@ final class ConvergentWorker extends CallSequence {
 
   private ReadTerms drawTerms() {
     Level level = load.hasAtomicReads() && entropy.chance(0.5) ? Level.atomic() : Level.OF_TABLE;
-    return new ReadTerms(level, false, Load.TIMEOUT_NANOS);
+    return new ReadTerms(level, false, BasicWorkload.TIMEOUT_NANOS);
   }
 
   private Condition drawCondition(String key) {

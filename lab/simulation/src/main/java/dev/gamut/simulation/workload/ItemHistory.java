@@ -9,22 +9,22 @@ import java.util.Map;
 /// Records the item operations of one logical process in the history that must be linearizable.
 /// Each operation has one key.
 final class ItemHistory {
-  private final Load load;
-  private final Map<String, ItemSteps.Seen> seen = new HashMap<>();
+  private final BasicWorkload load;
+  private final Map<String, ItemOperationGenerator.Seen> seen = new HashMap<>();
 
-  ItemHistory(Load load) {
+  ItemHistory(BasicWorkload load) {
     this.load = load;
   }
 
   /// One operation in the history.
-  record Open(ItemSteps.Step step, History.Pending pending) {}
+  record Open(ItemOperationGenerator.Step step, History.Pending pending) {}
 
   /// What the process last knew of a key.
-  ItemSteps.Seen known(String key) {
-    return seen.getOrDefault(key, ItemSteps.NOTHING);
+  ItemOperationGenerator.Seen known(String key) {
+    return seen.getOrDefault(key, ItemOperationGenerator.NOTHING);
   }
 
-  Open open(ItemSteps.Step step) {
+  Open open(ItemOperationGenerator.Step step) {
     return new Open(step, load.invoke(step.key(), step.function(), step.argument()));
   }
 
@@ -35,11 +35,13 @@ final class ItemHistory {
     switch (reply) {
       case Reply.Read(var item, _) -> {
         load.succeeded(1);
-        saw(open, item == null ? ItemSteps.NOTHING : ItemSteps.Seen.of(item));
+        saw(
+            open,
+            item == null ? ItemOperationGenerator.NOTHING : ItemOperationGenerator.Seen.of(item));
       }
       case Reply.Written(Outcome.Applied(var version), _) -> {
         load.succeeded(1);
-        ItemSteps.Seen written = open.step().written(version);
+        ItemOperationGenerator.Seen written = open.step().written(version);
         seen.put(key, written);
         open.pending().ok(open.step().argument(), written.token(), now);
         load.acknowledged().add(version, written.value(), open.pending());
@@ -76,7 +78,7 @@ final class ItemHistory {
     }
   }
 
-  void saw(Open open, ItemSteps.Seen found) {
+  void saw(Open open, ItemOperationGenerator.Seen found) {
     seen.put(open.step().key(), found);
     open.pending().ok(found.value(), found.token(), load.nowNanos());
   }

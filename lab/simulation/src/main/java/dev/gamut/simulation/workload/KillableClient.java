@@ -5,7 +5,7 @@ import dev.gamut.client.core.call.ClientCore;
 import dev.gamut.io.Connection;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.nemesis.ClientNemesis;
-import dev.gamut.simulation.pairs.Feature;
+import dev.gamut.simulation.pairs.CoverageFeature;
 import dev.gamut.simulation.workload.LogicalProcess.Seat;
 import dev.gamut.simulation.world.TappedConnections;
 import java.util.function.Supplier;
@@ -76,7 +76,7 @@ public final class KillableClient implements ClientNemesis.Victim {
     private boolean isSending;
 
     Instance() {
-      Connection.Dialer nodes = seat.load().dialer(seat.process(), Feature.LIBRARY);
+      Connection.Dialer nodes = seat.load().dialer(seat.process(), CoverageFeature.LIBRARY);
       core =
           LogicalProcess.client(
               seat.process(),

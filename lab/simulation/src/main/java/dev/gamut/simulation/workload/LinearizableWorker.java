@@ -18,12 +18,12 @@ import java.util.function.Consumer;
 /// every key that a page of a scan covered, found or not, as a read between the request of the page
 /// and its answer.
 final class LinearizableWorker extends CallSequence {
-  private final ItemSteps steps;
+  private final ItemOperationGenerator steps;
   private final ItemHistory history;
 
   LinearizableWorker(Seat seat) {
     super(seat);
-    this.steps = new ItemSteps(load, entropy);
+    this.steps = new ItemOperationGenerator(load, entropy);
     this.history = new ItemHistory(load);
   }
 
@@ -50,13 +50,13 @@ final class LinearizableWorker extends CallSequence {
     List<Open> opens = new ArrayList<>();
     List<Call.Entry> entries = new ArrayList<>();
     for (String key : drawn) {
-      ItemSteps.Step step = steps.drawPut(key, history.known(key));
+      ItemOperationGenerator.Step step = steps.drawPut(key, history.known(key));
       if (step.call() instanceof Call.Put put) {
         opens.add(history.open(step));
         entries.add(new Call.Entry(put.key(), put.value(), put.condition()));
       }
     }
-    callAll(new Call.PutMany(load.table(), entries, Load.TIMEOUT_NANOS), opens);
+    callAll(new Call.PutMany(load.table(), entries, BasicWorkload.TIMEOUT_NANOS), opens);
   }
 
   private void callAll(Call batch, List<Open> opens) {
@@ -67,7 +67,7 @@ final class LinearizableWorker extends CallSequence {
   }
 
   private static ReadTerms terms() {
-    return ReadTerms.within(Load.TIMEOUT_NANOS);
+    return ReadTerms.within(BasicWorkload.TIMEOUT_NANOS);
   }
 
   /// Which keys a page covers is known when it is there; what it might cover is opened before.
@@ -85,14 +85,14 @@ final class LinearizableWorker extends CallSequence {
       opens.forEach(open -> open.pending().fail("no page", load.nowNanos()));
       return;
     }
-    Map<String, ItemSteps.Seen> found = new HashMap<>();
+    Map<String, ItemOperationGenerator.Seen> found = new HashMap<>();
     for (Reply.Row row : rows) {
-      found.put(row.key().partitionKey().toUtf8(), ItemSteps.Seen.of(row.item()));
+      found.put(row.key().partitionKey().toUtf8(), ItemOperationGenerator.Seen.of(row.item()));
     }
     for (Open open : opens) {
       String key = open.step().key();
       if (found.containsKey(key) || resume == null || !load.isFrom(resume, key)) {
-        history.saw(open, found.getOrDefault(key, ItemSteps.NOTHING));
+        history.saw(open, found.getOrDefault(key, ItemOperationGenerator.NOTHING));
       } else {
         open.pending().fail("beyond the page", load.nowNanos());
       }

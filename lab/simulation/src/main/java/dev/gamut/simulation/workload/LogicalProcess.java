@@ -14,7 +14,7 @@ import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Key;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.lock.LocksTable;
-import dev.gamut.simulation.pairs.Feature;
+import dev.gamut.simulation.pairs.CoverageFeature;
 import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.wire.CatalogChange;
 import java.util.ArrayList;
@@ -30,11 +30,12 @@ public abstract class LogicalProcess {
   private static final int GATEWAYS_MAX = 3;
 
   public final Seat seat;
-  public final Load load;
+  public final BasicWorkload load;
   public final RandomSource entropy;
 
   /// Where the calls of a logical process go, and what those of the load are drawn by.
-  public record Seat(Load load, SimulatedProcess process, ClientCore core, RandomSource entropy) {}
+  public record Seat(
+      BasicWorkload load, SimulatedProcess process, ClientCore core, RandomSource entropy) {}
 
   /// @param entropy of its own, so that the load is the same with and without it
   protected LogicalProcess(Seat seat, RandomSource entropy) {
@@ -69,7 +70,7 @@ public abstract class LogicalProcess {
           client(
               seat.process(),
               ClientConfig.of(ownFirst).withAttemptTimeoutNanos(SECOND / 2),
-              seat.load().dialer(seat.process(), Feature.GATEWAY)));
+              seat.load().dialer(seat.process(), CoverageFeature.GATEWAY)));
     }
     return clients;
   }
@@ -120,11 +121,11 @@ public abstract class LogicalProcess {
 
   /// A read as the table gives it.
   protected final Reply get(String table, Key key) {
-    return await(new Call.Get(table, key, ReadTerms.within(Load.TIMEOUT_NANOS)));
+    return await(new Call.Get(table, key, ReadTerms.within(BasicWorkload.TIMEOUT_NANOS)));
   }
 
   protected final Reply change(CatalogChange change) {
-    return await(new Call.Change(change, Load.TIMEOUT_NANOS));
+    return await(new Call.Change(change, BasicWorkload.TIMEOUT_NANOS));
   }
 
   /// Makes the table of the locks before the first of them does: with as many replicas as the load
@@ -137,7 +138,7 @@ public abstract class LogicalProcess {
   /// without its table would check nothing.
   protected final boolean create(TableSpec table) {
     while (true) {
-      Reply reply = await(new Call.CreateTable(table, Load.TIMEOUT_NANOS));
+      Reply reply = await(new Call.CreateTable(table, BasicWorkload.TIMEOUT_NANOS));
       boolean isRejected =
           reply instanceof Reply.Failed(Failure why) && why.reason() == Failure.Reason.BAD_REQUEST;
       if (isThere(reply) || isRejected || !load.isRunning()) {
@@ -167,7 +168,7 @@ public abstract class LogicalProcess {
     sleep(entropy.between(1, nanosMax));
   }
 
-  /// Pauses for a random time, and then for as long as the [Throttle] requires.
+  /// Pauses for a random time, and then for as long as the [WorkloadThrottle] requires.
   protected final void awaitTurn(long pauseNanosMax) {
     sleepUpTo(pauseNanosMax);
     long delayNanos = load.throttle.delayNanos();

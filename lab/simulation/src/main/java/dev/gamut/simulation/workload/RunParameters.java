@@ -42,7 +42,7 @@ public record RunParameters(
     boolean tight,
     boolean serverTimes,
     Set<Workload> beside,
-    Focus focus) {
+    SimulationFocus focus) {
   private static final int SITES_MAX = 3;
 
   /// Mostly what people run; even and lone ones too.
@@ -85,7 +85,7 @@ public record RunParameters(
         tight,
         serverTimes,
         Set.of(),
-        Focus.NONE);
+        SimulationFocus.NONE);
   }
 
   public static RunParameters drawn(RandomSource entropy) {
@@ -259,7 +259,7 @@ public record RunParameters(
   /// Whether an operator has replicas rebuilt.
   public boolean isRebuilding(RandomSource entropy) {
     return strategy.hasQuorums()
-        && entropy.chance(focus == Focus.REPAIR ? 0.7 : 0.3)
+        && entropy.chance(focus == SimulationFocus.REPAIR ? 0.7 : 0.3)
         && !serverTimes;
   }
 

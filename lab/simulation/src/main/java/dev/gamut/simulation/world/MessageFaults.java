@@ -50,10 +50,11 @@ public final class MessageFaults {
   /// Selected messages from the peers of a node arrive late or not at all.
   ///
   /// @param delayNanos 0 if the messages are lost
-  public record Lag(NodeId node, Predicate<Message> affects, long delayNanos, Fault fault) {}
+  public record Lag(
+      NodeId node, Predicate<Message> affects, long delayNanos, SimulatedFault fault) {}
 
   /// A node rejects selected requests as if its memory for requests were exhausted.
-  public record Overload(SimulatedMachine node, Predicate<Message> rejects, Fault fault) {}
+  public record Overload(SimulatedMachine node, Predicate<Message> rejects, SimulatedFault fault) {}
 
   MessageFaults(SimulatedWorld world, SeededRandom draws) {
     this.world = world;

@@ -6,10 +6,10 @@ import java.util.List;
 /// Directed links that carry nothing as long as it is in force. Cuts may overlap: a link works
 /// again when the last one that covers it has been mended.
 public final class NetworkPartition {
-  private final Fault fault;
+  private final SimulatedFault fault;
   private final List<Direction> directions = new ArrayList<>();
 
-  public NetworkPartition(Fault fault) {
+  public NetworkPartition(SimulatedFault fault) {
     this.fault = fault;
   }
 
@@ -30,7 +30,7 @@ public final class NetworkPartition {
     return directions;
   }
 
-  public Fault fault() {
+  public SimulatedFault fault() {
     return fault;
   }
 }

@@ -3,7 +3,7 @@ package dev.gamut.simulation.world;
 import dev.gamut.base.Invariant;
 import dev.gamut.io.Disk;
 import dev.gamut.simulation.event.ProcessEnded;
-import dev.gamut.simulation.event.Trace;
+import dev.gamut.simulation.event.SimulationTrace;
 import java.io.IOException;
 import java.util.List;
 
@@ -12,14 +12,14 @@ import java.util.List;
 final class ProcessDisk implements Disk {
   private final SimulatedDisk machineDisk;
   private final Disk disk;
-  private final Trace trace;
+  private final SimulationTrace trace;
   private long operationsLeft = Long.MAX_VALUE;
   private long operations;
   private long bytes;
   private long syncs;
   private SyncCoverage coverage = new SyncCoverage();
 
-  ProcessDisk(SimulatedDisk machineDisk, Trace trace) {
+  ProcessDisk(SimulatedDisk machineDisk, SimulationTrace trace) {
     this.machineDisk = machineDisk;
     this.disk = machineDisk.hardware();
     this.trace = trace;
@@ -137,7 +137,7 @@ final class ProcessDisk implements Disk {
     @Override
     public void write(long position, byte[] source, int offset, int length) throws IOException {
       begin(length);
-      trace.fold(Trace.combine(position, Trace.hash(source, offset, length)));
+      trace.fold(SimulationTrace.combine(position, SimulationTrace.hash(source, offset, length)));
       file.write(position, source, offset, length);
       machineDisk.written(position, length);
       coverage.written(name);

@@ -25,8 +25,8 @@ public final class SimulatedClock implements Clock {
   private long rateSinceLocal;
   private long jumpMillis;
   private long shownMillis;
-  private @Nullable Fault jump;
-  private @Nullable Fault drift;
+  private @Nullable SimulatedFault jump;
+  private @Nullable SimulatedFault drift;
 
   SimulatedClock(SimulatedWorld world, SeededRandom draws) {
     this.world = world;
@@ -81,13 +81,13 @@ public final class SimulatedClock implements Clock {
   }
 
   /// Moves wall time, away from the truth or (by 0) back to it.
-  public void jumpTo(long offsetMillis, @Nullable Fault fault) {
+  public void jumpTo(long offsetMillis, @Nullable SimulatedFault fault) {
     jumpMillis = offsetMillis;
     jump = fault;
   }
 
   /// Lets monotonic time run at another rate from now on.
-  void runAt(double newRate, @Nullable Fault fault) {
+  void runAt(double newRate, @Nullable SimulatedFault fault) {
     Invariant.check(newRate > 0, "time must go on");
     long local = localNanosAt(world.nowNanos());
     rateSinceLocal = local;

@@ -24,7 +24,7 @@ public final class SimulatedDisk {
   private final SeededRandom draws;
   private final Map<FaultKind, Double> rates = new EnumMap<>(FaultKind.class);
   private MemoryDisk disk;
-  private @Nullable Fault stall;
+  private @Nullable SimulatedFault stall;
   private boolean stalled;
   private boolean full;
   private int replacements;
@@ -132,7 +132,7 @@ public final class SimulatedDisk {
   }
 
   /// Holds every job back from now on.
-  public void stall(Fault fault) {
+  public void stall(SimulatedFault fault) {
     stalled = true;
     stall = fault;
   }

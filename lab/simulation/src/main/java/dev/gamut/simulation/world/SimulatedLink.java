@@ -23,9 +23,9 @@ public final class SimulatedLink {
   private long deliveredNumber;
   private double slowness = 1;
   private long cutSince;
-  private @Nullable Fault slow;
+  private @Nullable SimulatedFault slow;
   private long extraNanos;
-  private @Nullable Fault extra;
+  private @Nullable SimulatedFault extra;
 
   SimulatedLink(SimulatedWorld world, LinkProfile profile) {
     this.world = world;
@@ -67,13 +67,13 @@ public final class SimulatedLink {
   }
 
   /// Everything takes so many times as long; 1 is normal.
-  public void slow(double newSlowness, @Nullable Fault fault) {
+  public void slow(double newSlowness, @Nullable SimulatedFault fault) {
     slowness = newSlowness;
     slow = fault;
   }
 
   /// Everything takes so much longer; 0 is normal.
-  public void delayBy(long nanos, @Nullable Fault fault) {
+  public void delayBy(long nanos, @Nullable SimulatedFault fault) {
     extraNanos = nanos;
     extra = fault;
   }

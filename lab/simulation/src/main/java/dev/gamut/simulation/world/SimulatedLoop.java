@@ -47,9 +47,9 @@ public final class SimulatedLoop implements Event, Loop {
 
   private long workedNanos;
   private boolean running;
-  private @Nullable Fault stall;
+  private @Nullable SimulatedFault stall;
   private long slowTurnNanos;
-  private @Nullable Fault slowdown;
+  private @Nullable SimulatedFault slowdown;
 
   SimulatedLoop(SimulatedProcess process, int number, SeededRandom draws) {
     this.process = process;
@@ -111,14 +111,14 @@ public final class SimulatedLoop implements Event, Loop {
   }
 
   /// Holds the loop, and only it, back until a moment.
-  public void stallUntil(long time, Fault fault) {
+  public void stallUntil(long time, SimulatedFault fault) {
     freeAt = Math.max(freeAt, time);
     stall = fault;
     rearm();
   }
 
   /// Adds up to this much work to every turn, as on an overloaded machine; 0 ends that.
-  public void slowDown(long turnNanos, @Nullable Fault fault) {
+  public void slowDown(long turnNanos, @Nullable SimulatedFault fault) {
     slowTurnNanos = turnNanos;
     slowdown = fault;
   }

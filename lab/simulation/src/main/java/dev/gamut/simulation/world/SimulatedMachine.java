@@ -35,7 +35,7 @@ public final class SimulatedMachine {
   private boolean retired;
   private boolean supervised = true;
   private long pausedUntil;
-  private @Nullable Fault pause;
+  private @Nullable SimulatedFault pause;
 
   SimulatedMachine(SimulatedWorld world, Identity identity, SeededRandom draws) {
     this.world = world;
@@ -246,7 +246,7 @@ public final class SimulatedMachine {
     }
   }
 
-  public void pauseUntil(long time, Fault fault) {
+  public void pauseUntil(long time, SimulatedFault fault) {
     if (process != null && time > pausedUntil) {
       world.record(TraceEvent.PAUSED, this, 0, time - world.nowNanos(), 0);
       pausedUntil = time;
@@ -279,7 +279,7 @@ public final class SimulatedMachine {
   }
 
   /// Lets monotonic time run at another rate; timers look again when they are due.
-  public void runClockAt(double rate, @Nullable Fault fault) {
+  public void runClockAt(double rate, @Nullable SimulatedFault fault) {
     clock.runAt(rate, fault);
     rearm();
   }

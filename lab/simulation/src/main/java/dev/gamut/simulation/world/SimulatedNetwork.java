@@ -9,7 +9,7 @@ import dev.gamut.simulation.event.Event;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.LinkProfile;
 import dev.gamut.simulation.event.SeededRandom;
-import dev.gamut.simulation.event.Trace;
+import dev.gamut.simulation.event.SimulationTrace;
 import dev.gamut.simulation.event.TraceEvent;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +32,7 @@ public final class SimulatedNetwork {
   private final SimulatedWorld world;
   private final SeededRandom draws;
   private final ExitNotifications endNotices;
-  private final LateFrames lateFrames;
+  private final FrameDelayFault lateFrames;
   private final ProtocolSteps steps = new ProtocolSteps();
   private final Map<String, List<SimulatedProcess.Listener>> listeners = new TreeMap<>();
   private final List<SimulatedConnection> connections = new ArrayList<>();
@@ -49,7 +49,7 @@ public final class SimulatedNetwork {
     this.world = world;
     this.draws = draws;
     this.endNotices = new ExitNotifications(world, draws.purpose("ends"));
-    this.lateFrames = new LateFrames(world, draws.purpose("late"));
+    this.lateFrames = new FrameDelayFault(world, draws.purpose("late"));
   }
 
   /// How long a frame between nodes takes, drawn for each one by itself.
@@ -201,7 +201,7 @@ public final class SimulatedNetwork {
       world.faultCounters().count(FaultKind.FRAME_LOST);
       world.record(TraceEvent.FRAME_LOST, from, target.number(), frame.length(), 1);
     } else {
-      long hash = Trace.hash(frame);
+      long hash = SimulationTrace.hash(frame);
       launch(new FrameEvent(link, from, target, frame, hash));
       if (draws.chance(world.chance(FaultKind.FRAME_DUPLICATED))) {
         FrameEvent copy = new FrameEvent(link, from, target, frame, hash);
@@ -269,7 +269,7 @@ public final class SimulatedNetwork {
     if (late != null) {
       frame.heldBack = late;
       frame.awaited = lateFrames.event(frame.bytes, frame.to);
-      frame.latest = arrival + LateFrames.NANOS_MAX;
+      frame.latest = arrival + FrameDelayFault.NANOS_MAX;
       arrival += frame.awaited == null ? lateFrames.nanos() : 0;
     } else if (draws.chance(world.chance(FaultKind.FRAME_DELAYED))) {
       frame.heldBack = FaultKind.FRAME_DELAYED;
@@ -320,7 +320,7 @@ public final class SimulatedNetwork {
     @Override
     public boolean fire() {
       if (waits()) {
-        world.schedule(world.nowNanos() + LateFrames.LOOK_NANOS, this);
+        world.schedule(world.nowNanos() + FrameDelayFault.LOOK_NANOS, this);
         return false;
       }
       boolean overtaken = link.arrived(number, bytes.length());
@@ -342,7 +342,8 @@ public final class SimulatedNetwork {
 
     @Override
     public void run() {
-      assert Trace.hash(bytes) == hash : "a frame was changed after it was sent by " + from;
+      assert SimulationTrace.hash(bytes) == hash
+          : "a frame was changed after it was sent by " + from;
       Network.Receiver hearing = receiver;
       if (hearing != null) {
         hearing.receive(fromId(), bytes);

@@ -3,7 +3,7 @@ package dev.gamut.simulation.world;
 import dev.gamut.base.Bytes;
 import dev.gamut.io.Loop;
 import dev.gamut.simulation.event.SeededRandom;
-import dev.gamut.simulation.event.Trace;
+import dev.gamut.simulation.event.SimulationTrace;
 import dev.gamut.storage.MemoryStore;
 import dev.gamut.storage.Store;
 import java.util.function.Consumer;
@@ -24,11 +24,11 @@ public final class SimulatedStore implements Store {
   private final long writeBufferBytes;
   private long bytesSinceFlush;
   private boolean closed;
-  private @Nullable Fault stall;
+  private @Nullable SimulatedFault stall;
   private @Nullable CompactionDebt debt;
-  private @Nullable Fault slowCompaction;
+  private @Nullable SimulatedFault slowCompaction;
   private boolean isStalledByDebt;
-  private @Nullable Fault slowReads;
+  private @Nullable SimulatedFault slowReads;
   private long readNanosMean;
 
   SimulatedStore(SimulatedWorld world, Loop loop, SeededRandom draws, MemoryStore memory) {
@@ -61,7 +61,7 @@ public final class SimulatedStore implements Store {
     }
   }
 
-  public void stall(@Nullable Fault fault) {
+  public void stall(@Nullable SimulatedFault fault) {
     if (!closed) {
       stall = fault;
       memory.stall(fault != null || isStalledByDebt);
@@ -69,13 +69,13 @@ public final class SimulatedStore implements Store {
   }
 
   /// Delays each point read by a random time, or ends the delays if the fault is null.
-  public void slowReads(long meanNanos, @Nullable Fault fault) {
+  public void slowReads(long meanNanos, @Nullable SimulatedFault fault) {
     readNanosMean = meanNanos;
     slowReads = fault;
   }
 
   /// Slows compaction down, or restores its speed and cancels the debt if that is null.
-  public void slowCompaction(@Nullable CompactionDebt newDebt, @Nullable Fault fault) {
+  public void slowCompaction(@Nullable CompactionDebt newDebt, @Nullable SimulatedFault fault) {
     debt = newDebt;
     slowCompaction = fault;
   }
@@ -201,9 +201,9 @@ public final class SimulatedStore implements Store {
   private void fold(Batch.Change change) {
     Bytes value = change.value();
     Bytes end = change.end();
-    long hash = Trace.hash(change.key());
-    hash = Trace.combine(hash, value == null ? 0 : Trace.hash(value));
-    world.trace.fold(Trace.combine(hash, end == null ? 0 : Trace.hash(end)));
+    long hash = SimulationTrace.hash(change.key());
+    hash = SimulationTrace.combine(hash, value == null ? 0 : SimulationTrace.hash(value));
+    world.trace.fold(SimulationTrace.combine(hash, end == null ? 0 : SimulationTrace.hash(end)));
   }
 
   private void completeLater() {

@@ -3,7 +3,7 @@ package dev.gamut.simulation.world;
 import dev.gamut.base.Bytes;
 import dev.gamut.simulation.event.Event;
 import dev.gamut.simulation.event.SeededRandom;
-import dev.gamut.simulation.event.Trace;
+import dev.gamut.simulation.event.SimulationTrace;
 import dev.gamut.simulation.event.TraceEvent;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +34,7 @@ public final class SimulatedStream implements Event {
   private long wakeAt = NEVER;
   private long retryNanos;
   private long giveUpAt = NEVER;
-  private @Nullable Fault held;
+  private @Nullable SimulatedFault held;
 
   SimulatedStream(
       SimulatedWorld world,
@@ -71,7 +71,7 @@ public final class SimulatedStream implements Event {
   }
 
   /// Carries nothing from now on, and tells nobody.
-  public void hold(Fault fault) {
+  public void hold(SimulatedFault fault) {
     held = fault;
   }
 
@@ -210,12 +210,12 @@ public final class SimulatedStream implements Event {
     Segment(Bytes bytes, @Nullable String end) {
       this.bytes = bytes;
       this.end = end;
-      this.hash = Trace.hash(bytes);
+      this.hash = SimulationTrace.hash(bytes);
     }
 
     @Override
     public void run() {
-      assert Trace.hash(bytes) == hash : "a frame was changed after it was sent";
+      assert SimulationTrace.hash(bytes) == hash : "a frame was changed after it was sent";
       unreadBytes -= bytes.length();
       target.receive(bytes);
     }

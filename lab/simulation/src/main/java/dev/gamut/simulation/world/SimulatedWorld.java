@@ -12,7 +12,7 @@ import dev.gamut.simulation.event.FaultReport;
 import dev.gamut.simulation.event.ProcessEnded;
 import dev.gamut.simulation.event.SeededRandom;
 import dev.gamut.simulation.event.SimulationFailure;
-import dev.gamut.simulation.event.Trace;
+import dev.gamut.simulation.event.SimulationTrace;
 import dev.gamut.simulation.event.TraceEvent;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -55,7 +55,7 @@ public final class SimulatedWorld {
   private final List<String> names = new ArrayList<>(List.of("world"));
   private final List<SimulatedMachine> machines = new ArrayList<>();
   private final Map<NodeId, SimulatedMachine> nodes = new HashMap<>();
-  final Trace trace = new Trace(names);
+  final SimulationTrace trace = new SimulationTrace(names);
   private final FaultCounters faults = new FaultCounters(this::nowNanos);
   private final SimulatedNetwork network;
   private final MessageFaults messageFaults;
@@ -162,7 +162,7 @@ public final class SimulatedWorld {
 
   /// Has the scenario act at a moment.
   public void at(long timeNanos, Runnable task) {
-    Invariant.require(timeNanos >= now, "%s is past", Trace.seconds(timeNanos));
+    Invariant.require(timeNanos >= now, "%s is past", SimulationTrace.seconds(timeNanos));
     schedule(
         timeNanos,
         Event.of(
@@ -276,8 +276,8 @@ public final class SimulatedWorld {
     return chances[kind.slot()];
   }
 
-  public Fault fault(FaultKind kind) {
-    return new Fault(kind, faults);
+  public SimulatedFault fault(FaultKind kind) {
+    return new SimulatedFault(kind, faults);
   }
 
   public FaultCounters faultCounters() {
@@ -352,7 +352,7 @@ public final class SimulatedWorld {
     return new SimulationFailure(
         Text.format(
             "seed %d, at %s, %s: %s",
-            seed, Trace.seconds(now), machine == null ? "world" : machine.name(), cause),
+            seed, SimulationTrace.seconds(now), machine == null ? "world" : machine.name(), cause),
         cause);
   }
 }

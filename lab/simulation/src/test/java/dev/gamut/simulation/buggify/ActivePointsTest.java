@@ -44,7 +44,8 @@ final class ActivePointsTest {
 
   @Test
   void everyScarcePointExists() {
-    ScarcePoints.NAMES.forEach(name -> assertTrue(DeclaredPoints.names().contains(name), name));
+    RareBuggifyPoints.NAMES.forEach(
+        name -> assertTrue(DeclaredBuggifyPoints.names().contains(name), name));
   }
 
   @Test

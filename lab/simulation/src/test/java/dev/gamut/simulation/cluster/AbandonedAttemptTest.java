@@ -43,7 +43,7 @@ final class AbandonedAttemptTest {
 
   private final ThreeSites sites = new ThreeSites(5);
   private List<NodeId> nodes = List.of();
-  private List<ProgramClient> clients = List.of();
+  private List<SimulatedApplicationClient> clients = List.of();
 
   @Tag("slow")
   @ParameterizedTest
@@ -60,7 +60,8 @@ final class AbandonedAttemptTest {
   void aRetryThatWaitsForItsLookupLeavesALaterPut(
       ConflictPolicy policy, boolean deletes, int readers, int writer, int seconds) {
     create(new Quorums(readers, 2, true, policy));
-    ProgramClient abandoning = sites.warmClientsOf(nodes.subList(2, 3), put("x", "")).getFirst();
+    SimulatedApplicationClient abandoning =
+        sites.warmClientsOf(nodes.subList(2, 3), put("x", "")).getFirst();
     NetworkPartition cut = cut(nodes.subList(0, 2), nodes.subList(2, 5));
     sites.world.runFor(seconds * SECOND);
     Call call = deletes ? DELETE : put("k", "repeated");
@@ -106,7 +107,8 @@ final class AbandonedAttemptTest {
   void anAddThatWaitsOnAHandoffNodeDoesNotReturnAfterItWasReplaced(int tenths) {
     create(new Quorums(3, 1, true, ConflictPolicy.ADD_WINS));
     sites.world.runFor(tenths * SECOND / 10);
-    ProgramClient abandoning = sites.warmClientsOf(nodes.subList(3, 4), put("x", "")).getFirst();
+    SimulatedApplicationClient abandoning =
+        sites.warmClientsOf(nodes.subList(3, 4), put("x", "")).getFirst();
     dropItemResponses(Long.MAX_VALUE);
     Call call = new Call.Put("t", Key.of("k"), Value.text("repeated"), ALWAYS, 10 * SECOND);
 
@@ -120,7 +122,7 @@ final class AbandonedAttemptTest {
     Call get = new Call.Get("t", Key.of("k"), new ReadTerms(Level.eventual(), false, SECOND));
     for (int i = 0; i < 200; i++) {
       sites.world.runFor(SECOND / 20);
-      ProgramClient client = clients.get(i % 3);
+      SimulatedApplicationClient client = clients.get(i % 3);
       Item item = requireNonNull(ThreeSites.expect(Reply.Read.class, client, get).item());
       assertEquals("later", item.single().value().asText());
     }
@@ -141,7 +143,7 @@ final class AbandonedAttemptTest {
   }
 
   private void dropItemResponses(long untilNanos) {
-    WireFormat format = new WireFormat(_ -> true);
+    SimulatedWireFormat format = new SimulatedWireFormat(_ -> true);
     sites
         .world
         .network()
@@ -159,7 +161,7 @@ final class AbandonedAttemptTest {
   }
 
   /// Sends one attempt, and no other.
-  private void abandon(ProgramClient client, Call call) {
+  private void abandon(SimulatedApplicationClient client, Call call) {
     client.submit(call, _ -> {});
     sites.world.runFor(SECOND / 50);
     NetworkPartition _ =

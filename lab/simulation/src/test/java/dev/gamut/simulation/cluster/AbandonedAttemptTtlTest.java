@@ -62,7 +62,8 @@ final class AbandonedAttemptTtlTest {
     Quorums quorums = new Quorums(2, 2, true, ConflictPolicy.LAST_WRITER_WINS);
     sites.create(TableSpec.leaderless("t").withReplicas(3).withPartitions(1).with(quorums));
     List<NodeId> nodes = sites.table("t").partitions().getFirst().participants();
-    ProgramClient client = sites.warmClientsOf(nodes.subList(2, 3), put("x")).getFirst();
+    SimulatedApplicationClient client =
+        sites.warmClientsOf(nodes.subList(2, 3), put("x")).getFirst();
     sites.setRoundTripExcept(200_000 + roundTripMillis * 1_000_000, client, nodes.get(2));
     sites.world.runFor(15 * SECOND);
     nodes.subList(0, 2).forEach(sites::cutFromPeers);
@@ -74,8 +75,9 @@ final class AbandonedAttemptTtlTest {
   private void assertExpiresOnTime(Quorums quorums, boolean hasAge, boolean isBusy) {
     sites.create(TableSpec.leaderless("t").withReplicas(3).withPartitions(1).with(quorums));
     List<NodeId> nodes = sites.table("t").partitions().getFirst().participants();
-    List<ProgramClient> clients = sites.warmClientsOf(nodes.subList(0, 3), put("x"));
-    ProgramClient other = sites.warmClientsOf(nodes.subList(2, 3), put("x")).getFirst();
+    List<SimulatedApplicationClient> clients = sites.warmClientsOf(nodes.subList(0, 3), put("x"));
+    SimulatedApplicationClient other =
+        sites.warmClientsOf(nodes.subList(2, 3), put("x")).getFirst();
     List<SimulatedMachine> machines = nodes.stream().map(sites::machine).toList();
     List<SimulatedMachine> left = machines.subList(0, 2);
     List<SimulatedMachine> right =

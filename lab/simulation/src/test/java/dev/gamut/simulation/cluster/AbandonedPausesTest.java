@@ -98,7 +98,7 @@ final class AbandonedPausesTest {
     cluster.copier.machine().pause(60 * SECOND);
 
     assertTrue(cluster.world.runUntil(() -> !replies.isEmpty(), startNanos + 5 * SECOND));
-    assertTrue(NodeClient.isApplied(replies.getFirst()), replies::toString);
+    assertTrue(SimulatedColocatedClient.isApplied(replies.getFirst()), replies::toString);
     assertTrue(cluster.world.nowNanos() - startNanos > 3 * SECOND, "it was not delayed");
   }
 
@@ -145,7 +145,7 @@ final class AbandonedPausesTest {
         cluster.call(
             new Call.Put("t", Key.of("k"), Value.text("v"), new Condition.Always(), 40 * SECOND));
     long nanos = cluster.world.nowNanos() - startNanos;
-    assertTrue(NodeClient.isApplied(reply), reply::toString);
+    assertTrue(SimulatedColocatedClient.isApplied(reply), reply::toString);
     assertTrue(nanos > SECOND && nanos < limitNanos, nanos + " ns");
   }
 }

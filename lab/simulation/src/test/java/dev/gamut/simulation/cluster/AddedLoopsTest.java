@@ -26,7 +26,7 @@ import dev.gamut.model.Value;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.FaultMix;
-import dev.gamut.simulation.invariant.OrphanedRecords;
+import dev.gamut.simulation.invariant.OrphanedRecordCheck;
 import dev.gamut.simulation.workload.RunParameters;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
@@ -72,7 +72,8 @@ final class AddedLoopsTest {
     SimulatedCluster cluster = new SimulatedCluster(world, shape(3, 1), (_, _, _) -> {});
     SimulatedMachine node = cluster.machines().getLast();
     cluster.start();
-    NodeClient client = new NodeClient(world, cluster.machines().getFirst(), cluster.addresses());
+    SimulatedColocatedClient client =
+        new SimulatedColocatedClient(world, cluster.machines().getFirst(), cluster.addresses());
     Stream.of("dropped", "kept").forEach(table -> fill(client, table));
     world.runFor(5 * SECOND);
     var tables = requireNonNull(cluster.node(requireNonNull(node.id()))).catalog().tables();
@@ -105,7 +106,8 @@ final class AddedLoopsTest {
     SimulatedCluster cluster = new SimulatedCluster(world, shape(3, 1), (_, _, _) -> {});
     SimulatedMachine node = cluster.machines().getLast();
     cluster.start();
-    NodeClient client = new NodeClient(world, cluster.machines().getFirst(), cluster.addresses());
+    SimulatedColocatedClient client =
+        new SimulatedColocatedClient(world, cluster.machines().getFirst(), cluster.addresses());
     TableSpec spec = TableSpec.leaderless("t").withReplicas(3).withPartitions(2);
     client.await(new Call.CreateTable(spec, SECOND), reply -> reply instanceof Reply.Changed);
     CatalogChange index = new CatalogChange.CreateIndex("t", IndexSpec.local("i", "a"));
@@ -124,10 +126,10 @@ final class AddedLoopsTest {
     world.runFor(10 * SECOND);
 
     var catalog = requireNonNull(cluster.node(requireNonNull(node.id()))).catalog();
-    assertNull(new OrphanedRecords(cluster.replicas).find(catalog, _ -> true));
+    assertNull(new OrphanedRecordCheck(cluster.replicas).find(catalog, _ -> true));
   }
 
-  private static void fill(NodeClient client, String table) {
+  private static void fill(SimulatedColocatedClient client, String table) {
     TableSpec spec =
         new TableSpec(table, StrategyKind.CONSENSUS, PartitionBy.HASH, 8, 3, List.of());
     client.await(new Call.CreateTable(spec, SECOND), reply -> reply instanceof Reply.Changed);

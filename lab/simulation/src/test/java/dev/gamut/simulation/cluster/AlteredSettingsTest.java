@@ -45,8 +45,8 @@ final class AlteredSettingsTest {
   private static final Condition ALWAYS = new Condition.Always();
 
   private final MigratingCluster cluster = new MigratingCluster(3);
-  private final ProgramClient application =
-      new ProgramClient(
+  private final SimulatedApplicationClient application =
+      new SimulatedApplicationClient(
           cluster.world, "app", ClientConfig.of(cluster.cluster.addresses()), _ -> {});
 
   private void create(String strategy) {

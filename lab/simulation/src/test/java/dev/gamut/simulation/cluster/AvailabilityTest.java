@@ -78,7 +78,7 @@ final class AvailabilityTest {
       cluster.world.runFor(5 * SECOND);
       for (String table : tables) {
         write(cluster.clientOf(node), put(table, "plain" + day));
-        ProgramClient client = cluster.clientOf(node);
+        SimulatedApplicationClient client = cluster.clientOf(node);
         Reply.Granted id =
             expect(Reply.Granted.class, client, new Call.GrantClient(60_000, LIMIT_NANOS));
         Call named =
@@ -146,7 +146,7 @@ final class AvailabilityTest {
     cluster.world.runFor(10 * SECOND);
     assertTrue(reportsCutLink());
     for (NodeId node : cluster.nodes()) {
-      ProgramClient client = cluster.clientOf(node);
+      SimulatedApplicationClient client = cluster.clientOf(node);
       for (String table : tables) {
         write(client, put(table, "k" + node));
         assertNotNull(expect(Reply.Read.class, client, get(table, "k" + node)).item());
@@ -208,7 +208,7 @@ final class AvailabilityTest {
     cluster.world.runFor(SECOND);
     NetworkPartition _ = cluster.cutFromPeers(node);
     cluster.world.runFor(11 * SECOND);
-    ProgramClient client = cluster.clientOf(node);
+    SimulatedApplicationClient client = cluster.clientOf(node);
     for (int i = 0; i < 5; i++) {
       assertEquals(
           Failure.Reason.UNAVAILABLE,
@@ -240,8 +240,8 @@ final class AvailabilityTest {
     NetworkPartition _ = cluster.cutFromPeers(isolated);
     cluster.world.runFor(10 * SECOND);
     cluster.rebuild("t", new NodeId(2));
-    ProgramClient client =
-        new ProgramClient(
+    SimulatedApplicationClient client =
+        new SimulatedApplicationClient(
             cluster.world, "app", ClientConfig.of(List.of("n1:1")).withSite("n3:1"), _ -> {});
     long origin = cluster.table("t").partitions().getFirst().originOf(new NodeId(2));
     Condition seen =
@@ -316,7 +316,7 @@ final class AvailabilityTest {
             .withReplicas(2)
             .with(new Quorums(1, 1, false, ConflictPolicy.SIBLINGS)));
     List<NodeId> replicas = cluster.table("t").partitions().getFirst().replicas();
-    ProgramClient client =
+    SimulatedApplicationClient client =
         cluster.clientOf(
             cluster.nodes().stream()
                 .filter(node -> !replicas.contains(node))

@@ -44,7 +44,7 @@ final class BackupOfHintsTest {
       cluster.stop(replica);
       cluster.world.runFor(10 * SECOND);
       Reply reply = cluster.call(MigratingCluster.put("t", "k", "v", new Condition.Always()));
-      assertTrue(NodeClient.isApplied(reply), reply::toString);
+      assertTrue(SimulatedColocatedClient.isApplied(reply), reply::toString);
     }
 
     PartitionDescriptor partition() {

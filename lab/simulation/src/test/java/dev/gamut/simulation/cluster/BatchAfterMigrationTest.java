@@ -39,8 +39,8 @@ final class BatchAfterMigrationTest {
                 false,
                 true));
     cluster.create(TableSpec.multiLeader("t").withReplicas(1).withPartitions(1));
-    ProgramClient stale =
-        new ProgramClient(
+    SimulatedApplicationClient stale =
+        new SimulatedApplicationClient(
             cluster.world, "stale", ClientConfig.of(cluster.cluster.addresses()), _ -> {});
     assertInstanceOf(Reply.CatalogIs.class, stale.await(new Call.GetCatalog(TIMEOUT_NANOS)));
     cluster.convert(TableSpec.leaderless("t").withReplicas(3).withPartitions(1));
@@ -51,7 +51,7 @@ final class BatchAfterMigrationTest {
     Reply reply = stale.await(new Call.PutMany("t", entries, WriteTerms.within(TIMEOUT_NANOS)));
     assertTrue(
         assertInstanceOf(Reply.Many.class, reply).replies().stream()
-            .allMatch(NodeClient::isApplied),
+            .allMatch(SimulatedColocatedClient::isApplied),
         reply::toString);
   }
 }

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.FaultReport;
-import dev.gamut.simulation.pairs.Pairs;
+import dev.gamut.simulation.pairs.FeaturePairCounts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +33,7 @@ final class CampaignTest {
         1,
         1.5,
         faults,
-        new Pairs(),
+        new FeaturePairCounts(),
         0,
         List.of(),
         null,

@@ -41,8 +41,8 @@ final class CaughtUpFeedTest {
   private final SimulatedMachine near = cluster.machine(new NodeId(3));
   private final List<SimulatedMachine> far =
       List.of(cluster.machine(new NodeId(1)), cluster.machine(new NodeId(2)));
-  private final ProgramClient client =
-      new ProgramClient(
+  private final SimulatedApplicationClient client =
+      new SimulatedApplicationClient(
           cluster.world, "reader", ClientConfig.of(cluster.cluster.addresses()), _ -> {});
   private final SimulatedProcess process = requireNonNull(client.machine().process());
   private final Loop loop = process.loops().getFirst();
@@ -89,7 +89,7 @@ final class CaughtUpFeedTest {
   private void assertDeliversEachWrite() {
     for (int i = 0; i < 12; i++) {
       Reply reply = cluster.call(MigratingCluster.put("t", "k" + i, "v", new Condition.Always()));
-      assertTrue(NodeClient.isApplied(reply), reply::toString);
+      assertTrue(SimulatedColocatedClient.isApplied(reply), reply::toString);
       assertTrue(readAll().contains("k" + i), "caught up without write " + i);
     }
   }
@@ -145,7 +145,7 @@ final class CaughtUpFeedTest {
             .withPartitions(1)
             .withChanges(Duration.ofHours(1)));
     assertTrue(
-        NodeClient.isApplied(
+        SimulatedColocatedClient.isApplied(
             cluster.call(MigratingCluster.put("t", "k", "v", new Condition.Always()))));
     PartitionDescriptor partition = cluster.table("t").partitions().getFirst();
     NodeId node = requireNonNull(near.id());

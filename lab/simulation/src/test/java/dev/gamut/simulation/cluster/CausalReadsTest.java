@@ -57,7 +57,7 @@ final class CausalReadsTest extends CausalScenario {
     author.put(node, "effects", KEY);
     Call rejected =
         new Call.Put("effects", Key.of("old"), VALUE, new Condition.Absent(), author.writing(0));
-    assertFalse(NodeClient.isApplied(author.call(node, rejected)));
+    assertFalse(SimulatedColocatedClient.isApplied(author.call(node, rejected)));
     reader.observe(node, Key.of("old"));
     assertEquals("missing", reader.readCause());
     reader.observe(node, KEY);
@@ -279,7 +279,7 @@ final class CausalReadsTest extends CausalScenario {
     Key later = Key.of("later");
     world.network().mend(cuts.removeLast());
     long causes = cluster.table("causes").partitions().getFirst().id().value();
-    WireFormat format = new WireFormat(id -> id == causes ? Boolean.TRUE : null);
+    SimulatedWireFormat format = new SimulatedWireFormat(id -> id == causes ? Boolean.TRUE : null);
     world
         .network()
         .dropFrames(
@@ -355,7 +355,7 @@ final class CausalReadsTest extends CausalScenario {
               assertEquals("found", second.get(MAJORITY, "replies", KEY, Level.session()));
             });
 
-    assertEquals(isApplied, NodeClient.isApplied(reply));
+    assertEquals(isApplied, SimulatedColocatedClient.isApplied(reply));
     User late = new User();
     assertEquals("found", late.get(MAJORITY, "replies", KEY, Level.session()));
     for (User user : List.of(reader, second, late)) {
@@ -370,7 +370,7 @@ final class CausalReadsTest extends CausalScenario {
     writeCause(ordered());
     for (int i = 0; i < 120; i++) {
       Call put = new Call.Put("effects", KEY, VALUE, new Condition.Present(), author.writing(0));
-      assertFalse(NodeClient.isApplied(author.call(MAJORITY, put)));
+      assertFalse(SimulatedColocatedClient.isApplied(author.call(MAJORITY, put)));
     }
     assertEquals("missing", reader.get(MAJORITY, "effects", KEY, Level.session()));
     assertEquals("missing", reader.readCause());

@@ -43,7 +43,7 @@ abstract class CausalScenario {
   final MigratingCluster cluster = new MigratingCluster(3);
   final SimulatedWorld world = cluster.world;
   final List<SimulatedMachine> nodes = cluster.cluster.machines();
-  final List<NodeClient> clients = new ArrayList<>();
+  final List<SimulatedColocatedClient> clients = new ArrayList<>();
   final List<NetworkPartition> cuts = new ArrayList<>();
   final User author = new User();
   final User reader = new User();
@@ -108,9 +108,11 @@ abstract class CausalScenario {
     cluster.create(leaderless("causes", partitions));
     cluster.create(effects);
     for (SimulatedMachine node : nodes.subList(0, 2)) {
-      NodeClient client = new NodeClient(world, node, cluster.cluster.addresses());
+      SimulatedColocatedClient client =
+          new SimulatedColocatedClient(world, node, cluster.cluster.addresses());
       client.leaveWithItsNode(nodes);
-      client.await(MigratingCluster.put("effects", "old", "v", ALWAYS), NodeClient::isApplied);
+      client.await(
+          MigratingCluster.put("effects", "old", "v", ALWAYS), SimulatedColocatedClient::isApplied);
       clients.add(client);
     }
     cut();
@@ -160,7 +162,7 @@ abstract class CausalScenario {
   /// Keeps the causes from replicating. Client connections continue to work.
   void dropPeerFrames(boolean dropsDependencies) {
     long causes = cluster.table("causes").partitions().getFirst().id().value();
-    WireFormat format = new WireFormat(_ -> null);
+    SimulatedWireFormat format = new SimulatedWireFormat(_ -> null);
     world
         .network()
         .dropFrames(

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.backup.BackupException;
-import dev.gamut.backup.read.Captured;
 import dev.gamut.backup.read.ChangeCapture;
+import dev.gamut.backup.read.ChangeCaptureResult;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
@@ -135,16 +135,16 @@ final class ChangeCaptureTest {
 
     void put(String key, String text) {
       Reply reply = ask(MigratingCluster.put("t", key, text, new Condition.Always()));
-      assertTrue(NodeClient.isApplied(reply), reply::toString);
+      assertTrue(SimulatedColocatedClient.isApplied(reply), reply::toString);
     }
 
-    Captured capture(NodeId... down) {
+    ChangeCaptureResult capture(NodeId... down) {
       try {
         Reply.Views views =
             ask(new BackupCall.OpenViews(List.of("t"), 1, 10 * SECOND), Reply.Views.class);
         Table table = requireNonNull(views.catalog().table("t"));
         beforeRead.run();
-        Captured captured =
+        ChangeCaptureResult captured =
             new ChangeCapture(this, views.views(), List.of(down), 2, this::add)
                 .read(List.of(table), _ -> positions)
                 .get(table.id());
@@ -167,7 +167,7 @@ final class ChangeCaptureTest {
     }
 
     void assertContinues(Map<String, String> expected, NodeId... down) {
-      Captured captured = capture(down);
+      ChangeCaptureResult captured = capture(down);
       assertFalse(captured.isBroken());
       assertEquals(List.of(), captured.reasons());
       assertEquals(expected, copy);
@@ -210,7 +210,7 @@ final class ChangeCaptureTest {
         new CatalogChange.AlterTable("t", TableAlteration.parse(Map.of("changes", "never"))));
     follower.cluster.world.runFor(3 * SECOND);
     assertTrue(
-        NodeClient.isApplied(
+        SimulatedColocatedClient.isApplied(
             follower.ask(new Call.Delete("t", Key.of("c"), new Condition.Always(), 5 * SECOND))));
     follower.runOnly(List.of());
     follower.runOnly(ALL);
@@ -323,7 +323,7 @@ final class ChangeCaptureTest {
     Follower follower = new Follower(TableSpec.leaderless("t").lastWriterWins().forNodes(3), true);
     follower.put("k", "v");
     follower.isEpochUnconfirmed = true;
-    Captured captured = follower.capture();
+    ChangeCaptureResult captured = follower.capture();
     assertFalse(captured.isBroken());
     assertEquals(1, captured.reasons().size());
     follower.isEpochUnconfirmed = false;

@@ -14,7 +14,7 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.model.Condition;
 import dev.gamut.model.TableSpec;
 import dev.gamut.simulation.event.FaultKind;
-import dev.gamut.simulation.world.Fault;
+import dev.gamut.simulation.world.SimulatedFault;
 import dev.gamut.wire.Operation;
 import java.time.Duration;
 import java.util.List;
@@ -70,7 +70,7 @@ final class ChangeRetentionTest {
     put("first");
     stallStores(cluster.world.fault(FaultKind.STORE_STALLED));
     Call put = MigratingCluster.put("t", "k", "v".repeat(500), new Condition.Always());
-    for (int i = 0; NodeClient.isApplied(cluster.call(put)); i++) {
+    for (int i = 0; SimulatedColocatedClient.isApplied(cluster.call(put)); i++) {
       assertTrue(i < 1_000, "the write buffer fills up");
     }
     Bytes position = readChanges(Operation.ReadChanges.FROM_NOW).next();
@@ -83,7 +83,7 @@ final class ChangeRetentionTest {
     return List.of(TableSpec.local("t"), TableSpec.leaderless("t").withReplicas(1).forNodes(3));
   }
 
-  private void stallStores(@Nullable Fault fault) {
+  private void stallStores(@Nullable SimulatedFault fault) {
     for (NodeId node : cluster.table("t").partitions().getFirst().replicas()) {
       requireNonNull(cluster.machine(node).process()).stores().forEach(store -> store.stall(fault));
     }
@@ -99,7 +99,7 @@ final class ChangeRetentionTest {
 
   private void put(String key) {
     assertTrue(
-        NodeClient.isApplied(
+        SimulatedColocatedClient.isApplied(
             cluster.call(MigratingCluster.put("t", key, "v", new Condition.Always()))));
     cluster.world.runFor(SECOND);
   }

@@ -56,8 +56,8 @@ final class ClusterRollbackTest {
               false,
               false),
           (_, _, _) -> {});
-  private final NodeClient client =
-      new NodeClient(world, cluster.machines().getFirst(), cluster.addresses());
+  private final SimulatedColocatedClient client =
+      new SimulatedColocatedClient(world, cluster.machines().getFirst(), cluster.addresses());
 
   /// The stride determines the order of the snapshots.
   @ParameterizedTest
@@ -101,7 +101,7 @@ final class ClusterRollbackTest {
         client.await(
             new Call.Put(
                 table.name(), Key.of(prefix + i), Value.text("v"), new Condition.Always(), SECOND),
-            NodeClient::isApplied);
+            SimulatedColocatedClient::isApplied);
       }
     }
   }

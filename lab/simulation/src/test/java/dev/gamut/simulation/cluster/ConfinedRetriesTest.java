@@ -157,7 +157,7 @@ final class ConfinedRetriesTest {
   void aDelayedRetryDoesNotRepeatALaterAttempt(String strategy, int nodes, boolean restarts) {
     for (int step = 0; step < 8; step++) {
       Run run = new Run(new Kind(strategy, "counter", nodes));
-      ProgramClient other = run.sites.clientNear(run.remote);
+      SimulatedApplicationClient other = run.sites.clientNear(run.remote);
       write(other, run.write(4));
       run.sites.setRoundTripExcept(SECOND / 10, other, run.remote);
       other.submit(numbered(run.write(1), 1, run.age()), _ -> {});
@@ -187,7 +187,7 @@ final class ConfinedRetriesTest {
       String strategy, String policy, int nodes, boolean restarts) {
     Run run = new Run(new Kind(strategy, policy, nodes));
     var world = run.sites.world;
-    ProgramClient other = run.sites.clientNear(run.remote);
+    SimulatedApplicationClient other = run.sites.clientNear(run.remote);
     write(other, run.write(1));
     LinkProfile distant = new LinkProfile(SECOND / 20, 0, 1L << 30, 1L << 26);
     for (NodeId from : run.sites.nodes().stream().filter(it -> !run.site.contains(it)).toList()) {
@@ -226,7 +226,7 @@ final class ConfinedRetriesTest {
   @CsvSource({"multi-leader", "leaderless"})
   void aDelayedPutFindsTheAttemptThatBypassedItsSite(String strategy) {
     Run run = new Run(new Kind(strategy, "last-writer-wins", 1));
-    ProgramClient other = run.sites.clientNear(run.remote);
+    SimulatedApplicationClient other = run.sites.clientNear(run.remote);
     write(other, run.write(2));
     run.sites.setRoundTripExcept(SECOND / 10, run.gateway, run.site.getFirst());
     NetworkPartition cut = run.isolate();
@@ -333,7 +333,7 @@ final class ConfinedRetriesTest {
     return reply instanceof Reply.Written written && written.outcome().written() != null;
   }
 
-  private static void write(ProgramClient client, Call call) {
+  private static void write(SimulatedApplicationClient client, Call call) {
     Reply reply = client.await(call);
     assertTrue(isApplied(reply), reply::toString);
   }
@@ -348,7 +348,7 @@ final class ConfinedRetriesTest {
     final Kind kind;
     final List<NodeId> site;
     final NodeId remote;
-    final ProgramClient gateway;
+    final SimulatedApplicationClient gateway;
     SiteScope scope;
     long startNanos;
 

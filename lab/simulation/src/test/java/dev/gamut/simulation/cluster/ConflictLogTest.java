@@ -50,8 +50,8 @@ final class ConflictLogTest {
 
   private void loseToDeletes(int largeValues) {
     cluster.create(TABLE);
-    ProgramClient loser = cluster.clientOf(new NodeId(1));
-    ProgramClient winner = cluster.clientOf(new NodeId(2));
+    SimulatedApplicationClient loser = cluster.clientOf(new NodeId(1));
+    SimulatedApplicationClient winner = cluster.clientOf(new NodeId(2));
     NetworkPartition cut = cluster.cutFromPeers(new NodeId(1));
     for (int i = 0; i < KEYS.size() + largeValues; i++) {
       String key = i < KEYS.size() ? KEYS.get(i) : "large" + i;
@@ -62,7 +62,7 @@ final class ConflictLogTest {
     cluster.heal(cut);
   }
 
-  private LostWrite.Restoration restoration(ProgramClient client, String key) {
+  private LostWrite.Restoration restoration(SimulatedApplicationClient client, String key) {
     Call list = new Call.GetConflicts("t", Key.of(key), 1, TIMEOUT_NANOS);
     List<Reply.Conflict> found = ThreeSites.expect(Reply.Conflicts.class, client, list).conflicts();
     assertEquals(1, found.size(), key);
@@ -70,7 +70,7 @@ final class ConflictLogTest {
         .restoration(null, false, 0);
   }
 
-  private void assertOnlyUntouchedIsRestorable(ProgramClient client) {
+  private void assertOnlyUntouchedIsRestorable(SimulatedApplicationClient client) {
     assertInstanceOf(LostWrite.Restoration.Write.class, restoration(client, "untouched"));
     assertEquals(new LostWrite.Restoration.DeletedSince(), restoration(client, "deleted"));
   }
@@ -89,7 +89,7 @@ final class ConflictLogTest {
   @ValueSource(booleans = {false, true})
   void aRebuiltReplicaRetainsItsEntries(boolean isForced) {
     loseToDeletes(0);
-    assertTrue(NodeClient.isApplied(cluster.call(delete("deleted"))));
+    assertTrue(SimulatedColocatedClient.isApplied(cluster.call(delete("deleted"))));
     for (NodeId node : partition().replicas()) {
       cluster.change(rebuild(node, isForced));
       if (!isForced) {
@@ -137,7 +137,7 @@ final class ConflictLogTest {
   void anOrderedSuccessorNeedsOnlyItsQuorum() {
     loseToDeletes(0);
     cluster.convert(TableSpec.consensus("t").withReplicas(3).withPartitions(1));
-    ProgramClient client = cluster.clientNear(new NodeId(1));
+    SimulatedApplicationClient client = cluster.clientNear(new NodeId(1));
     ThreeSites.write(client, MigratingCluster.put("t", "deleted", "v", ALWAYS));
     ThreeSites.write(client, new Call.Delete("t", Key.of("deleted"), ALWAYS, TIMEOUT_NANOS));
     cluster.stop(new NodeId(3));
@@ -162,7 +162,7 @@ final class ConflictLogTest {
                 "replicas",
                 "2")));
     List<NodeId> nodes = partition().participants();
-    List<ProgramClient> clients = nodes.stream().map(cluster::clientOf).toList();
+    List<SimulatedApplicationClient> clients = nodes.stream().map(cluster::clientOf).toList();
     clients.forEach(client -> ThreeSites.write(client, put("other", 1)));
     NetworkPartition cut = cluster.cutFromPeers(nodes.get(1));
     NetworkPartition handoffCut = cluster.cutFromPeers(nodes.get(2));

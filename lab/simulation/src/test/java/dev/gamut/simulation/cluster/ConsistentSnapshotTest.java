@@ -28,13 +28,13 @@ final class ConsistentSnapshotTest {
   private static final long TIMEOUT_NANOS = MigratingCluster.TIMEOUT_NANOS;
 
   private final MigratingCluster cluster = new MigratingCluster(3);
-  private final ProgramClient writer = client("writer");
-  private final ProgramClient backup = client("backup");
+  private final SimulatedApplicationClient writer = client("writer");
+  private final SimulatedApplicationClient backup = client("backup");
   private final Map<NodeId, String> tables = new TreeMap<>();
   private int committed;
 
-  private ProgramClient client(String name) {
-    return new ProgramClient(
+  private SimulatedApplicationClient client(String name) {
+    return new SimulatedApplicationClient(
         cluster.world, name, ClientConfig.of(cluster.cluster.addresses()), _ -> {});
   }
 
@@ -79,7 +79,7 @@ final class ConsistentSnapshotTest {
     writer.submit(
         new Call.Transact(parts, WriteTerms.within(TIMEOUT_NANOS)),
         reply -> {
-          committed += NodeClient.isApplied(reply) ? 1 : 0;
+          committed += SimulatedColocatedClient.isApplied(reply) ? 1 : 0;
           commitForever();
         });
   }

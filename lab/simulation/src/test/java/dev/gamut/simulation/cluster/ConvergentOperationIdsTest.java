@@ -47,7 +47,7 @@ final class ConvergentOperationIdsTest {
   private static final Call DELETE = new Call.Delete("t", KEY, ALWAYS, TERMS);
 
   private final ThreeSites cluster = new ThreeSites();
-  private final List<ProgramClient> clients = new ArrayList<>();
+  private final List<SimulatedApplicationClient> clients = new ArrayList<>();
   private final SessionMarks session = new SessionMarks(SessionToken.EMPTY);
   private List<NodeId> nodes = List.of();
 

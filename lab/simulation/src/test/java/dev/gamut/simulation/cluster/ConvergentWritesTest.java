@@ -60,7 +60,7 @@ final class ConvergentWritesTest {
   private final MigratingCluster cluster = new MigratingCluster(3);
   private final SimulatedWorld world = cluster.world;
   private final List<SimulatedMachine> nodes = cluster.cluster.machines();
-  private final List<NodeClient> clients = new ArrayList<>();
+  private final List<SimulatedColocatedClient> clients = new ArrayList<>();
   private final List<NetworkPartition> cuts = new ArrayList<>();
   private final WriteTerms session = PLAIN.in(new SessionMarks(SessionToken.EMPTY));
 
@@ -71,7 +71,8 @@ final class ConvergentWritesTest {
   private void create(Quorums quorums) {
     cluster.create(TableSpec.leaderless("t").withReplicas(3).withPartitions(1).with(quorums));
     for (SimulatedMachine node : nodes.subList(0, 2)) {
-      NodeClient client = new NodeClient(world, node, cluster.cluster.addresses());
+      SimulatedColocatedClient client =
+          new SimulatedColocatedClient(world, node, cluster.cluster.addresses());
       client.leaveWithItsNode(nodes);
       client.await(get(), client::isServed);
       clients.add(client);
@@ -126,7 +127,7 @@ final class ConvergentWritesTest {
 
   private void write(int node, Call call) {
     Reply reply = call(node, call);
-    assertTrue(NodeClient.isApplied(reply), reply::toString);
+    assertTrue(SimulatedColocatedClient.isApplied(reply), reply::toString);
   }
 
   private void add(int node, int amount, WriteTerms terms, String expectedSum) {
@@ -293,7 +294,7 @@ final class ConvergentWritesTest {
     nodes.get(DISTANT).restart();
     world.runFor(15 * SECOND);
     isolateDistantNode();
-    assertFalse(NodeClient.isApplied(call(DISTANT, undatedPut(1))));
+    assertFalse(SimulatedColocatedClient.isApplied(call(DISTANT, undatedPut(1))));
     write(DISTANT, undatedPut(2));
     assertConvergesTo("v2");
   }

@@ -128,7 +128,7 @@ final class CutoverPauseTest {
     cluster.client.submit(
         new Call.Put("t", key, Value.text(text), new Condition.Always(), timeoutNanos),
         reply -> {
-          if (!NodeClient.isApplied(reply)) {
+          if (!SimulatedColocatedClient.isApplied(reply)) {
             failures.add(key + ": " + reply);
           }
         });

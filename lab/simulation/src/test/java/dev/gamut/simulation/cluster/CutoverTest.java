@@ -52,7 +52,7 @@ final class CutoverTest {
 
   private void put(String key, String text, Condition condition) {
     Reply reply = cluster.call(MigratingCluster.put("t", key, text, condition));
-    assertTrue(NodeClient.isApplied(reply), reply::toString);
+    assertTrue(SimulatedColocatedClient.isApplied(reply), reply::toString);
   }
 
   private Cutover cutover() {
@@ -243,7 +243,7 @@ final class CutoverTest {
       assertInstanceOf(LostWrite.Restoration.Write.class, restorationOfLoss());
     }
 
-    assertTrue(NodeClient.isApplied(cluster.call(delete("paid"))));
+    assertTrue(SimulatedColocatedClient.isApplied(cluster.call(delete("paid"))));
     cluster.convert(CONSENSUS.withPartitions(1));
     cluster.world.runFor(70 * SECOND);
 
@@ -296,10 +296,12 @@ final class CutoverTest {
     cluster.create(table);
     WriteTerms oneCopy = new WriteTerms(false, 1, MigratingCluster.TIMEOUT_NANOS);
     List<SimulatedMachine> nodes = cluster.cluster.machines();
-    NodeClient isolated =
-        new NodeClient(cluster.world, nodes.getFirst(), cluster.cluster.addresses());
-    NodeClient other = new NodeClient(cluster.world, nodes.getLast(), cluster.cluster.addresses());
-    isolated.await(MigratingCluster.put("t", "a", "v", ALWAYS), NodeClient::isApplied);
+    SimulatedColocatedClient isolated =
+        new SimulatedColocatedClient(cluster.world, nodes.getFirst(), cluster.cluster.addresses());
+    SimulatedColocatedClient other =
+        new SimulatedColocatedClient(cluster.world, nodes.getLast(), cluster.cluster.addresses());
+    isolated.await(
+        MigratingCluster.put("t", "a", "v", ALWAYS), SimulatedColocatedClient::isApplied);
     isolated.leaveWithItsNode(nodes);
     other.leaveWithItsNode(nodes);
     NetworkPartition cut =
@@ -307,9 +309,9 @@ final class CutoverTest {
     for (String key : keys) {
       isolated.await(
           new Call.Put("t", Key.of(key), Value.text("first"), ALWAYS, oneCopy),
-          NodeClient::isApplied);
+          SimulatedColocatedClient::isApplied);
       cluster.world.runFor(SECOND / 10);
-      other.await(winner.apply(key), NodeClient::isApplied);
+      other.await(winner.apply(key), SimulatedColocatedClient::isApplied);
     }
     cluster.world.network().mend(cut);
     assertTrue(
@@ -342,7 +344,7 @@ final class CutoverTest {
     loseTo(vanishing, List.of("untouched", "k0", "k1"));
     for (int i = 0; i < successors.size(); i++) {
       cluster.convert(successors.get(i));
-      assertTrue(NodeClient.isApplied(cluster.call(vanishing.apply("k" + i))));
+      assertTrue(SimulatedColocatedClient.isApplied(cluster.call(vanishing.apply("k" + i))));
       cluster.world.runFor(45 * SECOND);
       assertInstanceOf(LostWrite.Restoration.Write.class, restorationIfAbsent("untouched"));
       assertEquals(new LostWrite.Restoration.DeletedSince(), restorationIfAbsent("k0"));
@@ -373,7 +375,7 @@ final class CutoverTest {
   @Test
   void conflictsSurviveTheRebuildOfAllReplicas() {
     loseTo(LEADERLESS, CutoverTest::delete, List.of("untouched", "deleted"));
-    assertTrue(NodeClient.isApplied(cluster.call(delete("deleted"))));
+    assertTrue(SimulatedColocatedClient.isApplied(cluster.call(delete("deleted"))));
     replaceReplicas(false);
     assertEquals(2, lostValues(null).size());
     assertInstanceOf(LostWrite.Restoration.Write.class, restorationIfAbsent("untouched"));
@@ -386,7 +388,7 @@ final class CutoverTest {
     loseTo(CutoverTest::delete, List.of("untouched", "before", "after"));
     TableSpec single = LEADERLESS.with(LEADERLESS.quorums().with(1, 1)).withReplicas(1);
     cluster.convert((isMove ? single : LEADERLESS).withPartitions(1));
-    assertTrue(NodeClient.isApplied(cluster.call(delete("before"))));
+    assertTrue(SimulatedColocatedClient.isApplied(cluster.call(delete("before"))));
     cluster.world.runFor(20 * SECOND);
     replaceReplicas(isMove);
     cluster.world.runFor(40 * SECOND);
@@ -395,7 +397,7 @@ final class CutoverTest {
       machine.restart();
     }
     cluster.world.runFor(20 * SECOND);
-    assertTrue(NodeClient.isApplied(cluster.call(delete("after"))));
+    assertTrue(SimulatedColocatedClient.isApplied(cluster.call(delete("after"))));
     cluster.world.runFor(20 * SECOND);
     assertInstanceOf(LostWrite.Restoration.Write.class, restorationIfAbsent("untouched"));
     assertEquals(new LostWrite.Restoration.DeletedSince(), restorationIfAbsent("before"));

@@ -65,7 +65,8 @@ final class DamagedReplicaWritesTest {
   private void assertSucceeds(Call write) {
     Reply reply = cluster.call(write);
     assertTrue(
-        NodeClient.isApplied(reply) || reply instanceof Reply.Written(Outcome.Changed _, _),
+        SimulatedColocatedClient.isApplied(reply)
+            || reply instanceof Reply.Written(Outcome.Changed _, _),
         () -> write + ": " + reply);
   }
 

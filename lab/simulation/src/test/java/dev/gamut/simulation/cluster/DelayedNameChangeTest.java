@@ -19,7 +19,7 @@ import dev.gamut.model.TableOptions;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.WriteName;
 import dev.gamut.model.internal.SequenceWindow;
-import dev.gamut.node.statemachine.InheritedWrites;
+import dev.gamut.node.statemachine.MigratedWriteOutcomes;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.wire.CatalogChange;
@@ -106,7 +106,7 @@ final class DelayedNameChangeTest {
       reportTooManyClients(WriteName.NODE_CLIENT_MIN);
     } else {
       SequenceWindow evicted = SequenceWindow.of(id.expires().millis());
-      report(Page.LAST, Map.of(InheritedWrites.EVICTED_IDS, evicted));
+      report(Page.LAST, Map.of(MigratedWriteOutcomes.EVICTED_IDS, evicted));
     }
     assertEquals(new Outcome.Unknown(Outcome.Cause.EXPIRED), put(id, 2, AttemptAge.UNKNOWN));
     assertInstanceOf(Outcome.Applied.class, put(grant(), 1, AttemptAge.UNKNOWN));
@@ -117,7 +117,7 @@ final class DelayedNameChangeTest {
     ThreeSites sites = new ThreeSites();
     NodeId isolated = new NodeId(3);
     sites.create(TABLE.withPartitions(1));
-    ProgramClient writer = sites.clientNear(isolated);
+    SimulatedApplicationClient writer = sites.clientNear(isolated);
     ThreeSites.write(writer, MigratingCluster.put("t", "before", "v", new Condition.Always()));
     var _ = sites.cutFromPeers(isolated);
     NetworkPartition apart = sites.isolate(isolated, writer);

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.LockCall;
 import dev.gamut.client.core.Reply;
-import dev.gamut.client.core.call.LeaseKeeper;
+import dev.gamut.client.core.call.LockLeaseRenewer;
 import dev.gamut.io.Loop;
 import dev.gamut.model.lock.Claim;
 import dev.gamut.model.lock.ClaimId;
@@ -48,7 +48,7 @@ final class DistantLocksTest {
     ThreeSites sites = new ThreeSites();
     ThreeSites.expect(
         Reply.LockIs.class, sites.client, new LockCall.Acquire(longClaim(1), 0, 60 * SECOND));
-    List<ProgramClient> waiters = sites.nodes().stream().map(sites::clientOf).toList();
+    List<SimulatedApplicationClient> waiters = sites.nodes().stream().map(sites::clientOf).toList();
     sites.setRoundTrip(8 * SECOND / 10);
     sites.world.runFor(20 * SECOND);
     List<Reply> replies = new ArrayList<>();
@@ -116,8 +116,8 @@ final class DistantLocksTest {
     SimulatedProcess process = requireNonNull(cluster.client.machine().process());
     Loop loop = process.loops().getFirst();
     List<String> losses = new ArrayList<>();
-    LeaseKeeper.Listener listener =
-        new LeaseKeeper.Listener() {
+    LockLeaseRenewer.Listener listener =
+        new LockLeaseRenewer.Listener() {
           @Override
           public void lasts(long untilNanos) {}
 
@@ -128,7 +128,7 @@ final class DistantLocksTest {
         };
     loop.post(
         () ->
-            new LeaseKeeper(cluster.client::submit, loop, process.clock(), claim, listener)
+            new LockLeaseRenewer(cluster.client::submit, loop, process.clock(), claim, listener)
                 .start(askedNanos));
     cluster.world.runFor(15 * SECOND);
     assertEquals(List.of(), losses);

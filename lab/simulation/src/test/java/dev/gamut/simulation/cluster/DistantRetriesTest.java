@@ -27,8 +27,8 @@ final class DistantRetriesTest {
   private static final WriteTerms TERMS = WriteTerms.within(TIMEOUT_NANOS);
 
   private final MigratingCluster cluster = new MigratingCluster(3);
-  private final ProgramClient distant =
-      new ProgramClient(
+  private final SimulatedApplicationClient distant =
+      new SimulatedApplicationClient(
           cluster.world, "distant", ClientConfig.of(cluster.cluster.addresses()), _ -> {});
 
   @ParameterizedTest

@@ -54,8 +54,8 @@ final class DistantSitesTest {
   private static final List<String> KEYS = List.of("a", "m", "x");
 
   private final MigratingCluster cluster = new MigratingCluster(4);
-  private final ProgramClient client =
-      new ProgramClient(
+  private final SimulatedApplicationClient client =
+      new SimulatedApplicationClient(
           cluster.world, "app", ClientConfig.of(cluster.cluster.addresses()), _ -> {});
   private final List<String> failures = new ArrayList<>();
   private long timeout;

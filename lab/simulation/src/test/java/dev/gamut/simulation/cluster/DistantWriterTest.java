@@ -36,8 +36,8 @@ final class DistantWriterTest {
   private final MigratingCluster cluster = new MigratingCluster(3);
   private final SimulatedWorld world = cluster.world;
   private final List<SimulatedMachine> nodes = cluster.cluster.machines();
-  private final NodeClient client =
-      new NodeClient(world, nodes.getFirst(), cluster.cluster.addresses());
+  private final SimulatedColocatedClient client =
+      new SimulatedColocatedClient(world, nodes.getFirst(), cluster.cluster.addresses());
 
   private void createAndIsolateFirstReplica(int writeQuorum, int oneWayMillis) {
     Quorums quorums = new Quorums(2, writeQuorum, false, ConflictPolicy.SIBLINGS);
@@ -47,7 +47,7 @@ final class DistantWriterTest {
       world.network().between(client.machine(), nodes.get(i), slow);
       world.network().between(nodes.get(i), nodes.get((i + 1) % nodes.size()), slow);
     }
-    client.await(put("first", ALWAYS), NodeClient::isApplied);
+    client.await(put("first", ALWAYS), SimulatedColocatedClient::isApplied);
 
     SimulatedMachine first =
         requireNonNull(
@@ -66,7 +66,7 @@ final class DistantWriterTest {
     List<Reply> replies = new ArrayList<>();
     client.submit(call, replies::add);
     world.runUntil(() -> !replies.isEmpty(), world.nowNanos() + 20 * SECOND);
-    assertTrue(NodeClient.isApplied(replies.getFirst()), replies::toString);
+    assertTrue(SimulatedColocatedClient.isApplied(replies.getFirst()), replies::toString);
   }
 
   @Test

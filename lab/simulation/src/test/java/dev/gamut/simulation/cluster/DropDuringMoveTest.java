@@ -82,7 +82,8 @@ final class DropDuringMoveTest {
     world.runFor(2 * SECOND);
     SimulatedMachine source = requireNonNull(cluster.leader());
     NodeId from = requireNonNull(source.id());
-    NodeClient client = new NodeClient(world, source, cluster.addresses());
+    SimulatedColocatedClient client =
+        new SimulatedColocatedClient(world, source, cluster.addresses());
     TableSpec table = TableSpec.consensus("t").withPartitions(8).withReplicas(replicas);
     change(client, new Call.CreateTable(table, SECOND));
     world.runFor(2 * SECOND);
@@ -112,7 +113,7 @@ final class DropDuringMoveTest {
     return cluster.machines().stream().filter(machine -> machine != source).toList();
   }
 
-  private static void change(NodeClient client, Call call) {
+  private static void change(SimulatedColocatedClient client, Call call) {
     client.await(call, reply -> reply instanceof Reply.Changed);
   }
 }

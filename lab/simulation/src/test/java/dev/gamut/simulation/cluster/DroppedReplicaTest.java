@@ -81,7 +81,7 @@ final class DroppedReplicaTest {
     private final SimulatedMachine first;
 
     /// A client that knows the catalog from before the move.
-    private final NodeClient old;
+    private final SimulatedColocatedClient old;
 
     /// Whether the node came back with an older catalog.
     private boolean isMisled;
@@ -93,7 +93,7 @@ final class DroppedReplicaTest {
       world = new SimulatedWorld(seed, FaultMix.quiet());
       cluster = new SimulatedCluster(world, shape(), (_, _, _) -> {});
       first = cluster.machines().getFirst();
-      old = new NodeClient(world, cluster.machines().getLast(), cluster.addresses());
+      old = new SimulatedColocatedClient(world, cluster.machines().getLast(), cluster.addresses());
     }
 
     boolean takesWrites() {
@@ -123,7 +123,8 @@ final class DroppedReplicaTest {
     /// Returns the machine from which it was moved.
     private SimulatedMachine moveAHome() {
       cluster.start();
-      NodeClient client = new NodeClient(world, first, cluster.addresses());
+      SimulatedColocatedClient client =
+          new SimulatedColocatedClient(world, first, cluster.addresses());
       TableSpec table =
           new TableSpec("t", StrategyKind.LEADERLESS, PartitionBy.HASH, 1, 3, List.of(), ANY_ONE);
       client.await(new Call.CreateTable(table, SECOND), reply -> reply instanceof Reply.Changed);

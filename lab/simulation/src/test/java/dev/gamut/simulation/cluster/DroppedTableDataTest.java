@@ -16,7 +16,7 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.invariant.ReplicaEquality;
-import dev.gamut.simulation.invariant.StoredReplicas;
+import dev.gamut.simulation.invariant.ReplicaStoreInspector;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.simulation.world.SimulatedStore;
@@ -30,15 +30,17 @@ final class DroppedTableDataTest {
   private static final long SECOND = 1_000_000_000L;
 
   private final SimulatedWorld world = new SimulatedWorld(1, FaultMix.quiet());
-  private final ServerCluster cluster = new ServerCluster(world, 3, ServerCluster.Setup.USUAL);
+  private final SimulatedServerCluster cluster =
+      new SimulatedServerCluster(world, 3, SimulatedServerCluster.Setup.USUAL);
 
   @Test
   void aRestartRepeatsADeletionThatWasNotFlushed() {
     world.enableInternalChecks();
     cluster.start();
     world.runFor(3 * SECOND);
-    ProgramClient client =
-        new ProgramClient(world, "admin", ClientConfig.of(cluster.addresses()), _ -> {});
+    SimulatedApplicationClient client =
+        new SimulatedApplicationClient(
+            world, "admin", ClientConfig.of(cluster.addresses()), _ -> {});
     for (String name : List.of("dropped", "retained")) {
       TableSpec spec = TableSpec.consensus(name).withReplicas(3).withPartitions(1);
       assertInstanceOf(Reply.Changed.class, client.await(new Call.CreateTable(spec, 10 * SECOND)));
@@ -59,7 +61,7 @@ final class DroppedTableDataTest {
     world.runFor(10 * SECOND);
 
     assertNull(requireNonNull(cluster.checks()).leftover());
-    ReplicaEquality equality = new ReplicaEquality(new StoredReplicas(cluster.machines()));
+    ReplicaEquality equality = new ReplicaEquality(new ReplicaStoreInspector(cluster.machines()));
     for (var partition :
         requireNonNull(cluster.node(new NodeId(1))).catalog().partitions().values()) {
       assertNull(equality.lag(partition));
@@ -74,8 +76,9 @@ final class DroppedTableDataTest {
     world.enableInternalChecks();
     cluster.start();
     world.runFor(3 * SECOND);
-    ProgramClient client =
-        new ProgramClient(world, "admin", ClientConfig.of(cluster.addresses()), _ -> {});
+    SimulatedApplicationClient client =
+        new SimulatedApplicationClient(
+            world, "admin", ClientConfig.of(cluster.addresses()), _ -> {});
     TableSpec spec = isLeaderless ? TableSpec.leaderless("moved") : TableSpec.consensus("moved");
     client.await(new Call.CreateTable(spec.withReplicas(2).withPartitions(1), 10 * SECOND));
     assertInstanceOf(Reply.Written.class, client.await(put("moved")));

@@ -77,7 +77,8 @@ final class DroppedVoterTest {
     }
     cluster.start();
     SimulatedMachine first = cluster.machines().getFirst();
-    NodeClient client = new NodeClient(world, first, cluster.addresses());
+    SimulatedColocatedClient client =
+        new SimulatedColocatedClient(world, first, cluster.addresses());
     client.await(
         new Call.CreateTable(TableSpec.consensus("t").withPartitions(1).withReplicas(3), SECOND),
         reply -> reply instanceof Reply.Changed);

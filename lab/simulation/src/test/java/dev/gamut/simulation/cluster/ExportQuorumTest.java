@@ -29,7 +29,7 @@ final class ExportQuorumTest {
     Quorums all = new Quorums(1, 3, false, ConflictPolicy.SIBLINGS);
     sites.create(TableSpec.leaderless("t").withReplicas(3).withPartitions(1).with(all));
     NodeId node = new NodeId(3);
-    ProgramClient client = sites.clientNear(node);
+    SimulatedApplicationClient client = sites.clientNear(node);
     ReadTerms terms = ReadTerms.allAcknowledged(MigratingCluster.TIMEOUT_NANOS);
     Call export = new Call.Scan("t", new ScanRange.All(), PageRequest.first(10), terms);
     assertInstanceOf(Reply.Page.class, client.await(export));

@@ -8,8 +8,8 @@ import dev.gamut.model.PartitionBy;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.simulation.event.FaultMix;
-import dev.gamut.simulation.workload.Focus;
 import dev.gamut.simulation.workload.RunParameters;
+import dev.gamut.simulation.workload.SimulationFocus;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,7 +47,7 @@ final class FailoverInjectedBugsTest {
             false,
             false,
             Set.of(),
-            Focus.FAILOVER);
+            SimulationFocus.FAILOVER);
     assertNull(new ClusterRun(seed, FaultMix.quiet(), shape).run().failure());
   }
 }

@@ -27,8 +27,8 @@ final class FeedFailoverTest {
   private static final TableSpec LATEST = TableSpec.multiLeader("t").lastWriterWins();
 
   private final ThreeSites sites = new ThreeSites();
-  private final ProgramClient first = sites.clientOf(FIRST);
-  private final ProgramClient second = sites.clientOf(SECOND_NODE);
+  private final SimulatedApplicationClient first = sites.clientOf(FIRST);
+  private final SimulatedApplicationClient second = sites.clientOf(SECOND_NODE);
   private final FeedMirror mirror = new FeedMirror(sites.world);
 
   private void create(TableSpec table) {
@@ -36,7 +36,7 @@ final class FeedFailoverTest {
     sites.world.runFor(3 * SECOND);
   }
 
-  private void put(ProgramClient client, String key, String text) {
+  private void put(SimulatedApplicationClient client, String key, String text) {
     ThreeSites.write(client, MigratingCluster.put("t", key, text, new Condition.Always()));
     sites.world.runFor(2 * SECOND);
   }

@@ -29,7 +29,7 @@ final class FeedMirror {
   }
 
   /// Applies changes until the feed has caught up, and returns the position after them.
-  ChangePosition catchUp(ProgramClient client, ChangePosition from) {
+  ChangePosition catchUp(SimulatedApplicationClient client, ChangePosition from) {
     ChangePosition position = from;
     Reply reply = null;
     for (int i = 0; i < 20; i++) {
@@ -56,7 +56,7 @@ final class FeedMirror {
     }
   }
 
-  Reply poll(ProgramClient client, ChangePosition from) {
+  Reply poll(SimulatedApplicationClient client, ChangePosition from) {
     SimulatedProcess process = requireNonNull(client.machine().process());
     Loop loop = process.loops().getFirst();
     ChangePosition saved = ChangePosition.parse(from.toString());

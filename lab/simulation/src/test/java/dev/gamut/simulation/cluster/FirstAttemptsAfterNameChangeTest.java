@@ -99,10 +99,11 @@ final class FirstAttemptsAfterNameChangeTest {
     cluster.world.runFor(TIMEOUT_NANOS);
     create("leaderless");
 
-    assertTrue(replies.values().removeIf(reply -> !NodeClient.isApplied(reply)));
+    assertTrue(replies.values().removeIf(reply -> !SimulatedColocatedClient.isApplied(reply)));
     assertFalse(replies.isEmpty());
     for (int number : replies.keySet()) {
-      assertFalse(NodeClient.isApplied(send(put("k" + number, ALWAYS), number, FIRST)));
+      assertFalse(
+          SimulatedColocatedClient.isApplied(send(put("k" + number, ALWAYS), number, FIRST)));
     }
     assertApplied(send(put("new", ALWAYS), 251, AttemptAge.UNKNOWN));
   }
@@ -131,7 +132,7 @@ final class FirstAttemptsAfterNameChangeTest {
     create("leaderless");
 
     assertNotNull(cluster.read("u", "k"));
-    assertFalse(NodeClient.isApplied(send(put("k", ALWAYS), 1, FIRST)));
+    assertFalse(SimulatedColocatedClient.isApplied(send(put("k", ALWAYS), 1, FIRST)));
     assertApplied(send(put("new", ALWAYS), 2, FIRST));
   }
 
@@ -141,7 +142,7 @@ final class FirstAttemptsAfterNameChangeTest {
     List<NodeId> majority = List.of(new NodeId(2), new NodeId(3));
     majority.forEach(cluster::stop);
     cluster.world.runFor(11 * SECOND);
-    assertFalse(NodeClient.isApplied(send(put("k", ALWAYS), 1, FIRST)));
+    assertFalse(SimulatedColocatedClient.isApplied(send(put("k", ALWAYS), 1, FIRST)));
     majority.forEach(node -> cluster.machine(node).restart());
     cluster.world.runFor(11 * SECOND);
     replace("leaderless", true);
@@ -153,7 +154,7 @@ final class FirstAttemptsAfterNameChangeTest {
     create("consensus");
     Call write = transaction(new Condition.Absent());
     assertApplied(cluster.call(put("k", ALWAYS)));
-    assertFalse(NodeClient.isApplied(send(write, 1, FIRST)));
+    assertFalse(SimulatedColocatedClient.isApplied(send(write, 1, FIRST)));
     replace("consensus", true);
     assertApplied(send(write, 1, FIRST));
   }
@@ -199,6 +200,6 @@ final class FirstAttemptsAfterNameChangeTest {
   }
 
   private static void assertApplied(Reply reply) {
-    assertTrue(NodeClient.isApplied(reply), reply::toString);
+    assertTrue(SimulatedColocatedClient.isApplied(reply), reply::toString);
   }
 }

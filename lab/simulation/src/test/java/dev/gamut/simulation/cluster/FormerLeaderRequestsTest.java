@@ -35,7 +35,7 @@ final class FormerLeaderRequestsTest {
   @ValueSource(strings = {"consensus", "single-leader"})
   void writesDoNotWaitForTheSnapshotOfAFormerLeader(String strategy) {
     createTables(strategy);
-    ProgramClient backup = cluster.clientNear(new NodeId(1));
+    SimulatedApplicationClient backup = cluster.clientNear(new NodeId(1));
     Call open = new BackupCall.OpenViews(List.of("home", "other"), 1, TIMEOUT_NANOS);
     assertInstanceOf(Reply.Views.class, backup.await(open));
     cluster.nodes().forEach(node -> delay(backup.machine(), node, SECOND / 5));
@@ -56,7 +56,8 @@ final class FormerLeaderRequestsTest {
     chooseLeader("home", 2);
     cluster.world.runFor(SECOND / 10);
     assertEquals(2, replies.size());
-    replies.forEach(reply -> assertTrue(NodeClient.isApplied(reply), reply::toString));
+    replies.forEach(
+        reply -> assertTrue(SimulatedColocatedClient.isApplied(reply), reply::toString));
   }
 
   @ParameterizedTest
@@ -69,14 +70,14 @@ final class FormerLeaderRequestsTest {
     chooseLeader("home", 2);
     cluster.world.runFor(SECOND / 10);
     assertEquals(1, replies.size());
-    assertTrue(NodeClient.isApplied(replies.getFirst()), replies::toString);
+    assertTrue(SimulatedColocatedClient.isApplied(replies.getFirst()), replies::toString);
   }
 
   @Test
   void aTransactionStartsAgainInTheNextTableWithTheName() {
     createTables("consensus");
     Reply reply = replaceHomeDuring(transaction("k"));
-    assertTrue(NodeClient.isApplied(reply), reply::toString);
+    assertTrue(SimulatedColocatedClient.isApplied(reply), reply::toString);
   }
 
   @Test
@@ -85,14 +86,14 @@ final class FormerLeaderRequestsTest {
     var grant = (Reply.Granted) cluster.call(new Call.GrantClient(600_000, TIMEOUT_NANOS));
     OperationId id = new OperationId(grant.client(), 1, 1, grant.expires());
     Reply reply = replaceHomeDuring(new Call.Named(transaction("k"), id, AttemptAge.first(0)));
-    assertTrue(NodeClient.isApplied(reply), reply::toString);
+    assertTrue(SimulatedColocatedClient.isApplied(reply), reply::toString);
     assertEquals("v", cluster.read("home", "k"));
     assertEquals("v", cluster.read("other", "k"));
   }
 
   /// Transfers the leadership and replaces the table before the client can retry.
   private Reply replaceHomeDuring(Call transaction) {
-    ProgramClient operator = cluster.clientNear(new NodeId(2));
+    SimulatedApplicationClient operator = cluster.clientNear(new NodeId(2));
     TableSpec next = TableSpec.consensus("home").withPartitions(1).withReplicas(3);
     delay(cluster.machine(new NodeId(1)), new NodeId(3), SECOND / 50);
     cluster.client.submit(transaction, replies::add);

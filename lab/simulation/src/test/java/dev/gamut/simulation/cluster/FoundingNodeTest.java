@@ -100,7 +100,7 @@ final class FoundingNodeTest {
     private final SimulatedCluster cluster;
     private final int founders;
     private final RandomSource entropy;
-    private final NodeClient client;
+    private final SimulatedColocatedClient client;
 
     Scenario(int founders, long seed) {
       this.founders = founders;
@@ -123,7 +123,8 @@ final class FoundingNodeTest {
               true);
       cluster = new SimulatedCluster(world, shape, (_, _, _) -> {});
       cluster.start();
-      client = new NodeClient(world, cluster.machines().getFirst(), cluster.addresses());
+      client =
+          new SimulatedColocatedClient(world, cluster.machines().getFirst(), cluster.addresses());
       for (int i = 0; i < 3; i++) {
         Member next = cluster.free();
         change(new CatalogChange.AddMember(next.id(), next.address(), "", next.site()));
@@ -166,7 +167,7 @@ final class FoundingNodeTest {
               Value.text("v"),
               new Condition.Always(),
               WriteTerms.within(5 * SECOND)),
-          NodeClient::isApplied);
+          SimulatedColocatedClient::isApplied);
     }
 
     int countWritten(int last) {

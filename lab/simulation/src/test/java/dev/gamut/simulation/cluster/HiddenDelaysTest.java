@@ -170,12 +170,12 @@ final class HiddenDelaysTest {
       machine.releaseDisk();
     }
     assertTrue(sites.holdsWithin(() -> !replies.isEmpty(), 5));
-    assertTrue(NodeClient.isApplied(replies.getFirst()));
+    assertTrue(SimulatedColocatedClient.isApplied(replies.getFirst()));
     NetworkPartition cut = sites.cutFromPeers(run.node);
     sites.restart(run.node);
     machine.releaseDisk();
     sites.world.runFor(11 * SECOND);
-    ProgramClient gateway = sites.clientOf(run.node);
+    SimulatedApplicationClient gateway = sites.clientOf(run.node);
     reconnect(gateway);
     write(gateway, run.put(KEY, 4));
     Reply _ = gateway.await(numbered(DELETE, FIRST));
@@ -241,7 +241,7 @@ final class HiddenDelaysTest {
     var peers = run.peers.stream().map(sites::machine).toList();
     network.between(peers.getFirst(), peers.getLast(), link(quorum == 1 ? 450 : 1));
     run.start("distance").run();
-    ProgramClient gateway = sites.clientOf(run.node);
+    SimulatedApplicationClient gateway = sites.clientOf(run.node);
     reconnect(gateway);
     write(gateway, DELETE);
     write(run.other, DELETE);
@@ -254,11 +254,12 @@ final class HiddenDelaysTest {
     run.assertLaterWriteRemains();
   }
 
-  private static void retryUntilApplied(ProgramClient client, Call write, Runnable next) {
+  private static void retryUntilApplied(
+      SimulatedApplicationClient client, Call write, Runnable next) {
     client.submit(
         write,
         reply -> {
-          if (NodeClient.isApplied(reply)) {
+          if (SimulatedColocatedClient.isApplied(reply)) {
             next.run();
           } else {
             retryUntilApplied(client, write, next);
@@ -274,12 +275,12 @@ final class HiddenDelaysTest {
     return new LinkProfile(millis * 1_000_000, 0, 1L << 30, 1L << 26);
   }
 
-  private static void write(ProgramClient client, Call call) {
+  private static void write(SimulatedApplicationClient client, Call call) {
     Reply.Written reply = expect(Reply.Written.class, client, call);
     assertNotNull(reply.outcome().written(), reply::toString);
   }
 
-  private static void reconnect(ProgramClient client) {
+  private static void reconnect(SimulatedApplicationClient client) {
     Reply _ = expect(Reply.Read.class, client, GET);
   }
 
@@ -298,8 +299,8 @@ final class HiddenDelaysTest {
     final String policy;
     final NodeId node;
     final List<NodeId> peers;
-    final ProgramClient gateway;
-    final ProgramClient other;
+    final SimulatedApplicationClient gateway;
+    final SimulatedApplicationClient other;
 
     Run(String policy, Map<String, String> quorums) {
       this.policy = policy;

@@ -58,7 +58,8 @@ final class HiddenValuesTest {
   }
 
   private Version put(SimulatedMachine node, Value value) {
-    NodeClient client = new NodeClient(cluster.world, node, cluster.cluster.addresses());
+    SimulatedColocatedClient client =
+        new SimulatedColocatedClient(cluster.world, node, cluster.cluster.addresses());
     client.leaveWithItsNode(cluster.cluster.machines());
     client.await(
         new Call.Get("t", KEY, new ReadTerms(Level.eventual(), true, TIMEOUT_NANOS)),

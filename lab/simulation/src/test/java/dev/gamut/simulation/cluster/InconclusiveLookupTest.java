@@ -19,7 +19,7 @@ final class InconclusiveLookupTest {
     sites.create(
         TableSpec.leaderless("t").withReplicas(3).withPartitions(1).with(Quorums.majorities(3)));
     NodeId coordinator = new NodeId(2);
-    ProgramClient client = sites.clientNear(coordinator);
+    SimulatedApplicationClient client = sites.clientNear(coordinator);
     Condition always = new Condition.Always();
     ThreeSites.write(client, MigratingCluster.put("t", "a", "v", always));
     sites.stop(new NodeId(3));

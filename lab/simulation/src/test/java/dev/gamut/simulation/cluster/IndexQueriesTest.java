@@ -96,7 +96,7 @@ final class IndexQueriesTest {
     put("k", "1");
     sites.world.runFor(5 * SECOND);
     NodeId stale = new NodeId(3);
-    ProgramClient isolated = sites.clientOf(stale);
+    SimulatedApplicationClient isolated = sites.clientOf(stale);
     NetworkPartition _ = sites.isolate(stale, isolated);
     sites.world.runFor(20 * SECOND);
     sites.workerReplies =
@@ -178,7 +178,7 @@ final class IndexQueriesTest {
             .withChanges(Duration.ofHours(1)));
     put("k", "1");
     NodeId stale = new NodeId(3);
-    ProgramClient reader = sites.clientOf(stale);
+    SimulatedApplicationClient reader = sites.clientOf(stale);
     sites.copier.machine().pause(5 * SECOND);
     sites.change(new CatalogChange.CreateIndex("t", IndexSpec.global("i", "a", "b")));
     sites.world.runFor(2 * SECOND);
@@ -187,7 +187,7 @@ final class IndexQueriesTest {
     IndexRange range = IndexRange.equalTo("i", List.of("y"));
     Bytes row = Key.of(requireNonNull(range.firstValue())).encodedKey(PartitionBy.HASH);
     long lagging = sites.table("t.i").locate(row).id().value();
-    WireFormat format = new WireFormat(_ -> null);
+    SimulatedWireFormat format = new SimulatedWireFormat(_ -> null);
     sites
         .world
         .network()

@@ -70,7 +70,9 @@ final class InheritedAddTest {
       cluster.startup.install(requireNonNull(node.id()), ClusterVersion.V0_5);
     }
     cluster.start();
-    var client = new ProgramClient(world, "client", ClientConfig.of(cluster.addresses()), _ -> {});
+    var client =
+        new SimulatedApplicationClient(
+            world, "client", ClientConfig.of(cluster.addresses()), _ -> {});
     world.runFor(5 * SECOND);
     ThreeSites.expect(Reply.Changed.class, client, new Call.CreateTable(TABLE, TIMEOUT_NANOS));
     world.runFor(2 * SECOND);
@@ -116,7 +118,7 @@ final class InheritedAddTest {
             .filter(node -> !partition.replicas().contains(node))
             .findFirst()
             .orElseThrow();
-    ProgramClient client = sites.clientOf(moves ? spare : old);
+    SimulatedApplicationClient client = sites.clientOf(moves ? spare : old);
     Reply.Granted id = putOldValues(sites.world, client);
 
     if (moves) {
@@ -143,7 +145,7 @@ final class InheritedAddTest {
 
   private static boolean hasFrontier(Bytes frame) {
     try {
-      return new WireFormat(_ -> true)
+      return new SimulatedWireFormat(_ -> true)
           .split(MessageFormat.Traffic.PEER, frame).stream()
               .anyMatch(message -> message.type().equals("FrontierUpdate"));
     } catch (IllegalStateException handshake) {
@@ -151,7 +153,8 @@ final class InheritedAddTest {
     }
   }
 
-  private static Reply.Granted putOldValues(SimulatedWorld world, ProgramClient client) {
+  private static Reply.Granted putOldValues(
+      SimulatedWorld world, SimulatedApplicationClient client) {
     for (int i = 1; i <= KEYS; i++) {
       write(client, MigratingCluster.put("t", "k" + i, "old", ALWAYS));
     }
@@ -161,7 +164,8 @@ final class InheritedAddTest {
   }
 
   /// A value that is only hidden returns when the new one expires.
-  private void assertReplaced(SimulatedWorld world, ProgramClient client, Reply.Granted id) {
+  private void assertReplaced(
+      SimulatedWorld world, SimulatedApplicationClient client, Reply.Granted id) {
     Value value = Value.text("new").withTtl(1_000);
     for (int i = 1; i <= KEYS; i++) {
       Call put = new Call.Put("t", Key.of("k" + i), value, ALWAYS, TIMEOUT_NANOS);

@@ -47,8 +47,8 @@ final class IsolatedClockTest {
   private static final Duration RETENTION = Duration.ofMinutes(10);
 
   private final ThreeSites sites = new ThreeSites();
-  private final ProgramClient wrong = sites.clientOf(WRONG);
-  private final ProgramClient right = sites.clientOf(RIGHT);
+  private final SimulatedApplicationClient wrong = sites.clientOf(WRONG);
+  private final SimulatedApplicationClient right = sites.clientOf(RIGHT);
   private final WriteTerms plain = WriteTerms.within(5 * SECOND);
   private final WriteTerms session = plain.in(new SessionMarks(SessionToken.EMPTY));
   private final FeedMirror mirror = new FeedMirror(sites.world);
@@ -75,7 +75,7 @@ final class IsolatedClockTest {
     for (TableSpec table : tables) {
       String name = table.name();
       assertEquals(List.of("isolated"), values(right, name), name);
-      for (ProgramClient client : List.of(wrong, right)) {
+      for (SimulatedApplicationClient client : List.of(wrong, right)) {
         put(client, name, "after", "v", session);
         assertCurrent(client, name, "after");
         Condition condition =
@@ -143,7 +143,7 @@ final class IsolatedClockTest {
     put(wrong, "t", "k", "first", session);
     Call second =
         new Call.Put("t", Key.of("k"), Value.text("second"), new Condition.Always(), session);
-    boolean isApplied = NodeClient.isApplied(right.await(second));
+    boolean isApplied = SimulatedColocatedClient.isApplied(right.await(second));
     sites.heal(cut);
     assertConverges(isApplied ? "second" : "first");
   }
@@ -213,7 +213,7 @@ final class IsolatedClockTest {
     NetworkPartition _ = restartInIsolation(0);
     HybridTime forged = new HybridTime(time);
     Condition context = new Condition.Seen(new Context(Frontier.EMPTY, forged));
-    for (ProgramClient client : List.of(wrong, right)) {
+    for (SimulatedApplicationClient client : List.of(wrong, right)) {
       var marks = new SessionMarks(new SessionToken(forged, new LinkedHashMap<>(), true, false));
       var _ = client.await(MigratingCluster.put("t", "k", "v", context));
       var _ =
@@ -242,7 +242,7 @@ final class IsolatedClockTest {
     create(SITES);
     createOn(WRONG, "s", Quorums.majorities(1).orSloppy());
     NodeId handoff = sites.table("s").partitions().getFirst().peers().fallbacks().getFirst();
-    ProgramClient client = sites.clientOf(handoff);
+    SimulatedApplicationClient client = sites.clientOf(handoff);
     put(client, "s", "k", "old", plain);
     replicateFutureWrite("t");
     put(client, "t", "future", "v", session);
@@ -265,7 +265,7 @@ final class IsolatedClockTest {
     }
   }
 
-  private void assertCurrent(ProgramClient client, String table, String key) {
+  private void assertCurrent(SimulatedApplicationClient client, String table, String key) {
     long aheadMillis = item(client, table, key).time().millis() - sites.world.wallMillis();
     assertEquals(0, aheadMillis / 1_000, table);
   }
@@ -298,7 +298,7 @@ final class IsolatedClockTest {
   }
 
   private static void put(
-      ProgramClient client, String table, String key, String text, WriteTerms terms) {
+      SimulatedApplicationClient client, String table, String key, String text, WriteTerms terms) {
     ThreeSites.write(
         client, new Call.Put(table, Key.of(key), Value.text(text), new Condition.Always(), terms));
   }
@@ -307,16 +307,16 @@ final class IsolatedClockTest {
     return new Call.Get(table, Key.of(key), new ReadTerms(Level.eventual(), false, 5 * SECOND));
   }
 
-  private static Item item(ProgramClient client, String table) {
+  private static Item item(SimulatedApplicationClient client, String table) {
     return item(client, table, "k");
   }
 
-  private static Item item(ProgramClient client, String table, String key) {
+  private static Item item(SimulatedApplicationClient client, String table, String key) {
     Reply.Read read = ThreeSites.expect(Reply.Read.class, client, get(table, key));
     return Objects.requireNonNullElse(read.item(), Item.NOTHING);
   }
 
-  private static List<String> values(ProgramClient client, String table) {
+  private static List<String> values(SimulatedApplicationClient client, String table) {
     return item(client, table).siblings().stream().map(each -> each.value().asText()).toList();
   }
 }

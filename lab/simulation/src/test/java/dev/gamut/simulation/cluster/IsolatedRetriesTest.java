@@ -41,7 +41,7 @@ final class IsolatedRetriesTest {
 
   private final ThreeSites sites = new ThreeSites();
   private List<NodeId> nodes = List.of();
-  private List<ProgramClient> clients = List.of();
+  private List<SimulatedApplicationClient> clients = List.of();
 
   @ParameterizedTest
   @CsvSource({"multi-leader", "leaderless"})
@@ -111,7 +111,7 @@ final class IsolatedRetriesTest {
   void aDelayedFirstAttemptSucceedsWithinItsTimeout(String policy, boolean deletes) {
     create("multi-leader", policy);
     isolateFirstNode(100);
-    ProgramClient client = clients.getFirst();
+    SimulatedApplicationClient client = clients.getFirst();
     write(client, put("k"));
     sites.setRoundTrip(2 * SECOND / 5);
 

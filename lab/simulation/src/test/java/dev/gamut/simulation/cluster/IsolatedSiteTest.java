@@ -118,7 +118,7 @@ final class IsolatedSiteTest {
     node = cluster.table("local").partitions().getFirst().replicas().getFirst();
     isolate(cluster.machine(node));
     cluster.world.runFor(10 * SECOND);
-    ProgramClient client = newClient();
+    SimulatedApplicationClient client = newClient();
     long endNanos =
         cluster.world.nowNanos()
             + ClientConfig.of(List.of("n1:1")).clientLifetimeMillis() * 1_100_000;
@@ -126,7 +126,7 @@ final class IsolatedSiteTest {
     while (cluster.world.nowNanos() < endNanos) {
       for (Call write : List.of(put("local"), put("t"), delete)) {
         Reply reply = client.await(write);
-        assertTrue(NodeClient.isApplied(reply), reply::toString);
+        assertTrue(SimulatedColocatedClient.isApplied(reply), reply::toString);
       }
       cluster.world.runFor(2 * SECOND);
     }
@@ -152,7 +152,7 @@ final class IsolatedSiteTest {
   @Test
   void anImportStillSplitsAnAvailableTable() {
     cluster.create(TableSpec.multiLeader("t").withPartitions(4).byRange().withReplicas(1));
-    assertTrue(NodeClient.isApplied(cluster.call(put("t"))));
+    assertTrue(SimulatedColocatedClient.isApplied(cluster.call(put("t"))));
     Table before = cluster.table("t");
     CatalogChange split = new CatalogChange.PreSplitTable(before.id(), List.of(Bytes.utf8("m")));
     cluster.change(split);
@@ -178,9 +178,9 @@ final class IsolatedSiteTest {
                     .toList());
   }
 
-  private ProgramClient newClient() {
-    ProgramClient client =
-        new ProgramClient(
+  private SimulatedApplicationClient newClient() {
+    SimulatedApplicationClient client =
+        new SimulatedApplicationClient(
             cluster.world,
             "c" + cluster.world.machines().size(),
             ClientConfig.of(List.of(node + ":1")),
@@ -196,7 +196,7 @@ final class IsolatedSiteTest {
 
   private void follow(ChangePosition from) {
     long startNanos = cluster.world.nowNanos();
-    ProgramClient client = newClient();
+    SimulatedApplicationClient client = newClient();
     cluster.world.runFor(1_000_000);
     SimulatedProcess process = requireNonNull(client.machine().process());
     Loop loop = process.loops().getFirst();

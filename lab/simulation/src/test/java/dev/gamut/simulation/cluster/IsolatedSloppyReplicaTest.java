@@ -20,7 +20,7 @@ final class IsolatedSloppyReplicaTest {
     sites.create(
         TableSpec.leaderless("t").withReplicas(3).withPartitions(1).with(sloppy).lastWriterWins());
     Call put = MigratingCluster.put("t", "k", "v", new Condition.Always());
-    ProgramClient client = sites.warmClientsOf(sites.nodes(), put).getFirst();
+    SimulatedApplicationClient client = sites.warmClientsOf(sites.nodes(), put).getFirst();
     var _ = sites.cutFromPeers(sites.nodes().getFirst());
     sites.world.runFor(11 * SECOND);
 

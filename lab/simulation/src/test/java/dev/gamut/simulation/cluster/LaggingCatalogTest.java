@@ -35,8 +35,8 @@ final class LaggingCatalogTest {
   private static final LinkProfile SLOW = new LinkProfile(SECOND / 5, 0, 1L << 30, 1L << 26);
 
   private final MigratingCluster cluster = new MigratingCluster(3);
-  private final ProgramClient reader =
-      new ProgramClient(
+  private final SimulatedApplicationClient reader =
+      new SimulatedApplicationClient(
           cluster.world, "reader", ClientConfig.of(cluster.cluster.addresses()), _ -> {});
 
   @ParameterizedTest

@@ -63,7 +63,7 @@ final class LaterEpochsTest {
     isolateAndMove(new Quorums(3, 1, false, ConflictPolicy.LAST_WRITER_WINS), 1, true);
 
     Call put = MigratingCluster.put("t", "k", "v", new Condition.Always());
-    assertFalse(NodeClient.isApplied(cluster.call(put)));
+    assertFalse(SimulatedColocatedClient.isApplied(cluster.call(put)));
   }
 
   @Test

@@ -45,8 +45,8 @@ final class LeavingNodeTest {
     SimulatedCluster cluster = new SimulatedCluster(world, shape(), (_, _, _) -> {});
     cluster.start();
     int other = 3 - gone;
-    NodeClient client =
-        new NodeClient(world, cluster.machines().get(other - 1), cluster.addresses());
+    SimulatedColocatedClient client =
+        new SimulatedColocatedClient(world, cluster.machines().get(other - 1), cluster.addresses());
     client.await(
         new Call.Change(new CatalogChange.RemoveMember(new NodeId(gone)), SECOND),
         reply -> reply instanceof Reply.Changed);

@@ -36,10 +36,11 @@ final class LostForwardedResponseTest {
     List<SimulatedMachine> nodes = cluster.cluster.machines();
     SimulatedMachine entry =
         nodes.stream().filter(each -> !replicas.contains(each.id())).findFirst().orElseThrow();
-    NodeClient client = new NodeClient(cluster.world, entry, cluster.cluster.addresses());
+    SimulatedColocatedClient client =
+        new SimulatedColocatedClient(cluster.world, entry, cluster.cluster.addresses());
     client.leaveWithItsNode(nodes);
     Call put = new Call.Put("t", Key.of("k"), Value.text("v"), new Condition.Always(), 60 * SECOND);
-    client.await(put, NodeClient::isApplied);
+    client.await(put, SimulatedColocatedClient::isApplied);
     Call quick = new Call.Get("t", Key.of("k"), new ReadTerms(Level.eventual(), true, 60 * SECOND));
     client.await(quick, Reply.Read.class::isInstance);
 
@@ -58,7 +59,9 @@ final class LostForwardedResponseTest {
     cluster.world.runUntil(() -> replies.size() == 2, start + 70 * SECOND);
     Reply last = replies.getLast();
     long nanos = cluster.world.nowNanos() - start;
-    assertTrue(isWrite ? NodeClient.isApplied(last) : last instanceof Reply.Read, last::toString);
+    assertTrue(
+        isWrite ? SimulatedColocatedClient.isApplied(last) : last instanceof Reply.Read,
+        last::toString);
     assertTrue(nanos < 5 * SECOND + 20 * ROUND_TRIP, () -> nanos + " ns");
   }
 }

@@ -36,8 +36,9 @@ final class LoweredQuorumCausalityTest {
     Quorums all = Quorums.majorities(3).with(1, 3);
     sites.create(TableSpec.leaderless("t").withReplicas(3).withPartitions(1).with(all));
     WriteTerms one = new WriteTerms(true, 1, 10 * SECOND);
-    List<ProgramClient> clients = sites.warmClientsOf(sites.nodes(), put("other", one));
-    ProgramClient outdated = clients.getLast();
+    List<SimulatedApplicationClient> clients =
+        sites.warmClientsOf(sites.nodes(), put("other", one));
+    SimulatedApplicationClient outdated = clients.getLast();
     NetworkPartition cut = sites.isolate(new NodeId(3), outdated);
     sites.world.runFor(10 * SECOND);
     Map<String, String> lower = Map.of("readQuorum", "3", "writeQuorum", "1");

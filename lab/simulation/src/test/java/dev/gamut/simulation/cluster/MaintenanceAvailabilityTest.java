@@ -84,12 +84,12 @@ final class MaintenanceAvailabilityTest {
   void aReplicaRemainsLockedForTheCutoverAfterARestart() {
     create(TableSpec.leaderless("t"), 1, 1, 1);
     NodeId replaced = startMove(HeldMaintenance.CUTOVER).replicas().getFirst();
-    ProgramClient stale = cluster.clientNear(replaced);
+    SimulatedApplicationClient stale = cluster.clientNear(replaced);
     NetworkPartition _ = cluster.isolate(replaced, stale);
     cluster.restart(replaced);
     cluster.world.runFor(10 * SECOND);
     expect(Reply.Failed.class, stale, get(Key.of("k0"), Level.regular()));
-    assertFalse(NodeClient.isApplied(stale.await(put(Key.of("k"), ALWAYS))));
+    assertFalse(SimulatedColocatedClient.isApplied(stale.await(put(Key.of("k"), ALWAYS))));
   }
 
   @ParameterizedTest
@@ -106,7 +106,7 @@ final class MaintenanceAvailabilityTest {
     create(TableSpec.multiLeader("t"), 1, 1, 1);
     NodeId rebuilt = startRebuild();
     assertServes(cluster.clientNear(rebuilt));
-    ProgramClient pinned = cluster.clientOf(rebuilt);
+    SimulatedApplicationClient pinned = cluster.clientOf(rebuilt);
     write(pinned, put(Key.of("k" + items++), ALWAYS));
     assertNotNull(expect(Reply.Read.class, pinned, get(Key.of("k0"), Level.regular())).item());
     assertCompletes();
@@ -261,7 +261,7 @@ final class MaintenanceAvailabilityTest {
   }
 
   /// Adds an item with every kind of write, and finds it and all earlier ones with strong reads.
-  private void assertServes(ProgramClient client) {
+  private void assertServes(SimulatedApplicationClient client) {
     Key key = Key.of("k" + items++);
     write(client, put(key, ALWAYS));
     write(client, new Call.Delete("t", key, ALWAYS, WriteTerms.within(LIMIT_NANOS)));
@@ -283,7 +283,7 @@ final class MaintenanceAvailabilityTest {
     return new Call.Get("t", key, new ReadTerms(level, true, LIMIT_NANOS));
   }
 
-  private static int scan(ProgramClient client, ReadTerms terms) {
+  private static int scan(SimulatedApplicationClient client, ReadTerms terms) {
     Call scan = new Call.Scan("t", new ScanRange.All(), PageRequest.first(100), terms);
     return expect(Reply.Page.class, client, scan).rows().size();
   }

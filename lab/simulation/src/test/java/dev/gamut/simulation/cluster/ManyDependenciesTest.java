@@ -49,7 +49,7 @@ final class ManyDependenciesTest extends CausalScenario {
   @Test
   void aPeerThatReturnsReceivesThemBeforeTheirWrites() {
     writeEffects(ISOLATED);
-    WireFormat format = new WireFormat(_ -> null);
+    SimulatedWireFormat format = new SimulatedWireFormat(_ -> null);
     world
         .network()
         .dropFrames(

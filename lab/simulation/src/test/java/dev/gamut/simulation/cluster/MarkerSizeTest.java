@@ -46,7 +46,7 @@ final class MarkerSizeTest {
     RunParameters any = RunParameters.drawn(random);
     int itemBytes = withReplacedPuts(400).encode().length();
     for (RunParameters shape : List.of(any.leaderless(random), any.multiLeader(random))) {
-      var settings = new TinySettings(shape, RandomLimits.USUAL, true, FaultMix.quiet());
+      var settings = new SimulatedNodeSettings(shape, RandomLimits.USUAL, true, FaultMix.quiet());
       assertTrue(itemBytes < settings.journal().batchBytesMax(), shape.toString());
     }
   }

@@ -39,7 +39,7 @@ final class MeetingCallersTest {
 
   private final SimulatedWorld world = new SimulatedWorld(7, FaultMix.quiet());
   private final SeededRandom draws = new SeededRandom(7).purpose("callers");
-  private final List<ProgramClient> clients = new ArrayList<>();
+  private final List<SimulatedApplicationClient> clients = new ArrayList<>();
 
   private int done;
   private int refused;
@@ -48,10 +48,13 @@ final class MeetingCallersTest {
   private boolean isOver;
 
   private MeetingCallersTest() {
-    ServerCluster cluster = new ServerCluster(world, 3, ServerCluster.Setup.USUAL);
+    SimulatedServerCluster cluster =
+        new SimulatedServerCluster(world, 3, SimulatedServerCluster.Setup.USUAL);
     cluster.start();
     for (int i = 0; i < 3; i++) {
-      clients.add(new ProgramClient(world, "c" + i, ClientConfig.of(cluster.addresses()), _ -> {}));
+      clients.add(
+          new SimulatedApplicationClient(
+              world, "c" + i, ClientConfig.of(cluster.addresses()), _ -> {}));
     }
     clients.getFirst().await(new Call.CreateTable(HOT, 60 * SECOND));
     for (String key : KEYS) {
@@ -81,11 +84,11 @@ final class MeetingCallersTest {
   }
 
   private final class Caller {
-    private final ProgramClient client;
+    private final SimulatedApplicationClient client;
     private final boolean isReading;
     private long beganNanos;
 
-    Caller(ProgramClient client, boolean isReading) {
+    Caller(SimulatedApplicationClient client, boolean isReading) {
       this.client = client;
       this.isReading = isReading;
     }

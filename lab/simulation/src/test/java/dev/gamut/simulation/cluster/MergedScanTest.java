@@ -28,7 +28,8 @@ final class MergedScanTest {
 
   private final SimulatedWorld world =
       new SimulatedWorld(1, FaultMix.quiet().with(FaultKind.FRAME_LOST, 0.3));
-  private final ServerCluster cluster = new ServerCluster(world, 3, ServerCluster.Setup.USUAL);
+  private final SimulatedServerCluster cluster =
+      new SimulatedServerCluster(world, 3, SimulatedServerCluster.Setup.USUAL);
 
   /// A conditional write is acknowledged when a majority has accepted it. The commit messages that
   /// put it into their items can be lost with the proposer.
@@ -48,7 +49,8 @@ final class MergedScanTest {
   /// Scans after each of 200 writes, and requires the write in every scan that is complete.
   private int completeScans(boolean isHurried) {
     cluster.start();
-    NodeClient client = new NodeClient(world, cluster.machines().getFirst(), cluster.addresses());
+    SimulatedColocatedClient client =
+        new SimulatedColocatedClient(world, cluster.machines().getFirst(), cluster.addresses());
     TableSpec spec = TableSpec.leaderless("t").withPartitions(1).forNodes(3);
     ask(client, new Call.CreateTable(spec, TIMEOUT));
     Table table = ((Reply.TableIs) ask(client, new Call.GetTable("t", TIMEOUT))).table();
@@ -87,7 +89,7 @@ final class MergedScanTest {
     return checked;
   }
 
-  private static Reply ask(NodeClient client, Call call) {
+  private static Reply ask(SimulatedColocatedClient client, Call call) {
     List<Reply> replies = new ArrayList<>();
     client.await(call, replies::add);
     return replies.getFirst();

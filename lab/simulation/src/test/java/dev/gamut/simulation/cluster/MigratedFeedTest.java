@@ -44,7 +44,7 @@ final class MigratedFeedTest {
       withFeed(TableSpec.leaderless("t")).with(new Quorums(1, 1, false, ConflictPolicy.SIBLINGS));
 
   private final ThreeSites sites = new ThreeSites();
-  private final ProgramClient near = sites.clientOf(NEAR);
+  private final SimulatedApplicationClient near = sites.clientOf(NEAR);
   private final FeedMirror mirror = new FeedMirror(sites.world);
   private final List<Reply> writesAfterAbort = new ArrayList<>();
 

@@ -29,8 +29,8 @@ final class MigratedParticipantTest {
   private static final List<String> TABLES = List.of("a", "b", "c");
 
   private final MigratingCluster cluster = new MigratingCluster(3);
-  private final ProgramClient writer =
-      new ProgramClient(
+  private final SimulatedApplicationClient writer =
+      new SimulatedApplicationClient(
           cluster.world, "writer", ClientConfig.of(cluster.cluster.addresses()), _ -> {});
 
   /// The change feed of table `b` keeps it in the catalog after it has been replaced.

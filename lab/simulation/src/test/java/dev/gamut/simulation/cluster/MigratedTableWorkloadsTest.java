@@ -58,8 +58,9 @@ final class MigratedTableWorkloadsTest {
     ClusterRun run =
         new ClusterRun(seed, FaultMix.quiet(), shape, table(isConsensus), RandomLimits.USUAL);
     SimulatedWorld world = run.world();
-    ProgramClient operator =
-        new ProgramClient(world, "operator", ClientConfig.of(List.of("n1:1")), _ -> {});
+    SimulatedApplicationClient operator =
+        new SimulatedApplicationClient(
+            world, "operator", ClientConfig.of(List.of("n1:1")), _ -> {});
     run.scriptFaults(
         SECONDS * SECOND,
         _ -> {
@@ -80,7 +81,7 @@ final class MigratedTableWorkloadsTest {
   }
 
   /// Repeated, because the run's own operator cancels conversions and starts others.
-  private void convert(ProgramClient operator, TableSpec target) {
+  private void convert(SimulatedApplicationClient operator, TableSpec target) {
     operator.submit(
         new Call.GetTable(target.name(), SECOND),
         reply -> {

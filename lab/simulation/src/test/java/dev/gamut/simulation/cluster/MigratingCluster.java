@@ -13,7 +13,7 @@ import dev.gamut.client.core.ClientConfig;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.io.Loop;
-import dev.gamut.jobs.TableWorkers;
+import dev.gamut.jobs.TableJobSupervisor;
 import dev.gamut.jobs.lease.JobContext;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Condition;
@@ -49,8 +49,8 @@ class MigratingCluster {
 
   final SimulatedWorld world;
   final SimulatedCluster cluster;
-  final ProgramClient client;
-  final ProgramClient copier;
+  final SimulatedApplicationClient client;
+  final SimulatedApplicationClient copier;
 
   /// Can replace the reply to a call of the worker, after the call has been executed.
   BiFunction<Call, Reply, Reply> workerReplies = (_, reply) -> reply;
@@ -86,9 +86,11 @@ class MigratingCluster {
     this.world = world;
     cluster = new SimulatedCluster(world, shape, (_, _, _) -> {});
     cluster.start();
-    client = new ProgramClient(world, "client", ClientConfig.of(cluster.addresses()), _ -> {});
+    client =
+        new SimulatedApplicationClient(
+            world, "client", ClientConfig.of(cluster.addresses()), _ -> {});
     copier =
-        new ProgramClient(
+        new SimulatedApplicationClient(
             world, "copier", ClientConfig.of(cluster.addresses()), ClientApi.NODE, _ -> {});
     setRoundTrip(200_000);
     world.runFor(5 * SECOND);
@@ -104,7 +106,7 @@ class MigratingCluster {
             "copier",
             10_000,
             2 << 10);
-    loop.post(() -> new TableWorkers(surroundings).start());
+    loop.post(() -> new TableJobSupervisor(surroundings).start());
   }
 
   private void submitForWorker(Call call, Consumer<Reply> done) {

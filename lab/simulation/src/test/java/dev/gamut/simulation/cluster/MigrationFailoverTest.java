@@ -42,7 +42,7 @@ final class MigrationFailoverTest {
 
   private void put(String key, String text) {
     Reply reply = cluster.call(MigratingCluster.put("t", key, text, new Condition.Always()));
-    assertTrue(NodeClient.isApplied(reply), reply::toString);
+    assertTrue(SimulatedColocatedClient.isApplied(reply), reply::toString);
   }
 
   /// Records the copied values, and ends the worker's turn once the target has `old`.

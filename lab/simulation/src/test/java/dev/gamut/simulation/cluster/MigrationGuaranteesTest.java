@@ -170,7 +170,7 @@ final class MigrationGuaranteesTest {
     write(sites.client, MigratingCluster.put("t", "k", "text prevents the cutover", ALWAYS));
     var _ = sites.begin(LEADERLESS.counters());
     NodeId node = partition().replicas().getFirst();
-    ProgramClient client = sites.clientNear(node);
+    SimulatedApplicationClient client = sites.clientNear(node);
     ReadTerms terms =
         new ReadTerms(Level.session(), false, TIMEOUT_NANOS)
             .in(new SessionMarks(SessionToken.EMPTY));

@@ -58,7 +58,7 @@ final class MovedFeedTest {
     NodeId isolated = partition.replicas().getLast();
     NodeId source = partition.replicas().get(1);
     NodeId target = neighborOf(source);
-    ProgramClient writer = sites.clientOf(isolated);
+    SimulatedApplicationClient writer = sites.clientOf(isolated);
     NetworkPartition cut = sites.cutFromPeers(isolated);
     ThreeSites.write(writer, MigratingCluster.put("t", "late", "v", new Condition.Always()));
     sites.world.runFor(70 * SECOND);
@@ -71,7 +71,7 @@ final class MovedFeedTest {
     sites.heal(cut);
     HeldMaintenance.release(sites);
     sites.world.runFor(10 * SECOND);
-    ProgramClient reader = sites.clientNear(target);
+    SimulatedApplicationClient reader = sites.clientNear(target);
     NetworkPartition _ = sites.isolate(target, reader);
 
     var _ = mirror.catchUp(reader, saved);
@@ -109,7 +109,7 @@ final class MovedFeedTest {
     assertTrue(sites.table("t").partitions().getFirst().participants().contains(source));
     HeldMaintenance.release(sites);
     sites.world.runFor(10 * SECOND);
-    ProgramClient reader = sites.clientNear(target);
+    SimulatedApplicationClient reader = sites.clientNear(target);
     NetworkPartition _ = sites.isolate(target, reader);
 
     var _ = mirror.catchUp(reader, ChangePosition.START);

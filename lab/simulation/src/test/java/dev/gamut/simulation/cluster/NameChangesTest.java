@@ -34,7 +34,7 @@ import dev.gamut.model.TableLineage;
 import dev.gamut.model.TableOptions;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
-import dev.gamut.model.internal.TableSwap;
+import dev.gamut.model.internal.RestoredTableSwap;
 import dev.gamut.resilience.CircuitBreaker;
 import dev.gamut.rpc.ChannelConfig;
 import dev.gamut.rpc.ChannelRequest;
@@ -74,7 +74,7 @@ final class NameChangesTest {
       }
       default -> {
         cluster.change(prepare("replace"));
-        long number = requireNonNull(TableSwap.thatPublished(cluster.table("t"))).number();
+        long number = requireNonNull(RestoredTableSwap.thatPublished(cluster.table("t"))).number();
         yield new CatalogChange.OfRestore(new RestoreStep.Undo(number, List.of("t")));
       }
     };
@@ -225,7 +225,7 @@ final class NameChangesTest {
                 "t", Key.of("k"), new Condition.Always(), WriteTerms.within(10 * SECOND)),
             new OperationId(client.client(), 1, 1, client.expires()));
     for (Call call : List.of(put, delete, put)) {
-      assertTrue(NodeClient.isApplied(cluster.call(call)));
+      assertTrue(SimulatedColocatedClient.isApplied(cluster.call(call)));
     }
     cluster.convert(sloppy);
     NodeId handoff = cluster.table("t").partitions().getFirst().peers().fallbacks().getFirst();
@@ -260,8 +260,8 @@ final class NameChangesTest {
     cluster.create(TableSpec.local("t").withPartitions(5).forNodes(5));
     List<Key> keys = Stream.iterate(0, i -> i + 1).limit(40).map(i -> Key.of("k" + i)).toList();
     Call read = new Call.GetMany("t", keys, ReadTerms.within(15 * SECOND));
-    ProgramClient reader =
-        new ProgramClient(
+    SimulatedApplicationClient reader =
+        new SimulatedApplicationClient(
             cluster.world, "reader", ClientConfig.of(cluster.cluster.addresses()), _ -> {});
     assertInstanceOf(Reply.Many.class, reader.await(read));
     LinkProfile slow = new LinkProfile(SECOND * 4 / 10, 0, 1L << 30, 1L << 26);
@@ -364,11 +364,11 @@ final class NameChangesTest {
   void aSlowProbeDoesNotLengthenTheLockOfAnAbandonedChange() {
     cluster.create(TABLE);
     cluster.world.runFor(5 * SECOND);
-    ProgramClient operator =
-        new ProgramClient(
+    SimulatedApplicationClient operator =
+        new SimulatedApplicationClient(
             cluster.world, "operator", ClientConfig.of(cluster.cluster.addresses()), _ -> {});
     assertTrue(
-        NodeClient.isApplied(
+        SimulatedColocatedClient.isApplied(
             operator.await(MigratingCluster.put("t", "k", "v", new Condition.Always()))));
     var nodes = cluster.catalog().members().stream().map(Member::id).map(cluster::machine).toList();
     var cut = cluster.world.network().partition(List.of(operator.machine()), nodes);
@@ -388,8 +388,8 @@ final class NameChangesTest {
     cluster.create(
         TableOptions.create("t", Map.of("strategy", strategy, "partitions", "1")).forNodes(5));
     CatalogChange change = prepare(command);
-    ProgramClient operator =
-        new ProgramClient(
+    SimulatedApplicationClient operator =
+        new SimulatedApplicationClient(
             cluster.world, "operator", ClientConfig.of(cluster.cluster.addresses()), _ -> {});
     var replicas = cluster.table("t").partitions().getFirst().participants().stream();
     // The distance leaves time to cut the links between the lock and its confirmation.

@@ -160,8 +160,8 @@ final class NumberedRetriesTest {
   @Test
   void aRetryThatWaitsInTheGatewayIsNotAppliedToANewTableWithTheSameName() {
     assertInstanceOf(Outcome.Changed.class, outcome(send(add("b"), 1)));
-    ProgramClient second =
-        new ProgramClient(
+    SimulatedApplicationClient second =
+        new SimulatedApplicationClient(
             cluster.world, "gateway", ClientConfig.of(cluster.cluster.addresses()), _ -> {});
     SimulatedMachine gateway = second.machine();
     NetworkPartition cut =
@@ -288,7 +288,7 @@ final class NumberedRetriesTest {
         cluster.world.runFor(40 * SECOND);
         for (int i = 0; i < 260; i++) {
           assertTrue(
-              NodeClient.isApplied(
+              SimulatedColocatedClient.isApplied(
                   cluster.call(MigratingCluster.put("c", "k" + i, "v", new Condition.Always()))));
         }
       }
@@ -351,7 +351,7 @@ final class NumberedRetriesTest {
     Call put = MigratingCluster.put("c", "k", "v", new Condition.Always());
     assertInstanceOf(Outcome.Applied.class, outcome(send(put, 1, AttemptAge.UNKNOWN)));
     assertTrue(
-        NodeClient.isApplied(
+        SimulatedColocatedClient.isApplied(
             cluster.call(new Call.Delete("c", Key.of("k"), new Condition.Always(), TERMS))));
     cluster.world.runFor(40 * SECOND);
     for (String step : steps.split(" ", -1)) {
@@ -381,7 +381,8 @@ final class NumberedRetriesTest {
     for (int i = 1; i <= 16_400; i++) {
       OperationId id = new OperationId(client.client() + 1_000 + i, 1, 1, client.expires());
       assertTrue(
-          NodeClient.isApplied(cluster.call(new Call.Named(later, id, AttemptAge.first(0)))));
+          SimulatedColocatedClient.isApplied(
+              cluster.call(new Call.Named(later, id, AttemptAge.first(0)))));
     }
     restartNodes();
     Call other = MigratingCluster.put("c", "other", "v", new Condition.Always());

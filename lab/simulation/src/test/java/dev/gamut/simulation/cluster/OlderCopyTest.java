@@ -56,7 +56,8 @@ final class OlderCopyTest {
 
     boolean isRebuilt() {
       cluster.start();
-      NodeClient client = new NodeClient(world, other, cluster.addresses());
+      SimulatedColocatedClient client =
+          new SimulatedColocatedClient(world, other, cluster.addresses());
       createTable(client, "before");
       new Nemesis(
               world, new Nemesis.Targets(cluster.machines(), List.of(), () -> null, cluster.damage))
@@ -68,7 +69,7 @@ final class OlderCopyTest {
       return isSoon(() -> isAllNew(origins));
     }
 
-    private static void createTable(NodeClient client, String name) {
+    private static void createTable(SimulatedColocatedClient client, String name) {
       TableSpec table =
           new TableSpec(name, StrategyKind.LEADERLESS, PartitionBy.HASH, 1, 3, List.of(), TWO);
       client.await(new Call.CreateTable(table, SECOND), reply -> reply instanceof Reply.Changed);

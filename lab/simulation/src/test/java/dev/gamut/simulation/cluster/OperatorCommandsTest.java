@@ -85,14 +85,14 @@ final class OperatorCommandsTest {
     return cut;
   }
 
-  private static boolean exists(ProgramClient client, String key) {
+  private static boolean exists(SimulatedApplicationClient client, String key) {
     Call get = new Call.Get("t", Key.of(key), ReadTerms.within(3 * TIMEOUT_NANOS));
     return expect(Reply.Read.class, client, get).item() != null;
   }
 
   /// Reads both writes through a node until a command has completed, and once afterward.
   private void assertWritesAreVisibleUntil(NodeId node, BooleanSupplier isComplete) {
-    ProgramClient reader = sites.clientOf(node);
+    SimulatedApplicationClient reader = sites.clientOf(node);
     assertTrue(
         sites.holdsWithin(
             () -> {
@@ -169,7 +169,7 @@ final class OperatorCommandsTest {
     sites.change(new CatalogChange.SetUser(app, CatalogChange.SetUser.Part.NEW));
     NodeId distant = Collections.max(partition().replicas());
     makeDistant(distant);
-    ProgramClient user =
+    SimulatedApplicationClient user =
         sites.newClient(ClientConfig.of(List.of(distant + ":1")).withPrincipal("app"));
     var others = sites.nodes().stream().filter(node -> !node.equals(distant)).map(sites::machine);
     var _ = sites.world.network().partition(List.of(user.machine()), others.toList());
@@ -197,7 +197,7 @@ final class OperatorCommandsTest {
     sites.create(table("leaderless").with(new Quorums(1, 1, true, ConflictPolicy.SIBLINGS)));
     PartitionDescriptor partition = partition();
     NodeId holder = (isHint ? partition.hintHolders() : partition.replicas()).getLast();
-    ProgramClient writer = sites.clientOf(holder);
+    SimulatedApplicationClient writer = sites.clientOf(holder);
     write(writer, put("replicated"));
     sites.world.runFor(5 * SECOND);
     var _ = sites.cutFromPeers(holder);

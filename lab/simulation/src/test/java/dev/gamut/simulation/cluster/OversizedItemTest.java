@@ -58,11 +58,12 @@ final class OversizedItemTest {
   private static final WriteTerms ONE_COPY = new WriteTerms(false, 1, TIMEOUT_NANOS);
 
   private final SimulatedWorld world = new SimulatedWorld(1, FaultMix.quiet());
-  private final ServerCluster cluster = new ServerCluster(world, REPLICAS + 1, new Production());
-  private final ProgramClient client = newClient(cluster.addresses());
+  private final SimulatedServerCluster cluster =
+      new SimulatedServerCluster(world, REPLICAS + 1, new Production());
+  private final SimulatedApplicationClient client = newClient(cluster.addresses());
   private int starts;
 
-  private final class Production implements ServerCluster.Setup {
+  private final class Production implements SimulatedServerCluster.Setup {
     @Override
     public JournalConfig journal() {
       return JournalConfig.production(16 << 20);
@@ -105,13 +106,14 @@ final class OversizedItemTest {
   }
 
   private void writeInIsolation() {
-    List<ProgramClient> writers = partition().replicas().stream().map(this::clientOf).toList();
+    List<SimulatedApplicationClient> writers =
+        partition().replicas().stream().map(this::clientOf).toList();
     List<NetworkPartition> cuts =
         cluster.machines().stream()
             .map(node -> world.network().partition(List.of(node), except(node)))
             .toList();
     world.runFor(6 * SECOND);
-    for (ProgramClient writer : writers) {
+    for (SimulatedApplicationClient writer : writers) {
       for (String letter : List.of("a", "b")) {
         Value value = Value.text(letter.repeat(Item.SIBLING_BYTES_MAX / 2));
         write(writer, new Call.Put("t", KEY, value, ALWAYS, ONE_COPY));
@@ -213,9 +215,9 @@ final class OversizedItemTest {
     return new ReadTerms(level, false, TIMEOUT_NANOS);
   }
 
-  private static void write(ProgramClient writer, Call call) {
+  private static void write(SimulatedApplicationClient writer, Call call) {
     Reply reply = writer.await(call);
-    assertTrue(NodeClient.isApplied(reply), reply::toString);
+    assertTrue(SimulatedColocatedClient.isApplied(reply), reply::toString);
   }
 
   private void change(CatalogChange change) {
@@ -237,14 +239,14 @@ final class OversizedItemTest {
     return table().partitions().getFirst();
   }
 
-  private ProgramClient clientOf(NodeId node) {
-    ProgramClient pinned = newClient(List.of(node + ":1"));
+  private SimulatedApplicationClient clientOf(NodeId node) {
+    SimulatedApplicationClient pinned = newClient(List.of(node + ":1"));
     world.network().partition(List.of(pinned.machine()), except(requireNonNull(world.node(node))));
     return pinned;
   }
 
-  private ProgramClient newClient(List<String> addresses) {
-    return new ProgramClient(
+  private SimulatedApplicationClient newClient(List<String> addresses) {
+    return new SimulatedApplicationClient(
         world, "c" + world.machines().size(), ClientConfig.of(addresses), _ -> {});
   }
 

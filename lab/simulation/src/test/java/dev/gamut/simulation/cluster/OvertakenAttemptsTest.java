@@ -99,7 +99,7 @@ final class OvertakenAttemptsTest {
     disk.full(true);
     Value large = Value.text("x".repeat(4_000));
     int count = 0;
-    while (NodeClient.isApplied(
+    while (SimulatedColocatedClient.isApplied(
         run.gateway.await(new Call.Put("t", Key.of("f" + count), large, ALWAYS, SECOND)))) {
       count++;
     }
@@ -123,7 +123,7 @@ final class OvertakenAttemptsTest {
     write(run.gateway, numbered(DELETE, 1, FIRST));
   }
 
-  private static void write(ProgramClient client, Call call) {
+  private static void write(SimulatedApplicationClient client, Call call) {
     assertNotNull(expect(Reply.Written.class, client, call).outcome().written());
   }
 
@@ -137,8 +137,8 @@ final class OvertakenAttemptsTest {
     final String policy;
     final List<NodeId> site;
     final List<NodeId> far;
-    final ProgramClient gateway;
-    final ProgramClient other;
+    final SimulatedApplicationClient gateway;
+    final SimulatedApplicationClient other;
     final List<NetworkPartition> cuts = new ArrayList<>();
 
     Run(String strategy, String policy, int nodesPerSite) {

@@ -57,7 +57,7 @@ final class ParallelMigrationTest {
     cluster.create(from.withReplicas(3).withChanges(Duration.ofHours(1)));
     for (int i = 0; i < ITEMS; i++) {
       Call put = MigratingCluster.put("t", "k" + i, "v" + i, new Condition.Always());
-      assertTrue(NodeClient.isApplied(cluster.call(put)));
+      assertTrue(SimulatedColocatedClient.isApplied(cluster.call(put)));
     }
     cluster.world.runFor(MigratingCluster.SECOND);
     // A checkpoint is saved once a second, which is then every few rounds.

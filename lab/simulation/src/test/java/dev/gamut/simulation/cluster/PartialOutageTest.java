@@ -58,7 +58,7 @@ final class PartialOutageTest {
     }
     cluster.world.runFor(15 * SECOND);
     NodeId node = new NodeId(1);
-    ProgramClient client = isolatedClient(node);
+    SimulatedApplicationClient client = isolatedClient(node);
     cluster.stop(node);
     cluster.machine(node).restart();
     cluster.world.runFor(10 * SECOND);
@@ -75,7 +75,7 @@ final class PartialOutageTest {
     cluster.change(new CatalogChange.CreateIndex("t", IndexSpec.global("names", "name")));
     write(cluster.client, put("k", ALWAYS));
     cluster.world.runFor(15 * SECOND);
-    ProgramClient client = isolatedClient(new NodeId(1));
+    SimulatedApplicationClient client = isolatedClient(new NodeId(1));
     cluster.world.runFor(10 * SECOND);
     expect(Reply.Failed.class, client, query(Level.linearizable()));
     assertEquals(1, expect(Reply.Queried.class, client, query(Level.OF_TABLE)).rows().size());
@@ -83,7 +83,7 @@ final class PartialOutageTest {
 
   @Test
   void aHandoffNodeDoesNotStandInForReplicasThatAreMerelyDistant() {
-    ProgramClient client = clientOfHandoffNode();
+    SimulatedApplicationClient client = clientOfHandoffNode();
     Call get = new Call.Get("t", Key.of("k"), ReadTerms.within(LIMIT_NANOS));
     for (int i = 0; i < 3; i++) {
       assertNotNull(expect(Reply.Read.class, client, get).item());
@@ -100,7 +100,7 @@ final class PartialOutageTest {
 
   @Test
   void anAddThroughAHandoffNodeReplacesAConvergedValue() {
-    ProgramClient client = clientOfHandoffNode();
+    SimulatedApplicationClient client = clientOfHandoffNode();
     write(
         client,
         new Call.Put("t", Key.of("k"), Value.text("brief").withTtl(1_000), ALWAYS, LIMIT_NANOS));
@@ -110,7 +110,7 @@ final class PartialOutageTest {
 
   @Test
   void aHandoffNodeRedirectsAConditionalWriteBeforeItsClientRetries() {
-    ProgramClient client = clientOfHandoffNode();
+    SimulatedApplicationClient client = clientOfHandoffNode();
     Reply.Granted id =
         expect(Reply.Granted.class, client, new Call.GrantClient(600_000, LIMIT_NANOS));
     for (int i = 1; i <= 3; i++) {
@@ -133,7 +133,7 @@ final class PartialOutageTest {
             .withPartitions(1)
             .with(new Quorums(1, 1, false, ConflictPolicy.SIBLINGS)));
     NodeId replica = cluster.table("t").partitions().getFirst().replicas().getFirst();
-    ProgramClient client = cluster.clientOf(new NodeId(replica.value() % 3 + 1));
+    SimulatedApplicationClient client = cluster.clientOf(new NodeId(replica.value() % 3 + 1));
     write(client, put("before", ALWAYS));
     cluster.restart(replica);
     cluster.world.runFor(10 * SECOND);
@@ -151,7 +151,7 @@ final class PartialOutageTest {
             .withPartitions(1)
             .with(new Quorums(2, before, false, ConflictPolicy.SIBLINGS)));
     NodeId node = new NodeId(3);
-    ProgramClient client =
+    SimulatedApplicationClient client =
         cluster.newClient(ClientConfig.of(List.of("n1:1")).withSite(node + ":1"));
     write(client, put("before", ALWAYS));
     var _ = cluster.cutFromPeers(node);
@@ -169,7 +169,7 @@ final class PartialOutageTest {
   @Test
   void aDistantClientActsOnRejectionsThatItsHedgedReadsOvertake() {
     cluster.create(TableSpec.leaderless("t").withReplicas(3).withPartitions(1));
-    ProgramClient client = cluster.clientNear(new NodeId(1));
+    SimulatedApplicationClient client = cluster.clientNear(new NodeId(1));
     cluster.setRoundTrip(ROUND_TRIP_NANOS);
     assertEquals(0, scan(client));
     cluster.change(
@@ -199,7 +199,7 @@ final class PartialOutageTest {
             .withReplicas(3)
             .withPartitions(1)
             .withChanges(Duration.ofHours(1)));
-    ProgramClient client = cluster.clientNear(new NodeId(1));
+    SimulatedApplicationClient client = cluster.clientNear(new NodeId(1));
     PartitionId partition = cluster.table("t").partitions().getFirst().id();
     write(client, put("before", ALWAYS));
     cluster.rebuild("t", new NodeId(1));
@@ -216,8 +216,8 @@ final class PartialOutageTest {
   void aContextFromJustAfterTheCutReplacesTheRetryOfAnUnacknowledgedPut() {
     cluster.create(TableSpec.leaderless("t").withReplicas(3).withPartitions(1));
     var clients = cluster.warmClientsOf(cluster.nodes().subList(0, 2), put("old", ALWAYS));
-    ProgramClient isolated = clients.getFirst();
-    ProgramClient majority = clients.getLast();
+    SimulatedApplicationClient isolated = clients.getFirst();
+    SimulatedApplicationClient majority = clients.getLast();
     var _ = cluster.cutFromPeers(new NodeId(1));
     long sentNanos = cluster.world.nowNanos();
     OperationId id = new OperationId(9, 1, 1, HybridTime.ofMillis(1L << 44));
@@ -235,7 +235,7 @@ final class PartialOutageTest {
   }
 
   /// Creates a sloppy table with the converged item `k`, whose replicas are far from the client.
-  private ProgramClient clientOfHandoffNode() {
+  private SimulatedApplicationClient clientOfHandoffNode() {
     cluster.create(
         TableSpec.leaderless("t")
             .withReplicas(2)
@@ -243,14 +243,14 @@ final class PartialOutageTest {
             .with(new Quorums(1, 1, true, ConflictPolicy.ADD_WINS)));
     write(cluster.client, put("k", ALWAYS));
     NodeId handoff = cluster.table("t").partitions().getFirst().participants().getLast();
-    ProgramClient client = cluster.clientNear(handoff);
+    SimulatedApplicationClient client = cluster.clientNear(handoff);
     cluster.setRoundTripExcept(ROUND_TRIP_NANOS, client, handoff);
     cluster.world.runFor(30 * SECOND);
     return client;
   }
 
-  private ProgramClient isolatedClient(NodeId node) {
-    ProgramClient client = cluster.clientNear(node);
+  private SimulatedApplicationClient isolatedClient(NodeId node) {
+    SimulatedApplicationClient client = cluster.clientNear(node);
     var _ = cluster.isolate(node, client);
     return client;
   }
@@ -268,7 +268,7 @@ final class PartialOutageTest {
         new ReadTerms(level, false, LIMIT_NANOS));
   }
 
-  private static int scan(ProgramClient client) {
+  private static int scan(SimulatedApplicationClient client) {
     Call scan =
         new Call.Scan(
             "t",

@@ -47,7 +47,7 @@ final class PartitionedRetriesTest {
 
   private final ThreeSites cluster = new ThreeSites();
   private final List<NodeId> nodes = new ArrayList<>();
-  private final List<ProgramClient> clients = new ArrayList<>();
+  private final List<SimulatedApplicationClient> clients = new ArrayList<>();
 
   /// Creates a table with W = 1. If it is sloppy, only the first node is a replica.
   private void create(String kind, String policy) {
@@ -141,7 +141,7 @@ final class PartitionedRetriesTest {
 
     Reply retry = clients.get(1).await(numbered(put("k", "v", TERMS), 1, since(sentNanos)));
 
-    assertFalse(NodeClient.isApplied(retry), retry::toString);
+    assertFalse(SimulatedColocatedClient.isApplied(retry), retry::toString);
     write(clients.get(1), numbered(put("k", "new", TERMS), 2, FIRST));
   }
 
@@ -158,7 +158,7 @@ final class PartitionedRetriesTest {
       String kind, String policy, String replacement, boolean hasAge) {
     create(kind, policy);
     NetworkPartition cut = isolateFirstNode();
-    ProgramClient other = clients.get(1);
+    SimulatedApplicationClient other = clients.get(1);
     WriteTerms session = TERMS.in(new SessionMarks(SessionToken.EMPTY));
     write(other, numbered(put("other", "v", TERMS), 1, AttemptAge.UNKNOWN));
     long sentNanos = cluster.world.nowNanos();
@@ -173,7 +173,7 @@ final class PartitionedRetriesTest {
     Call retry = put("k", "v", TERMS);
     Reply reply = other.await(numbered(retry, 2, hasAge ? since(sentNanos) : AttemptAge.UNKNOWN));
 
-    assertFalse(NodeClient.isApplied(reply), reply::toString);
+    assertFalse(SimulatedColocatedClient.isApplied(reply), reply::toString);
     write(other, numbered(put("other", "w", TERMS), 3, AttemptAge.UNKNOWN));
     cluster.heal(cut);
     assertEquals(replacement.equals("put") ? "later" : null, cluster.read("t", "k"));
@@ -190,7 +190,7 @@ final class PartitionedRetriesTest {
   void aPutThatBeganAfterASessionsDeleteIsAccepted() {
     create("sloppy", "siblings");
     isolateFirstNode();
-    ProgramClient other = clients.get(1);
+    SimulatedApplicationClient other = clients.get(1);
     WriteTerms session = TERMS.in(new SessionMarks(SessionToken.EMPTY));
     write(clients.get(0), put("k", "v", session));
     write(other, replacing("delete", session));
@@ -214,7 +214,7 @@ final class PartitionedRetriesTest {
     write(clients.get(0), new Call.Named(put("k", "v", session), id, FIRST));
     write(clients.get(1), new Call.Delete("t", Key.of("k"), ALWAYS, session));
     Reply retry = clients.get(1).await(new Call.Named(put("k", "v", TERMS), id, since(sentNanos)));
-    assertFalse(NodeClient.isApplied(retry), retry::toString);
+    assertFalse(SimulatedColocatedClient.isApplied(retry), retry::toString);
     // Later writes displace the first attempt from the replica's memory.
     cluster.world.runFor(40 * SECOND);
     for (int i = 0; i < 260; i++) {
@@ -249,7 +249,7 @@ final class PartitionedRetriesTest {
     cluster.heal(cut);
 
     assertNull(cluster.read("t", "k"));
-    assertEquals(isExecuted, NodeClient.isApplied(retry), retry::toString);
+    assertEquals(isExecuted, SimulatedColocatedClient.isApplied(retry), retry::toString);
   }
 
   @Test
@@ -263,7 +263,7 @@ final class PartitionedRetriesTest {
     cluster.heal(cut);
 
     List<Level.Kind> levels = new ArrayList<>();
-    for (ProgramClient client : clients.subList(0, 2)) {
+    for (SimulatedApplicationClient client : clients.subList(0, 2)) {
       Reply.Written retry =
           expect(Reply.Written.class, client, numbered(delete, 1, since(sentNanos)));
       levels.add(requireNonNull(retry.receipt()).level());
@@ -283,7 +283,7 @@ final class PartitionedRetriesTest {
         cluster.begin(TableSpec.leaderless("t").withReplicas(2).withPartitions(1).with(sloppy));
     Table copy = requireNonNull(cluster.catalog().copyOf(cluster.table("t")));
     NodeId handoff = copy.partitions().getFirst().hintHolders().getFirst();
-    ProgramClient client = clients.get(handoff.value() - 1);
+    SimulatedApplicationClient client = clients.get(handoff.value() - 1);
     cluster
         .world
         .network()

@@ -45,7 +45,8 @@ final class PeerAdmissionTest {
           new RunParameters(
               3, 1, 1, 1, 1, 1, 1, 3, StrategyKind.LEADERLESS, PartitionBy.HASH, TWO, false, false),
           (_, _, _) -> {});
-  private final NodeClient client = new NodeClient(world, node(2), cluster.addresses());
+  private final SimulatedColocatedClient client =
+      new SimulatedColocatedClient(world, node(2), cluster.addresses());
 
   @Test
   void aSupersededDirectoryDoesNotVote() {
@@ -256,7 +257,7 @@ final class PeerAdmissionTest {
   private void put(String key) {
     client.await(
         new Call.Put("t", Key.of(key), Value.text("v"), new Condition.Always(), SECOND),
-        NodeClient::isApplied);
+        SimulatedColocatedClient::isApplied);
   }
 
   private boolean exists(String key) {

@@ -155,7 +155,7 @@ final class PendingReplicasTest {
   private static final class Scenario {
     private final SimulatedWorld world = new SimulatedWorld(1, FaultMix.quiet());
     private final SimulatedCluster cluster;
-    private final ProgramClient client;
+    private final SimulatedApplicationClient client;
 
     /// Five nodes form two sites if the strategy is multi-leader.
     Scenario(int nodes, StrategyKind kind) {
@@ -167,7 +167,9 @@ final class PendingReplicasTest {
               nodes, 1, 1, 1, 1, 1, 1, replicas, kind, PartitionBy.HASH, quorums, false, true);
       cluster = new SimulatedCluster(world, shape, (_, _, _) -> {});
       cluster.start();
-      client = new ProgramClient(world, "client", ClientConfig.of(cluster.addresses()), _ -> {});
+      client =
+          new SimulatedApplicationClient(
+              world, "client", ClientConfig.of(cluster.addresses()), _ -> {});
       world.runFor(5 * SECOND);
       create(TableSpec.consensus("first").withPartitions(1).withReplicas(nodes));
     }
@@ -227,7 +229,7 @@ final class PendingReplicasTest {
     }
 
     boolean writes(String key) {
-      return NodeClient.isApplied(
+      return SimulatedColocatedClient.isApplied(
           client.await(MigratingCluster.put("t", key, "v", new Condition.Always())));
     }
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// A planned failover follows catalog changes that its client has not seen yet.
 final class PlannedFailoverTest {
   private final ThreeSites cluster = new ThreeSites(4);
-  private final ProgramClient operator = cluster.clientNear(new NodeId(1));
+  private final SimulatedApplicationClient operator = cluster.clientNear(new NodeId(1));
   private final PartitionDescriptor before;
   private final NodeId follower;
   private final NodeId spare;

@@ -59,7 +59,7 @@ final class PostponedExpirationTest {
     for (int i = 0; ; i++) {
       assertTrue(i < 10_000, "the disks never become full");
       Call put = MigratingCluster.put("filler", "k" + i, text, new Condition.Always());
-      if (!NodeClient.isApplied(cluster.call(put))) {
+      if (!SimulatedColocatedClient.isApplied(cluster.call(put))) {
         return;
       }
     }

@@ -47,7 +47,7 @@ final class QuorumOverlapTest {
   private final MigratingCluster cluster = new MigratingCluster(3);
   private final SimulatedWorld world = cluster.world;
   private final List<SimulatedMachine> nodes = cluster.cluster.machines();
-  private final List<NodeClient> clients = new ArrayList<>();
+  private final List<SimulatedColocatedClient> clients = new ArrayList<>();
 
   private void create(int read, int write) {
     create(new Quorums(read, write, false, ConflictPolicy.SIBLINGS));
@@ -56,7 +56,8 @@ final class QuorumOverlapTest {
   private void create(Quorums quorums) {
     cluster.create(TableSpec.leaderless("t").withReplicas(3).withPartitions(1).with(quorums));
     for (SimulatedMachine node : nodes.subList(0, 2)) {
-      NodeClient client = new NodeClient(world, node, cluster.cluster.addresses());
+      SimulatedColocatedClient client =
+          new SimulatedColocatedClient(world, node, cluster.cluster.addresses());
       client.leaveWithItsNode(nodes);
       client.await(get(Level.OF_TABLE), client::isServed);
       clients.add(client);
@@ -88,7 +89,7 @@ final class QuorumOverlapTest {
 
   private void write(int node, Call call, Level.Kind expected) {
     Reply reply = call(node, call);
-    assertTrue(NodeClient.isApplied(reply), reply::toString);
+    assertTrue(SimulatedColocatedClient.isApplied(reply), reply::toString);
     assertEquals(expected, requireNonNull(((Reply.Written) reply).receipt()).level());
   }
 
@@ -117,9 +118,9 @@ final class QuorumOverlapTest {
   @Test
   void aConditionSeesADeleteThatFollowedTheProposersLastDecision() {
     create(2, 2);
-    assertTrue(NodeClient.isApplied(call(DISTANT, put(new Condition.Absent()))));
+    assertTrue(SimulatedColocatedClient.isApplied(call(DISTANT, put(new Condition.Absent()))));
     world.runFor(SECOND);
-    assertTrue(NodeClient.isApplied(call(NEAR, DELETE)));
+    assertTrue(SimulatedColocatedClient.isApplied(call(NEAR, DELETE)));
     write(DISTANT, put(new Condition.Absent()), Level.Kind.LINEARIZABLE);
   }
 
@@ -160,7 +161,7 @@ final class QuorumOverlapTest {
         .partition(List.of(first), nodes.stream().filter(node -> node != first).toList());
     world.runFor(secondsSinceCut * SECOND);
     Reply reply = cluster.call(put(new Condition.Absent()));
-    assertTrue(NodeClient.isApplied(reply), reply::toString);
+    assertTrue(SimulatedColocatedClient.isApplied(reply), reply::toString);
     ReadTerms regular = new ReadTerms(Level.regular(), false, TIMEOUT_NANOS);
     Reply page =
         cluster.call(new Call.Scan("t", new ScanRange.All(), PageRequest.first(9), regular));
@@ -180,7 +181,7 @@ final class QuorumOverlapTest {
   void aSloppyReadIsLinearizableOnlyIfItFindsAConditionalWrite() {
     create(Quorums.majorities(3).orSloppy());
     write(NEAR, put(ALWAYS), Level.Kind.EVENTUAL);
-    assertFalse(NodeClient.isApplied(call(NEAR, put(new Condition.Absent()))));
+    assertFalse(SimulatedColocatedClient.isApplied(call(NEAR, put(new Condition.Absent()))));
     assertEquals(
         Level.Kind.EVENTUAL, requireNonNull(read(NEAR, Level.linearizable()).receipt()).level());
     write(NEAR, put(new Condition.Present()), Level.Kind.LINEARIZABLE);

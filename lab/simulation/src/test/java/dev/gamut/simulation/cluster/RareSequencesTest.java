@@ -70,7 +70,7 @@ final class RareSequencesTest {
       cluster.client.submit(
           MigratingCluster.put("t", key, "v", new Condition.Always()),
           reply -> {
-            if (NodeClient.isApplied(reply)) {
+            if (SimulatedColocatedClient.isApplied(reply)) {
               acknowledged.add(key);
             }
           });
@@ -86,8 +86,8 @@ final class RareSequencesTest {
   void aRetryInAnotherSiteLeavesALaterWrite() {
     var cluster = new MigratingCluster(RunParameters.toMeasureSites(2, Quorums.majorities(2)));
     cluster.create(TableSpec.multiLeader("t").withReplicas(2).withPartitions(1));
-    ProgramClient first = clientIn(cluster, "s0");
-    ProgramClient second = clientIn(cluster, "s1");
+    SimulatedApplicationClient first = clientIn(cluster, "s0");
+    SimulatedApplicationClient second = clientIn(cluster, "s1");
     OperationId id = newId(cluster);
     cluster.world.runFor(5 * SECOND);
     List<SimulatedMachine> nodes = cluster.cluster.machines();
@@ -170,8 +170,8 @@ final class RareSequencesTest {
         "the requested level: " + reply);
   }
 
-  private static ProgramClient clientIn(MigratingCluster cluster, String site) {
-    return new ProgramClient(
+  private static SimulatedApplicationClient clientIn(MigratingCluster cluster, String site) {
+    return new SimulatedApplicationClient(
         cluster.world, site, ClientConfig.of(cluster.cluster.addresses()).withSite(site), _ -> {});
   }
 
@@ -180,8 +180,8 @@ final class RareSequencesTest {
     return new OperationId(granted.client(), 1, 1, granted.expires());
   }
 
-  private static void write(ProgramClient client, Call call) {
+  private static void write(SimulatedApplicationClient client, Call call) {
     Reply reply = client.await(call);
-    assertTrue(NodeClient.isApplied(reply), reply::toString);
+    assertTrue(SimulatedColocatedClient.isApplied(reply), reply::toString);
   }
 }

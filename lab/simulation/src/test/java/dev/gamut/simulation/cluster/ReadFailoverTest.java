@@ -30,7 +30,7 @@ final class ReadFailoverTest {
   void aFollowerReadLeavesTheSiteWhoseReplicaHasNoLeader() {
     cluster.create(TableSpec.consensus("t").withPartitions(1).withReplicas(3));
     NodeId node = new NodeId(2);
-    ProgramClient client = cluster.clientNear(node);
+    SimulatedApplicationClient client = cluster.clientNear(node);
     write(client, put("t", "k", "old", new Condition.Always()));
     NetworkPartition _ = cluster.cutFromPeers(node);
     cluster.world.runFor(10 * SECOND);
@@ -49,7 +49,7 @@ final class ReadFailoverTest {
     TableSpec spec = TableSpec.local("t").withPartitions(1);
     cluster.create(spec);
     NodeId owner = cluster.table("t").partitions().getFirst().replicas().getFirst();
-    ProgramClient client = cluster.clientOf(new NodeId(owner.value() % 3 + 1));
+    SimulatedApplicationClient client = cluster.clientOf(new NodeId(owner.value() % 3 + 1));
     write(client, put("t", "k", "old", new Condition.Always()));
     expect(Reply.Changed.class, cluster.client, new Call.DropTable("t", 5 * SECOND));
     cluster.create(spec);

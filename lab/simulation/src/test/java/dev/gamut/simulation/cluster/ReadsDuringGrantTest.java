@@ -47,7 +47,7 @@ final class ReadsDuringGrantTest {
   private static final long ROUND_TRIP_NANOS = 400_000_000;
 
   private final ThreeSites cluster = new ThreeSites();
-  private final ProgramClient user =
+  private final SimulatedApplicationClient user =
       cluster.newClient(ClientConfig.of(List.of("n1:1")).withPrincipal("app"));
 
   @Test

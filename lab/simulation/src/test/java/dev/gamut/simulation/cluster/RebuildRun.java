@@ -21,7 +21,7 @@ import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.node.metrics.NodeMetrics;
-import dev.gamut.node.request.Mode;
+import dev.gamut.node.request.NodeOperatingMode;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.nemesis.Nemesis;
@@ -46,7 +46,7 @@ final class RebuildRun {
   final List<String> events = new ArrayList<>();
 
   private final SimulatedCluster cluster;
-  private final ProgramClient client;
+  private final SimulatedApplicationClient client;
   private boolean isWriting;
   int appliedWrites;
 
@@ -70,7 +70,8 @@ final class RebuildRun {
     rebuilt =
         cluster.machines().stream().filter(cluster.damage::mayDamage).findFirst().orElseThrow();
     cluster.start();
-    client = new ProgramClient(world, "c", ClientConfig.of(cluster.addresses()), _ -> {});
+    client =
+        new SimulatedApplicationClient(world, "c", ClientConfig.of(cluster.addresses()), _ -> {});
   }
 
   /// Creates and fills a table, and returns its first partition.
@@ -160,7 +161,8 @@ final class RebuildRun {
     List<NodeMetrics> answer = new ArrayList<>();
     requireNonNull(cluster.node(requireNonNull(rebuilt.id()))).metrics(answer::add);
     world.runUntil(() -> !answer.isEmpty(), world.nowNanos() + SECOND);
-    return !answer.isEmpty() && answer.getFirst().shards().getFirst().mode() == Mode.NORMAL;
+    return !answer.isEmpty()
+        && answer.getFirst().shards().getFirst().mode() == NodeOperatingMode.NORMAL;
   }
 
   private void awaitThat(String what, BooleanSupplier condition) {

@@ -100,7 +100,7 @@ final class RebuiltFeedTest {
     HeldMaintenance.release(sites);
     sites.world.runFor(10 * SECOND);
 
-    ProgramClient reader = sites.clientOf(REBUILT);
+    SimulatedApplicationClient reader = sites.clientOf(REBUILT);
     NetworkPartition _ = sites.isolate(REBUILT, reader);
     var _ = mirror.catchUp(reader, ChangePosition.START);
     assertEquals(Map.of("updated", List.of("new"), "created", List.of("v")), mirror.items);

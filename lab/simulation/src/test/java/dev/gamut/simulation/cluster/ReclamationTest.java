@@ -125,7 +125,7 @@ final class ReclamationTest {
   private static final class Run {
     final SimulatedWorld world = new SimulatedWorld(1, FaultMix.quiet());
     final SimulatedCluster cluster;
-    private final ProgramClient client;
+    private final SimulatedApplicationClient client;
     private final PartitionDescriptor partition;
     private final int replicationSeconds;
 
@@ -149,7 +149,9 @@ final class ReclamationTest {
               serverTimes);
       cluster = new SimulatedCluster(world, shape, (_, _, _) -> {}, RandomLimits.USUAL);
       cluster.start();
-      client = new ProgramClient(world, "client", ClientConfig.of(cluster.addresses()), _ -> {});
+      client =
+          new SimulatedApplicationClient(
+              world, "client", ClientConfig.of(cluster.addresses()), _ -> {});
       world.runFor(5 * SECOND);
       TableSpec table = spec.withPartitions(1);
       change(new Call.CreateTable(table, TIMEOUT_NANOS));
@@ -188,7 +190,8 @@ final class ReclamationTest {
         assertTrue(
             world.runUntil(
                 () -> replies.size() == CONCURRENT_WRITES, world.nowNanos() + TIMEOUT_NANOS));
-        replies.forEach(reply -> assertTrue(NodeClient.isApplied(reply), reply::toString));
+        replies.forEach(
+            reply -> assertTrue(SimulatedColocatedClient.isApplied(reply), reply::toString));
       }
     }
 

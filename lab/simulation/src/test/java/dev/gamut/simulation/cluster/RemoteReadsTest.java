@@ -52,7 +52,7 @@ final class RemoteReadsTest {
     cluster.world.runFor(2 * SECOND);
     for (int i = 0; i < WRITES; i++) {
       Call put = MigratingCluster.put("t", "k" + i, "v", new Condition.Always());
-      assertTrue(NodeClient.isApplied(cluster.call(put)));
+      assertTrue(SimulatedColocatedClient.isApplied(cluster.call(put)));
     }
     cluster.world.runFor(2 * SECOND);
   }
@@ -65,9 +65,9 @@ final class RemoteReadsTest {
     return requireNonNull(cluster.catalog().member(node)).site();
   }
 
-  private ProgramClient clientIn(String site) {
+  private SimulatedApplicationClient clientIn(String site) {
     ClientConfig config = ClientConfig.of(cluster.cluster.addresses()).withSite(site);
-    return new ProgramClient(cluster.world, "reader-" + site, config, _ -> {});
+    return new SimulatedApplicationClient(cluster.world, "reader-" + site, config, _ -> {});
   }
 
   /// Isolates a node from the others as soon as it knows that its replica is rebuilt.
@@ -88,7 +88,7 @@ final class RemoteReadsTest {
   }
 
   /// Reads one change, and returns the replica that served it.
-  private NodeId readOne(ProgramClient reader) throws MalformedException {
+  private NodeId readOne(SimulatedApplicationClient reader) throws MalformedException {
     PartitionDescriptor partition = partition();
     PartitionId id = partition.id();
     Reply reply = reader.await(new Call.ReadChanges("t", id, position, 1, 0, TIMEOUT_NANOS));
@@ -103,7 +103,7 @@ final class RemoteReadsTest {
   @Test
   void aReaderThatCannotReachItsSiteStaysWithOneReplica() throws MalformedException {
     fill(MULTI_LEADER);
-    ProgramClient reader = clientIn("s0");
+    SimulatedApplicationClient reader = clientIn("s0");
     List<SimulatedMachine> site =
         cluster.catalog().members().stream()
             .filter(member -> member.site().equals("s0"))
@@ -122,7 +122,7 @@ final class RemoteReadsTest {
   @Test
   void requestsFromAlternatingSitesStayWithOneReplicaUntilItsEnd() throws MalformedException {
     fill(MULTI_LEADER);
-    List<ProgramClient> gateways = List.of(clientIn("s0"), clientIn("s1"));
+    List<SimulatedApplicationClient> gateways = List.of(clientIn("s0"), clientIn("s1"));
     Set<NodeId> replicas = new TreeSet<>();
     // The first page only finds the start of the feed.
     for (int i = 0; i <= WRITES; i++) {
@@ -143,7 +143,7 @@ final class RemoteReadsTest {
     NodeId remote = partition.replicas().getLast();
     beginEndlessRebuild(local);
 
-    ProgramClient reader = clientIn(siteOf(local));
+    SimulatedApplicationClient reader = clientIn(siteOf(local));
     ReadTerms terms = new ReadTerms(Level.eventual(), false, TIMEOUT_NANOS);
     Reply reply = reader.await(new Call.Get("t", Key.of("k0"), terms));
     assertNotNull(assertInstanceOf(Reply.Read.class, reply, reply::toString).item());
@@ -154,7 +154,7 @@ final class RemoteReadsTest {
   @Test
   void aReaderReturnsToItsSiteWhenItIsReachableAgain() throws MalformedException {
     fill(MULTI_LEADER);
-    ProgramClient reader = clientIn("s0");
+    SimulatedApplicationClient reader = clientIn("s0");
     readOne(reader);
     List<NodeId> local =
         partition().replicas().stream().filter(node -> siteOf(node).equals("s0")).toList();
@@ -190,7 +190,7 @@ final class RemoteReadsTest {
 
     Reply reply =
         clientIn(siteOf(local)).await(MigratingCluster.put("t", "k", "v", new Condition.Always()));
-    assertTrue(NodeClient.isApplied(reply), reply::toString);
+    assertTrue(SimulatedColocatedClient.isApplied(reply), reply::toString);
     assertTrue(partition().isRebuilding(local));
   }
 }

@@ -26,8 +26,8 @@ final class RenameDuringSnapshotTest {
   @Test
   void aSnapshotWithTheOldNameHasNoWriteThatFollowsTheRename() {
     ThreeSites sites = new ThreeSites();
-    ProgramClient near = sites.clientNear(new NodeId(1));
-    ProgramClient far = sites.clientNear(new NodeId(1));
+    SimulatedApplicationClient near = sites.clientNear(new NodeId(1));
+    SimulatedApplicationClient far = sites.clientNear(new NodeId(1));
     sites.setRoundTrip(MILLI);
     for (NodeId node : sites.nodes()) {
       sites

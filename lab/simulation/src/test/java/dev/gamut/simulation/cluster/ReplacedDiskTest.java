@@ -63,7 +63,7 @@ final class ReplacedDiskTest {
       cluster.start();
       TableSpec table =
           new TableSpec("t", StrategyKind.LEADERLESS, PartitionBy.HASH, 1, 3, List.of(), TWO);
-      new NodeClient(world, other, cluster.addresses())
+      new SimulatedColocatedClient(world, other, cluster.addresses())
           .await(new Call.CreateTable(table, SECOND), reply -> reply instanceof Reply.Changed);
       world.runFor(SECOND);
       long before = origin();

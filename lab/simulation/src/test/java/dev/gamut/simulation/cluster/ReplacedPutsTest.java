@@ -49,7 +49,7 @@ final class ReplacedPutsTest {
   private static final AttemptAge FIRST = AttemptAge.first(0);
 
   private final ThreeSites cluster = new ThreeSites();
-  private final List<ProgramClient> clients = new ArrayList<>();
+  private final List<SimulatedApplicationClient> clients = new ArrayList<>();
   private final SessionMarks session = new SessionMarks(SessionToken.EMPTY);
   private List<NodeId> nodes = List.of();
 

@@ -9,15 +9,15 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.backup.BackupException;
-import dev.gamut.backup.ProgressListener;
+import dev.gamut.backup.BackupProgressListener;
+import dev.gamut.backup.repository.BackupChunkReader;
+import dev.gamut.backup.repository.ChunkCompression;
 import dev.gamut.backup.repository.ChunkWriter;
-import dev.gamut.backup.repository.Chunks;
-import dev.gamut.backup.repository.Compression;
 import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.restore.RestoreCalls;
 import dev.gamut.backup.restore.RestoreRun;
 import dev.gamut.backup.storage.BackupStorage;
-import dev.gamut.backup.storage.FolderStorage;
+import dev.gamut.backup.storage.DirectoryBackupStorage;
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.AdminCall;
 import dev.gamut.client.core.Call;
@@ -30,7 +30,7 @@ import dev.gamut.model.Level;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
-import dev.gamut.model.internal.TableSwap;
+import dev.gamut.model.internal.RestoredTableSwap;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.RestoreStep;
@@ -54,11 +54,13 @@ final class RestoreDuringSnapshotTest {
   void theIsolatedReplicaIsExcludedAndLaterRebuilt(@TempDir Path directory) throws Exception {
     NetworkPartition cut = sites.cutFromPeers(ISOLATED);
     sites.world.runFor(10 * SECOND);
-    try (BackupStorage storage = FolderStorage.open(directory, BackupStorage.Access.BACKUP)) {
+    try (BackupStorage storage =
+        DirectoryBackupStorage.open(directory, BackupStorage.Access.BACKUP)) {
       Command command = new Command(sites.clientNear(ISOLATED));
       var tables = Map.of("t", saveTable(storage));
       var run =
-          new RestoreRun(new RestoreCalls(command), new Chunks(storage), "b", tables, command);
+          new RestoreRun(
+              new RestoreCalls(command), new BackupChunkReader(storage), "b", tables, command);
       run.prepare();
       run.publish(false);
       run.finish();
@@ -66,7 +68,7 @@ final class RestoreDuringSnapshotTest {
     assertEquals("saved", sites.read("t", "k"));
 
     sites.heal(cut);
-    ProgramClient local = sites.clientOf(ISOLATED);
+    SimulatedApplicationClient local = sites.clientOf(ISOLATED);
     var _ = sites.isolate(ISOLATED, local);
     Call get = new Call.Get("t", Key.of("k"), new ReadTerms(Level.eventual(), false, 5 * SECOND));
     assertNotNull(ThreeSites.expect(Reply.Read.class, local, get).item());
@@ -90,7 +92,7 @@ final class RestoreDuringSnapshotTest {
 
   @Test
   void aRepeatedSwapOrUndoIsNotInForceWhileASiteServesThePreviousTable() throws Exception {
-    ProgramClient client = sites.clientNear(new NodeId(2));
+    SimulatedApplicationClient client = sites.clientNear(new NodeId(2));
     RestoreCalls calls = new RestoreCalls(new Command(client));
     TableSpec spec = TableSpec.multiLeader("t").withPartitions(1).withReplicas(1);
     calls.change(new CatalogChange.CreateTable(spec));
@@ -103,12 +105,12 @@ final class RestoreDuringSnapshotTest {
 
     assertRepeatNeedsAllSites(client, new RestoreStep.Swap(List.of(staged.id())));
     calls.take(new RestoreStep.End(List.of(staged.id())));
-    long number = TableSwap.all(calls.catalog()).toList().getLast().number();
+    long number = RestoredTableSwap.all(calls.catalog()).toList().getLast().number();
     assertRepeatNeedsAllSites(client, new RestoreStep.Undo(number, List.of("t")));
   }
 
   /// Force leaves the same state as a network partition that starts just before the commit.
-  private void assertRepeatNeedsAllSites(ProgramClient client, RestoreStep step) {
+  private void assertRepeatNeedsAllSites(SimulatedApplicationClient client, RestoreStep step) {
     CatalogChange change = new CatalogChange.OfRestore(step);
     NetworkPartition cut = sites.isolate(ISOLATED);
     var _ =
@@ -124,7 +126,7 @@ final class RestoreDuringSnapshotTest {
     byte[] line = "{\"key\":\"k\",\"value\":\"saved\",\"version\":\"1-2-3\"}\n".getBytes(UTF_8);
     Manifest.Chunk chunk =
         new ChunkWriter(storage, ChunkWriter.Verify.size, Set.of(), List.of())
-            .write(Compression.fast(line));
+            .write(ChunkCompression.fast(line));
     var region =
         new Manifest.Region("0", BackupStorage.sha256(line), 1, line.length, List.of(chunk));
     TableSpec spec = TableSpec.leaderless("t").withPartitions(2).forNodes(3);
@@ -132,7 +134,8 @@ final class RestoreDuringSnapshotTest {
         spec, List.of(), List.of(region), List.of(), null, new Manifest.SavedFences(0, Map.of()));
   }
 
-  private record Command(ProgramClient client) implements ClusterClient, ProgressListener {
+  private record Command(SimulatedApplicationClient client)
+      implements ClusterClient, BackupProgressListener {
     @Override
     public Reply ask(Call call) {
       return client.await(call);

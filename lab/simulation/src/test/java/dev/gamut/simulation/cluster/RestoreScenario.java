@@ -57,11 +57,11 @@ final class RestoreScenario {
   private static final NodeId STOPPED = new NodeId(3);
 
   private final SimulatedWorld world;
-  private final ServerCluster cluster;
+  private final SimulatedServerCluster cluster;
   private final RandomSource entropy;
   private final TableSpec spec;
   private final boolean stopsNode;
-  private final NodeClient operator;
+  private final SimulatedColocatedClient operator;
   private final List<String> violations = new ArrayList<>();
 
   /// When each acknowledged write to table `a` was submitted, by its key.
@@ -79,7 +79,7 @@ final class RestoreScenario {
             .with(FaultKind.FRAME_DUPLICATED, 0.1)
             .with(FaultKind.FRAME_REORDERED, 0.1);
     this.world = new SimulatedWorld(seed, mix);
-    this.cluster = new ServerCluster(world, 3, ServerCluster.Setup.USUAL);
+    this.cluster = new SimulatedServerCluster(world, 3, SimulatedServerCluster.Setup.USUAL);
     this.entropy = world.entropy("restore");
     this.spec = kind.withPartitions(2).withChanges(Duration.ofDays(1)).forNodes(3);
     this.stopsNode = stopsNode;
@@ -120,8 +120,9 @@ final class RestoreScenario {
     return violations;
   }
 
-  private NodeClient client(int machine) {
-    return new NodeClient(world, cluster.machines().get(machine), cluster.addresses());
+  private SimulatedColocatedClient client(int machine) {
+    return new SimulatedColocatedClient(
+        world, cluster.machines().get(machine), cluster.addresses());
   }
 
   private void create(TableSpec table) {
@@ -153,7 +154,7 @@ final class RestoreScenario {
   }
 
   /// Writes new keys to table `a`. A transaction is coordinated by a table that keeps its name.
-  private void write(NodeClient client, boolean inTransaction) {
+  private void write(SimulatedColocatedClient client, boolean inTransaction) {
     String key = "written-" + ++writes;
     long submitted = world.nowNanos();
     Call call =
@@ -251,7 +252,7 @@ final class RestoreScenario {
   }
 
   private void overwrite() {
-    operator.await(put("b", "saved-1", "later"), NodeClient::isApplied);
+    operator.await(put("b", "saved-1", "later"), SimulatedColocatedClient::isApplied);
   }
 
   private void awaitRebuilt() {

@@ -48,16 +48,16 @@ final class RestoredClusterTest {
 
   private static final class Scenario {
     private final SimulatedWorld world;
-    private final ServerCluster cluster;
+    private final SimulatedServerCluster cluster;
 
     Scenario(long seed) {
       world = new SimulatedWorld(seed, FaultMix.quiet());
-      cluster = new ServerCluster(world, 3, ServerCluster.Setup.USUAL);
+      cluster = new SimulatedServerCluster(world, 3, SimulatedServerCluster.Setup.USUAL);
     }
 
     Set<String> valuesAfterRestoring() {
       cluster.start();
-      NodeClient client = client(1);
+      SimulatedColocatedClient client = client(1);
       client.await(
           new Call.CreateTable(TableSpec.consensus("t").withPartitions(8).withReplicas(3), SECOND),
           reply -> reply instanceof Reply.Changed);
@@ -78,11 +78,12 @@ final class RestoredClusterTest {
       return values(client(2));
     }
 
-    private NodeClient client(int node) {
-      return new NodeClient(world, cluster.machines().get(node - 1), cluster.addresses());
+    private SimulatedColocatedClient client(int node) {
+      return new SimulatedColocatedClient(
+          world, cluster.machines().get(node - 1), cluster.addresses());
     }
 
-    private void join(NodeClient client) {
+    private void join(SimulatedColocatedClient client) {
       Member joined = new Member(new NodeId(4), "n4:1", "");
       client.await(
           new Call.Change(
@@ -100,7 +101,7 @@ final class RestoredClusterTest {
               world.nowNanos() + 120 * SECOND));
     }
 
-    private static void put(NodeClient client, String value) {
+    private static void put(SimulatedColocatedClient client, String value) {
       for (int i = 0; i < KEYS; i++) {
         client.await(
             new Call.Put(
@@ -109,11 +110,11 @@ final class RestoredClusterTest {
                 Value.text(value),
                 new Condition.Always(),
                 new WriteTerms(true, 0, 5 * SECOND)),
-            NodeClient::isApplied);
+            SimulatedColocatedClient::isApplied);
       }
     }
 
-    private static Set<String> values(NodeClient client) {
+    private static Set<String> values(SimulatedColocatedClient client) {
       Set<String> values = new TreeSet<>();
       for (int i = 0; i < KEYS; i++) {
         List<Item> read = new ArrayList<>();

@@ -74,7 +74,8 @@ final class RetriedAddTest {
   void aPutWithoutAnAgeReplacesWhatItsSessionReadOnAnotherNode() {
     putOldValue(1);
     Call old = MigratingCluster.put("t", "k", "old", ALWAYS);
-    List<ProgramClient> clients = sites.warmClientsOf(sites.nodes().subList(0, 2), old);
+    List<SimulatedApplicationClient> clients =
+        sites.warmClientsOf(sites.nodes().subList(0, 2), old);
     ThreeSites.write(clients.get(1), withoutAge(MigratingCluster.put("t", "x", "", ALWAYS), 1));
     LinkProfile distant = new LinkProfile(2 * SECOND / 5, 0, 1L << 30, 1L << 26);
     sites
@@ -102,7 +103,7 @@ final class RetriedAddTest {
   void aPutWithoutAnAgeReplacesWhatItsSessionReadBeforeAFault(boolean restarts) {
     putOldValue(1);
     Call old = MigratingCluster.put("t", "k", "old", ALWAYS);
-    ProgramClient reader = sites.warmClientsOf(List.of(new NodeId(1)), old).getFirst();
+    SimulatedApplicationClient reader = sites.warmClientsOf(List.of(new NodeId(1)), old).getFirst();
     LinkProfile distant = new LinkProfile(2 * SECOND / 5, 0, 1L << 30, 1L << 26);
     sites
         .world
@@ -120,7 +121,8 @@ final class RetriedAddTest {
       }
       sites.world.runFor(12 * SECOND);
       Call other = MigratingCluster.put("t", "x", "", ALWAYS);
-      ProgramClient writer = sites.warmClientsOf(List.of(new NodeId(2)), other).getFirst();
+      SimulatedApplicationClient writer =
+          sites.warmClientsOf(List.of(new NodeId(2)), other).getFirst();
       Call put = expiringPut(WriteTerms.within(10 * SECOND).in(session));
       ThreeSites.write(writer, withoutAge(put, tenths));
       sites.heal(cut);

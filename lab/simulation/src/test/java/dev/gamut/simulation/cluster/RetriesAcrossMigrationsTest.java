@@ -314,7 +314,7 @@ final class RetriesAcrossMigrationsTest {
   void aConditionalWriteStartsAgainAfterALateRejectionByTheReplacedTable() {
     cluster.create(hashed(TableSpec.consensus("a"), 1));
     var idle =
-        new ProgramClient(
+        new SimulatedApplicationClient(
             cluster.world, "idle", ClientConfig.of(cluster.cluster.addresses()), _ -> {});
     ThreeSites.write(idle, put("first", "v"));
     NodeId leader = cluster.table("a").partitions().getFirst().replicas().getFirst();
@@ -338,7 +338,7 @@ final class RetriesAcrossMigrationsTest {
     sites.world.runFor(20 * MigratingCluster.SECOND);
     sites.rebuild("a", new NodeId(3));
     sites.world.runFor(10 * MigratingCluster.SECOND);
-    ProgramClient pinned = sites.clientOf(new NodeId(3));
+    SimulatedApplicationClient pinned = sites.clientOf(new NodeId(3));
     AttemptAge age = AttemptAge.repeated(sites.world.nowNanos() - sentNanos);
 
     assertEquals(outcomes(first), outcomes(pinned.await(new Call.Named(put("k", "one"), id, age))));

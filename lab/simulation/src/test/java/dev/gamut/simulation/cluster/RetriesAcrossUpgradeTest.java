@@ -64,8 +64,9 @@ final class RetriesAcrossUpgradeTest {
               false,
               true),
           (_, _, _) -> {});
-  private final ProgramClient client =
-      new ProgramClient(world, "client", ClientConfig.of(cluster.addresses()), _ -> {});
+  private final SimulatedApplicationClient client =
+      new SimulatedApplicationClient(
+          world, "client", ClientConfig.of(cluster.addresses()), _ -> {});
 
   private void change(CatalogChange change) {
     assertInstanceOf(Reply.Changed.class, client.await(new Call.Change(change, TIMEOUT_NANOS)));
@@ -142,7 +143,9 @@ final class RetriesAcrossUpgradeTest {
     startBeforeUpgrade();
     change(
         new CatalogChange.CreateTable(TableSpec.leaderless("t").withPartitions(1).withReplicas(3)));
-    var idle = new ProgramClient(world, "idle", ClientConfig.of(cluster.addresses()), _ -> {});
+    var idle =
+        new SimulatedApplicationClient(
+            world, "idle", ClientConfig.of(cluster.addresses()), _ -> {});
     Call put = MigratingCluster.put("t", "k", "v", new Condition.Always());
     ThreeSites.write(idle, put);
     upgrade();

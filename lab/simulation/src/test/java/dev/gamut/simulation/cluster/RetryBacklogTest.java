@@ -43,8 +43,8 @@ final class RetryBacklogTest {
     List<NodeId> nodes = sites.table("t").partitions().getFirst().replicas();
     Call delete = new Call.Delete("t", Key.of("k"), ALWAYS, TIMEOUT_NANOS);
     var clients = sites.warmClientsOf(List.of(nodes.getLast(), nodes.getFirst()), delete);
-    ProgramClient gateway = clients.getFirst();
-    ProgramClient other = clients.getLast();
+    SimulatedApplicationClient gateway = clients.getFirst();
+    SimulatedApplicationClient other = clients.getLast();
 
     NetworkPartition cut = sites.cutFromPeers(nodes.getLast());
     ThreeSites.write(other, numbered(7, "k", RETRY));
@@ -79,7 +79,7 @@ final class RetryBacklogTest {
   }
 
   private static void loseNotices(ThreeSites sites) {
-    WireFormat format = new WireFormat(_ -> true);
+    SimulatedWireFormat format = new SimulatedWireFormat(_ -> true);
     var network = sites.world.network();
     network.dropFrames(
         frame ->

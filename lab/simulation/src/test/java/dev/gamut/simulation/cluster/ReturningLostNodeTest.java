@@ -43,7 +43,8 @@ final class ReturningLostNodeTest {
     NodeId lost = new NodeId(nodes);
     SimulatedMachine machine = cluster.machines().getLast();
     List<SimulatedMachine> others = cluster.machines().subList(0, nodes - 1);
-    NodeClient client = new NodeClient(world, machine, cluster.addresses());
+    SimulatedColocatedClient client =
+        new SimulatedColocatedClient(world, machine, cluster.addresses());
 
     if (isPaused) {
       machine.pause(600 * SECOND);
@@ -74,7 +75,8 @@ final class ReturningLostNodeTest {
     SimulatedCluster cluster = started(world, 4);
     NodeId lost = new NodeId(4);
     SimulatedMachine machine = cluster.machines().getLast();
-    NodeClient client = new NodeClient(world, machine, cluster.addresses());
+    SimulatedColocatedClient client =
+        new SimulatedColocatedClient(world, machine, cluster.addresses());
 
     TableSpec table = TableSpec.consensus("t").withReplicas(3).withPartitions(48);
     client.await(new Call.CreateTable(table, 10 * SECOND), reply -> reply instanceof Reply.Changed);
@@ -101,7 +103,7 @@ final class ReturningLostNodeTest {
     User app = new User("app", User.digest("token"), Map.of("t", Right.READ));
     sites.change(new CatalogChange.SetUser(app, CatalogChange.SetUser.Part.NEW));
     NodeId lost = sites.table("t").partitions().getFirst().replicas().getLast();
-    ProgramClient user =
+    SimulatedApplicationClient user =
         sites.newClient(ClientConfig.of(List.of(lost + ":1")).withPrincipal("app"));
     sites.world.runFor(5 * SECOND);
     var _ = sites.isolate(lost, user);
@@ -141,7 +143,7 @@ final class ReturningLostNodeTest {
     return cluster;
   }
 
-  private static void set(NodeClient client, NodeId node, Member.State state) {
+  private static void set(SimulatedColocatedClient client, NodeId node, Member.State state) {
     client.await(
         new Call.Change(new CatalogChange.SetMemberState(node, state), SECOND),
         reply -> reply instanceof Reply.Changed);

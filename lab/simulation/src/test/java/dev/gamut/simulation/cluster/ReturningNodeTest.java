@@ -31,7 +31,7 @@ final class ReturningNodeTest {
 
   private final SimulatedWorld world = new SimulatedWorld(7, FaultMix.quiet());
   private final SimulatedCluster cluster = new SimulatedCluster(world, shape(), (_, _, _) -> {});
-  private NodeClient client;
+  private SimulatedColocatedClient client;
   private int keys;
   private long slowestNanos;
 
@@ -42,7 +42,8 @@ final class ReturningNodeTest {
 
   ReturningNodeTest() {
     cluster.start();
-    client = new NodeClient(world, cluster.machines().getFirst(), cluster.addresses());
+    client =
+        new SimulatedColocatedClient(world, cluster.machines().getFirst(), cluster.addresses());
     TableSpec table =
         new TableSpec(
             "items", StrategyKind.LEADERLESS, PartitionBy.HASH, 1, 3, List.of(), MAJORITIES);

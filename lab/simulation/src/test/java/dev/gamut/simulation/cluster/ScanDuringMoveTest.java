@@ -109,22 +109,22 @@ final class ScanDuringMoveTest {
 
   private void put(String key) {
     Reply reply = cluster.call(MigratingCluster.put("t", key, "v", new Condition.Always()));
-    assertTrue(NodeClient.isApplied(reply), reply::toString);
+    assertTrue(SimulatedColocatedClient.isApplied(reply), reply::toString);
   }
 
-  private ProgramClient reader() {
+  private SimulatedApplicationClient reader() {
     ClientConfig config = ClientConfig.of(cluster.cluster.addresses());
-    return new ProgramClient(cluster.world, "reader", config, _ -> {});
+    return new SimulatedApplicationClient(cluster.world, "reader", config, _ -> {});
   }
 
   /// Returns a client that, like `read` of the replicas, has not learned that the new replica has
   /// joined. The other replicas have acknowledged a write since then.
-  private ProgramClient staleReader(int replicas, int read, int write) {
+  private SimulatedApplicationClient staleReader(int replicas, int read, int write) {
     PartitionDescriptor before = create(replicas, read, write);
     startMove(before, true);
     cluster.world.runFor(3 * SECOND);
     staleChangedKeys = changedKeys(partition().epoch(), before.replicas().getFirst());
-    ProgramClient reader = reader();
+    SimulatedApplicationClient reader = reader();
     assertInstanceOf(Reply.CatalogIs.class, reader.await(new Call.GetCatalog(TIMEOUT_NANOS)));
 
     List<SimulatedMachine> stale = new ArrayList<>(List.of(reader.machine()));
@@ -141,7 +141,7 @@ final class ScanDuringMoveTest {
   @ParameterizedTest
   @CsvSource({"1, 1, 1", "3, 2, 2", "2, 2, 1"})
   void staleReplicasServeNoCompleteRead(int replicas, int read, int write) {
-    ProgramClient reader = staleReader(replicas, read, write);
+    SimulatedApplicationClient reader = staleReader(replicas, read, write);
     Call export = scan(ReadTerms.allAcknowledged(TIMEOUT_NANOS));
     Call changedKeys = requireNonNull(staleChangedKeys);
     assertAll(
@@ -159,7 +159,7 @@ final class ScanDuringMoveTest {
   void deleteOnTheOutgoingReplicaRemovesTheWritesOfItsSuccessor(int replicas, int read, int write) {
     Call delete = new Call.Delete("t", Key.of("k"), new Condition.Always(), TIMEOUT_NANOS);
     Reply reply = awaitHealed(staleReader(replicas, read, write), delete);
-    assertTrue(NodeClient.isApplied(reply), reply::toString);
+    assertTrue(SimulatedColocatedClient.isApplied(reply), reply::toString);
     assertNull(cluster.read("t", "k"));
   }
 
@@ -168,12 +168,12 @@ final class ScanDuringMoveTest {
   void conditionOnTheOutgoingReplicaSeesTheWritesOfItsSuccessor(int replicas, int read, int write) {
     Call create = MigratingCluster.put("t", "k", "other", new Condition.Absent());
     Reply reply = awaitHealed(staleReader(replicas, read, write), create);
-    assertFalse(NodeClient.isApplied(reply), reply::toString);
+    assertFalse(SimulatedColocatedClient.isApplied(reply), reply::toString);
     assertEquals("v", cluster.read("t", "k"));
   }
 
   /// Starts a call just before the network partition of a [#staleReader] ends.
-  private Reply awaitHealed(ProgramClient client, Call call) {
+  private Reply awaitHealed(SimulatedApplicationClient client, Call call) {
     cluster.world.after(SECOND / 100, () -> cluster.world.network().mend(requireNonNull(staleCut)));
     return client.await(call);
   }
@@ -194,8 +194,8 @@ final class ScanDuringMoveTest {
   }
 
   /// Separates a new client and the partition's nodes, except for some, from the catalog leader.
-  private ProgramClient isolatedReader(List<NodeId> unreachable) {
-    ProgramClient reader = reader();
+  private SimulatedApplicationClient isolatedReader(List<NodeId> unreachable) {
+    SimulatedApplicationClient reader = reader();
     assertInstanceOf(Reply.CatalogIs.class, reader.await(new Call.GetCatalog(TIMEOUT_NANOS)));
     List<NodeId> reachable = new ArrayList<>(partition().participants());
     reachable.removeAll(unreachable);
@@ -219,7 +219,7 @@ final class ScanDuringMoveTest {
   void readsAreCompleteWhileARebuildOverlapsAMove(int replica) {
     var _ = rebuildDuringMove(replica);
     Call backup = mergedScan();
-    ProgramClient reader = isolatedReader(List.of());
+    SimulatedApplicationClient reader = isolatedReader(List.of());
     FeedMirror mirror = new FeedMirror(cluster.world);
     assertAll(
         () -> assertTrue(ThreeSites.expect(Reply.MergedPage.class, reader, backup).isComplete()),
@@ -234,7 +234,7 @@ final class ScanDuringMoveTest {
   void aJoiningNodeCannotConfirmThatARebuildContinues() {
     NodeId rebuilt = rebuildDuringMove(2);
     Call backup = mergedScan();
-    ProgramClient reader = isolatedReader(List.of(rebuilt));
+    SimulatedApplicationClient reader = isolatedReader(List.of(rebuilt));
     assertFalse(ThreeSites.expect(Reply.MergedPage.class, reader, backup).isComplete());
     assertInstanceOf(Reply.Failed.class, reader.await(SCAN));
   }
@@ -251,7 +251,7 @@ final class ScanDuringMoveTest {
 
   @Test
   void aStaleReplicaDoesNotHideAWriteThatASessionHasRead() {
-    ProgramClient reader = staleReader(1, 1, 1);
+    SimulatedApplicationClient reader = staleReader(1, 1, 1);
     cluster.world.runFor(5 * SECOND);
     Call scan = scan(ReadTerms.within(TIMEOUT_NANOS).in(new SessionMarks(SessionToken.EMPTY)));
     assertEquals(1, assertInstanceOf(Reply.Page.class, cluster.call(scan)).rows().size());
@@ -262,7 +262,7 @@ final class ScanDuringMoveTest {
   @CsvSource({"1, 1, 1", "3, 2, 2", "3, 3, 1"})
   void scansSucceedThroughoutAMove(int replicas, int read, int write) {
     PartitionDescriptor before = create(replicas, read, write);
-    ProgramClient reader = reader();
+    SimulatedApplicationClient reader = reader();
     cluster.setRoundTrip(SECOND / 50);
     startMove(before, false);
     int written = 0;
@@ -287,7 +287,7 @@ final class ScanDuringMoveTest {
   @ParameterizedTest
   @CsvSource({"1, 1, 1", "3, 2, 2"})
   void staleReplicasServeNoOverflowedSession(int replicas, int read, int write) {
-    ProgramClient reader = staleReader(replicas, read, write);
+    SimulatedApplicationClient reader = staleReader(replicas, read, write);
 
     assertInstanceOf(
         Reply.Failed.class, reader.await(new Call.Get("t", Key.of("k"), overflowed())));
@@ -306,7 +306,7 @@ final class ScanDuringMoveTest {
   void anOverflowedSessionScansAfterItsHolderHasLeft() {
     PartitionDescriptor before = create(3, 2, 2);
     put("k");
-    ProgramClient reader = reader();
+    SimulatedApplicationClient reader = reader();
     assertInstanceOf(Reply.Page.class, reader.await(SCAN));
     List<SimulatedMachine> others = new ArrayList<>(cluster.world.machines());
     others.remove(reader.machine());

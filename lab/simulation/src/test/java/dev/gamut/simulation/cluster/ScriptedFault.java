@@ -3,8 +3,8 @@ package dev.gamut.simulation.cluster;
 import dev.gamut.base.RandomSource;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.nemesis.Nemesis;
-import dev.gamut.simulation.world.Fault;
 import dev.gamut.simulation.world.NetworkPartition;
+import dev.gamut.simulation.world.SimulatedFault;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.simulation.world.SimulatedWorld;
@@ -108,7 +108,7 @@ interface ScriptedFault {
     return (stage, machine) -> {
       SimulatedProcess process = machine.process();
       if (process != null) {
-        Fault fault = stage.world().fault(FaultKind.STORE_STALLED);
+        SimulatedFault fault = stage.world().fault(FaultKind.STORE_STALLED);
         process.stores().forEach(store -> store.stall(fault));
         stage.after(millis, () -> process.stores().forEach(store -> store.stall(null)));
       }

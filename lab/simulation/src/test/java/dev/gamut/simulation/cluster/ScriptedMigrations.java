@@ -20,7 +20,7 @@ final class ScriptedMigrations {
   private final ScriptedFault.Stage stage;
   private final List<TableSpec> specs;
   private final long endNanos;
-  private final ProgramClient client;
+  private final SimulatedApplicationClient client;
   private int next;
 
   ScriptedMigrations(ScriptedFault.Stage stage, List<TableSpec> specs, long durationNanos) {
@@ -28,7 +28,9 @@ final class ScriptedMigrations {
     this.specs = specs;
     this.endNanos = stage.world().nowNanos() + durationNanos;
     List<String> addresses = stage.targets().nodes().stream().map(node -> node + ":1").toList();
-    this.client = new ProgramClient(stage.world(), "operator", ClientConfig.of(addresses), _ -> {});
+    this.client =
+        new SimulatedApplicationClient(
+            stage.world(), "operator", ClientConfig.of(addresses), _ -> {});
   }
 
   void poll() {

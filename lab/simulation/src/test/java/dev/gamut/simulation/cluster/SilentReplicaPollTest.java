@@ -49,8 +49,9 @@ final class SilentReplicaPollTest {
     sites.world.runFor(2 * SECOND);
     SimulatedMachine damaged = sites.machine(nodes.getFirst());
     StorageImage older = requireNonNull(StorageImage.of(damaged));
-    ProgramClient pinned = sites.warmClientsOf(nodes.subList(0, 3), put("x", PLAIN)).getLast();
-    ProgramClient client = isPinned ? pinned : sites.clientNear(nodes.get(2));
+    SimulatedApplicationClient pinned =
+        sites.warmClientsOf(nodes.subList(0, 3), put("x", PLAIN)).getLast();
+    SimulatedApplicationClient client = isPinned ? pinned : sites.clientNear(nodes.get(2));
     write(client, put("x", PLAIN));
     damaged.kill();
     sites.cluster.replaceDisk(damaged, older);

@@ -108,8 +108,8 @@ final class SiteFailureTest {
               new Call.GrantClient(60_000, 5 * SECOND),
               new Call.Put(
                   "carts", Key.of("k"), Value.text("v"), new Condition.Always(), 5 * SECOND))) {
-        ProgramClient client =
-            new ProgramClient(
+        SimulatedApplicationClient client =
+            new SimulatedApplicationClient(
                 cluster.world,
                 "c" + cluster.world.machines().size(),
                 ClientConfig.of(seeds).withSite(site),

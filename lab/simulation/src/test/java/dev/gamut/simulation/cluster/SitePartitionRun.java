@@ -21,7 +21,7 @@ import dev.gamut.model.Value;
 import dev.gamut.node.Node;
 import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.event.LinkProfile;
-import dev.gamut.simulation.invariant.UniqueDots;
+import dev.gamut.simulation.invariant.UniqueDotInvariant;
 import dev.gamut.simulation.workload.RunParameters;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.simulation.world.SimulatedMachine;
@@ -56,7 +56,7 @@ public final class SitePartitionRun {
 
   private final SimulatedCluster cluster;
   private final RandomSource draws;
-  private final List<NodeClient> clients = new ArrayList<>();
+  private final List<SimulatedColocatedClient> clients = new ArrayList<>();
   private final int writes;
   private final long spacingNanos;
   private int begun;
@@ -88,10 +88,10 @@ public final class SitePartitionRun {
     this.world = new SimulatedWorld(seed, FaultMix.quiet());
     Quorums quorums = Quorums.majorities(REPLICAS).with(ConflictPolicy.LAST_WRITER_WINS);
     this.shape = RunParameters.toMeasureSites(REPLICAS, quorums);
-    this.cluster = new SimulatedCluster(world, shape, new UniqueDots());
+    this.cluster = new SimulatedCluster(world, shape, new UniqueDotInvariant());
     this.draws = world.entropy("sites");
     for (SimulatedMachine node : cluster.machines()) {
-      clients.add(new NodeClient(world, node, cluster.addresses()));
+      clients.add(new SimulatedColocatedClient(world, node, cluster.addresses()));
     }
     for (SimulatedMachine near : site(0)) {
       for (SimulatedMachine far : site(1)) {
@@ -163,7 +163,8 @@ public final class SitePartitionRun {
     Invariant.check(
         world.runUntil(this::everyNodeKnowsTheTable, world.nowNanos() + SETUP_NANOS),
         "not every node knows the table");
-    clients.forEach(client -> client.await(put("way of " + client, 0), NodeClient::isApplied));
+    clients.forEach(
+        client -> client.await(put("way of " + client, 0), SimulatedColocatedClient::isApplied));
   }
 
   private boolean everyNodeKnowsTheTable() {
@@ -177,7 +178,7 @@ public final class SitePartitionRun {
   }
 
   private static Call put(String key, int number) {
-    WriteTerms terms = new WriteTerms(true, 0, NodeClient.TIMEOUT_NANOS);
+    WriteTerms terms = new WriteTerms(true, 0, SimulatedColocatedClient.TIMEOUT_NANOS);
     return new Call.Put(
         TABLE, Key.of(key), Value.text("v" + number), new Condition.Always(), terms);
   }
@@ -225,7 +226,7 @@ public final class SitePartitionRun {
             new Call.Get(
                 TABLE,
                 Key.of(key),
-                new ReadTerms(Level.OF_TABLE, false, 0, NodeClient.TIMEOUT_NANOS)),
+                new ReadTerms(Level.OF_TABLE, false, 0, SimulatedColocatedClient.TIMEOUT_NANOS)),
             reply -> {
               note(reply instanceof Reply.Read, from);
               if (reply instanceof Reply.Read(var item, _)) {

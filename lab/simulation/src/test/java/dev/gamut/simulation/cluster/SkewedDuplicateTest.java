@@ -39,9 +39,10 @@ final class SkewedDuplicateTest {
   @CsvSource({"150, false, 1000", "190, true, 1000", "190, false, 100"})
   void theNextWriteOfASessionWins(long skewMillis, boolean deletes, long attemptMillis) {
     List<NodeId> nodes = sites.nodes();
-    ProgramClient first = start();
+    SimulatedApplicationClient first = start();
     ClientConfig config = ClientConfig.of(List.of(nodes.getLast() + ":1"));
-    ProgramClient last = sites.newClient(config.withAttemptTimeoutNanos(attemptMillis * 1_000_000));
+    SimulatedApplicationClient last =
+        sites.newClient(config.withAttemptTimeoutNanos(attemptMillis * 1_000_000));
     List<SimulatedMachine> others = nodes.subList(0, 2).stream().map(sites::machine).toList();
     NetworkPartition _ = sites.world.network().partition(List.of(last.machine()), others);
     write(last, put("first", PLAIN));
@@ -61,7 +62,7 @@ final class SkewedDuplicateTest {
 
   @Test
   void aRetryDoesNotWaitIfAllNodesRespond() {
-    ProgramClient client = start();
+    SimulatedApplicationClient client = start();
     long startNanos = sites.world.nowNanos();
     for (int i = 0; i < 2; i++) {
       write(client, new Call.Named(put("old", session), ID, AttemptAge.repeated(SECOND / 5)));
@@ -69,7 +70,7 @@ final class SkewedDuplicateTest {
     assertTrue(sites.world.nowNanos() - startNanos < SECOND / 10);
   }
 
-  private ProgramClient start() {
+  private SimulatedApplicationClient start() {
     Quorums quorums = new Quorums(2, 2, false, ConflictPolicy.LAST_WRITER_WINS);
     sites.create(TableSpec.leaderless("t").withReplicas(3).withPartitions(1).with(quorums));
     return sites.warmClientsOf(sites.nodes(), put("first", PLAIN)).getFirst();

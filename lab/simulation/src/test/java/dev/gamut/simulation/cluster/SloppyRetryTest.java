@@ -48,9 +48,11 @@ final class SloppyRetryTest {
     OperationId id = new OperationId(9, 1, 1, HybridTime.ofMillis(1L << 44));
     Call put = MigratingCluster.put("t", "k", "v", new Condition.Always());
     long sentNanos = world.nowNanos();
-    assertTrue(NodeClient.isApplied(cluster.call(new Call.Named(put, id, AttemptAge.first(0)))));
     assertTrue(
-        NodeClient.isApplied(
+        SimulatedColocatedClient.isApplied(
+            cluster.call(new Call.Named(put, id, AttemptAge.first(0)))));
+    assertTrue(
+        SimulatedColocatedClient.isApplied(
             cluster.call(
                 new Call.Delete("t", Key.of("k"), new Condition.Always(), TIMEOUT_NANOS))));
     world.runFor(12 * SECOND);
@@ -66,11 +68,12 @@ final class SloppyRetryTest {
                 world
                     .network()
                     .between(handoff, cluster.machine(node), LinkProfile.remote(SECOND / 20)));
-    NodeClient client = new NodeClient(world, handoff, cluster.cluster.addresses());
+    SimulatedColocatedClient client =
+        new SimulatedColocatedClient(world, handoff, cluster.cluster.addresses());
     client.leaveWithItsNode(cluster.cluster.machines());
     client.await(
         new Call.Named(put, id, AttemptAge.repeated(world.nowNanos() - sentNanos)),
-        NodeClient::isApplied);
+        SimulatedColocatedClient::isApplied);
     world.runFor(5 * SECOND);
     assertEquals(null, cluster.read("t", "k"));
   }
@@ -95,7 +98,7 @@ final class SloppyRetryTest {
     Table copy = requireNonNull(cluster.catalog().copyOf(cluster.table("t")));
     NodeId handoff = copy.partitions().getFirst().hintHolders().getFirst();
     var node = requireNonNull(cluster.cluster.node(handoff));
-    ProgramClient client = cluster.clientNear(handoff);
+    SimulatedApplicationClient client = cluster.clientNear(handoff);
     String clientId = hex(new ByteWriter().varint(id.client()).take());
     cluster.world.network().dropFrames(frame -> !hasNumbers && hex(frame).contains(clientId));
     assertTrue(
@@ -107,8 +110,8 @@ final class SloppyRetryTest {
     cluster.world.runFor(10 * SECOND);
 
     Reply retry = client.await(put.apply(1));
-    assertFalse(NodeClient.isApplied(retry), retry::toString);
-    assertEquals(hasNumbers, NodeClient.isApplied(client.await(put.apply(2))));
+    assertFalse(SimulatedColocatedClient.isApplied(retry), retry::toString);
+    assertEquals(hasNumbers, SimulatedColocatedClient.isApplied(client.await(put.apply(2))));
     cluster.world.network().dropFrames(_ -> false);
     cluster.heal(cut);
     assertEquals(null, cluster.read("t", "k1"));

@@ -44,7 +44,7 @@ final class SloppySessionTest {
   private void put(WriteTerms terms) {
     Reply reply =
         cluster.call(new Call.Put("t", KEY, Value.text("v"), new Condition.Always(), terms));
-    assertTrue(NodeClient.isApplied(reply), reply::toString);
+    assertTrue(SimulatedColocatedClient.isApplied(reply), reply::toString);
   }
 
   private Reply get(Level level) {

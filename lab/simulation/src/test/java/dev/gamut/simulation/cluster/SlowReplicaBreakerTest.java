@@ -91,7 +91,7 @@ final class SlowReplicaBreakerTest {
     cluster.client.submit(
         call,
         reply -> {
-          if (!(reply instanceof Reply.Read) && !NodeClient.isApplied(reply)) {
+          if (!(reply instanceof Reply.Read) && !SimulatedColocatedClient.isApplied(reply)) {
             failures.add(world.nowNanos() / SECOND + " s: " + reply);
           }
         });

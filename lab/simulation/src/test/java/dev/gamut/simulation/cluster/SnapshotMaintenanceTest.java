@@ -145,7 +145,7 @@ final class SnapshotMaintenanceTest {
 
   private void put(String value) {
     assertTrue(
-        NodeClient.isApplied(
+        SimulatedColocatedClient.isApplied(
             cluster.call(MigratingCluster.put("t", "k", value, new Condition.Always()))));
   }
 

@@ -38,7 +38,7 @@ final class SnapshotMomentTest {
     cluster.client.submit(
         MigratingCluster.put("t", KEYS.get(number % 3), "" + number, new Condition.Always()),
         reply -> {
-          assertTrue(NodeClient.isApplied(reply), reply::toString);
+          assertTrue(SimulatedColocatedClient.isApplied(reply), reply::toString);
           cluster.world.after(SECOND / 25, () -> write(number + 1));
         });
   }

@@ -21,7 +21,7 @@ final class SpeculativeReadTest {
     ThreeSites sites = new ThreeSites();
     sites.create(
         TableSpec.leaderless("t").withReplicas(3).withPartitions(1).with(Quorums.majorities(3)));
-    ProgramClient client = sites.clientOf(new NodeId(1));
+    SimulatedApplicationClient client = sites.clientOf(new NodeId(1));
     Call get = new Call.Get("t", Key.of("k"), ReadTerms.within(5 * SECOND + 20 * roundTripNanos));
     sites.setRoundTrip(roundTripNanos);
     sites.world.runFor(10 * SECOND);

@@ -26,11 +26,11 @@ final class SyncsPerWriteTest {
   private static final int WRITES = 300;
 
   private final SimulatedWorld world = new SimulatedWorld(1, FaultMix.quiet());
-  private final ServerCluster cluster =
-      new ServerCluster(
+  private final SimulatedServerCluster cluster =
+      new SimulatedServerCluster(
           world,
           NODES,
-          new ServerCluster.Setup() {
+          new SimulatedServerCluster.Setup() {
             @Override
             public String siteOf(NodeId node) {
               return "s" + node.value();
@@ -42,7 +42,8 @@ final class SyncsPerWriteTest {
   void remoteSitesSyncTheWritesOfAllPartitionsTogether() {
     cluster.start();
     world.runFor(3 * SECOND);
-    var client = new ProgramClient(world, "c", ClientConfig.of(cluster.addresses()), _ -> {});
+    var client =
+        new SimulatedApplicationClient(world, "c", ClientConfig.of(cluster.addresses()), _ -> {});
     TableSpec table = TableSpec.multiLeader("t").withReplicas(1).withPartitions(8).forNodes(NODES);
     assertInstanceOf(Reply.Changed.class, client.await(new Call.CreateTable(table, 60 * SECOND)));
     world.runFor(3 * SECOND);
@@ -52,7 +53,7 @@ final class SyncsPerWriteTest {
       Call put =
           new Call.Put(
               "t", key, Value.text("v"), new Condition.Always(), WriteTerms.within(SECOND));
-      assertTrue(NodeClient.isApplied(client.await(put)));
+      assertTrue(SimulatedColocatedClient.isApplied(client.await(put)));
     }
     long syncs = syncs() - before;
     assertTrue(syncs < WRITES * 3 / 2, "syncs: " + syncs);

@@ -52,21 +52,21 @@ final class ThreeSites extends MigratingCluster {
   }
 
   /// Starts a client in the site of `node` that reaches every node.
-  ProgramClient clientNear(NodeId node) {
+  SimulatedApplicationClient clientNear(NodeId node) {
     String address = cluster.addresses().get(node.value() - 1);
     return newClient(ClientConfig.of(List.of(address)).withSite(address));
   }
 
   /// Starts a client that reaches only `node`.
-  ProgramClient clientOf(NodeId node) {
-    ProgramClient pinned = newClient(ClientConfig.of(List.of(node + ":1")));
+  SimulatedApplicationClient clientOf(NodeId node) {
+    SimulatedApplicationClient pinned = newClient(ClientConfig.of(List.of(node + ":1")));
     NetworkPartition _ = cut(pinned.machine(), node);
     return pinned;
   }
 
   /// Starts a client of each node, executes a write through each, and lets the replicas converge.
-  List<ProgramClient> warmClientsOf(List<NodeId> nodes, Call first) {
-    List<ProgramClient> pinned = new ArrayList<>();
+  List<SimulatedApplicationClient> warmClientsOf(List<NodeId> nodes, Call first) {
+    List<SimulatedApplicationClient> pinned = new ArrayList<>();
     for (NodeId node : nodes) {
       pinned.add(clientOf(node));
       write(pinned.getLast(), first);
@@ -75,12 +75,12 @@ final class ThreeSites extends MigratingCluster {
     return pinned;
   }
 
-  ProgramClient newClient(ClientConfig config) {
-    return new ProgramClient(world, "c" + clients++, config, _ -> {});
+  SimulatedApplicationClient newClient(ClientConfig config) {
+    return new SimulatedApplicationClient(world, "c" + clients++, config, _ -> {});
   }
 
   /// Sets the latency between any two machines, except between a client and its node.
-  void setRoundTripExcept(long nanos, ProgramClient local, NodeId node) {
+  void setRoundTripExcept(long nanos, SimulatedApplicationClient local, NodeId node) {
     setRoundTrip(nanos);
     world
         .network()
@@ -93,9 +93,9 @@ final class ThreeSites extends MigratingCluster {
   }
 
   /// Separates a node and the given clients from all other existing machines.
-  NetworkPartition isolate(NodeId node, ProgramClient... local) {
+  NetworkPartition isolate(NodeId node, SimulatedApplicationClient... local) {
     List<SimulatedMachine> side = new ArrayList<>(List.of(machine(node)));
-    for (ProgramClient each : local) {
+    for (SimulatedApplicationClient each : local) {
       side.add(each.machine());
     }
     return world
@@ -128,13 +128,13 @@ final class ThreeSites extends MigratingCluster {
   }
 
   /// Executes a write, which must be applied.
-  static void write(ProgramClient client, Call call) {
+  static void write(SimulatedApplicationClient client, Call call) {
     Reply reply = client.await(call);
-    assertTrue(NodeClient.isApplied(reply), () -> call + ": " + reply);
+    assertTrue(SimulatedColocatedClient.isApplied(reply), () -> call + ": " + reply);
   }
 
   /// Executes a call, and returns its reply, which must be of the given type.
-  static <R extends Reply> R expect(Class<R> type, ProgramClient client, Call call) {
+  static <R extends Reply> R expect(Class<R> type, SimulatedApplicationClient client, Call call) {
     Reply reply = client.await(call);
     return assertInstanceOf(type, reply, () -> call + ": " + reply);
   }

@@ -59,7 +59,8 @@ final class TransactionFailoverTest {
     var _ = cluster.cutFromPeers(new NodeId(node));
     cluster.world.runFor(TIMEOUT_NANOS);
     assertEquals(calls.size(), replies.size());
-    replies.forEach(reply -> assertTrue(NodeClient.isApplied(reply), reply::toString));
+    replies.forEach(
+        reply -> assertTrue(SimulatedColocatedClient.isApplied(reply), reply::toString));
   }
 
   @Test

@@ -25,7 +25,7 @@ final class TransactionStream {
   private static final List<String> SHAPES = List.of("ab", "abc", "ba", "b", "bbb", "bbac", "cabb");
 
   private final MigratingCluster cluster;
-  private final ProgramClient writer;
+  private final SimulatedApplicationClient writer;
   private final List<Call.Named> calls = new ArrayList<>();
   private final Map<Integer, Reply> replies = new TreeMap<>();
   private boolean isStopped;
@@ -33,7 +33,7 @@ final class TransactionStream {
   TransactionStream(MigratingCluster cluster) {
     this.cluster = cluster;
     ClientConfig config = ClientConfig.of(cluster.cluster.addresses());
-    writer = new ProgramClient(cluster.world, "writer", config, _ -> {});
+    writer = new SimulatedApplicationClient(cluster.world, "writer", config, _ -> {});
   }
 
   void start(long intervalNanos, long timeoutNanos) {
@@ -73,7 +73,7 @@ final class TransactionStream {
     isStopped = true;
     assertTrue(cluster.holdsWithin(() -> replies.size() == calls.size(), 60));
     return replies.entrySet().stream()
-        .filter(each -> !NodeClient.isApplied(each.getValue()))
+        .filter(each -> !SimulatedColocatedClient.isApplied(each.getValue()))
         .map(each -> tables(each.getKey()) + " " + each)
         .toList();
   }
@@ -86,10 +86,10 @@ final class TransactionStream {
           Call.Named call = calls.get(number);
           Reply retry = writer.await(new Call.Named(call.write(), call.operation()));
           String history = tables(number) + " " + number + ": " + first + ", then " + retry;
-          boolean isApplied = NodeClient.isApplied(retry);
+          boolean isApplied = SimulatedColocatedClient.isApplied(retry);
           if (first instanceof Reply.Written(var outcome, _)
               && !(outcome instanceof Outcome.Unknown)) {
-            assertEquals(NodeClient.isApplied(first), isApplied, history);
+            assertEquals(SimulatedColocatedClient.isApplied(first), isApplied, history);
           }
           for (int step = 0; step < tables(number).size(); step++) {
             String value = cluster.read(tables(number).get(step), number + "/" + step);

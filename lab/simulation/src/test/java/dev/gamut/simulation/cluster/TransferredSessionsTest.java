@@ -40,8 +40,8 @@ final class TransferredSessionsTest {
   private static final Key KEY = Key.of("k");
 
   private final ThreeSites cluster = new ThreeSites();
-  private final ProgramClient isolated =
-      new ProgramClient(
+  private final SimulatedApplicationClient isolated =
+      new SimulatedApplicationClient(
           cluster.world, "isolated", ClientConfig.of(cluster.cluster.addresses()), _ -> {});
   private SessionMarks session = new SessionMarks(SessionToken.EMPTY);
 
@@ -58,17 +58,17 @@ final class TransferredSessionsTest {
     NetworkPartition cut = cluster.isolate(node, isolated);
     cluster.world.runFor(10 * SECOND);
     // An idle client has not noticed the partition.
-    for (ProgramClient client : List.of(cluster.client, isolated)) {
+    for (SimulatedApplicationClient client : List.of(cluster.client, isolated)) {
       Reply _ = client.await(new Call.GetStatus(2 * SECOND));
     }
     return cut;
   }
 
-  private void put(ProgramClient client, String table, Key key) {
+  private void put(SimulatedApplicationClient client, String table, Key key) {
     WriteTerms terms = WriteTerms.within(TIMEOUT_NANOS).in(session);
     Reply reply =
         client.await(new Call.Put(table, key, Value.text("v"), new Condition.Always(), terms));
-    assertTrue(NodeClient.isApplied(reply), reply::toString);
+    assertTrue(SimulatedColocatedClient.isApplied(reply), reply::toString);
     session = new SessionMarks(SessionToken.parse(session.token().text()));
   }
 

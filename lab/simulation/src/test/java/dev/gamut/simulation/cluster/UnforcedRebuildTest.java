@@ -34,7 +34,7 @@ final class UnforcedRebuildTest {
     Quorums quorums = new Quorums(2, 2, false, ConflictPolicy.SIBLINGS);
     sites.create(
         new TableSpec("t", StrategyKind.LEADERLESS, PartitionBy.HASH, 1, 3, List.of(), quorums));
-    ProgramClient local = sites.clientOf(node);
+    SimulatedApplicationClient local = sites.clientOf(node);
     ThreeSites.write(local, put("first"));
     long origin = partition().originOf(node);
     CatalogChange rebuild = new CatalogChange.RebuildReplica(partition().id(), node, origin, false);
@@ -42,7 +42,7 @@ final class UnforcedRebuildTest {
     NetworkPartition cut = sites.isolate(node, local);
     ThreeSites.write(local, put("alone"));
     sites.world.runFor(10 * ThreeSites.SECOND);
-    ProgramClient operator = sites.clientOf(new NodeId(number % 3 + 1));
+    SimulatedApplicationClient operator = sites.clientOf(new NodeId(number % 3 + 1));
     Reply rejection =
         ThreeSites.expect(
             Reply.Failed.class, operator, new Call.Change(rebuild, ThreeSites.TIMEOUT_NANOS));

@@ -72,8 +72,8 @@ final class UsersAfterRestartTest {
     assertEquals(Failure.Reason.FORBIDDEN, failure.reason());
   }
 
-  private ProgramClient client(String name) {
-    return new ProgramClient(
+  private SimulatedApplicationClient client(String name) {
+    return new SimulatedApplicationClient(
         world, name, ClientConfig.of(cluster.addresses().subList(0, 1)), _ -> {});
   }
 }

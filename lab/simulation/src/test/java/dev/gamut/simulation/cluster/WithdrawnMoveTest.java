@@ -52,8 +52,10 @@ final class WithdrawnMoveTest {
     return catalog.partitions().values().iterator().next();
   }
 
-  private static NodeClient client(SimulatedWorld world, SimulatedCluster cluster, TableSpec with) {
-    NodeClient client = new NodeClient(world, cluster.machines().getFirst(), cluster.addresses());
+  private static SimulatedColocatedClient client(
+      SimulatedWorld world, SimulatedCluster cluster, TableSpec with) {
+    SimulatedColocatedClient client =
+        new SimulatedColocatedClient(world, cluster.machines().getFirst(), cluster.addresses());
     client.await(new Call.CreateTable(with, SECOND), reply -> reply instanceof Reply.Changed);
     world.runFor(2 * SECOND);
     return client;
@@ -72,7 +74,7 @@ final class WithdrawnMoveTest {
     SimulatedCluster cluster = new SimulatedCluster(world, shape(4), (_, _, _) -> {});
     cluster.start();
     TableSpec table = TableSpec.consensus("t").withPartitions(1).withReplicas(3);
-    NodeClient client = client(world, cluster, table);
+    SimulatedColocatedClient client = client(world, cluster, table);
     PartitionDescriptor partition = partition(cluster, FIRST);
     NodeId lost = partition.replicas().getLast();
     NodeId watching = partition.replicas().getFirst();
@@ -107,7 +109,7 @@ final class WithdrawnMoveTest {
     SimulatedCluster cluster = new SimulatedCluster(world, shape(5), (_, _, _) -> {});
     cluster.start();
     TableSpec table = TableSpec.singleLeader("t").withPartitions(1).withReplicas(3);
-    NodeClient client = client(world, cluster, table.with(Acknowledgement.ASYNC));
+    SimulatedColocatedClient client = client(world, cluster, table.with(Acknowledgement.ASYNC));
     PartitionDescriptor partition = partition(cluster, FIRST);
     NodeId from = partition.replicas().getLast();
     NodeId watching = partition.replicas().getFirst();

@@ -63,7 +63,7 @@ final class WriteQuorumChangeTest {
   }
 
   private boolean put(String key) {
-    return NodeClient.isApplied(
+    return SimulatedColocatedClient.isApplied(
         cluster.call(
             new Call.Put("t", Key.of(key), Value.text("v"), new Condition.Always(), 2 * SECOND)));
   }
@@ -141,7 +141,7 @@ final class WriteQuorumChangeTest {
     assertFalse(put("k"));
     WriteTerms ownQuorum = new WriteTerms(false, 2, 2 * SECOND);
     assertTrue(
-        NodeClient.isApplied(
+        SimulatedColocatedClient.isApplied(
             cluster.call(
                 new Call.Put(
                     "t", Key.of("own"), Value.text("v"), new Condition.Always(), ownQuorum))));
@@ -237,6 +237,6 @@ final class WriteQuorumChangeTest {
     WriteTerms both = new WriteTerms(false, 2, 5 * SECOND);
     Reply reply =
         cluster.call(new Call.Put("t", Key.of("k"), Value.text("v"), new Condition.Always(), both));
-    assertTrue(NodeClient.isApplied(reply), reply::toString);
+    assertTrue(SimulatedColocatedClient.isApplied(reply), reply::toString);
   }
 }

@@ -61,7 +61,7 @@ final class WrongClockTest {
     ThreeSites sites = new ThreeSites();
     sites.create(TableSpec.leaderless("t").withReplicas(3).withPartitions(1).with(TWO));
     NodeId node = new NodeId(1);
-    ProgramClient client = sites.clientOf(node);
+    SimulatedApplicationClient client = sites.clientOf(node);
     Call put = MigratingCluster.put("t", "k", "v", new Condition.Always());
     ThreeSites.write(client, put);
     NetworkPartition cut = sites.isolate(node, client);
@@ -86,7 +86,7 @@ final class WrongClockTest {
             TableSpec.leaderless("sloppy").with(one.orSloppy()).addWins());
     tables.forEach(table -> sites.create(table.withReplicas(3).withPartitions(1)));
     NodeId node = new NodeId(1);
-    ProgramClient client = sites.clientOf(node);
+    SimulatedApplicationClient client = sites.clientOf(node);
     BiConsumer<String, Condition> putInAll =
         (key, condition) -> {
           for (TableSpec table : tables) {
@@ -114,7 +114,7 @@ final class WrongClockTest {
     ThreeSites sites = new ThreeSites();
     sites.create(TableSpec.leaderless("t").withReplicas(3).withPartitions(1).with(TWO.with(3, 1)));
     NodeId node = new NodeId(1);
-    ProgramClient client = sites.clientOf(node);
+    SimulatedApplicationClient client = sites.clientOf(node);
     ThreeSites.write(client, MigratingCluster.put("t", "k", "old", new Condition.Always()));
     NetworkPartition cut = sites.isolate(node, client);
     sites.machine(node).setClock(-HOUR_MILLIS);
@@ -149,7 +149,7 @@ final class WrongClockTest {
     private final SimulatedCluster cluster;
     private final TableSpec table;
     private final SimulatedMachine wrong;
-    private final List<NodeClient> clients = new ArrayList<>();
+    private final List<SimulatedColocatedClient> clients = new ArrayList<>();
 
     Scenario(long seed, StrategyKind strategy, Quorums quorums) {
       this.seed = seed;
@@ -184,7 +184,7 @@ final class WrongClockTest {
       }
       cluster.start();
       for (SimulatedMachine machine : cluster.machines()) {
-        clients.add(new NodeClient(world, machine, cluster.addresses()));
+        clients.add(new SimulatedColocatedClient(world, machine, cluster.addresses()));
       }
       clients
           .getFirst()
@@ -206,14 +206,14 @@ final class WrongClockTest {
 
     private void writeByAll() {
       for (int i = 0; i < 4 * PARTITIONS; i++) {
-        for (NodeClient client : clients) {
+        for (SimulatedColocatedClient client : clients) {
           write(client, "k" + i);
         }
         world.runFor(SECOND / 8);
       }
     }
 
-    private void write(NodeClient client, String key) {
+    private void write(SimulatedColocatedClient client, String key) {
       List<Reply> replies = new ArrayList<>();
       client.submit(
           new Call.Put(

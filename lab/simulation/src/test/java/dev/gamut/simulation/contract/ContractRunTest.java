@@ -2,7 +2,7 @@ package dev.gamut.simulation.contract;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.gamut.contract.check.Report;
+import dev.gamut.contract.check.ContractReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +15,7 @@ final class ContractRunTest {
 
   @Test
   void everyGuaranteeIsExercisedAndHolds() {
-    List<Report> reports = new ArrayList<>();
+    List<ContractReport> reports = new ArrayList<>();
     StringBuilder violations = new StringBuilder();
     for (ContractRun run : runs()) {
       reports.add(run.run());
@@ -23,7 +23,7 @@ final class ContractRunTest {
     }
 
     assertEquals("", violations.toString(), "replay with gamut simulate contract --seed N");
-    assertEquals(List.of(), Report.sum(reports).unexercised());
+    assertEquals(List.of(), ContractReport.sum(reports).unexercised());
   }
 
   @Test

@@ -4,8 +4,8 @@ import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.NodeId;
+import dev.gamut.contract.driver.ContractResult;
 import dev.gamut.contract.driver.Request;
-import dev.gamut.contract.driver.Result;
 import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.world.SimulatedWorld;
 import java.util.ArrayList;
@@ -20,10 +20,16 @@ final class FrozenNodeSnapshotTest {
   private static final long SECOND = 1_000_000_000L;
 
   private final SimulatedWorld world = new SimulatedWorld(1, FaultMix.quiet());
-  private final Topology topology =
-      new Topology(Topology.Shape.UNIFORM, 3, 3, 0, SECOND / 500, Topology.Clients.NEAR_ONE_NODE);
+  private final SimulatedSiteTopology topology =
+      new SimulatedSiteTopology(
+          SimulatedSiteTopology.Shape.UNIFORM,
+          3,
+          3,
+          0,
+          SECOND / 500,
+          SimulatedSiteTopology.Clients.NEAR_ONE_NODE);
   private final SimulatedTarget target =
-      new SimulatedTarget(world, topology, FaultMode.NONE, Maintenance.Kind.NONE);
+      new SimulatedTarget(world, topology, FaultMode.NONE, ClusterMaintenanceOperator.Kind.NONE);
 
   @AfterEach
   void end() {
@@ -48,7 +54,7 @@ final class FrozenNodeSnapshotTest {
   }
 
   private void assertSucceedsInTime(Request request) {
-    List<Result> results = new ArrayList<>();
+    List<ContractResult> results = new ArrayList<>();
     target.start(() -> target.drivers().getFirst().call(request), results::add);
     assertTrue(
         world.runUntil(() -> !results.isEmpty(), world.nowNanos() + topology.deadline().toNanos()),

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.NodeId;
+import dev.gamut.contract.driver.ContractResult;
 import dev.gamut.contract.driver.Request;
-import dev.gamut.contract.driver.Result;
 import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
@@ -27,10 +27,16 @@ final class InterruptedSnapshotTest {
       new Request.Read("t", Request.Path.SNAPSHOT, List.of(), "", "", 0, null);
 
   private final SimulatedWorld world = new SimulatedWorld(1, FaultMix.quiet());
-  private final Topology topology =
-      new Topology(Topology.Shape.UNIFORM, 3, 3, 0, SECOND / 500, Topology.Clients.NEAR_ONE_NODE);
+  private final SimulatedSiteTopology topology =
+      new SimulatedSiteTopology(
+          SimulatedSiteTopology.Shape.UNIFORM,
+          3,
+          3,
+          0,
+          SECOND / 500,
+          SimulatedSiteTopology.Clients.NEAR_ONE_NODE);
   private final SimulatedTarget target =
-      new SimulatedTarget(world, topology, FaultMode.NONE, Maintenance.Kind.NONE);
+      new SimulatedTarget(world, topology, FaultMode.NONE, ClusterMaintenanceOperator.Kind.NONE);
 
   @AfterEach
   void end() {
@@ -97,7 +103,7 @@ final class InterruptedSnapshotTest {
 
   private long time(Request request) {
     long start = world.nowNanos();
-    List<Result> results = new ArrayList<>();
+    List<ContractResult> results = new ArrayList<>();
     target.start(() -> target.drivers().getFirst().call(request), results::add);
     assertTrue(world.runUntil(() -> !results.isEmpty(), start + 120 * SECOND));
     assertTrue(results.getFirst().isOk(), results::toString);

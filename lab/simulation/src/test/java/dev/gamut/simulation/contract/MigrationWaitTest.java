@@ -3,9 +3,9 @@ package dev.gamut.simulation.contract;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.contract.driver.ContractResult;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Request.Verb;
-import dev.gamut.contract.driver.Result;
 import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.world.SimulatedWorld;
 import java.util.ArrayList;
@@ -19,10 +19,16 @@ final class MigrationWaitTest {
   private static final long SECOND = 1_000_000_000L;
 
   private final SimulatedWorld world = new SimulatedWorld(1, FaultMix.quiet());
-  private final Topology topology =
-      new Topology(Topology.Shape.UNIFORM, 3, 3, 0, SECOND * 2 / 5, Topology.Clients.NEAR_ONE_NODE);
+  private final SimulatedSiteTopology topology =
+      new SimulatedSiteTopology(
+          SimulatedSiteTopology.Shape.UNIFORM,
+          3,
+          3,
+          0,
+          SECOND * 2 / 5,
+          SimulatedSiteTopology.Clients.NEAR_ONE_NODE);
   private final SimulatedTarget target =
-      new SimulatedTarget(world, topology, FaultMode.NONE, Maintenance.Kind.NONE);
+      new SimulatedTarget(world, topology, FaultMode.NONE, ClusterMaintenanceOperator.Kind.NONE);
 
   @AfterEach
   void end() {
@@ -43,9 +49,9 @@ final class MigrationWaitTest {
     assertEquals("the migration did not finish", command(Verb.MIGRATE, "2").message());
   }
 
-  private Result command(Verb verb, String partitions) {
+  private ContractResult command(Verb verb, String partitions) {
     var command = new Request.Command("t", verb, Map.of("partitions", partitions));
-    List<Result> results = new ArrayList<>();
+    List<ContractResult> results = new ArrayList<>();
     target.start(() -> target.drivers().getFirst().call(command), results::add);
     assertTrue(
         world.runUntil(() -> !results.isEmpty(), world.nowNanos() + 360 * SECOND),

@@ -3,12 +3,12 @@ package dev.gamut.simulation.contract;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.contract.driver.ContractResult;
+import dev.gamut.contract.driver.ContractStatus;
 import dev.gamut.contract.driver.Driver;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Request.Path;
 import dev.gamut.contract.driver.Request.Verb;
-import dev.gamut.contract.driver.Result;
-import dev.gamut.contract.driver.Status;
 import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.simulation.world.SimulatedWorld;
@@ -27,10 +27,15 @@ final class SimulatedDriverTest {
   private final SimulatedTarget target =
       new SimulatedTarget(
           world,
-          new Topology(
-              Topology.Shape.UNIFORM, 3, 3, 0, SECOND / 500, Topology.Clients.NEAR_ONE_NODE),
+          new SimulatedSiteTopology(
+              SimulatedSiteTopology.Shape.UNIFORM,
+              3,
+              3,
+              0,
+              SECOND / 500,
+              SimulatedSiteTopology.Clients.NEAR_ONE_NODE),
           FaultMode.NONE,
-          Maintenance.Kind.NONE);
+          ClusterMaintenanceOperator.Kind.NONE);
 
   @AfterEach
   void end() {
@@ -76,7 +81,7 @@ final class SimulatedDriverTest {
     assertEquals(List.of(), export);
 
     world.runFor(60 * SECOND);
-    assertEquals(Status.UNAVAILABLE, export.getFirst().status());
+    assertEquals(ContractStatus.UNAVAILABLE, export.getFirst().status());
   }
 
   @ParameterizedTest
@@ -109,27 +114,27 @@ final class SimulatedDriverTest {
     return world.network().partition(isolated, others);
   }
 
-  private Result command(String node, Verb verb, Map<String, String> options) {
+  private ContractResult command(String node, Verb verb, Map<String, String> options) {
     return call(node, new Request.Command("t", verb, options));
   }
 
-  private Result read(Path path, String argument) {
+  private ContractResult read(Path path, String argument) {
     return call("n1", new Request.Read("t", path, List.of(), argument, "", 0, null));
   }
 
-  private List<Result> start(String node, Request request) {
+  private List<ContractResult> start(String node, Request request) {
     Driver driver =
         target.drivers().stream()
             .filter(each -> each.node().equals(node))
             .findFirst()
             .orElseThrow();
-    List<Result> results = new ArrayList<>();
+    List<ContractResult> results = new ArrayList<>();
     target.start(() -> driver.call(request), results::add);
     return results;
   }
 
-  private Result call(String node, Request request) {
-    List<Result> results = start(node, request);
+  private ContractResult call(String node, Request request) {
+    List<ContractResult> results = start(node, request);
     assertTrue(world.runUntil(() -> !results.isEmpty(), world.nowNanos() + 120 * SECOND));
     return results.getFirst();
   }

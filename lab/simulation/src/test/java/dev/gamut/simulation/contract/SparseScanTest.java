@@ -3,8 +3,8 @@ package dev.gamut.simulation.contract;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.contract.driver.ContractResult;
 import dev.gamut.contract.driver.Request;
-import dev.gamut.contract.driver.Result;
 import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.world.SimulatedWorld;
 import java.util.ArrayList;
@@ -20,11 +20,16 @@ final class SparseScanTest {
   private static final long SECOND = 1_000_000_000L;
 
   private final SimulatedWorld world = new SimulatedWorld(1, FaultMix.quiet());
-  private final Topology topology =
-      new Topology(
-          Topology.Shape.UNIFORM, 3, 3, 0, 400_000_000, Topology.Clients.FAR_FROM_ALL_NODES);
+  private final SimulatedSiteTopology topology =
+      new SimulatedSiteTopology(
+          SimulatedSiteTopology.Shape.UNIFORM,
+          3,
+          3,
+          0,
+          400_000_000,
+          SimulatedSiteTopology.Clients.FAR_FROM_ALL_NODES);
   private final SimulatedTarget target =
-      new SimulatedTarget(world, topology, FaultMode.NONE, Maintenance.Kind.NONE);
+      new SimulatedTarget(world, topology, FaultMode.NONE, ClusterMaintenanceOperator.Kind.NONE);
 
   @AfterEach
   void end() {
@@ -47,13 +52,14 @@ final class SparseScanTest {
             .toList();
     call(new Request.Write("t", Request.Form.BATCH, puts, 0, null, null));
 
-    Result rows = call(new Request.Read("t", Request.Path.EXPORT, List.of(), "", "", 0, null));
+    ContractResult rows =
+        call(new Request.Read("t", Request.Path.EXPORT, List.of(), "", "", 0, null));
 
-    assertEquals(keys, rows.items().stream().map(Result.Item::key).sorted().toList());
+    assertEquals(keys, rows.items().stream().map(ContractResult.Item::key).sorted().toList());
   }
 
-  private Result call(Request request) {
-    List<Result> results = new ArrayList<>();
+  private ContractResult call(Request request) {
+    List<ContractResult> results = new ArrayList<>();
     target.start(() -> target.drivers().getFirst().call(request), results::add);
     assertTrue(
         world.runUntil(() -> !results.isEmpty(), world.nowNanos() + topology.deadline().toNanos()),

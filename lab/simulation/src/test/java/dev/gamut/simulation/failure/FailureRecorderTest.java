@@ -16,11 +16,11 @@ import org.junit.jupiter.api.io.TempDir;
 final class FailureRecorderTest {
   private static final String MESSAGE = "liveness: 3 of 20 operations\nstatus: fixed\n\n\tat X";
 
-  private Checkout checkout = new Checkout(Path.of(""));
+  private SourceTree checkout = new SourceTree(Path.of(""));
 
   @BeforeEach
   void createRepository(@TempDir Path root) throws IOException, InterruptedException {
-    checkout = new Checkout(root);
+    checkout = new SourceTree(root);
     git("init");
     commit();
   }
@@ -77,7 +77,7 @@ final class FailureRecorderTest {
   void aLongStackTraceDoesNotDisplaceItsCause() {
     String frames = "\n\tat Frame".repeat(1024);
     String message = "failure" + frames + "\nCaused by: violation" + frames;
-    String text = FailureRecord.open(Checkout.Revision.ofRelease(), "gamut", message).text();
+    String text = FailureRecord.open(SourceTree.Revision.ofRelease(), "gamut", message).text();
     assertTrue(text.contains("Caused by: violation\n    at Frame"), text);
     assertEquals(8, text.lines().filter(line -> line.contains("at Frame")).count());
   }
@@ -89,7 +89,7 @@ final class FailureRecorderTest {
     Files.writeString(checkout.root().resolve("New.java"), "");
     assertEquals("yes", checkout.revision().modified());
     Path nested = Files.createDirectory(checkout.root().resolve("unpacked"));
-    assertTrue(new Checkout(nested).revision().commit().startsWith("unknown"));
+    assertTrue(new SourceTree(nested).revision().commit().startsWith("unknown"));
   }
 
   @Test

@@ -13,7 +13,7 @@ import java.util.List;
 /// Runs a campaign in a test, and records its failing seeds in the checkout.
 public final class RecordedCampaign implements Campaign.Listener {
   /// Tests run in the directory of their module.
-  static final Checkout CHECKOUT = new Checkout(Path.of("../..").toAbsolutePath().normalize());
+  static final SourceTree CHECKOUT = new SourceTree(Path.of("../..").toAbsolutePath().normalize());
 
   private static final int WORKERS = Runtime.getRuntime().availableProcessors();
 

@@ -33,10 +33,10 @@ final class RaftInvariantsTest {
   private final RaftInvariants invariants =
       new RaftInvariants(
           world,
-          new UniqueDots(),
+          new UniqueDotInvariant(),
           new Preconditions(
               world,
-              new StoredReplicas(List.of()),
+              new ReplicaStoreInspector(List.of()),
               Catalog.first(new UUID(0, 0), List.of()),
               _ -> null));
   private final RaftInvariants.Watch voter =

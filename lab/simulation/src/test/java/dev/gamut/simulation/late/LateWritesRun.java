@@ -12,8 +12,8 @@ import dev.gamut.model.Key;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
-import dev.gamut.simulation.cluster.ProgramClient;
-import dev.gamut.simulation.cluster.ServerCluster;
+import dev.gamut.simulation.cluster.SimulatedApplicationClient;
+import dev.gamut.simulation.cluster.SimulatedServerCluster;
 import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.event.SeededRandom;
 import dev.gamut.simulation.world.NetworkPartition;
@@ -42,8 +42,8 @@ public final class LateWritesRun {
 
   private final SimulatedWorld world;
   private final SeededRandom draws;
-  private final ServerCluster cluster;
-  private final List<ProgramClient> clients = new ArrayList<>();
+  private final SimulatedServerCluster cluster;
+  private final List<SimulatedApplicationClient> clients = new ArrayList<>();
   private final TableSpec table;
   private final List<String> failures = new ArrayList<>();
   private long abandoned;
@@ -53,11 +53,11 @@ public final class LateWritesRun {
     this.table = table;
     world = new SimulatedWorld(seed, FaultMix.quiet());
     draws = new SeededRandom(seed).purpose("late writes");
-    cluster = new ServerCluster(world, 3, ServerCluster.Setup.USUAL);
+    cluster = new SimulatedServerCluster(world, 3, SimulatedServerCluster.Setup.USUAL);
     cluster.start();
     for (int i = 0; i < CLIENTS; i++) {
       ClientConfig config = ClientConfig.of(cluster.addresses());
-      clients.add(new ProgramClient(world, "gateway" + i, config, _ -> {}));
+      clients.add(new SimulatedApplicationClient(world, "gateway" + i, config, _ -> {}));
     }
   }
 
@@ -79,7 +79,7 @@ public final class LateWritesRun {
     return abandoned;
   }
 
-  private ProgramClient anyClient() {
+  private SimulatedApplicationClient anyClient() {
     return clients.get(draws.below(CLIENTS));
   }
 

@@ -11,9 +11,9 @@ import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.event.FaultReport;
 import dev.gamut.simulation.event.SeededRandom;
-import dev.gamut.simulation.world.Fault;
 import dev.gamut.simulation.world.FaultCounters;
 import dev.gamut.simulation.world.NetworkPartition;
+import dev.gamut.simulation.world.SimulatedFault;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.simulation.world.SimulatedWorld;
@@ -183,7 +183,8 @@ class NemesisTest {
     for (int size = 1; size <= 9; size++) {
       List<SimulatedMachine> nodes = machines(size);
       NetworkPartition cut =
-          new NetworkPartition(new Fault(FaultKind.PARTITION_MAJORITY_RING, new FaultCounters()));
+          new NetworkPartition(
+              new SimulatedFault(FaultKind.PARTITION_MAJORITY_RING, new FaultCounters()));
       NetworkPartitionShapes.majorityRing(cut, nodes);
       List<String> heard = nodes.stream().map(node -> heardBy(cut, nodes, node)).toList();
       int majority = size / 2 + 1;
@@ -196,7 +197,7 @@ class NemesisTest {
   void aBridgeHasOneNodeThatReachesBothHalves() {
     List<SimulatedMachine> nodes = machines(5);
     NetworkPartition cut =
-        new NetworkPartition(new Fault(FaultKind.PARTITION_BRIDGE, new FaultCounters()));
+        new NetworkPartition(new SimulatedFault(FaultKind.PARTITION_BRIDGE, new FaultCounters()));
     NetworkPartitionShapes.bridge(cut, nodes);
     assertEquals(
         List.of("n1,n2,n3,n4,n5", "n1,n2,n3", "n1,n2,n3", "n1,n4,n5", "n1,n4,n5"),
@@ -207,7 +208,7 @@ class NemesisTest {
   void inAChainEachReachesItsNeighbours() {
     List<SimulatedMachine> nodes = machines(4);
     NetworkPartition cut =
-        new NetworkPartition(new Fault(FaultKind.PARTITION_CHAIN, new FaultCounters()));
+        new NetworkPartition(new SimulatedFault(FaultKind.PARTITION_CHAIN, new FaultCounters()));
     NetworkPartitionShapes.chain(cut, nodes);
     assertEquals(
         List.of("n1,n2", "n1,n2,n3", "n2,n3,n4", "n3,n4"),

@@ -50,9 +50,9 @@ final class PairCoverageTest {
 
   @Test
   void everyFeatureMeetsAnotherInSomeRun() throws InterruptedException {
-    ExpectedPairs expected = ExpectedPairs.read();
+    ExpectedFeaturePairs expected = ExpectedFeaturePairs.read();
     Map<String, Integer> counts = new HashMap<>();
-    List<Feature> missing = new Pairs().isolated(expected);
+    List<CoverageFeature> missing = new FeaturePairCounts().isolated(expected);
     long seed = 0;
     for (int runs = 0; !missing.isEmpty() && runs < RUNS_MAX; runs++) {
       boolean isUnchanged = runs < UNCHANGED_SEEDS;
@@ -61,7 +61,7 @@ final class PairCoverageTest {
       RecordedCampaign.assertPasses(seed, 1, options, true)
           .pairs()
           .forEachCount((name, count) -> counts.merge(name, count, Integer::sum));
-      missing = Pairs.ofCounts(name -> counts.getOrDefault(name, 0)).isolated(expected);
+      missing = FeaturePairCounts.ofCounts(name -> counts.getOrDefault(name, 0)).isolated(expected);
       IO.println("missing after seed " + seed + ": " + (isUnchanged ? missing.size() : missing));
     }
     assertEquals(
@@ -74,10 +74,14 @@ final class PairCoverageTest {
   }
 
   /// Returns the next seed that has many workloads, or is suited to a rare missing feature.
-  private static long nextPreferred(long previous, List<Feature> missing) {
+  private static long nextPreferred(long previous, List<CoverageFeature> missing) {
     RunOptions options = clusterRuns(Set.of());
     List<Predicate<RunParameters>> needs =
-        missing.stream().map(Feature::toString).map(RARE::get).filter(Objects::nonNull).toList();
+        missing.stream()
+            .map(CoverageFeature::toString)
+            .map(RARE::get)
+            .filter(Objects::nonNull)
+            .toList();
     Predicate<RunParameters> isPreferred =
         needs.isEmpty() ? PairCoverageTest::hasManyWorkloads : needs.getFirst();
     long seed = previous + 1;
@@ -93,9 +97,9 @@ final class PairCoverageTest {
     return run.beside().size() >= 0.25 * Workload.values().length;
   }
 
-  private static Set<FaultKind> faultsAmong(List<Feature> features) {
+  private static Set<FaultKind> faultsAmong(List<CoverageFeature> features) {
     return Arrays.stream(FaultKind.values())
-        .filter(kind -> kind.isDrawn() && features.contains(Feature.of(kind)))
+        .filter(kind -> kind.isDrawn() && features.contains(CoverageFeature.of(kind)))
         .collect(Collectors.toSet());
   }
 }

@@ -15,10 +15,10 @@ import dev.gamut.client.core.Call;
 import dev.gamut.model.Key;
 import dev.gamut.model.Value;
 import dev.gamut.redis.RedisHost;
-import dev.gamut.redis.cluster.Broker;
-import dev.gamut.redis.cluster.Topic;
+import dev.gamut.redis.cluster.PubSubBroker;
+import dev.gamut.redis.cluster.PubSubTopic;
 import dev.gamut.redis.command.Job;
-import dev.gamut.redis.command.Publication;
+import dev.gamut.redis.command.PubSubMessage;
 import dev.gamut.simulation.redis.RedisScenario.Gateway;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -28,11 +28,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// A subscriber that misses a message is disconnected.
 final class MissedMessagesTest {
-  private static final class Listener implements Broker.Subscriber {
+  private static final class Listener implements PubSubBroker.Subscriber {
     boolean isInterrupted;
 
     @Override
-    public void deliver(Topic topic, Publication message) {
+    public void deliver(PubSubTopic topic, PubSubMessage message) {
       assertNotEquals("lost", message.payload().toUtf8());
     }
 
@@ -45,8 +45,8 @@ final class MissedMessagesTest {
   /// Subscribes on a node, which never receives the message `lost`.
   private static Listener subscribe(RedisScenario it, Gateway node) {
     Listener listener = new Listener();
-    List<Topic> topics = List.of(new Topic(Topic.Kind.PATTERN, Bytes.utf8("n*")));
-    Broker broker = node.service.broker();
+    List<PubSubTopic> topics = List.of(new PubSubTopic(PubSubTopic.Kind.PATTERN, Bytes.utf8("n*")));
+    PubSubBroker broker = node.service.broker();
     node.host.loop().post(() -> broker.subscribe(listener, RedisHost.NODE, topics, () -> {}));
     it.world.runFor(SECOND);
     it.world

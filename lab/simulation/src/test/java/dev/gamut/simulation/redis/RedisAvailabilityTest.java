@@ -13,7 +13,7 @@ import dev.gamut.model.Acknowledgement;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.lock.LocksTable;
 import dev.gamut.redis.RedisHost;
-import dev.gamut.redis.cluster.Ticket;
+import dev.gamut.redis.cluster.SubmittedRedisJob;
 import dev.gamut.redis.command.Job;
 import dev.gamut.redis.protocol.Resp;
 import dev.gamut.simulation.event.LinkProfile;
@@ -280,11 +280,11 @@ final class RedisAvailabilityTest {
 
   private static void submit(
       Gateway gateway, long connection, Consumer<Resp> done, String... words) {
-    Ticket[] ticket = new Ticket[1];
-    Ticket.Listener listener =
-        new Ticket.Listener() {
+    SubmittedRedisJob[] ticket = new SubmittedRedisJob[1];
+    SubmittedRedisJob.Listener listener =
+        new SubmittedRedisJob.Listener() {
           @Override
-          public void replied(Resp reply, Ticket.Hold hold) {
+          public void replied(Resp reply, SubmittedRedisJob.Hold hold) {
             gateway.host.loop().post(() -> gateway.service.release(ticket[0], true));
             done.accept(reply);
           }
@@ -298,7 +298,8 @@ final class RedisAvailabilityTest {
           }
         };
     ticket[0] =
-        new Ticket(TABLE, connection, RedisHost.NODE, gateway.command(words), 100, listener);
+        new SubmittedRedisJob(
+            TABLE, connection, RedisHost.NODE, gateway.command(words), 100, listener);
     gateway.host.loop().post(() -> gateway.service.submit(ticket[0]));
   }
 }

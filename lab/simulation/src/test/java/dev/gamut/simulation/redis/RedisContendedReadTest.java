@@ -44,7 +44,7 @@ final class RedisContendedReadTest {
           RedisCaller caller =
               new RedisCaller(
                   new SimulatedTableClient(node.host, node.service, node.commands),
-                  new Progress(),
+                  new RedisRunProgress(),
                   1);
           String missing = IntStream.range(0, 300).mapToObj(i -> " m" + i).collect(joining());
           node.host

@@ -25,16 +25,16 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.model.lock.LocksTable;
 import dev.gamut.redis.RedisHost;
-import dev.gamut.redis.Tuning;
+import dev.gamut.redis.RedisSizeLimits;
 import dev.gamut.redis.command.ForeignWatch;
 import dev.gamut.redis.command.Job;
-import dev.gamut.redis.data.Database;
-import dev.gamut.redis.executor.DirectRead;
+import dev.gamut.redis.data.RedisDatabaseInfo;
+import dev.gamut.redis.executor.RedisDirectRead;
 import dev.gamut.redis.protocol.Resp;
 import dev.gamut.simulation.redis.RedisScenario.Gateway;
 import dev.gamut.simulation.redis.RedisScenario.Sent;
 import dev.gamut.wire.CatalogChange;
-import dev.gamut.wire.Intent;
+import dev.gamut.wire.RequestIntent;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -144,7 +144,7 @@ final class RedisForeignWatchTest {
         it -> {
           create(it, otherTable("async"));
           create(it, TableSpec.local("home").withPartitions(3));
-          WriteTerms terms = WriteTerms.within(10 * SECOND).withIntent(Intent.BATCH);
+          WriteTerms terms = WriteTerms.within(10 * SECOND).withIntent(RequestIntent.BATCH);
           for (int round = 0; round < 20; round++) {
             Key key = Key.of("k" + round);
             Call.Part watch = new Call.Part(OTHER_TABLE, key, new Condition.Absent(), null);
@@ -190,7 +190,7 @@ final class RedisForeignWatchTest {
         it -> {
           Gateway lost = it.after(it.leader());
           create(it, otherTable("local"));
-          WriteTerms terms = WriteTerms.within(10 * SECOND).withIntent(Intent.BATCH);
+          WriteTerms terms = WriteTerms.within(10 * SECOND).withIntent(RequestIntent.BATCH);
           Call.Part watch = new Call.Part(TABLE, Key.of("w"), new Condition.Absent(), null);
           List<Reply> replies = new ArrayList<>();
           for (int i = 0; replies.size() < 150; i++) {
@@ -215,7 +215,7 @@ final class RedisForeignWatchTest {
         it -> {
           var _ = it.leader();
           create(it, otherTable(kind));
-          WriteTerms terms = WriteTerms.within(10 * SECOND).withIntent(Intent.BATCH);
+          WriteTerms terms = WriteTerms.within(10 * SECOND).withIntent(RequestIntent.BATCH);
           Call.Part watch = new Call.Part(TABLE, Key.of("w"), new Condition.Absent(), null);
           List<Reply> opened = new ArrayList<>();
           for (int i = 0; opened.isEmpty(); i++) {
@@ -282,7 +282,8 @@ final class RedisForeignWatchTest {
           create(it, otherTable("consensus"));
           Gateway node = it.leader();
           Table table = requireNonNull(node.host.catalog().table(TABLE));
-          Tuning tuning = new Tuning(Database.Layout.DEFAULT, 1 << 20, 128 << 10, 1 << 20);
+          RedisSizeLimits tuning =
+              new RedisSizeLimits(RedisDatabaseInfo.Layout.DEFAULT, 1 << 20, 128 << 10, 1 << 20);
           Set<String> replies = new HashSet<>();
           for (int round = 0; round < 12; round++) {
             String key = "k" + round;
@@ -297,7 +298,7 @@ final class RedisForeignWatchTest {
               it.put(Key.of(key), Value.document("2"));
             } else {
               List<Job> get = List.of(node.command("get", key));
-              DirectRead read = new DirectRead(node.host, node.commands, tuning, table);
+              RedisDirectRead read = new RedisDirectRead(node.host, node.commands, tuning, table);
               node.host
                   .loop()
                   .post(() -> node.host.steps().start(() -> read.run(get, () -> {}), reads::add));

@@ -15,8 +15,8 @@ import dev.gamut.model.Key;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.wire.CatalogChange;
-import dev.gamut.wire.Intent;
 import dev.gamut.wire.RedisItems;
+import dev.gamut.wire.RequestIntent;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -100,7 +100,7 @@ final class RedisLargeCommitTest {
             List<Call.Part> parts =
                 List.of(
                     Call.Part.of(large), new Call.Part(TABLE, RedisItems.PENDING, read, finish));
-            var _ = it.admin.await(new Call.Transact(parts, TERMS.withIntent(Intent.BATCH)));
+            var _ = it.admin.await(new Call.Transact(parts, TERMS.withIntent(RequestIntent.BATCH)));
             assertNull(it.get(UNAPPLIED));
           }
         });
@@ -124,7 +124,7 @@ final class RedisLargeCommitTest {
                   Call.Part.of(new Call.Put(TABLE, UNAPPLIED, large, fence, TERMS)),
                   new Call.Part(TABLE, RedisItems.PENDING, new Condition.Present(), null),
                   new Call.Part("other", UNAPPLIED, new Condition.Absent(), null));
-          var _ = it.admin.await(new Call.Transact(parts, TERMS.withIntent(Intent.BATCH)));
+          var _ = it.admin.await(new Call.Transact(parts, TERMS.withIntent(RequestIntent.BATCH)));
           assertNull(it.get(UNAPPLIED));
         });
   }

@@ -21,7 +21,7 @@ import dev.gamut.redis.data.Absence;
 import dev.gamut.redis.protocol.Resp;
 import dev.gamut.simulation.redis.RedisScenario.Gateway;
 import dev.gamut.simulation.redis.RedisScenario.Sent;
-import dev.gamut.wire.Intent;
+import dev.gamut.wire.RequestIntent;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -49,7 +49,7 @@ final class RedisRevertedWatchTest {
     return node.send(OTHER_TABLE, RedisHost.NODE, exec).received();
   }
 
-  private static Absence absence(RedisScenario it, Intent intent) {
+  private static Absence absence(RedisScenario it, RequestIntent intent) {
     ReadTerms terms = new ReadTerms(Level.linearizable(), true, 10 * SECOND).withIntent(intent);
     Reply reply = it.admin.await(new Call.Get(TABLE, Key.of("k"), terms));
     return Absence.of(requireNonNull(assertInstanceOf(Reply.Read.class, reply).receipt()));
@@ -77,13 +77,13 @@ final class RedisRevertedWatchTest {
         it -> {
           Gateway node = it.leader();
           for (String change : List.of("zadd k 1 m; zpopmax k", "xadd k 1 f v; del k")) {
-            long position = absence(it, Intent.WATCH).position();
+            long position = absence(it, RequestIntent.WATCH).position();
             transact(node, change);
-            assertTrue(absence(it, Intent.REVALIDATE).isWrittenSince(position), change);
+            assertTrue(absence(it, RequestIntent.REVALIDATE).isWrittenSince(position), change);
           }
-          long position = absence(it, Intent.WATCH).position();
+          long position = absence(it, RequestIntent.WATCH).position();
           transact(node, "del k; zpopmax k");
-          assertTrue(absence(it, Intent.REVALIDATE).hasLastedSince(position));
+          assertTrue(absence(it, RequestIntent.REVALIDATE).hasLastedSince(position));
         });
   }
 }

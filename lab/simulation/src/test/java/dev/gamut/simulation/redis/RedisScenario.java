@@ -15,7 +15,7 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.io.BatonSteps;
 import dev.gamut.io.Loop;
-import dev.gamut.jobs.TableWorkers;
+import dev.gamut.jobs.TableJobSupervisor;
 import dev.gamut.jobs.lease.JobContext;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Item;
@@ -26,15 +26,15 @@ import dev.gamut.model.Value;
 import dev.gamut.model.lock.LocksTable;
 import dev.gamut.node.Node;
 import dev.gamut.redis.RedisHost;
-import dev.gamut.redis.Tuning;
+import dev.gamut.redis.RedisSizeLimits;
 import dev.gamut.redis.cluster.RedisService;
-import dev.gamut.redis.cluster.Ticket;
-import dev.gamut.redis.command.CommandTable;
+import dev.gamut.redis.cluster.SubmittedRedisJob;
 import dev.gamut.redis.command.Job;
-import dev.gamut.redis.data.Database;
+import dev.gamut.redis.command.RedisCommandTable;
+import dev.gamut.redis.data.RedisDatabaseInfo;
 import dev.gamut.redis.protocol.Resp;
-import dev.gamut.simulation.cluster.ProgramClient;
-import dev.gamut.simulation.cluster.ServerCluster;
+import dev.gamut.simulation.cluster.SimulatedApplicationClient;
+import dev.gamut.simulation.cluster.SimulatedServerCluster;
 import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedProcess;
@@ -52,16 +52,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Three simulated nodes with the Redis service and no faults, for a test that scripts its own.
-final class RedisScenario implements ServerCluster.Setup {
+final class RedisScenario implements SimulatedServerCluster.Setup {
   static final String TABLE = RedisRun.TABLE;
   static final String OTHER_TABLE = "other";
   static final long SECOND = 1_000_000_000L;
-  private static final Tuning TUNING =
-      new Tuning(Database.Layout.DEFAULT, 1 << 20, 128 << 10, Database.COMMAND_BYTES_MAX);
+  private static final RedisSizeLimits TUNING =
+      new RedisSizeLimits(
+          RedisDatabaseInfo.Layout.DEFAULT,
+          1 << 20,
+          128 << 10,
+          RedisDatabaseInfo.COMMAND_BYTES_MAX);
 
   final SimulatedWorld world = new SimulatedWorld(1, FaultMix.quiet());
-  final ServerCluster cluster = new ServerCluster(world, 3, this);
-  final ProgramClient admin;
+  final SimulatedServerCluster cluster = new SimulatedServerCluster(world, 3, this);
+  final SimulatedApplicationClient admin;
 
   /// Starts the Redis services that [#restartWithoutRedis] has held back; null if there are none.
   private @Nullable List<Runnable> heldBack;
@@ -72,7 +76,9 @@ final class RedisScenario implements ServerCluster.Setup {
   private RedisScenario() {
     cluster.start();
     world.runFor(3 * SECOND);
-    admin = new ProgramClient(world, "admin", ClientConfig.of(cluster.addresses()), _ -> {});
+    admin =
+        new SimulatedApplicationClient(
+            world, "admin", ClientConfig.of(cluster.addresses()), _ -> {});
     SimulatedProcess process = requireNonNull(admin.machine().process());
     Loop loop = process.loops().getFirst();
     JobContext surroundings =
@@ -84,7 +90,7 @@ final class RedisScenario implements ServerCluster.Setup {
             "admin",
             10_000,
             JobContext.ENTRY_BYTES);
-    loop.post(() -> new TableWorkers(surroundings).start());
+    loop.post(() -> new TableJobSupervisor(surroundings).start());
   }
 
   static void run(Consumer<RedisScenario> test) {
@@ -111,7 +117,7 @@ final class RedisScenario implements ServerCluster.Setup {
 
   private void startRedis(SimulatedProcess process, Node node) {
     SimulatedRedisHost host = new SimulatedRedisHost(process, node, cluster.addresses());
-    CommandTable commands = new CommandTable();
+    RedisCommandTable commands = new RedisCommandTable();
     RedisService service = new RedisService(host, commands, TUNING, 1, List.of(TABLE, OTHER_TABLE));
     host.start(service);
     gateways.put(node.self(), new Gateway(host, commands, service));
@@ -120,10 +126,10 @@ final class RedisScenario implements ServerCluster.Setup {
   /// The Redis service of one node.
   final class Gateway {
     final SimulatedRedisHost host;
-    final CommandTable commands;
+    final RedisCommandTable commands;
     final RedisService service;
 
-    private Gateway(SimulatedRedisHost host, CommandTable commands, RedisService service) {
+    private Gateway(SimulatedRedisHost host, RedisCommandTable commands, RedisService service) {
       this.host = host;
       this.commands = commands;
       this.service = service;
@@ -160,19 +166,19 @@ final class RedisScenario implements ServerCluster.Setup {
   }
 
   /// A submitted job.
-  final class Sent implements Ticket.Listener {
-    Ticket.Hold hold = Ticket.Hold.NONE;
+  final class Sent implements SubmittedRedisJob.Listener {
+    SubmittedRedisJob.Hold hold = SubmittedRedisJob.Hold.NONE;
     private final Gateway gateway;
-    private final Ticket ticket;
+    private final SubmittedRedisJob ticket;
     private @Nullable Resp reply;
 
     private Sent(Gateway gateway, String table, String principal, Job job) {
       this.gateway = gateway;
-      this.ticket = new Ticket(table, ++lastConnection, principal, job, 100, this);
+      this.ticket = new SubmittedRedisJob(table, ++lastConnection, principal, job, 100, this);
     }
 
     @Override
-    public void replied(Resp answer, Ticket.Hold held) {
+    public void replied(Resp answer, SubmittedRedisJob.Hold held) {
       reply = answer;
       hold = held;
     }

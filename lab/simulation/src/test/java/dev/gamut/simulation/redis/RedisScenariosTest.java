@@ -18,12 +18,12 @@ import dev.gamut.model.Key;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.Value;
 import dev.gamut.redis.RedisHost;
-import dev.gamut.redis.cluster.Broker;
-import dev.gamut.redis.cluster.Ticket;
-import dev.gamut.redis.cluster.Topic;
+import dev.gamut.redis.cluster.PubSubBroker;
+import dev.gamut.redis.cluster.PubSubTopic;
+import dev.gamut.redis.cluster.SubmittedRedisJob;
 import dev.gamut.redis.command.Job;
-import dev.gamut.redis.command.Publication;
-import dev.gamut.redis.data.InternalKeys;
+import dev.gamut.redis.command.PubSubMessage;
+import dev.gamut.redis.data.RedisInternalKeys;
 import dev.gamut.redis.protocol.Resp;
 import dev.gamut.simulation.redis.RedisScenario.Gateway;
 import dev.gamut.simulation.redis.RedisScenario.Sent;
@@ -52,7 +52,7 @@ final class RedisScenariosTest {
       it.world.runFor(1_000);
     }
     it.restartWithoutRedis();
-    assertNotNull(it.get(InternalKeys.PENDING));
+    assertNotNull(it.get(RedisInternalKeys.PENDING));
     assertNull(it.get(Key.of("b19")));
   }
 
@@ -424,7 +424,8 @@ final class RedisScenariosTest {
     RedisScenario.run(
         it -> {
           Gateway leader = it.leader();
-          assertEquals(Ticket.Hold.FAILURE, abandonPop(it, leader, it.after(leader)).hold);
+          assertEquals(
+              SubmittedRedisJob.Hold.FAILURE, abandonPop(it, leader, it.after(leader)).hold);
         });
   }
 
@@ -438,17 +439,18 @@ final class RedisScenariosTest {
           leader.machine().kill();
           it.world.runFor(5 * SECOND);
           List<String> events = new ArrayList<>();
-          Broker.Subscriber subscriber =
-              new Broker.Subscriber() {
+          PubSubBroker.Subscriber subscriber =
+              new PubSubBroker.Subscriber() {
                 @Override
-                public void deliver(Topic topic, Publication message) {
+                public void deliver(PubSubTopic topic, PubSubMessage message) {
                   events.add(message.channel().toUtf8() + " " + message.payload().toUtf8());
                 }
 
                 @Override
                 public void interrupted() {}
               };
-          List<Topic> all = List.of(new Topic(Topic.Kind.PATTERN, Bytes.utf8("*")));
+          List<PubSubTopic> all =
+              List.of(new PubSubTopic(PubSubTopic.Kind.PATTERN, Bytes.utf8("*")));
           node.host
               .loop()
               .post(

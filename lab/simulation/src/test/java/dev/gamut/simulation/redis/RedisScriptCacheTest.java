@@ -4,7 +4,7 @@ import static dev.gamut.simulation.redis.RedisScenario.SECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.redis.command.Scripts;
+import dev.gamut.redis.command.LuaScriptCommands;
 import dev.gamut.simulation.redis.RedisScenario.Gateway;
 import java.util.List;
 import java.util.stream.Stream;
@@ -22,7 +22,9 @@ final class RedisScriptCacheTest {
 
   private static List<Integer> nodesWith(RedisScenario it, String name) {
     return Stream.of(1, 2, 3)
-        .filter(node -> Scripts.pinnedTo(it.gateway(node).command("evalsha", name, "0")) != null)
+        .filter(
+            node ->
+                LuaScriptCommands.pinnedTo(it.gateway(node).command("evalsha", name, "0")) != null)
         .toList();
   }
 

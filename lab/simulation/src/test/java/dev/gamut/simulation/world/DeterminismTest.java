@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.simulation.event.FaultMix;
-import dev.gamut.simulation.event.Trace;
+import dev.gamut.simulation.event.SimulationTrace;
 import dev.gamut.simulation.event.TraceEvent;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -75,8 +75,8 @@ class DeterminismTest {
 
   @Test
   void theHashSeesEveryDifference() {
-    Trace first = new Trace(List.of("world", "n1"));
-    Trace second = new Trace(List.of("world", "n1"));
+    SimulationTrace first = new SimulationTrace(List.of("world", "n1"));
+    SimulationTrace second = new SimulationTrace(List.of("world", "n1"));
     first.record(1, TraceEvent.TURN, 1, 0, 2, 3);
     second.record(1, TraceEvent.TURN, 1, 0, 3, 2);
     assertNotEquals(first.hash(), second.hash());

@@ -19,7 +19,7 @@ import dev.gamut.client.Table;
 import dev.gamut.client.WriteResult;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
-import dev.gamut.iosystem.program.Programs.Folders;
+import dev.gamut.iosystem.program.ExternalPrograms.Folders;
 import dev.gamut.model.Key;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.simulation.cluster.ClusterRun;

@@ -39,16 +39,16 @@ public enum Fallacy {
   }
 
   /// Simulates it: takes a second or two. The first figure says most.
-  public List<Figure> measure(long seed) {
+  public List<ExperimentMetric> measure(long seed) {
     return switch (this) {
-      case RELIABLE -> LostMessages.measure(seed);
-      case LATENCY -> DistantNodes.measure(seed);
-      case BANDWIDTH -> NarrowLinks.measure(seed);
-      case SECURE -> Eavesdropper.measure(seed);
-      case TOPOLOGY -> MovedReplica.measure(seed);
-      case ADMINISTRATOR -> TwoAdministrators.measure(seed);
-      case COST -> WriteTraffic.measure(seed);
-      case HOMOGENEOUS -> SlowNode.measure(seed);
+      case RELIABLE -> MessageLossExperiment.measure(seed);
+      case LATENCY -> LatencyExperiment.measure(seed);
+      case BANDWIDTH -> BandwidthExperiment.measure(seed);
+      case SECURE -> EavesdroppingExperiment.measure(seed);
+      case TOPOLOGY -> TopologyChangeExperiment.measure(seed);
+      case ADMINISTRATOR -> ConcurrentAdminExperiment.measure(seed);
+      case COST -> TransportCostExperiment.measure(seed);
+      case HOMOGENEOUS -> SlowNodeExperiment.measure(seed);
     };
   }
 }

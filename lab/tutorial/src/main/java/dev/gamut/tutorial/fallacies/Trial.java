@@ -18,8 +18,8 @@ import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.node.Node;
-import dev.gamut.simulation.cluster.ProgramClient;
-import dev.gamut.simulation.cluster.ServerCluster;
+import dev.gamut.simulation.cluster.SimulatedApplicationClient;
+import dev.gamut.simulation.cluster.SimulatedServerCluster;
 import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
@@ -39,22 +39,22 @@ abstract class Trial {
   static final long PATIENT_NANOS = 60 * SECOND;
 
   final SimulatedWorld world;
-  final ServerCluster cluster;
+  final SimulatedServerCluster cluster;
 
   /// Whose machine is near all nodes, unless somebody takes it elsewhere.
-  final ProgramClient program;
+  final SimulatedApplicationClient program;
 
   /// @param faults that strike from [SimulatedWorld#takeChances] on
   Trial(long seed, int nodes, FaultMix faults) {
     world = new SimulatedWorld(seed, faults);
     world.takeChances(false);
-    cluster = new ServerCluster(world, nodes, ServerCluster.Setup.USUAL);
+    cluster = new SimulatedServerCluster(world, nodes, SimulatedServerCluster.Setup.USUAL);
     cluster.start();
     program = client("program", ClientConfig.of(cluster.addresses()));
   }
 
-  ProgramClient client(String name, ClientConfig config) {
-    return new ProgramClient(world, name, config, _ -> {});
+  SimulatedApplicationClient client(String name, ClientConfig config) {
+    return new SimulatedApplicationClient(world, name, config, _ -> {});
   }
 
   /// Creates the table, and writes to it once: nodes and the client know their way then.
@@ -98,7 +98,7 @@ abstract class Trial {
   }
 
   /// How long a call takes, which must succeed.
-  long time(ProgramClient client, Call call) {
+  long time(SimulatedApplicationClient client, Call call) {
     long from = world.nowNanos();
     Reply reply = client.await(call);
     Invariant.check(isDone(reply) || reply instanceof Reply.Many, "%s: %s", call, reply);
@@ -106,7 +106,7 @@ abstract class Trial {
   }
 
   /// How many of these keys hold nothing.
-  long missing(ProgramClient client, List<String> keys) {
+  long missing(SimulatedApplicationClient client, List<String> keys) {
     long missing = 0;
     for (String key : keys) {
       missing += client.await(get(key)) instanceof Reply.Read(var item, _) && item != null ? 0 : 1;

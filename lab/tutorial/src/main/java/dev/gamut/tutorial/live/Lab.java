@@ -46,13 +46,13 @@ final class Lab implements AutoCloseable, LabServer.Actions {
 
   private final Map<String, Gamut> patient = new TreeMap<>();
   private final LabTables tables;
-  private final UnsharedWrites unshared = new UnsharedWrites();
+  private final UnreplicatedShopWrites unshared = new UnreplicatedShopWrites();
   private final ShopRules rules = new ShopRules();
-  private final StampProbe probe;
+  private final ShopStalenessProbe probe;
   private final ShopCustomers customers;
-  private final ShopStaff staff;
+  private final ShopBackgroundTasks staff;
   private final RequestStorm storm;
-  private final TwoDevices devices;
+  private final CartConflictScenario devices;
   private final Thread watch = Thread.ofVirtual().unstarted(this::watch);
 
   /// Held by whoever does something to the nodes, which may take a while.
@@ -83,10 +83,10 @@ final class Lab implements AutoCloseable, LabServer.Actions {
         new LabTables(
             TABLES.stream().map(name -> first.table(name).spec()).toList(), nodes.names(), now);
     customers = new ShopCustomers(shops, tables, unshared);
-    staff = new ShopStaff(patient, patientShops, customers, rules);
+    staff = new ShopBackgroundTasks(patient, patientShops, customers, rules);
     storm = new RequestStorm(patientShops, tables, customers::liked);
-    devices = new TwoDevices(patientShops, patient);
-    probe = new StampProbe(clients, tables, this::connectedSite, customers::lastOrder);
+    devices = new CartConflictScenario(patientShops, patient);
+    probe = new ShopStalenessProbe(clients, tables, this::connectedSite, customers::lastOrder);
   }
 
   /// Creates the tables that are not there. On a busy machine new nodes take a while to agree.

@@ -8,7 +8,7 @@ import dev.gamut.cli.OutputOptions;
 import dev.gamut.cli.local.ScratchCluster;
 import dev.gamut.client.Gamut;
 import dev.gamut.gateway.http.HttpGateway;
-import dev.gamut.iosystem.program.Programs.Folders;
+import dev.gamut.iosystem.program.ExternalPrograms.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -119,7 +119,7 @@ public final class LabCommand implements Callable<Integer> {
     output.progress("Starting three nodes and the shop.");
     // What its clients would tell of nodes that are broken on purpose.
     CLIENTS.setLevel(Level.SEVERE);
-    LabGuard guard = LabGuard.create(first);
+    LabOriginCheck guard = LabOriginCheck.create(first);
     Thread.ofPlatform().daemon().start(HttpGateway::prepare);
     try (ScratchCluster scratch =
             ScratchCluster.startSites(folder, SITES, first + 1, MEMORY_MEBIBYTES);

@@ -44,12 +44,12 @@ final class LabServer implements AutoCloseable {
   }
 
   private final Server server;
-  private final NodeRelay relay;
+  private final LabHttpProxy relay;
   private final Executor workers = Executors.newVirtualThreadPerTaskExecutor();
 
   private LabServer(
-      LabGuard guard, LabNodes nodes, Supplier<Map<String, Object>> state, Actions actions) {
-    relay = new NodeRelay(nodes::httpAddresses);
+      LabOriginCheck guard, LabNodes nodes, Supplier<Map<String, Object>> state, Actions actions) {
+    relay = new LabHttpProxy(nodes::httpAddresses);
     ServerBuilder builder =
         Server.builder()
             .http(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), guard.port()))
@@ -68,7 +68,7 @@ final class LabServer implements AutoCloseable {
 
   /// Returns when the port is open.
   static LabServer open(
-      LabGuard guard, LabNodes nodes, Supplier<Map<String, Object>> state, Actions actions) {
+      LabOriginCheck guard, LabNodes nodes, Supplier<Map<String, Object>> state, Actions actions) {
     LabServer opened = new LabServer(guard, nodes, state, actions);
     try {
       opened.server.start().join();
@@ -82,13 +82,13 @@ final class LabServer implements AutoCloseable {
   }
 
   private static HttpResponse guarded(
-      LabGuard guard, HttpService service, ServiceRequestContext context, HttpRequest request)
+      LabOriginCheck guard, HttpService service, ServiceRequestContext context, HttpRequest request)
       throws Exception {
     String path = context.path();
     boolean isSecret = path.startsWith("/lab/") || path.startsWith("/v1/");
     String reason =
         guard.refusal(
-            new LabGuard.Caller(
+            new LabOriginCheck.Caller(
                 request.authority(),
                 request.headers().get("origin"),
                 request.headers().get(KEY_HEADER)),

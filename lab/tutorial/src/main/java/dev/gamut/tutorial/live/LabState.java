@@ -2,9 +2,9 @@ package dev.gamut.tutorial.live;
 
 import dev.gamut.base.JsonFields;
 import dev.gamut.tutorial.live.LabNodes.Condition;
+import dev.gamut.tutorial.live.LabTableMetrics.Second;
 import dev.gamut.tutorial.live.LabTables.LabTable;
-import dev.gamut.tutorial.live.StampProbe.LevelReading;
-import dev.gamut.tutorial.live.TableFigures.Second;
+import dev.gamut.tutorial.live.ShopStalenessProbe.LevelReading;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -13,7 +13,8 @@ import java.util.TreeMap;
 final class LabState {
   private LabState() {}
 
-  static Map<String, Object> node(String name, Condition condition, UnsharedWrites unshared) {
+  static Map<String, Object> node(
+      String name, Condition condition, UnreplicatedShopWrites unshared) {
     return JsonFields.of(
         "node", name,
         "state", condition.state().label(),

@@ -4,7 +4,7 @@ import dev.gamut.base.Invariant;
 import dev.gamut.client.GamutException;
 import dev.gamut.client.WriteResult;
 import dev.gamut.model.TableSpec;
-import dev.gamut.tutorial.live.TableFigures.Ending;
+import dev.gamut.tutorial.live.LabTableMetrics.Ending;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,7 +17,7 @@ final class LabTables {
   private final Map<String, LabTable> tables = new LinkedHashMap<>();
 
   /// @param stamps what was written to measure how old reads are
-  record LabTable(TableSpec spec, TableFigures figures, StampLog stamps) {
+  record LabTable(TableSpec spec, LabTableMetrics figures, StalenessProbeLog stamps) {
     String name() {
       return spec.name();
     }
@@ -26,7 +26,8 @@ final class LabTables {
   LabTables(List<TableSpec> specs, List<String> sites, long nowMillis) {
     for (TableSpec spec : specs) {
       tables.put(
-          spec.name(), new LabTable(spec, new TableFigures(sites, nowMillis), new StampLog()));
+          spec.name(),
+          new LabTable(spec, new LabTableMetrics(sites, nowMillis), new StalenessProbeLog()));
     }
   }
 
@@ -56,7 +57,7 @@ final class LabTables {
       long nanos = System.nanoTime() - begun;
       long now = System.currentTimeMillis();
       for (String name : names) {
-        TableFigures figures = table(name).figures();
+        LabTableMetrics figures = table(name).figures();
         figures.ended(site, ending, nanos, now);
         if (isWrite && ending == Ending.ANSWERED) {
           figures.wrote(now);

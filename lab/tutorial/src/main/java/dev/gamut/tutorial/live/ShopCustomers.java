@@ -2,7 +2,7 @@ package dev.gamut.tutorial.live;
 
 import dev.gamut.client.GamutException;
 import dev.gamut.client.WriteResult;
-import dev.gamut.tutorial.live.UnsharedWrites.SiteWrites;
+import dev.gamut.tutorial.live.UnreplicatedShopWrites.SiteWrites;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +35,7 @@ final class ShopCustomers implements AutoCloseable {
 
   private final Map<String, Shop> shops;
   private final LabTables tables;
-  private final UnsharedWrites unshared;
+  private final UnreplicatedShopWrites unshared;
 
   /// Those that customers were told of. One whose line stays in the cart comes again.
   private final Set<UUID> orders = ConcurrentHashMap.newKeySet();
@@ -48,7 +48,7 @@ final class ShopCustomers implements AutoCloseable {
   record ConfirmedOrder(String id, long atMillis) {}
 
   /// @param shops one in each site, by its name
-  ShopCustomers(Map<String, Shop> shops, LabTables tables, UnsharedWrites unshared) {
+  ShopCustomers(Map<String, Shop> shops, LabTables tables, UnreplicatedShopWrites unshared) {
     this.shops = shops;
     this.tables = tables;
     this.unshared = unshared;

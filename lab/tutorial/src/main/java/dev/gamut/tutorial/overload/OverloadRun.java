@@ -15,9 +15,9 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.node.admission.AdmissionConfig;
 import dev.gamut.resilience.RetryBudget;
-import dev.gamut.simulation.cluster.Messages;
-import dev.gamut.simulation.cluster.ProgramClient;
-import dev.gamut.simulation.cluster.ServerCluster;
+import dev.gamut.simulation.cluster.ClientMessageCounters;
+import dev.gamut.simulation.cluster.SimulatedApplicationClient;
+import dev.gamut.simulation.cluster.SimulatedServerCluster;
 import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.event.SeededRandom;
 import dev.gamut.simulation.world.SimulatedWorld;
@@ -55,16 +55,16 @@ public final class OverloadRun {
   private static final long ATTEMPT_NANOS = 2 * SECOND / 5;
 
   private final OverloadPlan plan;
-  private final Protections protections;
+  private final OverloadProtections protections;
   private final SimulatedWorld world;
-  private final ServerCluster cluster;
+  private final SimulatedServerCluster cluster;
   private final SeededRandom draws;
-  private final List<ProgramClient> clients = new ArrayList<>();
+  private final List<SimulatedApplicationClient> clients = new ArrayList<>();
   private final List<OverloadReport.Second> seconds = new ArrayList<>();
   private final Bytes payload = Bytes.copyOf(new byte[100]);
   private long begunNanos;
 
-  public OverloadRun(OverloadPlan plan, Protections protections) {
+  public OverloadRun(OverloadPlan plan, OverloadProtections protections) {
     this.plan = plan;
     this.protections = protections;
     world = new SimulatedWorld(plan.seed(), FaultMix.quiet());
@@ -73,8 +73,9 @@ public final class OverloadRun {
         protections.admission()
             ? AdmissionConfig.defaults().withUnderWayMin(UNDER_WAY_MIN)
             : AdmissionConfig.off();
-    BusyNodes busy = new BusyNodes(world, COST, admission, count -> now().refused += count);
-    cluster = new ServerCluster(world, NODES, busy);
+    OverloadedNodeModel busy =
+        new OverloadedNodeModel(world, COST, admission, count -> now().refused += count);
+    cluster = new SimulatedServerCluster(world, NODES, busy);
     for (int i = 0; i < WARM_UP_SECONDS + plan.allSeconds(); i++) {
       seconds.add(new OverloadReport.Second());
     }
@@ -108,7 +109,8 @@ public final class OverloadRun {
                     : RetryBudget.Config.unlimited());
     for (int i = 0; i < CLIENTS; i++) {
       clients.add(
-          new ProgramClient(world, "c" + i, config, frame -> now().sent += Messages.count(frame)));
+          new SimulatedApplicationClient(
+              world, "c" + i, config, frame -> now().sent += ClientMessageCounters.count(frame)));
     }
     TableSpec table = TableSpec.consensus(TABLE).withPartitions(PARTITIONS).withReplicas(NODES);
     Reply made = clients.getFirst().await(new Call.CreateTable(table, SETUP_NANOS));

@@ -16,8 +16,8 @@ import dev.gamut.model.Level;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
-import dev.gamut.simulation.cluster.NodeClient;
 import dev.gamut.simulation.cluster.SimulatedCluster;
+import dev.gamut.simulation.cluster.SimulatedColocatedClient;
 import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.workload.RunParameters;
 import dev.gamut.simulation.world.SimulatedMachine;
@@ -44,12 +44,12 @@ final class StalenessRun {
 
   private final SimulatedWorld world;
   private final SimulatedCluster cluster;
-  private final Latencies latencies;
+  private final WarsLatencies latencies;
   private final PartialQuorum quorum;
   private final List<Long> afterNanos;
   private final RandomSource delays;
   private final RandomSource draws;
-  private final List<NodeClient> clients = new ArrayList<>();
+  private final List<SimulatedColocatedClient> clients = new ArrayList<>();
   private final int[] consistent;
   private final int[] ended;
 
@@ -58,7 +58,7 @@ final class StalenessRun {
 
   private long begun;
 
-  StalenessRun(Latencies latencies, PartialQuorum quorum, List<Long> afterNanos, long seed) {
+  StalenessRun(WarsLatencies latencies, PartialQuorum quorum, List<Long> afterNanos, long seed) {
     this.latencies = latencies;
     this.quorum = quorum;
     this.afterNanos = List.copyOf(afterNanos);
@@ -113,7 +113,7 @@ final class StalenessRun {
   private void begin() {
     cluster.start();
     for (SimulatedMachine node : cluster.machines()) {
-      clients.add(NodeClient.patient(world, node, cluster.addresses()));
+      clients.add(SimulatedColocatedClient.patient(world, node, cluster.addresses()));
     }
     TableSpec table =
         TableSpec.leaderless(TABLE)
@@ -123,13 +123,13 @@ final class StalenessRun {
     Call create = new Call.CreateTable(table, SECOND);
     clients.getFirst().await(create, reply -> reply instanceof Reply.Changed);
     // A client has a name from the catalog's leader before it is left with its own node.
-    for (NodeClient client : clients) {
+    for (SimulatedColocatedClient client : clients) {
       client.await(put("name of " + client), reply -> reply instanceof Reply.Written);
     }
-    for (NodeClient client : clients) {
+    for (SimulatedColocatedClient client : clients) {
       client.leaveWithItsNode(cluster.machines());
     }
-    for (NodeClient client : clients) {
+    for (SimulatedColocatedClient client : clients) {
       client.await(put("way of " + client), client::isServed);
     }
   }
@@ -144,26 +144,29 @@ final class StalenessRun {
     int pairs = clients.size() * clients.size();
     int pair = (int) (begun / ended.length % pairs);
     String key = "k" + begun++;
-    NodeClient writer = clients.get(pair % clients.size());
-    NodeClient reader = clients.get(pair / clients.size());
+    SimulatedColocatedClient writer = clients.get(pair % clients.size());
+    SimulatedColocatedClient reader = clients.get(pair / clients.size());
     writer.submit(
         put(key),
         reply -> {
           Invariant.check(
-              NodeClient.isApplied(reply) && writer.isServed(reply), "a write ended so: %s", reply);
+              SimulatedColocatedClient.isApplied(reply) && writer.isServed(reply),
+              "a write ended so: %s",
+              reply);
           world.after(afterNanos.get(time), () -> read(reader, key, time));
         });
     world.after(draws.between(1, 2 * SPACING_NANOS), () -> beginNext(total));
   }
 
   private Call put(String key) {
-    WriteTerms terms = new WriteTerms(true, quorum.write(), NodeClient.TIMEOUT_NANOS);
+    WriteTerms terms = new WriteTerms(true, quorum.write(), SimulatedColocatedClient.TIMEOUT_NANOS);
     Value value = Value.bytes(Bytes.utf8("v"));
     return new Call.Put(TABLE, Key.of(key), value, new Condition.Always(), terms);
   }
 
-  private void read(NodeClient reader, String key, int time) {
-    ReadTerms terms = new ReadTerms(Level.OF_TABLE, true, quorum.read(), NodeClient.TIMEOUT_NANOS);
+  private void read(SimulatedColocatedClient reader, String key, int time) {
+    ReadTerms terms =
+        new ReadTerms(Level.OF_TABLE, true, quorum.read(), SimulatedColocatedClient.TIMEOUT_NANOS);
     reader.submit(
         new Call.Get(TABLE, Key.of(key), terms),
         reply -> {

@@ -25,7 +25,7 @@ final class WarsModel {
 
   private static final int REPLICAS = PartialQuorum.REPLICAS;
 
-  private final Latencies latencies;
+  private final WarsLatencies latencies;
   private final PartialQuorum quorum;
   private final List<Long> afterNanos;
   private final RandomSource entropy;
@@ -38,7 +38,7 @@ final class WarsModel {
 
   /// @param afterNanos times between acknowledgement and read
   WarsModel(
-      Latencies latencies, PartialQuorum quorum, List<Long> afterNanos, RandomSource entropy) {
+      WarsLatencies latencies, PartialQuorum quorum, List<Long> afterNanos, RandomSource entropy) {
     this.latencies = latencies;
     this.quorum = quorum;
     this.afterNanos = List.copyOf(afterNanos);

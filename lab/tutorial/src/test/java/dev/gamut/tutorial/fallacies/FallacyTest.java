@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// What `gamut simulate fallacies` runs.
 final class FallacyTest {
-  private static boolean isWorseWithout(Figure figure) {
+  private static boolean isWorseWithout(ExperimentMetric figure) {
     Double without = figure.without();
     return without != null && without > figure.value();
   }
@@ -22,8 +22,8 @@ final class FallacyTest {
   @EnumSource(Fallacy.class)
   @Tag("slow")
   void whatIsPromisedHoldsAndTheOtherRunIsWorse(Fallacy fallacy) {
-    List<Figure> figures = fallacy.measure(1);
-    assertTrue(figures.stream().allMatch(Figure::holds), figures.toString());
+    List<ExperimentMetric> figures = fallacy.measure(1);
+    assertTrue(figures.stream().allMatch(ExperimentMetric::holds), figures.toString());
     assertTrue(figures.stream().anyMatch(FallacyTest::isWorseWithout), figures.toString());
   }
 

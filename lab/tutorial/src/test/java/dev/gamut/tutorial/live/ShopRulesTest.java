@@ -60,7 +60,7 @@ final class ShopRulesTest {
 
   @Test
   void aSiteThatIsAloneWarnsOfWhatOnlyItHas() {
-    UnsharedWrites unshared = new UnsharedWrites();
+    UnreplicatedShopWrites unshared = new UnreplicatedShopWrites();
     unshared.update(List.of("n3"), true);
     assertEquals(Optional.empty(), unshared.warning("n3"));
     unshared.in("n3").orElseThrow().like();

@@ -23,7 +23,7 @@ final class OverloadRunTest {
 
   @Test
   void aClusterStaysUsefulUnderThreeTimesWhatItCanServeAndIsWellAtOnceAfterwards() {
-    OverloadReport report = new OverloadRun(SHORT, Protections.ALL).run();
+    OverloadReport report = new OverloadRun(SHORT, OverloadProtections.ALL).run();
     String told = report.during() + ", then " + report.after();
     assertTrue(report.during().share() >= OverloadReport.GOODPUT_SHARE_MIN, told);
     assertTrue(report.recoverySeconds() >= 0, "not normal again: " + told);
@@ -34,7 +34,7 @@ final class OverloadRunTest {
 
   @Test
   void withoutAdmissionAndRetryBudgetItStaysDownWhenTheLoadIsNormalAgain() {
-    OverloadReport report = new OverloadRun(SHORT, Protections.NONE).run();
+    OverloadReport report = new OverloadRun(SHORT, OverloadProtections.NONE).run();
     assertTrue(report.before().share() > 0.65, () -> "before: " + report.before());
     assertTrue(report.during().share() < 0.25, () -> "during: " + report.during());
     assertTrue(report.after().share() < 0.25, () -> "after: " + report.after());
@@ -48,7 +48,7 @@ final class OverloadRunTest {
         Defect.SPEND_NO_RETRY_BUDGET,
         "retries exceed the budget",
         () -> {
-          OverloadReport report = new OverloadRun(SHORT, Protections.ALL).run();
+          OverloadReport report = new OverloadRun(SHORT, OverloadProtections.ALL).run();
           assertTrue(
               retryShare(report) < RETRY_SHARE_MAX,
               "retries exceed the budget: " + report.during());

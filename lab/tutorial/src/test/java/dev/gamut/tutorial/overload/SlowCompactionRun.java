@@ -16,8 +16,8 @@ import dev.gamut.model.Outcome;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.node.metrics.NodeMetrics;
-import dev.gamut.simulation.cluster.ProgramClient;
-import dev.gamut.simulation.cluster.ServerCluster;
+import dev.gamut.simulation.cluster.SimulatedApplicationClient;
+import dev.gamut.simulation.cluster.SimulatedServerCluster;
 import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.world.CompactionDebt;
 import dev.gamut.simulation.world.SimulatedMachine;
@@ -45,9 +45,9 @@ final class SlowCompactionRun {
   private static final long THINK_NANOS = SECOND / 100;
 
   final SimulatedWorld world = new SimulatedWorld(1, FaultMix.quiet());
-  final ProgramClient client;
+  final SimulatedApplicationClient client;
   final List<String> events = new ArrayList<>();
-  private final ServerCluster cluster;
+  private final SimulatedServerCluster cluster;
   private final Value value = Value.bytes(Bytes.copyOf(new byte[VALUE_BYTES]));
   private Results results = new Results();
   private int written;
@@ -62,17 +62,18 @@ final class SlowCompactionRun {
 
   SlowCompactionRun(TableSpec table) {
     world.onNote(events::add);
-    cluster = new ServerCluster(world, 3, setup(table));
+    cluster = new SimulatedServerCluster(world, 3, setup(table));
     cluster.start();
     world.runFor(5 * SECOND);
-    client = new ProgramClient(world, "c", ClientConfig.of(cluster.addresses()), _ -> {});
+    client =
+        new SimulatedApplicationClient(world, "c", ClientConfig.of(cluster.addresses()), _ -> {});
     Call create = new Call.CreateTable(table.forNodes(3), 60 * SECOND);
     assertInstanceOf(Reply.Changed.class, client.await(create));
     world.runFor(3 * SECOND);
   }
 
-  private static ServerCluster.Setup setup(TableSpec table) {
-    return new ServerCluster.Setup() {
+  private static SimulatedServerCluster.Setup setup(TableSpec table) {
+    return new SimulatedServerCluster.Setup() {
       @Override
       public String siteOf(NodeId node) {
         return table.strategy().isOfSites() ? "s" + node.value() : "";

@@ -16,7 +16,7 @@ final class LatencyFitTest {
 
   @Test
   void solidStateReadsAndWritesAreAsLinkedInMeasuredThem() {
-    Latencies latencies = LatencyProfile.LNKD_SSD.latencies();
+    WarsLatencies latencies = LatencyProfile.LNKD_SSD.latencies();
     assertEquals(0.58, latencies.writes().meanMillis() + latencies.others().meanMillis(), 0.01);
     double[] writes = drawn(entropy -> latencies.write(entropy) + latencies.other(entropy));
     assertEquals(0.58, Arrays.stream(writes).average().orElseThrow(), 0.02);
@@ -26,7 +26,7 @@ final class LatencyFitTest {
 
   @Test
   void writesToSpinningDisksAreAsLinkedInMeasuredThem() {
-    Latencies latencies = LatencyProfile.LNKD_DISK.latencies();
+    WarsLatencies latencies = LatencyProfile.LNKD_DISK.latencies();
     assertEquals(4.85, latencies.writes().meanMillis() + latencies.others().meanMillis(), 0.02);
     double[] writes = drawn(entropy -> latencies.write(entropy) + latencies.other(entropy));
     assertEquals(15, percentile(writes, 0.95), 0.3);
@@ -36,14 +36,14 @@ final class LatencyFitTest {
   @Test
   void theQuickestOfThreeAtYammerTakesWhatThePaperSays() {
     // Table 4 of the paper: 99.9 % of operations with R = 1 and W = 1.
-    Latencies latencies = LatencyProfile.YMMR.latencies();
+    WarsLatencies latencies = LatencyProfile.YMMR.latencies();
     double[] reads = drawn(entropy -> quickest(() -> there(latencies, entropy, false)));
     double[] writes = drawn(entropy -> quickest(() -> there(latencies, entropy, true)));
     assertEquals(5.58, percentile(reads, 0.999), 0.2);
     assertEquals(10.83, percentile(writes, 0.999), 0.7);
   }
 
-  private static long there(Latencies latencies, RandomSource entropy, boolean write) {
+  private static long there(WarsLatencies latencies, RandomSource entropy, boolean write) {
     long there = write ? latencies.write(entropy) : latencies.other(entropy);
     return there + latencies.other(entropy);
   }

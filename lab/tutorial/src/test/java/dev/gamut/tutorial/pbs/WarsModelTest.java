@@ -10,10 +10,10 @@ final class WarsModelTest {
   private static final long MILLI = 1_000_000;
 
   /// What a write takes to another replica, and everything else.
-  private static final Latencies CONSTANT =
-      new Latencies(LatencyFit.constant(10), LatencyFit.constant(1));
+  private static final WarsLatencies CONSTANT =
+      new WarsLatencies(LatencyFit.constant(10), LatencyFit.constant(1));
 
-  private static WarsModel wars(Latencies latencies, int read, int write, Long... afterNanos) {
+  private static WarsModel wars(WarsLatencies latencies, int read, int write, Long... afterNanos) {
     PartialQuorum quorum = new PartialQuorum(read, write);
     return new WarsModel(latencies, quorum, List.of(afterNanos), RandomSource.seeded(11));
   }
@@ -49,8 +49,8 @@ final class WarsModelTest {
   void aReadThatIsKeptWaitingIsServedByWhoeverAnswersFirst() {
     // One message in ten takes 1,000 ms, the others nearly nothing, so patience is 800 ms. A read
     // that begins elsewhere asks the writer (W) or the other one (O) first, either as often.
-    Latencies latencies =
-        new Latencies(LatencyFit.constant(100_000), new LatencyFit(0.1, 1_000, 1e12, 1_000));
+    WarsLatencies latencies =
+        new WarsLatencies(LatencyFit.constant(100_000), new LatencyFit(0.1, 1_000, 1e12, 1_000));
     double none = Math.pow(0.9, 4);
     double oneOfFour = 4 * 0.1 * Math.pow(0.9, 3);
     double twoOfFour = 6 * 0.01 * Math.pow(0.9, 2);

@@ -37,13 +37,16 @@ public final class ChunksTarget implements FuzzTarget {
     return List.of(
         seed(items, List.of(items.getLast())),
         seed(List.of("a", "b", "c", "d"), List.of("a", "e", "c", "d")),
-        Inputs.tagged('r', Inputs.gzip(Bytes.wrap(Chunks.join(List.of("a"))))));
+        Inputs.tagged('r', Inputs.gzip(Bytes.wrap(BackupChunkReader.join(List.of("a"))))));
   }
 
   private static Bytes seed(List<String> before, List<String> after) {
     List<String> chunks =
-        Stream.of(before, Chunks.changes(before, after), Chunks.changes(after, before))
-            .map(lines -> Bytes.wrap(Chunks.join(lines)).toUtf8())
+        Stream.of(
+                before,
+                BackupChunkReader.changes(before, after),
+                BackupChunkReader.changes(after, before))
+            .map(lines -> Bytes.wrap(BackupChunkReader.join(lines)).toUtf8())
             .toList();
     return Inputs.tagged('z', Bytes.utf8(String.join(SEPARATOR, chunks)));
   }
@@ -72,7 +75,10 @@ public final class ChunksTarget implements FuzzTarget {
     if (expected == null) {
       return false;
     }
-    assertEquals(expected, Chunks.apply(Chunks.changes(first, expected), first), "round trip");
+    assertEquals(
+        expected,
+        BackupChunkReader.apply(BackupChunkReader.changes(first, expected), first),
+        "round trip");
     for (String line : expected) {
       ExportedItem item = ExportedItem.parse(Bytes.utf8(line));
       assertTrue(item == null || !item.oldestFirst().isEmpty(), "an item has a value");
@@ -114,9 +120,9 @@ public final class ChunksTarget implements FuzzTarget {
       chunks.add(new Manifest.Chunk(BackupStorage.sha256(file.toByteArray()), file.length()));
       storage.write(chunks.getLast().file(), file.toByteArray());
     }
-    byte[] joined = Chunks.join(content);
+    byte[] joined = BackupChunkReader.join(content);
     try {
-      return new Chunks(storage)
+      return new BackupChunkReader(storage)
           .lines(
               new Manifest.Region(
                   "", BackupStorage.sha256(joined), content.size(), joined.length, chunks));

@@ -41,7 +41,8 @@ public final class ManifestTarget implements FuzzTarget {
             random.chance(0.5) ? new Manifest.Migration(ModelSamples.spec(random), 1_000) : null,
             new Manifest.SavedFences(1, Map.of("lock", 2L)));
     return new Manifest(
-        new Lineage("c", "i", List.of(new Lineage.Ancestor("b", "h", "backup", 1_000))),
+        new ClusterLineage(
+            "c", "i", List.of(new ClusterLineage.Ancestor("b", "h", "backup", 1_000))),
         "0.4.0",
         2_000,
         true,
@@ -55,7 +56,7 @@ public final class ManifestTarget implements FuzzTarget {
   @Override
   public List<Bytes> dictionary() {
     List<Bytes> tokens = new ArrayList<>(JsonSamples.dictionary());
-    Stream.of(Lineage.FLAG, Lineage.INSTANCE_PREFIX, Manifest.RESTORE_FLAG)
+    Stream.of(ClusterLineage.FLAG, ClusterLineage.INSTANCE_PREFIX, Manifest.RESTORE_FLAG)
         .map(Bytes::utf8)
         .forEach(tokens::add);
     return tokens;

@@ -25,12 +25,13 @@ import java.util.stream.Stream;
 /// The tag selects the options: format detection (`a`), `--format csv` (`c`) or `--columns` (`h`).
 /// After the tag `q`, the input is the text of one cell.
 public final class CsvImportTarget implements FuzzTarget {
-  private final Map<Character, FileSettings> options =
+  private final Map<Character, ImportFileSettings> options =
       Map.of(
           'a', ImportedRecords.options(),
           'c', ImportedRecords.options("--format=csv"),
           'h', ImportedRecords.options("--columns=id,text,price", "--number=price"));
-  private final FileSettings oneCell = ImportedRecords.options("--delimiter=,", "--text=text");
+  private final ImportFileSettings oneCell =
+      ImportedRecords.options("--delimiter=,", "--text=text");
 
   @Override
   public List<Bytes> seeds(RandomSource random) throws IOException {
@@ -53,7 +54,7 @@ public final class CsvImportTarget implements FuzzTarget {
   @Override
   public List<Bytes> dictionary() {
     Stream<Bytes> types =
-        Stream.of(Header.ColumnTypes.values()).map(type -> Bytes.utf8(type.word()));
+        Stream.of(CsvHeader.ColumnTypes.values()).map(type -> Bytes.utf8(type.word()));
     return Stream.concat(types, Inputs.words("id \"\" \r\n total 1e999 \u00a0 \ufeff").stream())
         .toList();
   }
@@ -65,12 +66,12 @@ public final class CsvImportTarget implements FuzzTarget {
 
   @Override
   public boolean check(Bytes input) throws IOException {
-    FileSettings selected = options.get(Inputs.tag(input));
+    ImportFileSettings selected = options.get(Inputs.tag(input));
     if (selected == null) {
       return Inputs.tag(input) == 'q' && checkCell(Inputs.body(input).toUtf8());
     }
     ImportedRecords records = ImportedRecords.fromFileAndPipe(Inputs.body(input), selected);
-    for (FileEntry entry : records.entries()) {
+    for (ImportRecord entry : records.entries()) {
       if (!entry.cells().isEmpty()) {
         assertNull(JsonSyntax.fault(entry.text()), "a row becomes JSON");
       }
@@ -85,7 +86,7 @@ public final class CsvImportTarget implements FuzzTarget {
     Bytes table = Bytes.utf8("id,text\nk,\"" + cell.replace("\"", "\"\"") + "\"\n");
     Bytes document = Bytes.utf8(Json.write(JsonFields.of("id", "k", "text", cell.strip())));
     assertEquals(
-        new ImportedRecords(List.of(new FileEntry(2, document, "", List.of("k", cell))), false),
+        new ImportedRecords(List.of(new ImportRecord(2, document, "", List.of("k", cell))), false),
         ImportedRecords.fromPipe(table, oneCell));
     return true;
   }

@@ -20,14 +20,15 @@ import picocli.CommandLine;
 /// The result of reading an input as `gamut import` does.
 ///
 /// @param isRejected whether the input was rejected after these entries
-record ImportedRecords(List<FileEntry> entries, boolean isRejected) {
+record ImportedRecords(List<ImportRecord> entries, boolean isRejected) {
   /// The readers allocate buffers of a fixed size, and the targets read each input several times.
   static long allocationMax(int inputLength) {
     return (24 << 20) + 10_000L * inputLength;
   }
 
   /// Reads an input from a file and, in small parts, from standard input, which must agree.
-  static ImportedRecords fromFileAndPipe(Bytes input, FileSettings options) throws IOException {
+  static ImportedRecords fromFileAndPipe(Bytes input, ImportFileSettings options)
+      throws IOException {
     Path file = Files.createTempFile("gamut-fuzz", null);
     try {
       ImportedRecords records = read(Files.write(file, input.toByteArray()), options);
@@ -38,7 +39,7 @@ record ImportedRecords(List<FileEntry> entries, boolean isRejected) {
     }
   }
 
-  static ImportedRecords fromPipe(Bytes input, FileSettings options) throws IOException {
+  static ImportedRecords fromPipe(Bytes input, ImportFileSettings options) throws IOException {
     InputStream original = System.in;
     List<ByteArrayInputStream> parts =
         Inputs.split(input, 40).stream()
@@ -52,10 +53,10 @@ record ImportedRecords(List<FileEntry> entries, boolean isRejected) {
     }
   }
 
-  private static ImportedRecords read(Path file, FileSettings options) throws IOException {
-    List<FileEntry> entries = new ArrayList<>();
-    try (RecordFile records = new RecordFile(file, options, "id")) {
-      for (FileEntry entry = records.next(); entry != null; entry = records.next()) {
+  private static ImportedRecords read(Path file, ImportFileSettings options) throws IOException {
+    List<ImportRecord> entries = new ArrayList<>();
+    try (ImportInputFile records = new ImportInputFile(file, options, "id")) {
+      for (ImportRecord entry = records.next(); entry != null; entry = records.next()) {
         assertTrue(entries.isEmpty() || entries.getLast().line() <= entry.line(), "line order");
         entries.add(entry);
       }
@@ -65,7 +66,7 @@ record ImportedRecords(List<FileEntry> entries, boolean isRejected) {
     }
   }
 
-  static FileSettings options(String... arguments) {
+  static ImportFileSettings options(String... arguments) {
     return CommandLine.populateCommand(new FileOptions(), arguments).settings();
   }
 }

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 /// Checks that JSON input to `gamut import` is rejected only with [InputException], that valid JSON
 /// Lines are returned unchanged, and that any record can be searched for its key.
 public final class JsonImportTarget implements FuzzTarget {
-  private final FileSettings options = ImportedRecords.options("--format=json");
+  private final ImportFileSettings options = ImportedRecords.options("--format=json");
 
   @Override
   public List<Bytes> seeds(RandomSource random) throws IOException {
@@ -61,7 +61,7 @@ public final class JsonImportTarget implements FuzzTarget {
   @Override
   public boolean check(Bytes input) throws IOException {
     ImportedRecords records = ImportedRecords.fromFileAndPipe(input, options);
-    List<Bytes> texts = records.entries().stream().map(FileEntry::text).toList();
+    List<Bytes> texts = records.entries().stream().map(ImportRecord::text).toList();
     List<Bytes> lines = input.toUtf8().lines().map(Bytes::utf8).toList();
     if (Inputs.isUtf8(input) && lines.stream().allMatch(JsonImportTarget::isObject)) {
       assertEquals(lines, texts, "valid JSON Lines");

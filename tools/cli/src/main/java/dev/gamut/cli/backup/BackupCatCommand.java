@@ -1,9 +1,9 @@
 package dev.gamut.cli.backup;
 
+import dev.gamut.backup.repository.BackupManifestStore;
 import dev.gamut.backup.repository.BackupSelector;
 import dev.gamut.backup.repository.BackupSelector.Selection;
-import dev.gamut.backup.repository.Backups;
-import dev.gamut.backup.repository.BaseFallback;
+import dev.gamut.backup.repository.BaseBackupFallback;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.cli.ExitCode;
 import java.io.IOException;
@@ -49,7 +49,7 @@ final class BackupCatCommand extends RepositoryCommand {
   @Mixin private SourceOption source = new SourceOption();
 
   @Override
-  ExitCode run(Backups backups) throws IOException {
+  ExitCode run(BackupManifestStore backups) throws IOException {
     Selection selection =
         new BackupSelector(backups, id, at.time(), BackupSelector.Incomplete.AS_LAST_RESORT)
             .withSource(source.cluster())
@@ -57,7 +57,7 @@ final class BackupCatCommand extends RepositoryCommand {
     selection.skipped().forEach(output::progress);
     output.progress("reading " + at.describe(selection));
     ByteWriter lines = new ByteWriter();
-    new BaseFallback(backups, output::progress)
+    new BaseBackupFallback(backups, output::progress)
         .read(
             selection,
             table,

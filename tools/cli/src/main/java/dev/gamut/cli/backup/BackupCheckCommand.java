@@ -3,17 +3,17 @@ package dev.gamut.cli.backup;
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.repository.Archive;
 import dev.gamut.backup.repository.ArchiveCheck;
+import dev.gamut.backup.repository.BackupChangeTracking;
+import dev.gamut.backup.repository.BackupChunkReader;
+import dev.gamut.backup.repository.BackupManifestStore;
 import dev.gamut.backup.repository.BackupSelector;
 import dev.gamut.backup.repository.BackupSelector.Selection;
-import dev.gamut.backup.repository.Backups;
-import dev.gamut.backup.repository.Chunks;
 import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.repository.Manifest.Region;
 import dev.gamut.backup.repository.Manifest.TableBackup;
-import dev.gamut.backup.repository.Tracking;
 import dev.gamut.backup.storage.BackupStorage;
-import dev.gamut.backup.storage.Concurrently;
-import dev.gamut.backup.storage.KeyRing;
+import dev.gamut.backup.storage.ParallelStorageRequests;
+import dev.gamut.backup.storage.RepositoryKeyRing;
 import dev.gamut.base.JsonFields;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
@@ -95,13 +95,13 @@ final class BackupCheckCommand extends RepositoryCommand {
   private boolean isArchiveAffected;
 
   @Override
-  ExitCode run(Backups backups) throws IOException, InterruptedException {
+  ExitCode run(BackupManifestStore backups) throws IOException, InterruptedException {
     Selection point =
         at.isGiven() || source.isGiven() || (id != null && !all && isPoint(backups, id))
             ? point(backups)
             : null;
     List<String> ids = point == null ? ids(backups) : List.of(point.id());
-    Chunks chunks = new Chunks(backups.storage());
+    BackupChunkReader chunks = new BackupChunkReader(backups.storage());
     for (String each : ids) {
       String prefix = all ? each + ": " : "";
       List<String> found = new ArrayList<>();
@@ -127,7 +127,7 @@ final class BackupCheckCommand extends RepositoryCommand {
       checkRestorable(backups, chunks);
     }
     output.endProgress();
-    int keyFiles = KeyRing.files(backups.storage()).size();
+    int keyFiles = RepositoryKeyRing.files(backups.storage()).size();
     if (keyFiles > 1) {
       output.progress(
           Text.format(
@@ -138,11 +138,11 @@ final class BackupCheckCommand extends RepositoryCommand {
     return report(ids);
   }
 
-  private static boolean isPoint(Backups backups, String id) throws IOException {
+  private static boolean isPoint(BackupManifestStore backups, String id) throws IOException {
     return !backups.ids().contains(id) && BackupSelector.exists(backups, id);
   }
 
-  private Selection point(Backups backups) throws IOException {
+  private Selection point(BackupManifestStore backups) throws IOException {
     if (all) {
       throw CommandException.usage(
           (at.isGiven() ? "--at" : "--source") + " and --all are mutually exclusive",
@@ -164,7 +164,8 @@ final class BackupCheckCommand extends RepositoryCommand {
 
   /// Verifies what a restore would read. The newest backup may be of some tables only, or not be
   /// the one on which the restore points build.
-  private void checkRestorable(Backups backups, Chunks chunks) throws IOException {
+  private void checkRestorable(BackupManifestStore backups, BackupChunkReader chunks)
+      throws IOException {
     List<Selection> states = all ? List.of() : newestStates(backups);
     Set<String> names = new HashSet<>();
     states.forEach(each -> names.add(each.manifest().lineage().archive()));
@@ -185,7 +186,7 @@ final class BackupCheckCommand extends RepositoryCommand {
     isArchiveAffected = !archives.isEmpty() && !faults.isEmpty();
   }
 
-  private List<Selection> newestStates(Backups backups) throws IOException {
+  private List<Selection> newestStates(BackupManifestStore backups) throws IOException {
     try {
       List<Selection> states =
           new BackupSelector(backups, null, BackupSelector.Incomplete.AS_LAST_RESORT)
@@ -203,10 +204,10 @@ final class BackupCheckCommand extends RepositoryCommand {
   }
 
   /// Verifies the newest base backup and its restore points, or with `--all` all usable points.
-  private void checkArchive(Archive archive, Chunks chunks) throws IOException {
-    Backups.Saved base = archive.bases().getLast();
+  private void checkArchive(Archive archive, BackupChunkReader chunks) throws IOException {
+    BackupManifestStore.Saved base = archive.bases().getLast();
     if (all) {
-      for (Backups.Saved older : archive.bases().reversed()) {
+      for (BackupManifestStore.Saved older : archive.bases().reversed()) {
         base = archive.has(Archive.follows(older)) ? older : base;
       }
     } else {
@@ -218,7 +219,8 @@ final class BackupCheckCommand extends RepositoryCommand {
     result.faults().forEach(fault -> addUnlessKnown("", fault));
   }
 
-  private void checkAlso(String backup, Manifest manifest, Chunks chunks) throws IOException {
+  private void checkAlso(String backup, Manifest manifest, BackupChunkReader chunks)
+      throws IOException {
     List<String> found = new ArrayList<>();
     for (TableBackup table : manifest.tables()) {
       var _ = check(table, chunks, found);
@@ -242,7 +244,7 @@ final class BackupCheckCommand extends RepositoryCommand {
     }
   }
 
-  private List<String> ids(Backups backups) throws IOException {
+  private List<String> ids(BackupManifestStore backups) throws IOException {
     if (id != null && all) {
       throw CommandException.usage(
           "--backup-id and --all are mutually exclusive", "Specify one of them.");
@@ -255,7 +257,8 @@ final class BackupCheckCommand extends RepositoryCommand {
   }
 
   /// Returns the number of items in the regions that had not been read before.
-  private long check(TableBackup table, Chunks chunks, List<String> found) throws IOException {
+  private long check(TableBackup table, BackupChunkReader chunks, List<String> found)
+      throws IOException {
     long before = itemsRead;
     for (Region region : table.regions()) {
       String fault = checked.get(region);
@@ -275,10 +278,11 @@ final class BackupCheckCommand extends RepositoryCommand {
     }
     List<Manifest.Chunk> changes =
         table.tracking().changes().stream()
-            .map(Tracking.Changes::chunk)
+            .map(BackupChangeTracking.Changes::chunk)
             .filter(checkedChanges::add)
             .toList();
-    List<Boolean> areIntact = Concurrently.map(chunks.storage(), changes, chunks::isIntact);
+    List<Boolean> areIntact =
+        ParallelStorageRequests.map(chunks.storage(), changes, chunks::isIntact);
     for (int i = 0; i < changes.size(); i++) {
       if (!areIntact.get(i)) {
         checkedChanges.remove(changes.get(i));

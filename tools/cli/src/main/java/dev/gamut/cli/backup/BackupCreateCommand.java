@@ -1,9 +1,9 @@
 package dev.gamut.cli.backup;
 
-import dev.gamut.backup.Platform;
+import dev.gamut.backup.BackupPlatform;
 import dev.gamut.backup.read.BackupJob;
+import dev.gamut.backup.repository.BackupManifestStore;
 import dev.gamut.backup.repository.BackupText;
-import dev.gamut.backup.repository.Backups;
 import dev.gamut.backup.repository.ChunkWriter;
 import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.storage.BackupStorage;
@@ -108,12 +108,17 @@ public final class BackupCreateCommand extends DataCommand {
     long begun = System.nanoTime();
     // An unreachable cluster must not leave a new, empty repository behind.
     var _ = client.catalog(connection.timeoutNanos());
-    try (Backups backups = key.open(location, BackupStorage.Access.BACKUP, output::progress)) {
+    try (BackupManifestStore backups =
+        key.open(location, BackupStorage.Access.BACKUP, output::progress)) {
       var options = new BackupJob.Options(names, isNewLineage, isFull, verify);
       BackupJob.Done done =
           run(
               new BackupJob(
-                  connection.calls(client), Platform.SYSTEM, backups, options, output::progress));
+                  connection.calls(client),
+                  BackupPlatform.SYSTEM,
+                  backups,
+                  options,
+                  output::progress));
       output.endProgress();
       say(done, (System.nanoTime() - begun) / 1e9);
       return done.manifest().isComplete() ? ExitCode.DONE : ExitCode.UNAVAILABLE;

@@ -2,15 +2,15 @@ package dev.gamut.cli.backup;
 
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.repository.Archive;
+import dev.gamut.backup.repository.BackupManifestStore;
+import dev.gamut.backup.repository.BackupManifestStore.Saved;
 import dev.gamut.backup.repository.BackupText;
-import dev.gamut.backup.repository.Backups;
-import dev.gamut.backup.repository.Backups.Saved;
-import dev.gamut.backup.repository.Lineage;
+import dev.gamut.backup.repository.ClusterLineage;
 import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.repository.Manifest.TableBackup;
-import dev.gamut.backup.repository.RecoveryTime;
-import dev.gamut.backup.repository.RecoveryWindows;
-import dev.gamut.backup.repository.RecoveryWindows.Window;
+import dev.gamut.backup.repository.RestorableTimeRanges;
+import dev.gamut.backup.repository.RestorableTimeRanges.Window;
+import dev.gamut.backup.repository.RestoreTimeFormat;
 import dev.gamut.base.JsonFields;
 import dev.gamut.base.Text;
 import dev.gamut.cli.ExitCode;
@@ -44,9 +44,9 @@ import picocli.CommandLine.Command;
     })
 final class BackupListCommand extends RepositoryCommand {
   @Override
-  ExitCode run(Backups backups) throws IOException {
-    Backups.Inventory inventory = backups.outlines();
-    List<Lineage> all =
+  ExitCode run(BackupManifestStore backups) throws IOException {
+    BackupManifestStore.Inventory inventory = backups.outlines();
+    List<ClusterLineage> all =
         inventory.readable().stream().map(each -> each.manifest().lineage()).toList();
     boolean showsCluster = all.stream().anyMatch(each -> !all.getLast().continues(each));
     Map<String, String> lines = new TreeMap<>();
@@ -86,7 +86,7 @@ final class BackupListCommand extends RepositoryCommand {
   /// Adds the ranges of all tables together, and then those of the tables that have other ones.
   private static void addRanges(
       Archive archive, List<String> text, List<Map<String, Object>> ranges) throws IOException {
-    RecoveryWindows windows = RecoveryWindows.of(archive);
+    RestorableTimeRanges windows = RestorableTimeRanges.of(archive);
     Map<Window, List<String>> tables =
         new TreeMap<>(
             Comparator.comparingLong(Window::fromMillis).thenComparingLong(Window::toMillis));
@@ -104,8 +104,8 @@ final class BackupListCommand extends RepositoryCommand {
           text.add(
               Text.format(
                   "  %s to %s  %s",
-                  RecoveryTime.selecting(window.fromMillis(), zone),
-                  RecoveryTime.selecting(window.toMillis(), zone),
+                  RestoreTimeFormat.selecting(window.fromMillis(), zone),
+                  RestoreTimeFormat.selecting(window.toMillis(), zone),
                   String.join(
                       ", ",
                       isOfCluster

@@ -1,13 +1,13 @@
 package dev.gamut.cli.backup;
 
-import dev.gamut.backup.repository.ArchiveExtent;
+import dev.gamut.backup.repository.ArchiveFileTotals;
+import dev.gamut.backup.repository.BackupManifestStore;
+import dev.gamut.backup.repository.BackupRetentionPolicy;
 import dev.gamut.backup.repository.BackupText;
-import dev.gamut.backup.repository.Backups;
 import dev.gamut.backup.repository.PruneRun;
-import dev.gamut.backup.repository.RecoveryTime;
-import dev.gamut.backup.repository.Retention;
+import dev.gamut.backup.repository.RestoreTimeFormat;
 import dev.gamut.backup.storage.BackupStorage;
-import dev.gamut.backup.storage.Layout;
+import dev.gamut.backup.storage.RepositoryLayout;
 import dev.gamut.base.JsonFields;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
@@ -77,15 +77,16 @@ final class BackupPruneCommand extends RepositoryCommand {
   }
 
   @Override
-  ExitCode run(Backups backups) throws IOException {
+  ExitCode run(BackupManifestStore backups) throws IOException {
     if (keep < 1) {
       throw CommandException.usage("--keep is " + keep, "Keep at least one backup.");
     }
-    Retention.Policy policy =
-        new Retention.Policy(keep, Set.copyOf(forgottenTables), Set.copyOf(forgottenClusters));
+    BackupRetentionPolicy.Policy policy =
+        new BackupRetentionPolicy.Policy(
+            keep, Set.copyOf(forgottenTables), Set.copyOf(forgottenClusters));
     PruneRun prune = new PruneRun(backups, policy, output::progress);
     PruneRun.Plan plan = isDryRun ? prune.dryRun() : prune.run(InstantSource.system());
-    Retention.Decision decision = plan.decision();
+    BackupRetentionPolicy.Decision decision = plan.decision();
     String verb = isDryRun ? "would remove" : "removed";
     List<String> lines = new ArrayList<>();
     lines.add(
@@ -96,7 +97,7 @@ final class BackupPruneCommand extends RepositoryCommand {
             BackupText.size(plan.freedBytes()),
             decision.kept().size()));
     decision.removed().forEach(id -> lines.add("  " + verb + " " + id));
-    ArchiveExtent archived = plan.archived();
+    ArchiveFileTotals archived = plan.archived();
     if (archived.points() > 0) {
       lines.add(
           Text.format(
@@ -139,6 +140,6 @@ final class BackupPruneCommand extends RepositoryCommand {
   }
 
   private static String time(String point) {
-    return RecoveryTime.selecting(Layout.millis(point), ZoneId.systemDefault());
+    return RestoreTimeFormat.selecting(RepositoryLayout.millis(point), ZoneId.systemDefault());
   }
 }

@@ -1,9 +1,9 @@
 package dev.gamut.cli.backup;
 
-import dev.gamut.backup.repository.Backups;
+import dev.gamut.backup.repository.BackupManifestStore;
 import dev.gamut.backup.storage.BackupStorage;
-import dev.gamut.backup.storage.KeyRing;
-import dev.gamut.backup.storage.Secret;
+import dev.gamut.backup.storage.RepositoryKeyRing;
+import dev.gamut.backup.storage.RepositorySecret;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.OutputOptions;
@@ -70,7 +70,7 @@ final class KeyCommand implements Runnable {
           PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
       try (OutputStream out =
           Channels.newOutputStream(Files.newByteChannel(file, options, owner))) {
-        out.write(Secret.generate().getBytes(StandardCharsets.UTF_8));
+        out.write(RepositorySecret.generate().getBytes(StandardCharsets.UTF_8));
       } catch (FileAlreadyExistsException _) {
         throw CommandException.refused(
             file + " already exists", "Specify another file: backups may depend on this one.");
@@ -115,14 +115,14 @@ final class KeyCommand implements Runnable {
 
     @Override
     public Integer call() throws IOException {
-      Secret current = key.secret();
+      RepositorySecret current = key.secret();
       if (current == null) {
         throw CommandException.usage("the current key is not specified", "Add --key-file FILE.");
       }
-      Secret next = Secret.ofFile(newFile);
+      RepositorySecret next = RepositorySecret.ofFile(newFile);
       try (BackupStorage storage =
-          Backups.openStorage(location, BackupStorage.Access.READ, output::progress)) {
-        KeyRing.rotate(storage, current, next);
+          BackupManifestStore.openStorage(location, BackupStorage.Access.READ, output::progress)) {
+        RepositoryKeyRing.rotate(storage, current, next);
       }
       output.sayDone(
           "only "

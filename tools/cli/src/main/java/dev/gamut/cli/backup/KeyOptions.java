@@ -1,8 +1,8 @@
 package dev.gamut.cli.backup;
 
-import dev.gamut.backup.repository.Backups;
+import dev.gamut.backup.repository.BackupManifestStore;
 import dev.gamut.backup.storage.BackupStorage;
-import dev.gamut.backup.storage.Secret;
+import dev.gamut.backup.storage.RepositorySecret;
 import dev.gamut.cli.CommandException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,9 +34,9 @@ public final class KeyOptions {
   }
 
   /// Returns null if no key is specified.
-  @Nullable Secret secret() {
+  @Nullable RepositorySecret secret() {
     if (file != null) {
-      return Secret.ofFile(file);
+      return RepositorySecret.ofFile(file);
     }
     String path = variable("GAMUT_BACKUP_KEY_FILE");
     String passphrase = variable("GAMUT_BACKUP_PASSPHRASE");
@@ -45,14 +45,16 @@ public final class KeyOptions {
           "both GAMUT_BACKUP_KEY_FILE and GAMUT_BACKUP_PASSPHRASE are set", "Unset one of them.");
     }
     if (!path.isEmpty()) {
-      return Secret.ofFile(Path.of(path));
+      return RepositorySecret.ofFile(Path.of(path));
     }
-    return passphrase.isEmpty() ? null : Secret.ofText(passphrase, "GAMUT_BACKUP_PASSPHRASE");
+    return passphrase.isEmpty()
+        ? null
+        : RepositorySecret.ofText(passphrase, "GAMUT_BACKUP_PASSPHRASE");
   }
 
   /// Opens a repository with this key.
-  public Backups open(String location, BackupStorage.Access access, Consumer<String> progress)
-      throws IOException {
-    return Backups.open(location, access, secret(), progress);
+  public BackupManifestStore open(
+      String location, BackupStorage.Access access, Consumer<String> progress) throws IOException {
+    return BackupManifestStore.open(location, access, secret(), progress);
   }
 }

@@ -1,6 +1,6 @@
 package dev.gamut.cli.backup;
 
-import dev.gamut.backup.repository.Backups;
+import dev.gamut.backup.repository.BackupManifestStore;
 import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.OutputOptions;
@@ -25,11 +25,11 @@ abstract class RepositoryCommand implements Callable<Integer> {
     return BackupStorage.Access.READ;
   }
 
-  abstract ExitCode run(Backups backups) throws IOException, InterruptedException;
+  abstract ExitCode run(BackupManifestStore backups) throws IOException, InterruptedException;
 
   @Override
   public final Integer call() throws IOException, InterruptedException {
-    try (Backups backups = key.open(location, access(), output::progress)) {
+    try (BackupManifestStore backups = key.open(location, access(), output::progress)) {
       return run(backups).code();
     }
   }

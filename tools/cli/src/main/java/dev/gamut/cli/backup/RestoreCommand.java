@@ -1,14 +1,14 @@
 package dev.gamut.cli.backup;
 
 import dev.gamut.backup.BackupException;
+import dev.gamut.backup.repository.BackupChunkReader;
+import dev.gamut.backup.repository.BackupManifestStore;
 import dev.gamut.backup.repository.BackupSelector;
 import dev.gamut.backup.repository.BackupSelector.Incomplete;
 import dev.gamut.backup.repository.BackupSelector.Selection;
-import dev.gamut.backup.repository.Backups;
-import dev.gamut.backup.repository.BaseFallback;
+import dev.gamut.backup.repository.BaseBackupFallback;
 import dev.gamut.backup.repository.ChunkCache;
-import dev.gamut.backup.repository.Chunks;
-import dev.gamut.backup.repository.Lineage;
+import dev.gamut.backup.repository.ClusterLineage;
 import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.repository.Manifest.TableBackup;
 import dev.gamut.backup.restore.ClusterRestore;
@@ -184,16 +184,18 @@ public final class RestoreCommand extends DataCommand {
       UnfinishedRestores.list(calls.catalog(), output);
       return ExitCode.DONE;
     }
-    try (Backups backups = key.open(location, BackupStorage.Access.READ, output::progress);
+    try (BackupManifestStore backups =
+            key.open(location, BackupStorage.Access.READ, output::progress);
         ChunkCache cache = new ChunkCache()) {
-      Chunks chunks = new Chunks(backups.storage(), names.size() == 1 ? null : cache);
+      BackupChunkReader chunks =
+          new BackupChunkReader(backups.storage(), names.size() == 1 ? null : cache);
       Selection backup = select(backups, calls.catalog());
       backup.skipped().forEach(output::progress);
       if (backup.isPoint()) {
         output.progress("using " + at.describe(backup));
       }
       ExitCode exit =
-          new BaseFallback(backups, output::progress)
+          new BaseBackupFallback(backups, output::progress)
               .run(backup, selected -> restore(calls, selected, chunks));
       if (!isDryRun) {
         ScheduleCommand.warnOfGap(client, output, "a restored table");
@@ -263,7 +265,7 @@ public final class RestoreCommand extends DataCommand {
     }
   }
 
-  private ExitCode restore(RestoreCalls calls, Selection backup, Chunks chunks)
+  private ExitCode restore(RestoreCalls calls, Selection backup, BackupChunkReader chunks)
       throws IOException, InterruptedException {
     Catalog catalog = calls.catalog();
     Map<String, TableBackup> targets = targets(backup.manifest());
@@ -326,22 +328,22 @@ public final class RestoreCommand extends DataCommand {
     return kept;
   }
 
-  private Selection select(Backups backups, Catalog catalog) throws IOException {
+  private Selection select(BackupManifestStore backups, Catalog catalog) throws IOException {
     String chosen = id == null && !at.isGiven() ? unfinishedBackup(backups, catalog) : id;
     BackupSelector selector =
         new BackupSelector(
                 backups, chosen, at.time(), allowsIncomplete ? Incomplete.ALLOW : Incomplete.REJECT)
             .withSource(source.cluster());
     Selection selected =
-        isOfCluster ? selector.forCluster() : selector.forTables(names, Lineage.of(catalog));
+        isOfCluster ? selector.forCluster() : selector.forTables(names, ClusterLineage.of(catalog));
     if (replaces && chosen == null && !at.isGiven() && selector.isArchived(selected)) {
       throw CommandException.usage(
           "--replace needs a time, because the newest backup or restore point has the current data",
           "Add --at TIME with a time before the mistake, or --backup-id ID. The newest is "
               + selected.id());
     }
-    Lineage writer = selected.manifest().lineage();
-    if (!writer.ancestors().isEmpty() && !Lineage.of(catalog).continues(writer)) {
+    ClusterLineage writer = selected.manifest().lineage();
+    if (!writer.ancestors().isEmpty() && !ClusterLineage.of(catalog).continues(writer)) {
       output.progress("the data is that of cluster " + writer.describe());
     }
     return selected;
@@ -349,7 +351,8 @@ public final class RestoreCommand extends DataCommand {
 
   /// Returns the backup that an interrupted run of this restore was reading, or null. A rerun must
   /// not switch to a newer backup, which may contain the damage that the restore is to undo.
-  private @Nullable String unfinishedBackup(Backups backups, Catalog catalog) throws IOException {
+  private @Nullable String unfinishedBackup(BackupManifestStore backups, Catalog catalog)
+      throws IOException {
     List<String> ids = backups.ids();
     for (Table table : TableRestore.unfinished(catalog)) {
       String backup = RestoreRun.backupOf(table);

@@ -8,8 +8,8 @@ import dev.gamut.model.Catalog;
 import dev.gamut.model.CopyRules;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableRestore;
+import dev.gamut.model.internal.RestoredTableSwap;
 import dev.gamut.model.internal.TableState;
-import dev.gamut.model.internal.TableSwap;
 import java.util.List;
 
 /// Checks whether a restore of named tables may publish them.
@@ -36,7 +36,7 @@ record RestoreConflicts(RestoreRun run, Selection backup, TimeOption at) {
   /// Fails if a table would be rolled back to the same point for a second time.
   void requireNoRepeat(Catalog catalog) {
     List<String> replaced = run.existingTables(catalog).stream().map(Table::name).toList();
-    for (TableSwap swap : TableSwap.all(catalog).toList().reversed()) {
+    for (RestoredTableSwap swap : RestoredTableSwap.all(catalog).toList().reversed()) {
       // The same command with a relative time selects a later point in each run.
       boolean mayRepeat = at.isRelative() && backup.manifest().timeMillis() < swap.millis();
       if (replaced.contains(swap.name()) && (run.repeats(swap) || mayRepeat)) {

@@ -1,9 +1,9 @@
 package dev.gamut.cli.backup;
 
+import dev.gamut.backup.repository.BackupChunkReader;
+import dev.gamut.backup.repository.BackupItemReader;
 import dev.gamut.backup.repository.BackupSelector.Selection;
-import dev.gamut.backup.repository.Chunks;
 import dev.gamut.backup.repository.Manifest.TableBackup;
-import dev.gamut.backup.repository.SavedItems;
 import dev.gamut.backup.restore.RestoreRun;
 import dev.gamut.backup.restore.TableFit;
 import dev.gamut.base.JsonFields;
@@ -39,7 +39,7 @@ record RestoreReport(
   }
 
   /// Reads the saved and the current tables to count their items. Changes nothing.
-  ExitCode preview(ClusterClient client, Chunks chunks, RestoreRun run)
+  ExitCode preview(ClusterClient client, BackupChunkReader chunks, RestoreRun run)
       throws IOException, InterruptedException {
     Catalog catalog = client.catalog();
     List<String> lines = new ArrayList<>();
@@ -85,11 +85,11 @@ record RestoreReport(
   }
 
   /// The count in a manifest includes expired items, and excludes the changes since a base backup.
-  private static long countSaved(Chunks chunks, TableBackup table) throws IOException {
+  private static long countSaved(BackupChunkReader chunks, TableBackup table) throws IOException {
     long nowMillis = System.currentTimeMillis();
     long count = 0;
-    try (SavedItems items = SavedItems.open(chunks, table, _ -> {})) {
-      for (SavedItems.Batch batch = items.next(); batch != null; batch = items.next()) {
+    try (BackupItemReader items = BackupItemReader.open(chunks, table, _ -> {})) {
+      for (BackupItemReader.Batch batch = items.next(); batch != null; batch = items.next()) {
         count +=
             batch.items().stream()
                 .filter(item -> !item.values().stream().allMatch(each -> each.isGoneAt(nowMillis)))

@@ -1,7 +1,7 @@
 package dev.gamut.cli.backup;
 
 import dev.gamut.backup.restore.RestoreCalls;
-import dev.gamut.backup.restore.SwapUndo;
+import dev.gamut.backup.restore.RestoreSwapUndo;
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.JsonFields;
 import dev.gamut.base.Text;
@@ -10,7 +10,7 @@ import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.OutputOptions;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Table;
-import dev.gamut.model.internal.TableSwap;
+import dev.gamut.model.internal.RestoredTableSwap;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -25,7 +25,7 @@ final class RestoreUndo {
   private final Catalog catalog;
 
   /// Those of the tables that the operator has specified.
-  private final List<TableSwap> named;
+  private final List<RestoredTableSwap> named;
 
   /// @param again whether to continue with the replacement before one that is already undone
   RestoreUndo(RestoreCalls calls, List<String> names, boolean again, OutputOptions output)
@@ -39,17 +39,17 @@ final class RestoreUndo {
     this.output = output;
     this.catalog = current;
     this.named = names.stream().map(name -> lastSwap(current, name, again)).toList();
-    if (named.stream().map(TableSwap::number).distinct().count() > 1) {
+    if (named.stream().map(RestoredTableSwap::number).distinct().count() > 1) {
       throw CommandException.refused(
           "the tables " + String.join(", ", names) + " were last replaced by different restores",
           "Undo one restore at a time, starting with the latest.");
     }
   }
 
-  private static TableSwap lastSwap(Catalog catalog, String name, boolean again) {
+  private static RestoredTableSwap lastSwap(Catalog catalog, String name, boolean again) {
     Table table = catalog.table(name);
-    List<TableSwap> swaps =
-        (table == null ? TableSwap.all(catalog) : TableSwap.of(table))
+    List<RestoredTableSwap> swaps =
+        (table == null ? RestoredTableSwap.all(catalog) : RestoredTableSwap.of(table))
             .filter(swap -> swap.name().equals(name))
             .toList();
     if (swaps.isEmpty()) {
@@ -60,7 +60,7 @@ final class RestoreUndo {
     }
     return swaps.stream()
         .filter(swap -> !again || !swap.isUndone(catalog))
-        .max(Comparator.comparingLong(TableSwap::number))
+        .max(Comparator.comparingLong(RestoredTableSwap::number))
         .orElseThrow(
             () ->
                 CommandException.refused(
@@ -69,12 +69,12 @@ final class RestoreUndo {
   }
 
   ExitCode run(boolean isDryRun, boolean skipsFences) throws InterruptedException {
-    List<TableSwap> all = TableSwap.numbered(catalog, named.getFirst().number());
-    List<String> names = all.stream().map(TableSwap::name).toList();
+    List<RestoredTableSwap> all = RestoredTableSwap.numbered(catalog, named.getFirst().number());
+    List<String> names = all.stream().map(RestoredTableSwap::name).toList();
     String time = Instant.ofEpochMilli(named.getFirst().millis()).toString();
     String what = "the replacement of " + String.join(", ", names) + " at " + time;
-    SwapUndo undo = new SwapUndo(calls, catalog, named.getFirst().number());
-    List<TableSwap> pending = undo.pending();
+    RestoreSwapUndo undo = new RestoreSwapUndo(calls, catalog, named.getFirst().number());
+    List<RestoredTableSwap> pending = undo.pending();
     Map<String, Object> fields =
         JsonFields.of(
             "tables",
@@ -88,9 +88,13 @@ final class RestoreUndo {
             "kept",
             Map.of());
     List<String> absent =
-        pending.stream().filter(swap -> swap.kept().isEmpty()).map(TableSwap::name).toList();
+        pending.stream()
+            .filter(swap -> swap.kept().isEmpty())
+            .map(RestoredTableSwap::name)
+            .toList();
     fields.put("absent", absent);
-    List<String> earlier = all.stream().filter(this::followsAnother).map(TableSwap::name).toList();
+    List<String> earlier =
+        all.stream().filter(this::followsAnother).map(RestoredTableSwap::name).toList();
     fields.put("replacedEarlier", earlier);
     String notes = describeAbsent(absent) + describeEarlier(earlier);
     if (!isDryRun) {
@@ -112,9 +116,9 @@ final class RestoreUndo {
   }
 
   /// Returns whether the table that an undo brings back is itself the result of a replacement.
-  private boolean followsAnother(TableSwap swap) {
+  private boolean followsAnother(RestoredTableSwap swap) {
     Table previous = catalog.table(swap.isUndone(catalog) ? swap.name() : swap.kept());
-    TableSwap earlier = previous == null ? null : TableSwap.thatPublished(previous);
+    RestoredTableSwap earlier = previous == null ? null : RestoredTableSwap.thatPublished(previous);
     return earlier != null && earlier.name().equals(swap.name());
   }
 
@@ -136,10 +140,11 @@ final class RestoreUndo {
   }
 
   /// Returns the new names of the restored tables, by their previous names.
-  private Map<String, String> keptNames(List<TableSwap> undone) throws InterruptedException {
+  private Map<String, String> keptNames(List<RestoredTableSwap> undone)
+      throws InterruptedException {
     Map<String, String> kept = new TreeMap<>();
     for (Table table : calls.catalog().userTables()) {
-      TableSwap swap = TableSwap.thatPublished(table);
+      RestoredTableSwap swap = RestoredTableSwap.thatPublished(table);
       if (swap != null && undone.contains(swap)) {
         kept.put(swap.name(), table.name());
       }

@@ -1,6 +1,6 @@
 package dev.gamut.cli.backup;
 
-import dev.gamut.backup.repository.Backups;
+import dev.gamut.backup.repository.BackupManifestStore;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ExitCode;
@@ -158,7 +158,7 @@ final class ScheduleSetCommand extends DataCommand {
           "Add --key-file with the path of the key on the nodes, or unset the"
               + " variable for no encryption.");
     }
-    boolean isS3 = Backups.isS3(location);
+    boolean isS3 = BackupManifestStore.isS3(location);
     if (location.isBlank()) {
       throw CommandException.usage("--to is empty", "Specify s3://BUCKET/PREFIX or a directory.");
     }
@@ -206,7 +206,7 @@ final class ScheduleSetCommand extends DataCommand {
     boolean isOneHost =
         members.size() == 1
             || members.stream().allMatch(member -> LOOPBACK.matcher(member.address()).matches());
-    if (!Backups.isS3(location) && !isShared && !isOneHost) {
+    if (!BackupManifestStore.isS3(location) && !isShared && !isOneHost) {
       throw CommandException.usage(
           "any node may run the schedule, so "
               + location

@@ -1,7 +1,7 @@
 package dev.gamut.cli.backup;
 
 import dev.gamut.backup.repository.BackupSelector;
-import dev.gamut.backup.repository.RecoveryTime;
+import dev.gamut.backup.repository.RestoreTimeFormat;
 import dev.gamut.base.Text;
 import dev.gamut.model.TimeToLive;
 import java.time.ZoneId;
@@ -28,13 +28,16 @@ public final class TimeOption {
   }
 
   boolean isRelative() {
-    return text != null && RecoveryTime.isRelative(text);
+    return text != null && RestoreTimeFormat.isRelative(text);
   }
 
   /// Returns a past time, in the zone of this option, with its age.
   String withAge(long millis) {
     ZoneId zone = Objects.requireNonNullElse(time(), now).getZone();
-    return RecoveryTime.text(millis, zone) + ", " + TimeToLive.text(ageMillis(millis)) + " ago";
+    return RestoreTimeFormat.text(millis, zone)
+        + ", "
+        + TimeToLive.text(ageMillis(millis))
+        + " ago";
   }
 
   long ageMillis(long millis) {
@@ -43,7 +46,7 @@ public final class TimeOption {
 
   /// Returns null if no time is specified.
   public @Nullable ZonedDateTime time() {
-    return text == null ? null : RecoveryTime.parse(text, now);
+    return text == null ? null : RestoreTimeFormat.parse(text, now);
   }
 
   /// Returns the id of a backup, or the time and id of a restore point.
@@ -53,7 +56,7 @@ public final class TimeOption {
     return selection.isPoint()
         ? Text.format(
             "the restore point at %s (%sid %s)",
-            RecoveryTime.text(selection.manifest().timeMillis(), zone), region, selection.id())
+            RestoreTimeFormat.text(selection.manifest().timeMillis(), zone), region, selection.id())
         : selection.id();
   }
 }

@@ -1,11 +1,11 @@
 package dev.gamut.cli.backup;
 
 import dev.gamut.backup.item.ExportedItem;
-import dev.gamut.backup.item.KeptValue;
-import dev.gamut.backup.repository.Chunks;
+import dev.gamut.backup.item.ValueWithExpiry;
+import dev.gamut.backup.repository.BackupChunkReader;
+import dev.gamut.backup.repository.BackupItemReader;
 import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.repository.Manifest.TableBackup;
-import dev.gamut.backup.repository.SavedItems;
 import dev.gamut.backup.restore.ClusterRestore;
 import dev.gamut.backup.restore.RestoreCalls;
 import dev.gamut.backup.restore.RestoreRun;
@@ -43,12 +43,12 @@ final class TrialRestore {
   private static final long SOON_MILLIS = 600_000;
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  private final Chunks chunks;
+  private final BackupChunkReader chunks;
   private final OutputOptions output;
   private final @Nullable Path parent;
 
   /// @param parent the directory in which the cluster is created; null for the temporary directory
-  TrialRestore(Chunks chunks, OutputOptions output, @Nullable Path parent) {
+  TrialRestore(BackupChunkReader chunks, OutputOptions output, @Nullable Path parent) {
     this.parent = parent;
     this.chunks = chunks;
     this.output = output;
@@ -79,8 +79,8 @@ final class TrialRestore {
       List<String> faults = new ArrayList<>();
       for (TableBackup table : manifest.tables()) {
         TableFaults ofTable = new TableFaults(table.name());
-        try (SavedItems items = SavedItems.open(chunks, table, _ -> {})) {
-          for (SavedItems.Batch batch = items.next(); batch != null; batch = items.next()) {
+        try (BackupItemReader items = BackupItemReader.open(chunks, table, _ -> {})) {
+          for (BackupItemReader.Batch batch = items.next(); batch != null; batch = items.next()) {
             compare(client, table, batch.items(), ofTable);
           }
         }
@@ -147,7 +147,8 @@ final class TrialRestore {
   private static boolean isSame(ExportedItem saved, @Nullable Item restored) {
     // What ends soon may be gone by now, or may not have come back.
     long now = System.currentTimeMillis() + SOON_MILLIS;
-    List<KeptValue> left = saved.values().stream().filter(each -> !each.isGoneAt(now)).toList();
+    List<ValueWithExpiry> left =
+        saved.values().stream().filter(each -> !each.isGoneAt(now)).toList();
     List<Item.Sibling> there = restored == null ? List.of() : restored.siblings();
     return there.size() <= saved.values().size()
         && left.stream()

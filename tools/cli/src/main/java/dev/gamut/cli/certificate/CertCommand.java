@@ -1,6 +1,6 @@
 package dev.gamut.cli.certificate;
 
-import dev.gamut.admin.ClusterOption;
+import dev.gamut.admin.SuggestedCommandSuffix;
 import dev.gamut.base.JsonFields;
 import dev.gamut.base.NameSuggestions;
 import dev.gamut.base.Text;
@@ -252,7 +252,7 @@ public final class CertCommand implements Runnable {
                 """,
                 folder().resolve("authority", "ca.key"),
                 READ_AGAIN,
-                ClusterOption.quoted(folder().toString())));
+                SuggestedCommandSuffix.quoted(folder().toString())));
         return;
       }
       Collection<Holder> holders = chosen(certificates);

@@ -9,7 +9,7 @@ import dev.gamut.cli.CommandException;
 import dev.gamut.cli.certificate.Keytool.Identity;
 import dev.gamut.cli.certificate.Keytool.Statement;
 import dev.gamut.iosystem.disk.DurableFile;
-import dev.gamut.iosystem.program.Programs.Folders;
+import dev.gamut.iosystem.program.ExternalPrograms.Folders;
 import dev.gamut.iosystem.tls.Pem;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;

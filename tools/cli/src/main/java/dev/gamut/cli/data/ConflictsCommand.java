@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.gamut.admin.LostWrites;
 import dev.gamut.admin.LostWrites.Overwrite;
-import dev.gamut.backup.item.ItemFields;
+import dev.gamut.backup.item.ExportedItemFields;
 import dev.gamut.backup.item.LostWrite.Ledger;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.Text;
@@ -140,8 +140,8 @@ public final class ConflictsCommand extends DataCommand {
   private void say(Reply.Conflict conflict) {
     Map<String, Object> fields = new LinkedHashMap<>();
     String overwritten = LedgerNotes.time(conflict.winner().time().millis());
-    ItemFields.put(fields, conflict.key());
-    ItemFields.put(fields, conflict.lost().value());
+    ExportedItemFields.put(fields, conflict.key());
+    ExportedItemFields.put(fields, conflict.lost().value());
     fields.put("version", conflict.lost().version().token());
     fields.put("writtenAt", LedgerNotes.time(conflict.lost().version().time().millis()));
     fields.put("winner", conflict.winner().token());

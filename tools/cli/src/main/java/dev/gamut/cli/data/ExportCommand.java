@@ -3,7 +3,7 @@ package dev.gamut.cli.data;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
-import dev.gamut.backup.item.ItemLines;
+import dev.gamut.backup.item.ExportLineWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
@@ -131,7 +131,7 @@ public final class ExportCommand extends DataCommand.OfTable {
     boolean expires = table.spec().ttlMillis() > 0;
     Consumer<Reply.Row> each =
         row -> {
-          out.println(ItemLines.ofExport(row, expires));
+          out.println(ExportLineWriter.ofExport(row, expires));
           count++;
           if (count % SHOWN_EVERY == 0) {
             showProgress();

@@ -1,6 +1,6 @@
 package dev.gamut.cli.data;
 
-import dev.gamut.backup.item.ItemFields;
+import dev.gamut.backup.item.ExportedItemFields;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
@@ -192,8 +192,8 @@ public final class GetCommand extends DataCommand.OfTable {
     if (item != null) {
       if (output.isJson()) {
         Map<String, Object> fields = new LinkedHashMap<>();
-        ItemFields.put(fields, key);
-        ItemFields.put(fields, item, false);
+        ExportedItemFields.put(fields, key);
+        ExportedItemFields.put(fields, item, false);
         if (receipt != null && show) {
           fields.put("receipt", Replies.map(receipt));
         }

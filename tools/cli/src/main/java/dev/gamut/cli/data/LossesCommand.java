@@ -3,7 +3,7 @@ package dev.gamut.cli.data;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.admin.LostWrites.Overwrite;
-import dev.gamut.backup.item.ItemFields;
+import dev.gamut.backup.item.ExportedItemFields;
 import dev.gamut.backup.item.LostWrite;
 import dev.gamut.backup.item.LostWrite.Ledger;
 import dev.gamut.backup.item.LostWrite.State;
@@ -192,11 +192,11 @@ public final class LossesCommand extends DataCommand {
     Value value = loss.lost().value();
     Version version = loss.lost().version();
     String written = LedgerNotes.time(version.time().millis());
-    ItemFields.put(fields, loss.key());
+    ExportedItemFields.put(fields, loss.key());
     if (value.isTombstone()) {
       fields.put("deleted", true);
     } else {
-      ItemFields.put(fields, value);
+      ExportedItemFields.put(fields, value);
     }
     fields.put("version", version.token());
     fields.put("writtenAt", written);

@@ -1,6 +1,6 @@
 package dev.gamut.cli.data;
 
-import dev.gamut.backup.item.ItemFields;
+import dev.gamut.backup.item.ExportedItemFields;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Json;
 import dev.gamut.base.NodeId;
@@ -141,7 +141,7 @@ public final class Replies {
 
   /// Text where it is text, Base64 where it is not.
   static String text(Bytes bytes) {
-    return ItemFields.text(bytes);
+    return ExportedItemFields.text(bytes);
   }
 
   /// On a line beside others. A text that looks like Base64, as `base64:AAAA`, has `text:` before
@@ -151,7 +151,7 @@ public final class Replies {
     boolean isAmbiguous = text.startsWith("text:") || text.startsWith("base64:");
     return isAmbiguous
             && MARKED.matcher(text).lookingAt()
-            && ItemFields.utf8(bytes.toByteArray()) != null
+            && ExportedItemFields.utf8(bytes.toByteArray()) != null
         ? "text:" + text
         : text;
   }
@@ -168,7 +168,7 @@ public final class Replies {
 
   /// Of a value, the same.
   public static String shown(Value value) {
-    return ItemFields.isDocument(value)
+    return ExportedItemFields.isDocument(value)
         ? Json.oneLine(text(value.bytes()))
         : Text.visible(marked(value.bytes()));
   }
@@ -176,7 +176,7 @@ public final class Replies {
   /// Whether it is to be printed as lines: a file with zeros may be UTF-8 and still no text.
   static boolean isText(Value value) {
     byte[] bytes = value.bytes().toByteArray();
-    return ItemFields.utf8(bytes) != null && Bytes.wrap(bytes).toUtf8().indexOf('\0') < 0;
+    return ExportedItemFields.utf8(bytes) != null && Bytes.wrap(bytes).toUtf8().indexOf('\0') < 0;
   }
 
   /// The value on one line; several values a line each, and how to replace them.
@@ -188,7 +188,7 @@ public final class Replies {
       int size = value.bytes().length();
       return isTerminal
               && size > SHOWN_BYTES_MAX
-              && ItemFields.utf8(value.bytes().toByteArray()) == null
+              && ExportedItemFields.utf8(value.bytes().toByteArray()) == null
           ? Text.format("%s… (%,d bytes)", text(value.bytes().slice(0, SHOWN_BYTES_MAX)), size)
           : shown(value);
     }

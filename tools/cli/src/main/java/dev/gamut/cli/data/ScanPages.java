@@ -1,7 +1,7 @@
 package dev.gamut.cli.data;
 
 import dev.gamut.admin.PartitionView;
-import dev.gamut.backup.item.ItemFields;
+import dev.gamut.backup.item.ExportedItemFields;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -189,7 +189,7 @@ public final class ScanPages {
 
   static void say(OutputOptions output, Reply.Row row) {
     if (output.isJson()) {
-      output.say("", ItemFields.of(row, false));
+      output.say("", ExportedItemFields.of(row, false));
     } else {
       String value = Replies.text(row.item(), output.isShown());
       output.say(Replies.shown(row.key()) + "\t" + value, Map.of());

@@ -7,7 +7,7 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.gateway.ApiException;
 import dev.gamut.gateway.http.TransactionJson;
-import dev.gamut.importing.records.RecordFile;
+import dev.gamut.importing.records.ImportInputFile;
 import dev.gamut.model.Limits;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Refusal;
@@ -71,7 +71,7 @@ public final class TransactionCommand extends DataCommand {
   }
 
   private Call.Transact read() throws IOException {
-    byte[] json = RecordFile.wholeText(file, 2 * Limits.TRANSACTION_SIZE_MAX);
+    byte[] json = ImportInputFile.wholeText(file, 2 * Limits.TRANSACTION_SIZE_MAX);
     try {
       return TransactionJson.read(json, connection.timeoutNanos());
     } catch (ApiException wrong) {

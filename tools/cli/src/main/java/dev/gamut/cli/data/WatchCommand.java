@@ -1,6 +1,6 @@
 package dev.gamut.cli.data;
 
-import dev.gamut.backup.item.ItemFields;
+import dev.gamut.backup.item.ExportedItemFields;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.Json;
 import dev.gamut.cli.CommandException;
@@ -161,7 +161,7 @@ public final class WatchCommand extends DataCommand.OfTable {
       return;
     }
     Map<String, Object> fields = new LinkedHashMap<>();
-    ItemFields.put(fields, change.key());
+    ExportedItemFields.put(fields, change.key());
     if (change.siblings().isEmpty()) {
       fields.put(change.isExpiry() ? "expired" : "deleted", true);
     }
@@ -181,9 +181,9 @@ public final class WatchCommand extends DataCommand.OfTable {
   /// @param seen what a write that hands it back replaces; several values have it with them
   private static void put(Map<String, Object> fields, List<Item.Sibling> values, Frontier seen) {
     if (values.size() == 1) {
-      ItemFields.put(fields, values.getFirst().value());
+      ExportedItemFields.put(fields, values.getFirst().value());
     } else if (!values.isEmpty()) {
-      ItemFields.put(fields, new Item(values, seen), false);
+      ExportedItemFields.put(fields, new Item(values, seen), false);
     }
   }
 

@@ -1,10 +1,10 @@
 package dev.gamut.cli.diagnosis;
 
-import dev.gamut.admin.Demand;
-import dev.gamut.admin.Demand.Cause;
+import dev.gamut.admin.HealthRemedy;
 import dev.gamut.admin.ObservedCluster;
 import dev.gamut.admin.PartitionView;
-import dev.gamut.admin.Remedy;
+import dev.gamut.admin.ReplicaRequirement;
+import dev.gamut.admin.ReplicaRequirement.Cause;
 import dev.gamut.base.NameSuggestions;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
@@ -36,11 +36,11 @@ public final class Diagnosis {
       EnumSet.of(
           Refusal.UNAVAILABLE, Refusal.READ_ONLY, Refusal.NO_SUCH_TABLE, Refusal.LEVEL_NOT_OFFERED);
 
-  private final Demand demand;
+  private final ReplicaRequirement demand;
   private final ObservedCluster facts;
   private final String dataOption;
 
-  Diagnosis(Demand demand, ObservedCluster facts, String dataOption) {
+  Diagnosis(ReplicaRequirement demand, ObservedCluster facts, String dataOption) {
     this.demand = demand;
     this.facts = facts;
     this.dataOption = dataOption;
@@ -67,7 +67,7 @@ public final class Diagnosis {
       Cause cause = demand.unmet(facts, dataOption);
       return cause == null
           ? failure
-          : failure.adding(cause.what() + ". " + Remedy.toText(cause.remedies()));
+          : failure.adding(cause.what() + ". " + HealthRemedy.toText(cause.remedies()));
     }
     CommandException cause =
         switch (refusal) {
@@ -89,7 +89,7 @@ public final class Diagnosis {
     Cause unmet = demand.unmet(facts, dataOption);
     return unmet == null
         ? leaderless()
-        : CommandException.unavailable(unmet.what(), Remedy.toText(unmet.remedies()));
+        : CommandException.unavailable(unmet.what(), HealthRemedy.toText(unmet.remedies()));
   }
 
   /// Enough replicas answer, and have not elected a leader.
@@ -178,7 +178,7 @@ public final class Diagnosis {
 
   /// What a command needs, read off the names of its parameters, which are the same in all
   /// commands.
-  private static Demand demandOf(CommandSpec command) {
+  private static ReplicaRequirement demandOf(CommandSpec command) {
     String table = null;
     for (ArgSpec parameter : command.positionalParameters()) {
       if (parameter.paramLabel().equals("TABLE") && parameter.getValue() instanceof String one) {
@@ -188,12 +188,12 @@ public final class Diagnosis {
     OptionSpec write = requestQuorum(command, "-W");
     OptionSpec read = requestQuorum(command, "-R");
     OptionSpec quorum = write == null ? read : write;
-    Demand.Access access =
+    ReplicaRequirement.Access access =
         write != null
-            ? Demand.Access.WRITE
-            : read != null ? Demand.Access.READ : Demand.Access.SCAN;
+            ? ReplicaRequirement.Access.WRITE
+            : read != null ? ReplicaRequirement.Access.READ : ReplicaRequirement.Access.SCAN;
     Integer asked = quorum == null ? null : quorum.getValue();
-    return new Demand(table, access, asked == null ? 0 : asked);
+    return new ReplicaRequirement(table, access, asked == null ? 0 : asked);
   }
 
   /// Ignores the table settings of the same names, which are text options.

@@ -1,7 +1,7 @@
 package dev.gamut.cli.importing;
 
-import dev.gamut.importing.records.FileSettings;
-import dev.gamut.importing.records.FileSettings.Format;
+import dev.gamut.importing.records.ImportFileSettings;
+import dev.gamut.importing.records.ImportFileSettings.Format;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +58,7 @@ public final class FileOptions {
   private List<String> numbers = new ArrayList<>();
 
   /// Returns the values of the options.
-  public FileSettings settings() {
-    return new FileSettings(format, encoding, delimiter, columns, decimal, texts, numbers);
+  public ImportFileSettings settings() {
+    return new ImportFileSettings(format, encoding, delimiter, columns, decimal, texts, numbers);
   }
 }

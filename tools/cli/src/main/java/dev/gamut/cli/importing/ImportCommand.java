@@ -16,19 +16,19 @@ import dev.gamut.cli.data.Tables;
 import dev.gamut.cli.data.TypedValues;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.snapshot.ClusterClient;
+import dev.gamut.importing.AdaptiveImportWriter;
+import dev.gamut.importing.DuplicateKeyDetector;
 import dev.gamut.importing.ImportException;
+import dev.gamut.importing.ImportMergedReader;
 import dev.gamut.importing.ImportRun;
 import dev.gamut.importing.ImportRun.Rejects;
-import dev.gamut.importing.KeySample;
-import dev.gamut.importing.MergedReads;
-import dev.gamut.importing.MissingCollections;
-import dev.gamut.importing.RedisCollections;
-import dev.gamut.importing.RepeatedKeys;
-import dev.gamut.importing.TableWriter;
-import dev.gamut.importing.records.FileEntry;
+import dev.gamut.importing.RedisCollectionGuard;
+import dev.gamut.importing.RedisCollectionImporter;
+import dev.gamut.importing.SplitPointSampler;
+import dev.gamut.importing.records.ImportInputFile;
+import dev.gamut.importing.records.ImportRecord;
 import dev.gamut.importing.records.InputException;
 import dev.gamut.importing.records.JsonDocuments;
-import dev.gamut.importing.records.RecordFile;
 import dev.gamut.model.ItemConversion;
 import dev.gamut.model.Limits;
 import dev.gamut.model.Outcome;
@@ -153,7 +153,7 @@ public final class ImportCommand extends DataCommand.OfTable {
           "cannot save rejected lines to " + rejected + ": the location is not writable",
           "Specify a different file with --rejects.");
     }
-    try (RecordFile source = open()) {
+    try (ImportInputFile source = open()) {
       requireApart(rejected);
       requireKeys(source);
       if (!source.note().isEmpty()) {
@@ -162,7 +162,7 @@ public final class ImportCommand extends DataCommand.OfTable {
       Table known = Tables.find(client, tableName, connection.timeoutNanos());
       InitialSplit split = new InitialSplit(client, known, connection.timeoutNanos(), output);
       if (split.isDue()) {
-        KeySample sample = sample(source);
+        SplitPointSampler sample = sample(source);
         // Without a valid key, nothing is imported, and the next import splits the table.
         if (!sample.isEmpty()) {
           split.apply(sample.splitPoints(split.partitions()));
@@ -172,15 +172,15 @@ public final class ImportCommand extends DataCommand.OfTable {
     }
   }
 
-  private RecordFile open() throws IOException {
-    return new RecordFile(file, options.settings(), keyField);
+  private ImportInputFile open() throws IOException {
+    return new ImportInputFile(file, options.settings(), keyField);
   }
 
   /// When no record at the beginning has the field, the name is wrong.
-  private void requireKeys(RecordFile source) throws IOException {
-    List<FileEntry> first = new ArrayList<>();
+  private void requireKeys(ImportInputFile source) throws IOException {
+    List<ImportRecord> first = new ArrayList<>();
     source.lookAhead(CHECKED_BYTES, first::add);
-    for (FileEntry entry : first) {
+    for (ImportRecord entry : first) {
       if (ExportedItem.parse(entry.text()) != null
           || !JsonDocuments.keyOf(entry.text(), source.keyField(), null).isWithoutField()) {
         return;
@@ -198,7 +198,7 @@ public final class ImportCommand extends DataCommand.OfTable {
 
   /// Rejects begin with an empty file: that must not be what is read.
   private void requireApart(Path rejected) throws IOException {
-    if (!RecordFile.isReadOnce(file)
+    if (!ImportInputFile.isReadOnce(file)
         && Files.exists(rejected)
         && Files.isSameFile(file, rejected)) {
       throw CommandException.usage(
@@ -207,28 +207,29 @@ public final class ImportCommand extends DataCommand.OfTable {
     }
   }
 
-  private ExitCode copy(TcpClient client, TableSpec spec, RecordFile source, Path rejected)
+  private ExitCode copy(TcpClient client, TableSpec spec, ImportInputFile source, Path rejected)
       throws IOException, InterruptedException {
     long timeout = connection.timeoutNanos();
     ClusterClient calls = connection.calls(client);
     try (Rejects rejects =
             new Rejects(
                 rejected, source.head(), source::line, e -> OutputException.of(rejected, e));
-        MergedReads sites =
+        ImportMergedReader sites =
             ifAbsent || ItemConversion.counts(spec) ? openMergedReads(client, spec) : null) {
       ImportRun.Plan plan =
           new ImportRun.Plan(
               source.keyField(), sortField, PATIENCE_TIMES * timeout, ttlMillis(), ifAbsent);
-      RedisCollections writer =
-          new RedisCollections(
-              new TableWriter(calls, tableName, timeout, sites, ifAbsent),
+      RedisCollectionGuard writer =
+          new RedisCollectionGuard(
+              new AdaptiveImportWriter(calls, tableName, timeout, sites, ifAbsent),
               calls,
               tableName,
               timeout,
               ifAbsent);
       ImportRun run = new ImportRun(writer, plan, rejects, output::progress);
       try (Interruption _ = new Interruption(() -> sayInterrupted(run, writer, rejects));
-          MissingCollections missing = new MissingCollections(calls, tableName, timeout)) {
+          RedisCollectionImporter missing =
+              new RedisCollectionImporter(calls, tableName, timeout)) {
         copy(source, run, ifAbsent ? missing : ImportRun.Deferral.NONE);
         missing.write(run, source.share());
       } catch (InputException stopped) {
@@ -257,9 +258,9 @@ public final class ImportCommand extends DataCommand.OfTable {
   }
 
   /// Returns null if the table does not need such reads.
-  private @Nullable MergedReads openMergedReads(TcpClient client, TableSpec spec)
+  private @Nullable ImportMergedReader openMergedReads(TcpClient client, TableSpec spec)
       throws IOException, InterruptedException {
-    if (!MergedReads.areNeededFor(spec)) {
+    if (!ImportMergedReader.areNeededFor(spec)) {
       return null;
     }
     long timeoutNanos = connection.timeoutNanos();
@@ -267,7 +268,7 @@ public final class ImportCommand extends DataCommand.OfTable {
     Table table = client.catalog(timeoutNanos).table(spec.name());
     return table == null
         ? null
-        : new MergedReads(connection.calls(connection.openIn("")), table, timeoutNanos);
+        : new ImportMergedReader(connection.calls(connection.openIn("")), table, timeoutNanos);
   }
 
   private static CommandException translate(ImportException failure) {
@@ -282,7 +283,7 @@ public final class ImportCommand extends DataCommand.OfTable {
         : Value.bytes(Bytes.EMPTY).expiringAfter(TypedValues.ttl(ttl)).ttlMillis();
   }
 
-  private static String soFar(ImportRun run, RedisCollections writer) {
+  private static String soFar(ImportRun run, RedisCollectionGuard writer) {
     if (writer.hasCollections()) {
       return Text.format(
           "%,d records were written, so large Redis collections may be incomplete. Import the file"
@@ -296,7 +297,7 @@ public final class ImportCommand extends DataCommand.OfTable {
   }
 
   /// When the process is told to end, as by Ctrl-C.
-  private void sayInterrupted(ImportRun run, RedisCollections writer, Rejects rejects) {
+  private void sayInterrupted(ImportRun run, RedisCollectionGuard writer, Rejects rejects) {
     output.progress("interrupted: " + soFar(run, writer));
     try {
       rejects.close();
@@ -308,7 +309,7 @@ public final class ImportCommand extends DataCommand.OfTable {
   /// Uses a private temporary directory for input in a read-only location, such as a mounted
   /// volume.
   static Path defaultRejects(Path input) {
-    Path usual = Path.of(RecordFile.isReadOnce(input) ? "import.rejects" : input + ".rejects");
+    Path usual = Path.of(ImportInputFile.isReadOnce(input) ? "import.rejects" : input + ".rejects");
     if (isInWritableDirectory(usual)) {
       return usual;
     }
@@ -328,11 +329,11 @@ public final class ImportCommand extends DataCommand.OfTable {
 
   /// Of a file all of it, which is read twice. What comes from elsewhere can be read only once: a
   /// part that fits in memory, and often that is all.
-  private KeySample sample(RecordFile source) throws IOException {
-    KeySample sample = new KeySample(1);
-    if (!RecordFile.isReadOnce(file)) {
-      try (RecordFile before = open()) {
-        for (FileEntry entry = before.next(); entry != null; entry = before.next()) {
+  private SplitPointSampler sample(ImportInputFile source) throws IOException {
+    SplitPointSampler sample = new SplitPointSampler(1);
+    if (!ImportInputFile.isReadOnce(file)) {
+      try (ImportInputFile before = open()) {
+        for (ImportRecord entry = before.next(); entry != null; entry = before.next()) {
           sampleKey(entry, source.keyField(), sample);
         }
       }
@@ -345,7 +346,7 @@ public final class ImportCommand extends DataCommand.OfTable {
     return sample;
   }
 
-  private void sampleKey(FileEntry entry, String field, KeySample sample) {
+  private void sampleKey(ImportRecord entry, String field, SplitPointSampler sample) {
     ExportedItem item = ExportedItem.parse(entry.text());
     String key = item == null ? JsonDocuments.keyOf(entry.text(), field, sortField).key() : null;
     Bytes bytes =
@@ -355,10 +356,10 @@ public final class ImportCommand extends DataCommand.OfTable {
     }
   }
 
-  private void copy(RecordFile source, ImportRun run, ImportRun.Deferral deferral)
+  private void copy(ImportInputFile source, ImportRun run, ImportRun.Deferral deferral)
       throws IOException, InterruptedException {
     long next = System.nanoTime() + PROGRESS_NANOS;
-    for (FileEntry entry = next(source, run); entry != null; entry = next(source, run)) {
+    for (ImportRecord entry = next(source, run); entry != null; entry = next(source, run)) {
       run.add(entry, source.share(), deferral);
       if (System.nanoTime() - next >= 0) {
         next += PROGRESS_NANOS;
@@ -370,7 +371,7 @@ public final class ImportCommand extends DataCommand.OfTable {
   }
 
   /// Where the file turns out to be unreadable, what came before is written all the same.
-  private static @Nullable FileEntry next(RecordFile source, ImportRun run)
+  private static @Nullable ImportRecord next(ImportInputFile source, ImportRun run)
       throws IOException, InterruptedException {
     try {
       return source.next();
@@ -408,7 +409,7 @@ public final class ImportCommand extends DataCommand.OfTable {
     output.sayDone(text, fields);
   }
 
-  private String replaced(RepeatedKeys repeated) {
+  private String replaced(DuplicateKeyDetector repeated) {
     return Text.format(
         "%,d of them overwrote earlier records in this file with the same %s: %s%s",
         repeated.replaced(),

@@ -11,7 +11,7 @@ import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.index.IndexRows;
 import dev.gamut.client.core.index.IndexState;
-import dev.gamut.jobs.lease.BuildProgress;
+import dev.gamut.jobs.lease.BackfillProgress;
 import dev.gamut.model.GlobalIndex;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Item;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param knownMillis up to when it has all changes; 0 while it is built
 /// @param building how far that is; null when it is built or nothing is known
-record GlobalProgress(IndexSpec index, long knownMillis, @Nullable BuildProgress building) {
+record GlobalProgress(IndexSpec index, long knownMillis, @Nullable BackfillProgress building) {
   /// While nothing changes an index says every five seconds that it has everything.
   private static final long QUIET_MILLIS = 8_000;
 
@@ -45,13 +45,13 @@ record GlobalProgress(IndexSpec index, long knownMillis, @Nullable BuildProgress
     throw Replies.unexpected(reply);
   }
 
-  private static @Nullable BuildProgress building(
+  private static @Nullable BackfillProgress building(
       TcpClient client, String rows, ReadTerms terms, long build)
       throws InterruptedException, MalformedException {
     Reply reply = client.ask(new Call.Get(rows, IndexRows.PROGRESS, terms));
-    BuildProgress found =
+    BackfillProgress found =
         reply instanceof Reply.Read(Item item, _) && item != null
-            ? BuildProgress.of(item.single().value().bytes())
+            ? BackfillProgress.of(item.single().value().bytes())
             : null;
     return found != null && found.build() == build ? found : null;
   }

@@ -8,7 +8,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
 import dev.gamut.iosystem.disk.DurableFile;
 import dev.gamut.server.config.ConfigException;
-import dev.gamut.server.config.Fields;
+import dev.gamut.server.config.ConfigJsonFields;
 import dev.gamut.server.config.KeyAliases;
 import dev.gamut.server.config.MemberAddress;
 import dev.gamut.server.config.NodeConfigFile;
@@ -48,7 +48,7 @@ public record ClusterFile(
 
   public static ClusterFile read(Path folder) throws IOException {
     Path file = folder.resolve(NAME);
-    Fields fields = Fields.read(file);
+    ConfigJsonFields fields = ConfigJsonFields.read(file);
     KeyAliases.replace(fields);
     int format = fields.integer("format");
     if (format != FORMAT) {
@@ -61,7 +61,7 @@ public record ClusterFile(
     fields.allow(List.of("format", "clusterId", "nodes", "loops", "memoryMebibytes"));
     List<MemberAddress> members = new ArrayList<>();
     try {
-      for (Fields node : fields.list("nodes")) {
+      for (ConfigJsonFields node : fields.list("nodes")) {
         members.add(NodeConfigFile.readMember(node));
       }
       return new ClusterFile(

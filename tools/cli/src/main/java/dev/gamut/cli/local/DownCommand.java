@@ -9,7 +9,7 @@ import dev.gamut.cli.OutputOptions;
 import dev.gamut.cli.Terminal;
 import dev.gamut.cli.certificate.CertificateFolder;
 import dev.gamut.cli.local.LocalCluster.FolderLock;
-import dev.gamut.iosystem.program.Programs.Folders;
+import dev.gamut.iosystem.program.ExternalPrograms.Folders;
 import dev.gamut.server.config.SiteLinksFile;
 import java.io.BufferedReader;
 import java.io.IOException;

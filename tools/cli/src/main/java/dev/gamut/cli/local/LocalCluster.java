@@ -15,11 +15,11 @@ import dev.gamut.gateway.redis.RedisConfig;
 import dev.gamut.io.Credentials;
 import dev.gamut.iosystem.RealClientWorld;
 import dev.gamut.iosystem.disk.DurableFile;
-import dev.gamut.iosystem.network.SiteLinks;
-import dev.gamut.iosystem.program.Programs.Folders;
+import dev.gamut.iosystem.network.SiteLinkEmulation;
+import dev.gamut.iosystem.program.ExternalPrograms.Folders;
 import dev.gamut.model.Priority;
 import dev.gamut.server.BootstrapFile;
-import dev.gamut.server.SiteLinksFollower;
+import dev.gamut.server.SiteLinksFileWatcher;
 import dev.gamut.server.config.LogConfig;
 import dev.gamut.server.config.MemberAddress;
 import dev.gamut.server.config.MemoryPlan;
@@ -209,7 +209,9 @@ public final class LocalCluster {
     return TcpClient.of(
         config(priority).withSite(site),
         NodeConfig.clusterUuid(file.clusterId()),
-        site.isEmpty() ? SiteLinks.NONE : SiteLinksFollower.start(folder, site, file.members()),
+        site.isEmpty()
+            ? SiteLinkEmulation.NONE
+            : SiteLinksFileWatcher.start(folder, site, file.members()),
         credentials);
   }
 
@@ -228,7 +230,7 @@ public final class LocalCluster {
         options.inSite(site),
         RealClientWorld.open(
             NodeConfig.clusterUuid(file.clusterId()),
-            SiteLinksFollower.start(folder, site, file.members())));
+            SiteLinksFileWatcher.start(folder, site, file.members())));
   }
 
   private ClientConfig config(Priority priority) {

@@ -9,7 +9,7 @@ import dev.gamut.cli.certificate.Holder;
 import dev.gamut.cli.local.LocalCluster.FolderLock;
 import dev.gamut.client.core.Call;
 import dev.gamut.iosystem.disk.DurableFile;
-import dev.gamut.iosystem.program.Programs.Folders;
+import dev.gamut.iosystem.program.ExternalPrograms.Folders;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
 import dev.gamut.server.config.MemberAddress;

@@ -1,6 +1,6 @@
 package dev.gamut.cli.local;
 
-import dev.gamut.admin.NodeNotes;
+import dev.gamut.admin.NodeStatusAnnotations;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ConnectionOptions;
 import dev.gamut.cli.ExitCode;
@@ -34,7 +34,7 @@ public final class NodeListCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     ClusterView view = observe();
-    NodeNotes notes = new NodeNotes(view.facts());
+    NodeStatusAnnotations notes = new NodeStatusAnnotations(view.facts());
     List<String> lines =
         view.nodes().stream().map(node -> node.toText() + notes.toText(node.id())).toList();
     Map<String, Object> fields = view.toMap(null);

@@ -11,7 +11,7 @@ import dev.gamut.server.config.MemoryPlan;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.config.NodeConfigFile;
 import dev.gamut.server.config.NodeOptions;
-import dev.gamut.server.config.Setting;
+import dev.gamut.server.config.ServeSetting;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -216,7 +216,7 @@ public final class ServeCommand implements Callable<Integer> {
     }
 
     List<String> command(Path config, MemoryPlan memory) throws IOException {
-      return command(List.of(Setting.CONFIG.flag(), config.toString()), memory);
+      return command(List.of(ServeSetting.CONFIG.flag(), config.toString()), memory);
     }
 
     /// Returns the command prefix that keeps glibc's `malloc` from retaining freed memory. With

@@ -1,12 +1,12 @@
 package dev.gamut.cli.local;
 
-import dev.gamut.server.config.Setting;
+import dev.gamut.server.config.ServeSetting;
 import java.util.EnumMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// The flags of `gamut serve`, one for each [Setting], which validates the value.
+/// The flags of `gamut serve`, one for each [ServeSetting], which validates the value.
 final class ServeOptions {
   @Option(
       names = "--seeds",
@@ -159,34 +159,35 @@ final class ServeOptions {
   private @Nullable String shutdownDelay;
 
   /// Returns the flags that were given.
-  Map<Setting, String> flags() {
-    Map<Setting, String> flags = new EnumMap<>(Setting.class);
-    put(flags, Setting.SEEDS, seeds);
-    put(flags, Setting.SINGLE_NODE, singleNode ? "true" : null);
-    put(flags, Setting.CONFIG, config);
-    put(flags, Setting.HOST, host);
-    put(flags, Setting.LISTEN, listen);
-    put(flags, Setting.PORT, port);
-    put(flags, Setting.HTTP_PORT, httpPort);
-    put(flags, Setting.MOVED_FROM, movedFrom);
-    put(flags, Setting.REDIS_PORT, redisPort);
-    put(flags, Setting.REDIS_DATABASES, redisDatabases);
-    put(flags, Setting.SITE, site);
-    put(flags, Setting.DATA_DIRECTORY, dataDirectory);
-    put(flags, Setting.MEMORY, memory);
-    put(flags, Setting.LOOPS, loops);
-    put(flags, Setting.TLS, tls);
-    put(flags, Setting.TLS_ACCEPT_PLAIN, tlsAcceptPlain ? "true" : null);
-    put(flags, Setting.ALLOWED_ORIGINS, allowedOrigins);
-    put(flags, Setting.LOG_FILE, logFile);
-    put(flags, Setting.LOG_FILE_SIZE, logFileSize);
-    put(flags, Setting.LOG_FILE_COUNT, logFileCount);
-    put(flags, Setting.LOG_FORMAT, logFormat);
-    put(flags, Setting.SHUTDOWN_DELAY, shutdownDelay);
+  Map<ServeSetting, String> flags() {
+    Map<ServeSetting, String> flags = new EnumMap<>(ServeSetting.class);
+    put(flags, ServeSetting.SEEDS, seeds);
+    put(flags, ServeSetting.SINGLE_NODE, singleNode ? "true" : null);
+    put(flags, ServeSetting.CONFIG, config);
+    put(flags, ServeSetting.HOST, host);
+    put(flags, ServeSetting.LISTEN, listen);
+    put(flags, ServeSetting.PORT, port);
+    put(flags, ServeSetting.HTTP_PORT, httpPort);
+    put(flags, ServeSetting.MOVED_FROM, movedFrom);
+    put(flags, ServeSetting.REDIS_PORT, redisPort);
+    put(flags, ServeSetting.REDIS_DATABASES, redisDatabases);
+    put(flags, ServeSetting.SITE, site);
+    put(flags, ServeSetting.DATA_DIRECTORY, dataDirectory);
+    put(flags, ServeSetting.MEMORY, memory);
+    put(flags, ServeSetting.LOOPS, loops);
+    put(flags, ServeSetting.TLS, tls);
+    put(flags, ServeSetting.TLS_ACCEPT_PLAIN, tlsAcceptPlain ? "true" : null);
+    put(flags, ServeSetting.ALLOWED_ORIGINS, allowedOrigins);
+    put(flags, ServeSetting.LOG_FILE, logFile);
+    put(flags, ServeSetting.LOG_FILE_SIZE, logFileSize);
+    put(flags, ServeSetting.LOG_FILE_COUNT, logFileCount);
+    put(flags, ServeSetting.LOG_FORMAT, logFormat);
+    put(flags, ServeSetting.SHUTDOWN_DELAY, shutdownDelay);
     return flags;
   }
 
-  private static void put(Map<Setting, String> flags, Setting setting, @Nullable String value) {
+  private static void put(
+      Map<ServeSetting, String> flags, ServeSetting setting, @Nullable String value) {
     if (value != null) {
       flags.put(setting, value);
     }

@@ -6,8 +6,8 @@ import dev.gamut.cli.data.Replies;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Level;
-import dev.gamut.wire.SlowDetails;
-import dev.gamut.wire.SlowDetails.Wait;
+import dev.gamut.wire.SlowRequestDetails;
+import dev.gamut.wire.SlowRequestDetails.Wait;
 import java.util.List;
 import java.util.Map;
 
@@ -30,7 +30,7 @@ record SlowRequestsView(List<SlowRequests.Entry> all) {
         slow.millis(), slow.operation(), slow.table(), key(slow), slow.node(), details);
   }
 
-  private static String text(SlowDetails details) {
+  private static String text(SlowRequestDetails details) {
     String level = details.asked().equals(Level.OF_TABLE) ? "" : ", requested " + details.asked();
     String given = details.given() == null ? "" : ", served " + Text.label(details.given());
     return details.waitedFor() == null

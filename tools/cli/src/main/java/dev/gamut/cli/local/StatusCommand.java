@@ -4,14 +4,14 @@ import dev.gamut.admin.BackupScheduleView;
 import dev.gamut.admin.ClusterHealth;
 import dev.gamut.admin.ClusterHealth.Cut;
 import dev.gamut.admin.MigrationView;
-import dev.gamut.admin.NodeNotes;
+import dev.gamut.admin.NodeStatusAnnotations;
 import dev.gamut.admin.ObservedCluster;
-import dev.gamut.admin.OpenCluster;
 import dev.gamut.admin.PartitionView;
 import dev.gamut.admin.ReplacedTableView;
+import dev.gamut.admin.SiteFailureAnalysis;
 import dev.gamut.admin.SiteLag;
-import dev.gamut.admin.SiteSpread;
 import dev.gamut.admin.TableText;
+import dev.gamut.admin.UnencryptedClusterWarning;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ConnectionOptions;
@@ -294,8 +294,9 @@ public final class StatusCommand implements Callable<Integer> {
           catalog == null ? "" : Text.format("%016x", catalog.cluster().getLeastSignificantBits());
       List<String> warnings = new ArrayList<>();
       if (catalog != null) {
-        warnings.addAll(isEncrypted ? List.of() : OpenCluster.warnings(catalog.members()));
-        warnings.addAll(SiteSpread.warnings(catalog));
+        warnings.addAll(
+            isEncrypted ? List.of() : UnencryptedClusterWarning.warnings(catalog.members()));
+        warnings.addAll(SiteFailureAnalysis.warnings(catalog));
       }
       return new ClusterView(
           name, null, nodes, List.of(), facts, ClusterHealth.of(facts, serverOption), warnings);
@@ -343,7 +344,7 @@ public final class StatusCommand implements Callable<Integer> {
       Instant now = Instant.now();
       List<String> lines = health(output, now);
       warnings.forEach(warning -> lines.add(output.styled("yellow", warning)));
-      NodeNotes notes = new NodeNotes(facts);
+      NodeStatusAnnotations notes = new NodeStatusAnnotations(facts);
       int siteColumns = nodes.stream().mapToInt(node -> node.site().length()).max().orElse(0);
       for (NodeView node : nodes) {
         lines.add(node.toRow(now, facts.status(node.id()), siteColumns) + notes.toText(node.id()));
@@ -432,7 +433,7 @@ public final class StatusCommand implements Callable<Integer> {
         if (status != null) {
           put(node, status);
         }
-        new NodeNotes(facts).put(view.id(), node);
+        new NodeStatusAnnotations(facts).put(view.id(), node);
         each.add(node);
       }
       fields.put("nodes", each);

@@ -13,7 +13,7 @@ import dev.gamut.io.Credentials;
 import dev.gamut.server.config.MemberAddress;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.config.SiteLinksFile;
-import dev.gamut.server.config.StoredLoops;
+import dev.gamut.server.config.StoredLoopCount;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -368,7 +368,7 @@ public final class UpCommand implements Callable<Integer> {
           Text.format(
               "Omit --loops, or specify %s. For any other number, create a cluster in another"
                   + " directory with --data, and restore a backup there.",
-              StoredLoops.choices(cluster.file().loops())));
+              StoredLoopCount.choices(cluster.file().loops())));
     }
     List<String> known = cluster.file().sites();
     boolean mayHaveMore = count != null && sites.containsAll(known);

@@ -3,7 +3,7 @@ package dev.gamut.cli.lock;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
 import dev.gamut.client.HeldLock;
-import dev.gamut.iosystem.program.Programs;
+import dev.gamut.iosystem.program.ExternalPrograms;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -264,7 +264,10 @@ public record LockedProgram(List<String> command) {
       Path gate = Path.of(System.getProperty("java.io.tmpdir"), "gamut-lock-" + UUID.randomUUID());
       Process shell =
           new ProcessBuilder(
-                  "sh", "-c", Programs.resource(ProgramGuard.class, "guard.sh"), gate.toString())
+                  "sh",
+                  "-c",
+                  ExternalPrograms.resource(ProgramGuard.class, "guard.sh"),
+                  gate.toString())
               .redirectError(ProcessBuilder.Redirect.DISCARD)
               .start();
       try (BufferedReader answer = shell.inputReader()) {

@@ -3,7 +3,7 @@ package dev.gamut.cli.sql;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.backup.repository.BackupSelector;
-import dev.gamut.backup.repository.SavedTables;
+import dev.gamut.backup.repository.BackupTableReader;
 import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.cli.ConnectionOptions;
 import dev.gamut.cli.TcpClient;
@@ -12,8 +12,8 @@ import dev.gamut.cli.backup.TimeOption;
 import dev.gamut.client.snapshot.ClusterSnapshot;
 import dev.gamut.model.Item;
 import dev.gamut.model.Table;
-import dev.gamut.sql.Source;
-import dev.gamut.sql.TableFile;
+import dev.gamut.sql.DuckDbTableFile;
+import dev.gamut.sql.SqlTableSource;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.ZonedDateTime;
@@ -23,13 +23,14 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Opens the [Source] that the options of `gamut sql` select.
+/// Opens the [SqlTableSource] that the options of `gamut sql` select.
 final class Sources {
   private Sources() {}
 
-  static Source ofCluster(ConnectionOptions connection) throws IOException, InterruptedException {
+  static SqlTableSource ofCluster(ConnectionOptions connection)
+      throws IOException, InterruptedException {
     TcpClient client = connection.open();
-    return new Source() {
+    return new SqlTableSource() {
       // The definitions that tables() last returned.
       private List<Table> tables = List.of();
 
@@ -40,14 +41,14 @@ final class Sources {
       }
 
       @Override
-      public List<String> read(Map<String, TableFile> files)
+      public List<String> read(Map<String, DuckDbTableFile> files)
           throws IOException, InterruptedException {
         List<Table> named =
             tables.stream().filter(table -> files.containsKey(table.name())).toList();
         try (ClusterSnapshot reader = new ClusterSnapshot(connection.calls(client))) {
           reader.open(named);
           for (Table table : named) {
-            TableFile file = requireNonNull(files.get(table.name()));
+            DuckDbTableFile file = requireNonNull(files.get(table.name()));
             for (ClusterSnapshot.Part part : reader.parts(table)) {
               part.read(
                   row -> {
@@ -74,7 +75,7 @@ final class Sources {
 
   /// @param id the start of a backup's id; null to choose the backup for each query
   /// @param cluster the value of `--source`, or null
-  static Source ofBackup(
+  static SqlTableSource ofBackup(
       String location,
       KeyOptions key,
       @Nullable String id,
@@ -83,16 +84,17 @@ final class Sources {
       Consumer<String> progress)
       throws IOException {
     ZonedDateTime time = at.time();
-    SavedTables saved =
-        new SavedTables(key.open(location, BackupStorage.Access.READ, progress), id, time, cluster);
-    return new Source() {
+    BackupTableReader saved =
+        new BackupTableReader(
+            key.open(location, BackupStorage.Access.READ, progress), id, time, cluster);
+    return new SqlTableSource() {
       @Override
       public List<String> tables() {
         return saved.names();
       }
 
       @Override
-      public List<String> read(Map<String, TableFile> files) throws IOException {
+      public List<String> read(Map<String, DuckDbTableFile> files) throws IOException {
         BackupSelector.Selection backup = saved.select(files.keySet());
         backup.skipped().forEach(progress);
         if (backup.isPoint()) {
@@ -100,7 +102,7 @@ final class Sources {
         } else if (!backup.skipped().isEmpty()) {
           progress.accept("reading backup " + backup.id() + "; --backup-id selects another");
         }
-        for (Map.Entry<String, TableFile> each : files.entrySet()) {
+        for (Map.Entry<String, DuckDbTableFile> each : files.entrySet()) {
           saved.read(backup, each.getKey(), each.getValue()::add);
         }
         List<String> missing = new ArrayList<>(backup.missing());

@@ -11,12 +11,12 @@ import dev.gamut.cli.Terminal;
 import dev.gamut.cli.backup.KeyOptions;
 import dev.gamut.cli.backup.SourceOption;
 import dev.gamut.cli.backup.TimeOption;
-import dev.gamut.sql.Queries;
 import dev.gamut.sql.QueryException;
-import dev.gamut.sql.Result;
 import dev.gamut.sql.ResultFile;
-import dev.gamut.sql.Source;
+import dev.gamut.sql.SqlQueryResult;
+import dev.gamut.sql.SqlQueryRunner;
 import dev.gamut.sql.SqlScript;
+import dev.gamut.sql.SqlTableSource;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -110,7 +110,7 @@ public final class SqlCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     ResultFile file = to == null ? null : ResultFile.of(to, isForSpreadsheet);
-    if (isForSpreadsheet && (file == null || file.encoding() != Result.Encoding.TEXT)) {
+    if (isForSpreadsheet && (file == null || file.encoding() != SqlQueryResult.Encoding.TEXT)) {
       throw CommandException.usage("--spreadsheet applies only to CSV files", "Add --to FILE.csv.");
     }
     if ((id != null || at.isGiven() || key.isGiven() || cluster.isGiven()) && backup == null) {
@@ -124,12 +124,12 @@ public final class SqlCommand implements Callable<Integer> {
               + option
               + " to query the cluster.");
     }
-    try (Source source =
+    try (SqlTableSource source =
             backup == null
                 ? Sources.ofCluster(connection)
                 : Sources.ofBackup(backup, key, id, at, cluster.cluster(), output::progress);
-        Queries queries =
-            new Queries(source, output::progress, isLarge ? Long.MAX_VALUE : BYTES_MAX)) {
+        SqlQueryRunner queries =
+            new SqlQueryRunner(source, output::progress, isLarge ? Long.MAX_VALUE : BYTES_MAX)) {
       if (query != null) {
         run(queries, query, file);
       } else if (Terminal.Stream.INPUT.isTerminal()) {
@@ -142,13 +142,14 @@ public final class SqlCommand implements Callable<Integer> {
     }
   }
 
-  private void run(Queries queries, String sql, @Nullable ResultFile file)
+  private void run(SqlQueryRunner queries, String sql, @Nullable ResultFile file)
       throws IOException, InterruptedException {
-    Result.Encoding printed = output.isJson() ? Result.Encoding.JSON : Result.Encoding.TEXT;
+    SqlQueryResult.Encoding printed =
+        output.isJson() ? SqlQueryResult.Encoding.JSON : SqlQueryResult.Encoding.TEXT;
     queries.run(sql, file == null ? printed : file.encoding(), result -> write(result, file));
   }
 
-  private void write(Result result, @Nullable ResultFile file) throws IOException {
+  private void write(SqlQueryResult result, @Nullable ResultFile file) throws IOException {
     if (file != null) {
       if (isFileWritten) {
         output.progress("warning: this result replaces the previous one in " + file.path());
@@ -170,7 +171,7 @@ public final class SqlCommand implements Callable<Integer> {
     }
   }
 
-  private void runOrExplain(Queries queries, String sql, @Nullable ResultFile file)
+  private void runOrExplain(SqlQueryRunner queries, String sql, @Nullable ResultFile file)
       throws IOException, InterruptedException {
     try {
       run(queries, sql, file);

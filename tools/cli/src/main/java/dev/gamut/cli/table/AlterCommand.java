@@ -1,6 +1,6 @@
 package dev.gamut.cli.table;
 
-import dev.gamut.admin.SiteSpread;
+import dev.gamut.admin.SiteFailureAnalysis;
 import dev.gamut.admin.TableText;
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Text;
@@ -225,7 +225,7 @@ final class AlterCommand extends DataCommand.OfTable {
 
   private List<String> warnings(Catalog catalog, Table table, TableSpec wanted) {
     List<String> warnings = new ArrayList<>(implied(table, wanted));
-    warnings.addAll(SiteSpread.warnings(catalog, wanted));
+    warnings.addAll(SiteFailureAnalysis.warnings(catalog, wanted));
     return warnings;
   }
 

@@ -1,8 +1,8 @@
 package dev.gamut.cli.table;
 
+import dev.gamut.admin.MigrationBehaviorChange;
 import dev.gamut.admin.MigrationView;
 import dev.gamut.admin.PartitionView;
-import dev.gamut.admin.TableDifference;
 import dev.gamut.admin.TableText;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
@@ -16,7 +16,7 @@ import dev.gamut.model.Key;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
 import dev.gamut.wire.KeyLoad;
-import dev.gamut.wire.LoadSplit;
+import dev.gamut.wire.LoadBasedSplit;
 import dev.gamut.wire.NodeStatus;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 /// @param firstLeftOver one of them; null for none
 record MigrationPlan(
     TableSpec wanted,
-    List<TableDifference> differences,
-    TableDifference.DiskNeed disk,
+    List<MigrationBehaviorChange> differences,
+    MigrationBehaviorChange.DiskNeed disk,
     List<NodeId> unreported,
     long leftOver,
     @Nullable Key firstLeftOver) {
@@ -66,8 +66,8 @@ record MigrationPlan(
     TableSpec wanted = asked.isCutLater() ? asked.cutAt(cuts) : asked;
     return new MigrationPlan(
         wanted,
-        TableDifference.of(table, wanted, nodes),
-        TableDifference.DiskNeed.of(table, wanted, catalog, nodes),
+        MigrationBehaviorChange.of(table, wanted, nodes),
+        MigrationBehaviorChange.DiskNeed.of(table, wanted, catalog, nodes),
         PartitionView.unreportedLeaders(table, members),
         survey == null ? 0 : survey.leftOver(),
         survey == null ? null : survey.firstLeftOver());
@@ -77,7 +77,7 @@ record MigrationPlan(
   private static List<Bytes> byLoad(Table table, List<NodeStatus> nodes, int count) {
     List<KeyLoad> loads = KeyLoad.of(nodes, table);
     long perSecond = loads.stream().mapToLong(KeyLoad::perSecond).sum();
-    List<Bytes> cuts = perSecond >= LOAD_MIN ? LoadSplit.cuts(loads, count) : List.of();
+    List<Bytes> cuts = perSecond >= LOAD_MIN ? LoadBasedSplit.cuts(loads, count) : List.of();
     return cuts.size() == count - 1 ? cuts : List.of();
   }
 
@@ -98,12 +98,12 @@ record MigrationPlan(
   }
 
   private String leftOverText() {
-    return TableDifference.leftOver(leftOver, wanted);
+    return MigrationBehaviorChange.leftOver(leftOver, wanted);
   }
 
   Map<String, Object> toMap() {
     Map<String, Object> fields = TableText.fields(wanted);
-    fields.put("differences", differences.stream().map(TableDifference::toMap).toList());
+    fields.put("differences", differences.stream().map(MigrationBehaviorChange::toMap).toList());
     fields.put("copyBytes", disk.bytes());
     fields.put("leftOver", leftOver);
     fields.put("unreported", unreported.stream().map(NodeId::toString).toList());
@@ -141,7 +141,7 @@ record MigrationPlan(
     }
     List<String> inTheWay = new ArrayList<>(disk.shortage());
     differences.stream()
-        .filter(TableDifference::isInTheWay)
+        .filter(MigrationBehaviorChange::isInTheWay)
         .forEach(each -> inTheWay.add(each.toText()));
     if (!inTheWay.isEmpty() && !isForced) {
       throw CommandException.refused(

@@ -2,7 +2,7 @@ package dev.gamut.cli.table;
 
 import dev.gamut.admin.DegradationView;
 import dev.gamut.admin.PartitionView;
-import dev.gamut.admin.SiteSpread;
+import dev.gamut.admin.SiteFailureAnalysis;
 import dev.gamut.admin.TableText;
 import dev.gamut.base.JsonFields;
 import dev.gamut.base.NameSuggestions;
@@ -133,7 +133,8 @@ public final class TableCommand implements Runnable {
       long version = client.change(new Call.CreateTable(spec, connection.timeoutNanos()));
       Map<String, Object> fields = TableText.fields(spec);
       fields.put("catalogVersion", version);
-      output.sayDone("created " + TableText.text(spec), fields, SiteSpread.warnings(catalog, spec));
+      output.sayDone(
+          "created " + TableText.text(spec), fields, SiteFailureAnalysis.warnings(catalog, spec));
       String notice = notice(spec);
       if (notice != null) {
         output.progress(notice);

@@ -15,7 +15,7 @@ import dev.gamut.model.ItemConversion;
 import dev.gamut.model.Key;
 import dev.gamut.model.KeySample;
 import dev.gamut.model.Level;
-import dev.gamut.wire.Intent;
+import dev.gamut.wire.RequestIntent;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +46,8 @@ final class TableSurvey {
               table,
               new ScanRange.All(),
               new PageRequest(PAGE_COUNT, PAGE_SIZE, resume),
-              new ReadTerms(Level.eventual(), false, timeoutNanos).withIntent(Intent.INTERNAL));
+              new ReadTerms(Level.eventual(), false, timeoutNanos)
+                  .withIntent(RequestIntent.INTERNAL));
       Reply.Page page =
           client.ask(new SliceScan(scan, Slice.ALL, !conversion.mayLeaveOver()), Reply.Page.class);
       page.rows().forEach(survey::add);

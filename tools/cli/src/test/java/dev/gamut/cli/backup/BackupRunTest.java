@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.backup.BackupException;
-import dev.gamut.backup.Platform;
+import dev.gamut.backup.BackupPlatform;
 import dev.gamut.backup.read.BackupRun;
-import dev.gamut.backup.read.IncrementalReads;
+import dev.gamut.backup.read.IncrementalTableBackup;
 import dev.gamut.backup.repository.ChunkWriter;
 import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.repository.Manifest.Status;
@@ -113,9 +113,9 @@ final class BackupRunTest {
       BackupRun run =
           new BackupRun(
               connection().calls(client),
-              Platform.SYSTEM,
+              BackupPlatform.SYSTEM,
               chunks,
-              new IncrementalReads(chunks, List.of(), ChunkWriter.Verify.size),
+              new IncrementalTableBackup(chunks, List.of(), ChunkWriter.Verify.size),
               () -> 0);
       Manifest manifest = run.run(List.of(), progress::add);
       itemsRead = run.items();

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.backup.item.ExportedItem;
-import dev.gamut.backup.item.KeptValue;
+import dev.gamut.backup.item.ValueWithExpiry;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
 import dev.gamut.cli.Run;
@@ -61,7 +61,7 @@ final class DeletedItemsTest {
     assertTrue(run.out().contains(counts), run.out());
   }
 
-  private Map<Key, List<KeptValue>> exported(Table table) {
+  private Map<Key, List<ValueWithExpiry>> exported(Table table) {
     return on.run("export", table.name())
         .out()
         .lines()
@@ -69,8 +69,8 @@ final class DeletedItemsTest {
         .collect(Collectors.toMap(ExportedItem::key, ExportedItem::values));
   }
 
-  private static KeptValue only(Map<Key, List<KeptValue>> items, Key key) {
-    List<KeptValue> values = requireNonNull(items.get(key));
+  private static ValueWithExpiry only(Map<Key, List<ValueWithExpiry>> items, Key key) {
+    List<ValueWithExpiry> values = requireNonNull(items.get(key));
     assertEquals(1, values.size());
     return values.getFirst();
   }
@@ -98,7 +98,7 @@ final class DeletedItemsTest {
 
     assertImports(table, 1, 1);
     assertImports(table, 0, 2);
-    Map<Key, List<KeptValue>> items = exported(table);
+    Map<Key, List<ValueWithExpiry>> items = exported(table);
     assertEquals("new", only(items, Key.of("updated")).value().asText());
     assertEquals("old", only(items, BINARY).value().asText());
     assertTrue(Math.abs(only(items, BINARY).deadlineMillis() - deadline) < 30_000);

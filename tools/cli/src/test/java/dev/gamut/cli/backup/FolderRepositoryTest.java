@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.backup.BackupException;
-import dev.gamut.backup.repository.Backups;
-import dev.gamut.backup.repository.SavedTables;
+import dev.gamut.backup.repository.BackupManifestStore;
+import dev.gamut.backup.repository.BackupTableReader;
 import dev.gamut.backup.repository.TestArchive;
 import dev.gamut.backup.repository.TestRepository;
 import dev.gamut.backup.storage.BackupStorage;
-import dev.gamut.backup.storage.Layout;
+import dev.gamut.backup.storage.RepositoryLayout;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.Run;
 import java.io.IOException;
@@ -37,8 +37,8 @@ final class FolderRepositoryTest {
   @TempDir private Path root = Path.of("replaced");
 
   private String backUp(String... tables) throws IOException {
-    try (Backups backups =
-        Backups.open(root.toString(), BackupStorage.Access.BACKUP, null, _ -> {})) {
+    try (BackupManifestStore backups =
+        BackupManifestStore.open(root.toString(), BackupStorage.Access.BACKUP, null, _ -> {})) {
       return writer.backUp(backups.storage(), TestRepository.CLUSTER, true, tables);
     }
   }
@@ -72,8 +72,8 @@ final class FolderRepositoryTest {
   @Test
   void readingCommandsChangeNothingEvenWhenTheyFindDamage() throws IOException {
     String old = backUp("stock=1");
-    try (Backups backups =
-        Backups.open(root.toString(), BackupStorage.Access.READ, null, _ -> {})) {
+    try (BackupManifestStore backups =
+        BackupManifestStore.open(root.toString(), BackupStorage.Access.READ, null, _ -> {})) {
       create(backups.read(old).chunks().iterator().next().file(), "damaged");
     }
     backUp("stock=2");
@@ -119,8 +119,8 @@ final class FolderRepositoryTest {
         List.of(
             create("pieces/ab/part-" + new UUID(1, 2), "x"),
             create("backups/part-" + new UUID(1, 2), "x"),
-            create(Layout.chunk("ab".repeat(32)), "x"),
-            create(Layout.quarantined("ab".repeat(32)), "x"));
+            create(RepositoryLayout.chunk("ab".repeat(32)), "x"),
+            create(RepositoryLayout.quarantined("ab".repeat(32)), "x"));
     run(0, "prune", "--keep", "1");
     assertEquals(
         foreign, Stream.concat(foreign.stream(), own.stream()).filter(Files::exists).toList());
@@ -138,9 +138,11 @@ final class FolderRepositoryTest {
   @Test
   void pruneIsRefusedWhileABackupIsBeingRead() throws IOException {
     backUp("stock=1");
-    try (SavedTables reading =
-        new SavedTables(
-            Backups.open(root.toString(), BackupStorage.Access.READ, null, _ -> {}), null, null)) {
+    try (BackupTableReader reading =
+        new BackupTableReader(
+            BackupManifestStore.open(root.toString(), BackupStorage.Access.READ, null, _ -> {}),
+            null,
+            null)) {
       assertEquals(List.of("stock"), reading.names());
       run(1, "prune", "--keep", "1");
     }
@@ -155,7 +157,7 @@ final class FolderRepositoryTest {
       BackupException failure =
           assertThrows(
               BackupException.class,
-              () -> Backups.open(location, BackupStorage.Access.BACKUP, null, _ -> {}));
+              () -> BackupManifestStore.open(location, BackupStorage.Access.BACKUP, null, _ -> {}));
       assertEquals(BackupException.Kind.USAGE, failure.kind(), location);
       assertEquals(ExitCode.USAGE.code(), Run.gamut("backup", "list", location).exit(), location);
     }

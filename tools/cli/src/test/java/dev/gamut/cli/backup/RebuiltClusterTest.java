@@ -3,10 +3,10 @@ package dev.gamut.cli.backup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.backup.repository.Backups;
+import dev.gamut.backup.repository.BackupManifestStore;
 import dev.gamut.backup.repository.ManifestCodec;
 import dev.gamut.backup.storage.BackupStorage;
-import dev.gamut.backup.storage.Layout;
+import dev.gamut.backup.storage.RepositoryLayout;
 import dev.gamut.cli.Run;
 import dev.gamut.client.EmbeddedConfig;
 import java.io.IOException;
@@ -60,17 +60,17 @@ final class RebuiltClusterTest {
 
   /// Rewrites the only manifest without an instance, as release 0.4.0 has none.
   private static void removeInstance(Path location) throws IOException {
-    try (Backups backups =
-        Backups.open(location.toString(), BackupStorage.Access.BACKUP, null, _ -> {})) {
+    try (BackupManifestStore backups =
+        BackupManifestStore.open(location.toString(), BackupStorage.Access.BACKUP, null, _ -> {})) {
       assertEquals(1, backups.ids().size());
       String id = backups.ids().getFirst();
       byte[] changed =
-          Files.readString(location.resolve(Layout.manifest(id)))
+          Files.readString(location.resolve(RepositoryLayout.manifest(id)))
               .replaceFirst("\"instance\":\"[0-9a-f]{16}\",", "")
               .getBytes(StandardCharsets.UTF_8);
-      backups.storage().delete(Layout.manifest(id));
-      String changedId = ManifestCodec.id(Layout.millis(id), changed);
-      backups.storage().write(Layout.manifest(changedId), changed);
+      backups.storage().delete(RepositoryLayout.manifest(id));
+      String changedId = ManifestCodec.id(RepositoryLayout.millis(id), changed);
+      backups.storage().write(RepositoryLayout.manifest(changedId), changed);
     }
   }
 }

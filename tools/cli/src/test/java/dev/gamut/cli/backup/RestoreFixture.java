@@ -2,7 +2,7 @@ package dev.gamut.cli.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.gamut.backup.repository.Backups;
+import dev.gamut.backup.repository.BackupManifestStore;
 import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.cli.Run;
@@ -71,7 +71,8 @@ final class RestoreFixture implements AutoCloseable {
   /// Runs an action while the last chunk of a table is missing from the newest backup.
   static void withoutLastChunk(String location, String table, Runnable action) throws IOException {
     Path chunk;
-    try (Backups backups = Backups.open(location, BackupStorage.Access.READ, null, _ -> {})) {
+    try (BackupManifestStore backups =
+        BackupManifestStore.open(location, BackupStorage.Access.READ, null, _ -> {})) {
       Manifest manifest = backups.read(backups.ids().getLast());
       var regions = Objects.requireNonNull(manifest.table(table)).regions();
       chunk = Path.of(location, regions.getLast().chunks().getLast().file());

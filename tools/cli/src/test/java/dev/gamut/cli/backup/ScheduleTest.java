@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.backup.archive.ScheduleHost;
-import dev.gamut.backup.archive.ScheduleRun;
-import dev.gamut.backup.repository.Backups;
+import dev.gamut.backup.archive.BackupScheduleHost;
+import dev.gamut.backup.archive.BackupScheduleRun;
+import dev.gamut.backup.repository.BackupManifestStore;
 import dev.gamut.backup.storage.BackupStorage;
-import dev.gamut.backup.storage.Layout;
+import dev.gamut.backup.storage.RepositoryLayout;
 import dev.gamut.cli.ConnectionOptions;
 import dev.gamut.cli.Run;
 import dev.gamut.client.EmbeddedConfig;
@@ -225,7 +225,7 @@ final class ScheduleTest {
           };
       var host = new TestHost(connection.calls(connection.open()), exhausted, new ArrayList<>());
       var schedule = new BackupSchedule(1, path("backups"), 10_000, 0, false, "");
-      ScheduleRun.run(host, schedule, BackupState.NONE);
+      BackupScheduleRun.run(host, schedule, BackupState.NONE);
       assertTrue(host.warnings().toString().contains("OutOfMemoryError"), host::toString);
     }
   }
@@ -249,9 +249,10 @@ final class ScheduleTest {
               connection.calls(connection.open()),
               () -> System.currentTimeMillis() + 60_000,
               new ArrayList<>());
-      ScheduleRun.run(
+      BackupScheduleRun.run(
           host, new BackupSchedule(1, location, 10_000, 10_000, false, ""), BackupState.NONE);
-      try (Backups backups = Backups.open(location, BackupStorage.Access.READ, null, _ -> {})) {
+      try (BackupManifestStore backups =
+          BackupManifestStore.open(location, BackupStorage.Access.READ, null, _ -> {})) {
         assertEquals(List.of(newest), backups.ids(), host.warnings()::toString);
       }
     }
@@ -267,10 +268,11 @@ final class ScheduleTest {
       table.put("a", "2");
       fixture.run("backup", location);
       Path chunk;
-      try (Backups backups = Backups.open(location, BackupStorage.Access.READ, null, _ -> {})) {
+      try (BackupManifestStore backups =
+          BackupManifestStore.open(location, BackupStorage.Access.READ, null, _ -> {})) {
         chunk = Path.of(location, backups.read(old).chunks().iterator().next().file());
       }
-      Files.delete(Path.of(location, Layout.manifest(old)));
+      Files.delete(Path.of(location, RepositoryLayout.manifest(old)));
       assertTrue(Files.exists(chunk));
 
       ConnectionOptions connection =
@@ -284,20 +286,20 @@ final class ScheduleTest {
               new ArrayList<>(),
               () ->
                   (Files.exists(chunk) || hasLease(location)) && System.nanoTime() - deadline < 0);
-      ScheduleRun.run(
+      BackupScheduleRun.run(
           host, new BackupSchedule(1, location, 3_600_000, 10_000, false, ""), BackupState.NONE);
       assertFalse(Files.exists(chunk), host.warnings()::toString);
     }
   }
 
   private static boolean hasLease(String location) {
-    String[] leases = Path.of(location, Layout.LEASES).toFile().list();
+    String[] leases = Path.of(location, RepositoryLayout.LEASES).toFile().list();
     return leases != null && leases.length > 0;
   }
 
   private record TestHost(
       ClusterClient client, LongSupplier clock, List<String> warnings, BooleanSupplier runs)
-      implements ScheduleHost {
+      implements BackupScheduleHost {
     TestHost(ClusterClient client, LongSupplier clock, List<String> warnings) {
       this(client, clock, warnings, () -> true);
     }

@@ -3,7 +3,7 @@ package dev.gamut.cli.backup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.backup.repository.Lineage;
+import dev.gamut.backup.repository.ClusterLineage;
 import dev.gamut.cli.Run;
 import dev.gamut.client.EmbeddedConfig;
 import java.nio.file.Path;
@@ -21,7 +21,7 @@ final class SharedLocationTest {
     String source;
     try (var first = new RestoreFixture(EmbeddedConfig.onDisk(directory.resolve("first")))) {
       backUp(first, location, "first");
-      source = Lineage.of(first.client().catalog()).instance();
+      source = ClusterLineage.of(first.client().catalog()).instance();
     }
     try (var second = new RestoreFixture(EmbeddedConfig.onDisk(directory.resolve("second")))) {
       String id = backUp(second, location, "second");

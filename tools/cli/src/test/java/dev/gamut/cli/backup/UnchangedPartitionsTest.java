@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.backup.Platform;
+import dev.gamut.backup.BackupPlatform;
 import dev.gamut.backup.read.BackupRun;
-import dev.gamut.backup.read.IncrementalReads;
+import dev.gamut.backup.read.IncrementalTableBackup;
+import dev.gamut.backup.repository.BackedUpPartitions;
+import dev.gamut.backup.repository.BackupChunkReader;
 import dev.gamut.backup.repository.ChunkWriter;
-import dev.gamut.backup.repository.Chunks;
-import dev.gamut.backup.repository.KnownPartitions;
 import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.repository.ManifestCodec;
 import dev.gamut.backup.repository.TestRepository;
@@ -62,9 +62,9 @@ final class UnchangedPartitionsTest {
       BackupRun run =
           new BackupRun(
               connection.calls(client),
-              Platform.SYSTEM,
+              BackupPlatform.SYSTEM,
               chunks,
-              new IncrementalReads(chunks, List.of(), ChunkWriter.Verify.size),
+              new IncrementalTableBackup(chunks, List.of(), ChunkWriter.Verify.size),
               () -> 0);
       byte[] encoded = ManifestCodec.encode(run.run(List.of(), _ -> {}));
       itemsRead = run.items();
@@ -76,7 +76,7 @@ final class UnchangedPartitionsTest {
     List<String> lines = new ArrayList<>();
     for (Manifest.TableBackup table : manifest.tables()) {
       for (Manifest.Region region : table.regions()) {
-        lines.addAll(new Chunks(repository.backups.storage()).lines(region));
+        lines.addAll(new BackupChunkReader(repository.backups.storage()).lines(region));
       }
     }
     return lines;
@@ -162,7 +162,7 @@ final class UnchangedPartitionsTest {
     Manifest.Validity saved =
         history.getFirst().tables().getFirst().partitions().getFirst().validity();
     assertEquals(3_600_000, (double) (saved.untilMillis() - saved.fromMillis()), 600_000);
-    KnownPartitions known = new KnownPartitions(history);
+    BackedUpPartitions known = new BackedUpPartitions(history);
     LongPredicate isReused =
         millis -> known.find(spec, new ClusterSnapshot.Contents(saved.state(), millis)) != null;
     assertTrue(isReused.test(saved.untilMillis() - 1));

@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import dev.gamut.backup.item.ExportLineWriter;
 import dev.gamut.backup.item.ExportedItem;
-import dev.gamut.backup.item.ItemLines;
-import dev.gamut.backup.item.KeptValue;
+import dev.gamut.backup.item.ValueWithExpiry;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
@@ -47,26 +47,26 @@ final class ItemLinesTest {
     return new Reply.Row(Key.of("k"), new Item(siblings, context));
   }
 
-  private static List<KeptValue> parse(String line) {
+  private static List<ValueWithExpiry> parse(String line) {
     assertEquals(1, line.lines().count(), line);
     return requireNonNull(ExportedItem.parse(Bytes.utf8(line)), line).values();
   }
 
   private static List<Value> values(String line) {
-    return parse(line).stream().map(KeptValue::value).toList();
+    return parse(line).stream().map(ValueWithExpiry::value).toList();
   }
 
   @Test
   void everyValueComesBackWithItsExactBytes() {
     for (Value value : VALUES) {
       List<Value> single = List.of(value);
-      assertEquals(single, values(ItemLines.ofBackup(row(single, Frontier.EMPTY), false)));
+      assertEquals(single, values(ExportLineWriter.ofBackup(row(single, Frontier.EMPTY), false)));
     }
   }
 
   @Test
   void siblingsComeBackWithTheirExactBytes() {
-    assertEquals(VALUES, values(ItemLines.ofExport(row(VALUES, Frontier.EMPTY), true)));
+    assertEquals(VALUES, values(ExportLineWriter.ofExport(row(VALUES, Frontier.EMPTY), true)));
   }
 
   @Test
@@ -74,26 +74,26 @@ final class ItemLinesTest {
     Reply.Row row = row(List.of(VALUES.getFirst().withTtl(5_000)), Frontier.EMPTY);
     assertEquals(
         row.item().deadlineMillis(),
-        parse(ItemLines.ofBackup(row, true)).getFirst().deadlineMillis());
+        parse(ExportLineWriter.ofBackup(row, true)).getFirst().deadlineMillis());
   }
 
   @Test
   void aDocumentThatWasEditedInTheFileIsImportedAsEdited() {
-    String line = ItemLines.ofExport(row(List.of(VALUES.getFirst()), Frontier.EMPTY), false);
+    String line = ExportLineWriter.ofExport(row(List.of(VALUES.getFirst()), Frontier.EMPTY), false);
     assertEquals(List.of(Value.document("{\"total\": 13}")), values(line.replace("12.50", "13")));
   }
 
   @Test
   void anOrdinaryLineHasOnlyTheFieldsThatEarlierReleasesImport() {
     Reply.Row row = row(List.of(Value.document("{\"a\": 1}")), Frontier.EMPTY);
-    assertFalse(ItemLines.ofExport(row, false).contains(ExportedItem.EXACT));
+    assertFalse(ExportLineWriter.ofExport(row, false).contains(ExportedItem.EXACT));
   }
 
   @Test
   void aBackupLineDoesNotChangeWithWritesToOtherKeys() {
     List<Value> values = List.of(Value.text("v"));
     assertEquals(
-        ItemLines.ofBackup(row(values, Frontier.ofRange(9, 1, 5)), false),
-        ItemLines.ofBackup(row(values, Frontier.ofRange(9, 1, 6)), false));
+        ExportLineWriter.ofBackup(row(values, Frontier.ofRange(9, 1, 5)), false),
+        ExportLineWriter.ofBackup(row(values, Frontier.ofRange(9, 1, 6)), false));
   }
 }

@@ -18,10 +18,10 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ClientConfig;
 import dev.gamut.client.snapshot.ClusterClient;
 import dev.gamut.client.snapshot.ClusterSnapshot;
-import dev.gamut.client.snapshot.Omissions;
-import dev.gamut.client.snapshot.ReplicaScans;
-import dev.gamut.client.snapshot.RowPages;
-import dev.gamut.iosystem.network.SiteLinks;
+import dev.gamut.client.snapshot.MergedReplicaScans;
+import dev.gamut.client.snapshot.PartitionRowPager;
+import dev.gamut.client.snapshot.SnapshotOmissions;
+import dev.gamut.iosystem.network.SiteLinkEmulation;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.PartitionDescriptor;
@@ -122,8 +122,8 @@ final class MissingPartitionsTest {
     PartitionDescriptor middle = hidden.partitions().get(1);
     try (TcpClient client = TcpClient.of(cluster.addresses(), Hello.ANY_CLUSTER)) {
       ClusterClient calls = new ConnectionOptions().calls(client);
-      RowPages pages =
-          new ReplicaScans(calls, calls.members(), new Omissions())
+      PartitionRowPager pages =
+          new MergedReplicaScans(calls, calls.members(), new SnapshotOmissions())
               .pages(hidden, middle, middle.from());
       RuntimeException error = assertThrows(RuntimeException.class, () -> pages.next(1));
       assertTrue(error.toString().contains("take a new snapshot"), error::toString);
@@ -144,7 +144,7 @@ final class MissingPartitionsTest {
         admin.call(
             new Call.Change(new CatalogChange.SetUser(app, CatalogChange.SetUser.Part.NEW), nanos));
     ClientConfig config = ClientConfig.of(cluster.addresses()).withPrincipal("app");
-    try (TcpClient client = TcpClient.of(config, Hello.ANY_CLUSTER, SiteLinks.NONE, null);
+    try (TcpClient client = TcpClient.of(config, Hello.ANY_CLUSTER, SiteLinkEmulation.NONE, null);
         var snapshot = new ClusterSnapshot(new ConnectionOptions().calls(client))) {
       snapshot.openNamed(List.of("t"));
       ClusterSnapshot.Part part = snapshot.parts(requireNonNull(snapshot.table("t"))).getFirst();

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.backup.item.ItemFields;
+import dev.gamut.backup.item.ExportedItemFields;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Json;
 import dev.gamut.cli.CommandException;
@@ -48,7 +48,7 @@ final class RepliesTest {
 
   private static String json(Value value) {
     Map<String, Object> fields = new LinkedHashMap<>();
-    ItemFields.put(fields, value);
+    ExportedItemFields.put(fields, value);
     return Json.write(fields);
   }
 

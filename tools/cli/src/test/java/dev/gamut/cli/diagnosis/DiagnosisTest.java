@@ -3,9 +3,9 @@ package dev.gamut.cli.diagnosis;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import dev.gamut.admin.Demand;
 import dev.gamut.admin.ObservedCluster;
 import dev.gamut.admin.ObservedCluster.NodeReach;
+import dev.gamut.admin.ReplicaRequirement;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class DiagnosisTest {
-  private static final Demand CITIES = new Demand("cities", Demand.Access.READ, 0);
+  private static final ReplicaRequirement CITIES =
+      new ReplicaRequirement("cities", ReplicaRequirement.Access.READ, 0);
 
   private static Member member(int id) {
     return new Member(new NodeId(id), "host" + id + ":7400", "");
@@ -58,7 +59,7 @@ final class DiagnosisTest {
   }
 
   private static String explain(
-      Demand demand, Refusal refusal, String text, NodeReach.State... states) {
+      ReplicaRequirement demand, Refusal refusal, String text, NodeReach.State... states) {
     List<NodeReach> nodes = new ArrayList<>();
     List<Reply.MemberStatus> members = new ArrayList<>();
     for (int i = 0; i < states.length; i++) {
@@ -147,7 +148,7 @@ final class DiagnosisTest {
     assertEquals(
         "table citys does not exist; did you mean \"cities\"?\nAvailable tables: cities.",
         explain(
-            new Demand("citys", Demand.Access.READ, 0),
+            new ReplicaRequirement("citys", ReplicaRequirement.Access.READ, 0),
             Refusal.NO_SUCH_TABLE,
             "",
             NodeReach.State.ANSWERS));
@@ -201,7 +202,8 @@ final class DiagnosisTest {
     return catalog.withMembers(3, members).with(4, cities, catalog.counters());
   }
 
-  private static Demand.@Nullable Shortage shortage(Set<PartitionId> led, int... answering) {
+  private static ReplicaRequirement.@Nullable Shortage shortage(
+      Set<PartitionId> led, int... answering) {
     Set<NodeId> nodes = new HashSet<>();
     Arrays.stream(answering).forEach(id -> nodes.add(new NodeId(id)));
     return CITIES.shortage(growing(), nodes, led);
@@ -212,7 +214,7 @@ final class DiagnosisTest {
     Set<PartitionId> both = Set.of(PartitionId.CATALOG, new PartitionId(1));
     assertNull(shortage(both, 1, 2));
     assertEquals(
-        new Demand.Shortage(
+        new ReplicaRequirement.Shortage(
             "table cities", List.of(new NodeId(1), new NodeId(2), new NodeId(3)), 1, 2),
         shortage(Set.of(), 1));
   }

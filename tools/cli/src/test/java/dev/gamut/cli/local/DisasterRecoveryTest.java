@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.Main;
 import dev.gamut.cli.Run;
-import dev.gamut.iosystem.program.Programs.Folders;
+import dev.gamut.iosystem.program.ExternalPrograms.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

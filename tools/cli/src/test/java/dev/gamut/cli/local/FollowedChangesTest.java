@@ -8,7 +8,7 @@ import dev.gamut.client.Changes;
 import dev.gamut.client.ClientOptions;
 import dev.gamut.client.Gamut;
 import dev.gamut.client.Table;
-import dev.gamut.iosystem.program.Programs.Folders;
+import dev.gamut.iosystem.program.ExternalPrograms.Folders;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.TableSpec;
 import java.nio.file.Path;

@@ -10,7 +10,7 @@ import dev.gamut.cli.TcpClient;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
-import dev.gamut.iosystem.program.Programs.Folders;
+import dev.gamut.iosystem.program.ExternalPrograms.Folders;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
 import dev.gamut.model.Outcome;

@@ -2,7 +2,7 @@ package dev.gamut.cli.local;
 
 import dev.gamut.cli.Run;
 import dev.gamut.cli.local.LocalCluster.Signal;
-import dev.gamut.iosystem.program.Programs.Folders;
+import dev.gamut.iosystem.program.ExternalPrograms.Folders;
 import dev.gamut.rocksdb.RocksLibrary;
 import dev.gamut.server.Main;
 import dev.gamut.server.config.NodeConfig;

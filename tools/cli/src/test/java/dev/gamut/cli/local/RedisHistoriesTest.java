@@ -8,7 +8,7 @@ import dev.gamut.checker.CheckRequest;
 import dev.gamut.checker.Checks;
 import dev.gamut.checker.linearizability.model.Model;
 import dev.gamut.checker.linearizability.problem.CheckOptions;
-import dev.gamut.checker.linearizability.problem.KeyResult.Verdict;
+import dev.gamut.checker.linearizability.problem.KeyCheckResult.Verdict;
 import dev.gamut.cli.Run;
 import java.io.BufferedReader;
 import java.io.EOFException;

@@ -14,10 +14,10 @@ import dev.gamut.schema.JsonValue.JsonNumber;
 import dev.gamut.schema.JsonValue.JsonObject;
 import dev.gamut.schema.JsonValue.JsonString;
 import dev.gamut.schema.JsonValue.Member;
-import dev.gamut.sql.Queries;
+import dev.gamut.sql.DuckDbTableFile;
 import dev.gamut.sql.ResultFile;
-import dev.gamut.sql.Source;
-import dev.gamut.sql.TableFile;
+import dev.gamut.sql.SqlQueryRunner;
+import dev.gamut.sql.SqlTableSource;
 import dev.gamut.testing.Cases;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -42,15 +42,15 @@ final class GeneratedDocumentsTest {
 
   @TempDir private Path directory = Path.of("replaced");
 
-  private final Source source =
-      new Source() {
+  private final SqlTableSource source =
+      new SqlTableSource() {
         @Override
         public List<String> tables() {
           return List.of("t");
         }
 
         @Override
-        public List<String> read(Map<String, TableFile> files) throws IOException {
+        public List<String> read(Map<String, DuckDbTableFile> files) throws IOException {
           for (int i = 0; i < documents.size(); i++) {
             requireNonNull(files.get("t")).add(Key.of("k" + i), documents.get(i));
           }
@@ -68,7 +68,7 @@ final class GeneratedDocumentsTest {
         only == null
             ? LongStream.rangeClosed(1, Long.getLong("seeds", Cases.count(30)))
             : LongStream.of(only);
-    try (Queries queries = new Queries(source, _ -> {}, Long.MAX_VALUE)) {
+    try (SqlQueryRunner queries = new SqlQueryRunner(source, _ -> {}, Long.MAX_VALUE)) {
       for (long seed : seeds.toArray()) {
         Random random = new Random(new Random(seed).nextLong());
         DocumentGenerator generator = new DocumentGenerator(random);
@@ -85,7 +85,7 @@ final class GeneratedDocumentsTest {
     }
   }
 
-  private void check(Queries queries) throws Exception {
+  private void check(SqlQueryRunner queries) throws Exception {
     List<String> json = Files.readAllLines(write(queries, "from t", "t.json"));
     Path parquet = write(queries, "from t", "t.parquet");
     List<String> reread = Files.readAllLines(write(queries, "from '" + parquet + "'", "p.json"));
@@ -116,7 +116,7 @@ final class GeneratedDocumentsTest {
     }
   }
 
-  private Path write(Queries queries, String query, String name) throws Exception {
+  private Path write(SqlQueryRunner queries, String query, String name) throws Exception {
     ResultFile file = ResultFile.of(directory.resolve(name), false);
     queries.run(query, file.encoding(), file::write);
     return file.path();

@@ -17,7 +17,7 @@ import dev.gamut.model.Priority;
 import dev.gamut.model.Right;
 import dev.gamut.model.User;
 import dev.gamut.model.lock.LocksTable;
-import dev.gamut.node.request.Access;
+import dev.gamut.node.request.RequestAuthorizer;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.Request;
@@ -173,7 +173,7 @@ final class UserCommandTest {
                 1,
                 new User(
                     "job", User.digest("t"), Map.of("stock", Right.READ, "orders", Right.WRITE)));
-    Access access = new Access(false, catalog, List.of());
+    RequestAuthorizer access = new RequestAuthorizer(false, catalog, List.of());
     for (CatalogChange refused :
         List.of(
             new CatalogChange.DropTable("orders"),

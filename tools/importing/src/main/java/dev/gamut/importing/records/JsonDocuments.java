@@ -62,7 +62,7 @@ public final class JsonDocuments {
   ///
   /// @param keyField its name, or its path, `user.id`
   public static Keyed keyOf(Bytes line, String keyField, @Nullable String sortField) {
-    if (!Encodings.isUtf8(line.array(), line.offset(), line.offset() + line.length())) {
+    if (!FileEncodingDetector.isUtf8(line.array(), line.offset(), line.offset() + line.length())) {
       return Keyed.wrong("invalid UTF-8; use --encoding to specify another encoding");
     }
     KeyPaths paths = new KeyPaths();

@@ -5,20 +5,20 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Builds [FileSettings] from options as error messages suggest them.
+/// Builds [ImportFileSettings] from options as error messages suggest them.
 final class TestSettings {
   private TestSettings() {}
 
   /// @param options pairs of a name and a value, such as `--decimal` and `comma`
-  static FileSettings of(String... options) {
+  static ImportFileSettings of(String... options) {
     Map<String, String> values = new HashMap<>();
     for (int i = 0; i < options.length; i += 2) {
       values.put(options[i], options[i + 1]);
     }
     String format = values.remove("--format");
-    FileSettings settings =
-        new FileSettings(
-            format == null ? null : FileSettings.Format.valueOf(format),
+    ImportFileSettings settings =
+        new ImportFileSettings(
+            format == null ? null : ImportFileSettings.Format.valueOf(format),
             values.remove("--encoding"),
             values.remove("--delimiter"),
             list(values.remove("--columns")),

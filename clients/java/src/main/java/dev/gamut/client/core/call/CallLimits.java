@@ -18,7 +18,7 @@ import dev.gamut.model.Key;
 import dev.gamut.model.Limit;
 import dev.gamut.model.Limits;
 import dev.gamut.model.Value;
-import dev.gamut.wire.Intent;
+import dev.gamut.wire.RequestIntent;
 import dev.gamut.wire.TransactionRequest;
 import java.util.HashSet;
 import java.util.Map;
@@ -84,9 +84,9 @@ final class CallLimits {
   }
 
   private static Reply.@Nullable Failed check(Call.Transact transact, ClientConfig config) {
-    Intent intent = transact.terms().intent();
+    RequestIntent intent = transact.terms().intent();
     boolean isBatch =
-        (intent.isBatch() || intent == Intent.DIVISIBLE)
+        (intent.isBatch() || intent == RequestIntent.DIVISIBLE)
             && transact.parts().size() <= TransactionRequest.BATCH_STEP_COUNT_MAX;
     Reply.Failed tooMany = isBatch ? null : check(Limit.TRANSACTION_COUNT, transact.parts().size());
     if (tooMany != null) {

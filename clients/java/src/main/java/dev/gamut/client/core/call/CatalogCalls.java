@@ -40,7 +40,7 @@ final class CatalogCalls {
       commit(context, change, version -> acknowledge(context, change, version));
       return;
     }
-    NameChange names = new NameChange(dispatcher, this, context, change);
+    TableNameChangeCall names = new TableNameChangeCall(dispatcher, this, context, change);
     if (names.canLock()) {
       names.start();
     } else {

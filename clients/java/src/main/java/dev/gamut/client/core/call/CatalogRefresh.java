@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.operation.CatalogView;
 import dev.gamut.client.core.operation.CatalogWaiter;
-import dev.gamut.client.core.operation.ErrorMessages;
+import dev.gamut.client.core.operation.ClientErrorMessages;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.client.core.operation.PendingOperation;
 import dev.gamut.wire.Operation;
@@ -152,7 +152,7 @@ public final class CatalogRefresh {
     @Override
     public void abandon() {
       isWaiting = false;
-      failed.accept(ErrorMessages.closed());
+      failed.accept(ClientErrorMessages.closed());
     }
   }
 }

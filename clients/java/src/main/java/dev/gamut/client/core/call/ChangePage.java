@@ -14,7 +14,7 @@ import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.PartitionPosition;
-import dev.gamut.model.internal.PartialRecord;
+import dev.gamut.model.internal.PartialChangeRecord;
 import dev.gamut.wire.Result;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,7 +91,8 @@ final class ChangePage {
     List<ItemChange> all = record.changes();
     PartitionPosition end = PartitionPosition.read(behind);
     Dot dot = new Dot(partition.origin, end.lastRead());
-    PartialRecord delivered = PartialRecord.in(before, partition.id, end, record.time());
+    PartialChangeRecord delivered =
+        PartialChangeRecord.in(before, partition.id, end, record.time());
     for (int i = Math.clamp(delivered.count(), 0, all.size()); i < all.size(); i++) {
       ItemChange change = all.get(i);
       Bytes next = behind;

@@ -50,7 +50,7 @@ public final class ChangeReader {
   /// The index of the only partition to read; -1 for all.
   private final int only;
 
-  private final TableSearch search;
+  private final FeedSuccessorSearch search;
   private final FollowedPartitions sources = new FollowedPartitions();
   private @Nullable Table table;
 
@@ -84,7 +84,7 @@ public final class ChangeReader {
 
   private boolean isClosed;
   private int pageSizeMax = ChangePage.SIZE_MAX;
-  private Confirmation confirmation = Confirmation.EVERY_POLL;
+  private FeedConfirmationPolicy confirmation = FeedConfirmationPolicy.EVERY_POLL;
 
   /// @param client submits calls to the core
   /// @param only the zero-based index of the only partition to read; -1 for all
@@ -102,7 +102,7 @@ public final class ChangeReader {
     this.begin = from;
     this.position = from;
     this.only = only;
-    this.search = new TableSearch(client, name, only);
+    this.search = new FeedSuccessorSearch(client, name, only);
   }
 
   /// Delivers the next changes as a [Reply.Changes] as soon as there are any. The reply is empty if
@@ -148,7 +148,7 @@ public final class ChangeReader {
     // Keep waiting for the partitions to confirm that they have no changes. Each of those requests
     // ends with a response or a failure, however distant the replicas are.
     boolean isConfirming =
-        confirmation == Confirmation.EVERY_POLL
+        confirmation == FeedConfirmationPolicy.EVERY_POLL
             && (isPatient
                 ? isBegun() || isUncut
                 : table != null || !(isUncut || search.hasFailed()))
@@ -181,7 +181,7 @@ public final class ChangeReader {
   private boolean needsConfirmation() {
     return (table != null && isReplaced())
         ? table.spec().strategy().ordersWrites()
-        : confirmation == Confirmation.EVERY_POLL;
+        : confirmation == FeedConfirmationPolicy.EVERY_POLL;
   }
 
   private boolean isReplaced() {
@@ -193,9 +193,9 @@ public final class ChangeReader {
     timeoutNanos = TIMEOUT_NANOS + nanos;
   }
 
-  public void setConfirmation(Confirmation when) {
+  public void setConfirmation(FeedConfirmationPolicy when) {
     confirmation = when;
-    search.acceptTemporaryFeed(when == Confirmation.NEVER);
+    search.acceptTemporaryFeed(when == FeedConfirmationPolicy.NEVER);
   }
 
   /// Returns whether each partition has reported the reader's starting position in it. Until then,
@@ -294,7 +294,8 @@ public final class ChangeReader {
       return;
     }
     boolean isEnding = reader != null && (!isPatient || isReplaced()) && sources.haveNone();
-    boolean isPeriodic = confirmation != Confirmation.NEVER && !isReplaced() && reader != null;
+    boolean isPeriodic =
+        confirmation != FeedConfirmationPolicy.NEVER && !isReplaced() && reader != null;
     for (FollowedPartition source : sources.all()) {
       boolean confirms =
           (isEnding && needsConfirmation() && !source.confirmation.isConfirmed())
@@ -377,7 +378,7 @@ public final class ChangeReader {
       return;
     }
     if (source.isReplaced()) {
-      RestoredLog.search(
+      RestoredFeedPosition.search(
           (after, done) -> client.accept(request(source, after, 1, 0), done),
           page.next(),
           source.readMillis(),
@@ -427,7 +428,7 @@ public final class ChangeReader {
 
   /// Retries after a transient failure, and ends the feed after a permanent one.
   private void later(Reply reply, Runnable again) {
-    if (TableSearch.isTransient(reply)) {
+    if (FeedSuccessorSearch.isTransient(reply)) {
       pause(again);
     } else if (reply instanceof Reply.Failed && !search.isNewest() && !hasAnswered) {
       // The table may have been replaced, or its change feed enabled, since it was cached.
@@ -488,7 +489,7 @@ public final class ChangeReader {
   private void answer(List<TableChange> changes) {
     hasAnswered |= isBegun();
     String trouble = sources.trouble();
-    boolean isEmpty = isUncut && confirmation == Confirmation.NEVER;
+    boolean isEmpty = isUncut && confirmation == FeedConfirmationPolicy.NEVER;
     if (changes.isEmpty() && trouble.isEmpty() && !isEmpty && !hasNone()) {
       trouble = "a partition has not responded yet";
     }

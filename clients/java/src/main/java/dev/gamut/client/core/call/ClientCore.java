@@ -8,9 +8,9 @@ import dev.gamut.base.RandomSource;
 import dev.gamut.channel.ChannelStatus;
 import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.CallExceptionPolicy;
 import dev.gamut.client.core.ClientConfig;
 import dev.gamut.client.core.ConfinedCall;
-import dev.gamut.client.core.Defects;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.LockCall;
 import dev.gamut.client.core.MigrationCall;
@@ -26,7 +26,7 @@ import dev.gamut.client.core.operation.CallSteps;
 import dev.gamut.client.core.operation.Cancellation;
 import dev.gamut.client.core.operation.CatalogView;
 import dev.gamut.client.core.operation.CatalogView.TableView;
-import dev.gamut.client.core.operation.ErrorMessages;
+import dev.gamut.client.core.operation.ClientErrorMessages;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.io.Clock;
 import dev.gamut.io.Connection;
@@ -103,15 +103,15 @@ public final class ClientCore {
     this(
         new Dependencies(loop, clock, entropy, dialer, steps, unused -> {}),
         config,
-        Defects.ESCAPE);
+        CallExceptionPolicy.ESCAPE);
   }
 
-  public ClientCore(Dependencies dependencies, ClientConfig config, Defects defects) {
+  public ClientCore(Dependencies dependencies, ClientConfig config, CallExceptionPolicy defects) {
     this(dependencies, config, ClientApi.JAVA, defects);
   }
 
   public ClientCore(
-      Dependencies dependencies, ClientConfig config, ClientApi api, Defects defects) {
+      Dependencies dependencies, ClientConfig config, ClientApi api, CallExceptionPolicy defects) {
     this(
         dependencies.loop(),
         new CallSteps(defects, dependencies.steps()),
@@ -322,7 +322,7 @@ public final class ClientCore {
 
   private void start(CallContext context) {
     if (isClosed) {
-      context.reply(ErrorMessages.closed());
+      context.reply(ClientErrorMessages.closed());
     } else if (watch.isOutdated()) {
       watch.refresh(() -> steps.run(context.done(), () -> start(context)));
     } else {
@@ -340,7 +340,7 @@ public final class ClientCore {
       restart(context);
       return;
     }
-    SessionCheck.enter(call, view);
+    SessionTableCheck.enter(call, view);
     String name = tableOf(call);
     if (name != null && table == null && !(call instanceof LockCall)) {
       context.reply(missingTable(name, view, knowledge));
@@ -401,8 +401,8 @@ public final class ClientCore {
 
   private static Reply missingTable(String name, CatalogView view, Knowledge knowledge) {
     return knowledge == Knowledge.FROM_LEADER
-        ? ErrorMessages.noSuchTable(name, view.catalog())
-        : ErrorMessages.unconfirmedTable(name);
+        ? ClientErrorMessages.noSuchTable(name, view.catalog())
+        : ClientErrorMessages.unconfirmedTable(name);
   }
 
   /// Delivers the reply to a call that was planned with the cached catalog. If the reply is a
@@ -452,7 +452,7 @@ public final class ClientCore {
       CatalogView view, Call call, @Nullable TableView table) {
     SessionView session = call instanceof Call.ItemRead read ? read.terms().session() : null;
     if ((session != null && view.needsRefreshFor(session, table))
-        || SessionCheck.refusal(call, view) != null) {
+        || SessionTableCheck.refusal(call, view) != null) {
       return false;
     }
     return switch (call) {
@@ -464,7 +464,8 @@ public final class ClientCore {
       case Call.Explain unused -> false;
       case Call.GetConflicts unused -> false;
       case MigrationCall.RefreshLoss unused -> false;
-      case Call.ChooseLeader of -> table != null && LeaderChoice.rejection(of, table) == null;
+      case Call.ChooseLeader of ->
+          table != null && TableLeaderTransfer.rejection(of, table) == null;
       case Call.Query query -> table != null && table.table().index(query.range().index()) != null;
       case Call.ReadChanges unused -> table != null && table.table().spec().changesMillis() != 0;
       default -> (table != null || tableOf(call) == null) && !ItemCalls.isTooLarge(call, view);
@@ -503,16 +504,17 @@ public final class ClientCore {
     }
     switch (call) {
       case Call.OfItems unused -> items.start(context, table);
-      case Call.ChooseLeader of -> LeaderChoice.start(dispatcher, context, of, table, this);
+      case Call.ChooseLeader of -> TableLeaderTransfer.start(dispatcher, context, of, table, this);
       case Call.Explain(var unused, ScanRange range, var unused2) ->
           context.reply(ScanPlan.explain(table, range));
-      case Call.CutTable unused -> context.reply(ErrorMessages.alreadySplit(table.table()));
+      case Call.CutTable unused -> context.reply(ClientErrorMessages.alreadySplit(table.table()));
       case Call.GetTable unused -> context.reply(new Reply.TableIs(table.table()));
       case Call.RecallTable unused -> context.reply(new Reply.TableIs(table.table()));
-      case Call.ReadChanges of -> ChangesRun.start(dispatcher, loop, context, of, table);
-      case Call.GetConflicts of -> ConflictsRun.start(dispatcher, context, of, table);
+      case Call.ReadChanges of -> ChangeFeedPageRead.start(dispatcher, loop, context, of, table);
+      case Call.GetConflicts of -> ConflictListingRun.start(dispatcher, context, of, table);
       case MigrationCall.SendRequest of -> MigrationCalls.ask(dispatcher, context, of, table);
-      case MigrationCall.RefreshLoss of -> ConflictsRun.refresh(dispatcher, context, of, table);
+      case MigrationCall.RefreshLoss of ->
+          ConflictListingRun.refresh(dispatcher, context, of, table);
       case ConfinedCall unused -> throw Invariant.unreachable("not unwrapped: " + call);
       case MigrationCall.ScanStored of -> MigrationCalls.scan(dispatcher, context, of, table);
     }

@@ -24,7 +24,7 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.model.internal.GuaranteedCopies;
 import dev.gamut.model.internal.TableState;
 import dev.gamut.rpc.RequestChannel;
-import dev.gamut.wire.FeedEnd;
+import dev.gamut.wire.FeedEndRequest;
 import dev.gamut.wire.Operation.ReadChanges;
 import dev.gamut.wire.Result;
 import java.util.ArrayList;
@@ -118,7 +118,8 @@ final class ConfirmedRead {
   void start() {
     if (!partition.isLeaderless()) {
       boolean isReplaced = TableState.of(table.table()).isReplaced();
-      submit(spec(isReplaced ? page(ReadChanges.FROM_NOW) : FeedEnd.REQUEST), this::readUpTo);
+      submit(
+          spec(isReplaced ? page(ReadChanges.FROM_NOW) : FeedEndRequest.REQUEST), this::readUpTo);
       return;
     }
     unpolled.addAll(partition.replicas());
@@ -167,7 +168,7 @@ final class ConfirmedRead {
 
   private void poll(NodeId replica) {
     if (polled.contains(replica)) {
-      submit(spec(FeedEnd.REQUEST).at(replica), reply -> reported(replica, reply));
+      submit(spec(FeedEndRequest.REQUEST).at(replica), reply -> reported(replica, reply));
     }
   }
 
@@ -194,7 +195,7 @@ final class ConfirmedRead {
     polled.remove(replica);
     latest.remove(replica);
     if (reply instanceof Reply.Part(Result.ChangesResult unused)
-        || TableSearch.isTransient(reply)) {
+        || FeedSuccessorSearch.isTransient(reply)) {
       choose();
     } else {
       finish(reply);

@@ -22,7 +22,7 @@ import dev.gamut.client.core.index.IndexRows;
 import dev.gamut.client.core.index.IndexState;
 import dev.gamut.client.core.operation.CatalogView;
 import dev.gamut.client.core.operation.CatalogView.TableView;
-import dev.gamut.client.core.operation.ErrorMessages;
+import dev.gamut.client.core.operation.ClientErrorMessages;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Item;
@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 /// The query waits while the index is being built, and in a session until the index has all of the
 /// session's writes. At a stronger level, it waits for every acknowledged write. See [IndexBacklog]
 /// and [SmallTableScan].
-final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
+final class GlobalQuery extends TimedTask implements IndexOverflowRows.Reads {
   private static final long PAUSE_NANOS = 10_000_000;
 
   /// How long a query without a level waits for a leader, which covers a failover.
@@ -77,7 +77,7 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
   private final ScanRange range;
   private final long startNanos;
   private final List<Reply.Row> found = new ArrayList<>();
-  private final OverflowRows overflow;
+  private final IndexOverflowRows overflow;
   private final IndexBacklog backlog;
   private final SmallTableScan smallTable;
   private final boolean recordsHorizon;
@@ -111,7 +111,7 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
     this.query = query;
     this.terms = query.terms();
     this.range = range;
-    this.overflow = new OverflowRows(of, query.range(), this);
+    this.overflow = new IndexOverflowRows(of, query.range(), this);
     this.startNanos = dispatcher.now();
     this.backlog =
         new IndexBacklog(
@@ -158,7 +158,7 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
           GlobalCursor.of(table.table(), index, rows, range, query.page().resume());
       new GlobalQuery(calls, context, table, cursor, query, range).start();
     } catch (MalformedException e) {
-      context.reply(ErrorMessages.invalidResumeToken(e));
+      context.reply(ClientErrorMessages.invalidResumeToken(e));
     }
   }
 
@@ -296,7 +296,9 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
   }
 
   private void askHeader(ReadTerms how, Consumer<Reply> done) {
-    askRows(new Call.Scan(rows.name(), IndexRows.HEADER, OverflowRows.headerPage(null), how), done);
+    askRows(
+        new Call.Scan(rows.name(), IndexRows.HEADER, IndexOverflowRows.headerPage(null), how),
+        done);
   }
 
   private void answerUnreadable(MalformedException why) {
@@ -366,7 +368,7 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
 
   /// Returns the page that the index would return, given all documents of the table.
   private void answerFrom(List<Reply.Row> documents) {
-    OverflowRows matches = new OverflowRows(cursor, query.range(), this);
+    IndexOverflowRows matches = new IndexOverflowRows(cursor, query.range(), this);
     Map<Key, Reply.Row> byRow = new HashMap<>();
     documents.forEach(each -> matches.add(each).ifPresent(row -> byRow.put(row, each)));
     Reply.Page page = matches.addTo(new Reply.Page(List.of(), null), cursor.resume());

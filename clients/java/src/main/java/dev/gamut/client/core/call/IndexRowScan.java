@@ -3,7 +3,7 @@ package dev.gamut.client.core.call;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.client.core.Call;
-import dev.gamut.client.core.CausalRelay;
+import dev.gamut.client.core.CausalPastCarrier;
 import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
@@ -45,7 +45,7 @@ record IndexRowScan(
       boolean hasSeals,
       Consumer<Reply.Page> done,
       Runnable incomplete) {
-    CausalRelay relay = new CausalRelay(CausalPast.EMPTY);
+    CausalPastCarrier relay = new CausalPastCarrier(CausalPast.EMPTY);
     ReadTerms how = terms.get();
     client.accept(
         new Call.Scan(

@@ -18,8 +18,8 @@ import dev.gamut.client.core.WriteTerms;
 import dev.gamut.client.core.call.ClientCore.CallContext;
 import dev.gamut.client.core.operation.CatalogView;
 import dev.gamut.client.core.operation.CatalogView.TableView;
+import dev.gamut.client.core.operation.ClientErrorMessages;
 import dev.gamut.client.core.operation.ConfinedBatches;
-import dev.gamut.client.core.operation.ErrorMessages;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.client.core.operation.PendingOperation;
 import dev.gamut.model.ConflictPolicy;
@@ -33,8 +33,8 @@ import dev.gamut.model.TableOptions;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.model.internal.TableState;
-import dev.gamut.wire.Intent;
 import dev.gamut.wire.Operation;
+import dev.gamut.wire.RequestIntent;
 import dev.gamut.wire.RequestRules;
 import dev.gamut.wire.RequestShape;
 import dev.gamut.wire.Result;
@@ -57,7 +57,7 @@ final class ItemCalls {
   private final GlobalQuery.Calls globalQueries;
   private final Consumer<CallContext> restart;
   private final TransactionCalls transactions;
-  private final RepeatedWrite repeated;
+  private final CrossTableWriteRetry repeated;
 
   /// @param client submits the calls of which a global query consists
   ItemCalls(
@@ -65,13 +65,13 @@ final class ItemCalls {
       BiConsumer<Call, Consumer<Reply>> client,
       Consumer<CallContext> restart) {
     this.dispatcher = dispatcher;
-    this.repeated = new RepeatedWrite(dispatcher);
+    this.repeated = new CrossTableWriteRetry(dispatcher);
     this.globalQueries = new GlobalQuery.Calls(dispatcher, client, restart);
     this.restart = restart;
     this.transactions = new TransactionCalls(dispatcher, restart);
   }
 
-  RepeatedWrite retries() {
+  CrossTableWriteRetry retries() {
     return repeated;
   }
 
@@ -108,15 +108,17 @@ final class ItemCalls {
       return terms;
     }
     // Mark the level as not chosen by the caller, because a table always offers its default level.
-    Intent intent = terms.intent() == Intent.EXPLICIT ? Intent.INTERNAL : terms.intent();
+    RequestIntent intent =
+        terms.intent() == RequestIntent.EXPLICIT ? RequestIntent.INTERNAL : terms.intent();
     return terms.with(level, terms.timeoutNanos()).withIntent(intent);
   }
 
   /// Executes a read at the requested consistency level. If the level has fallbacks, they are tried
   /// in order until one succeeds.
-  private void read(CallContext context, TableView table, ReadTerms terms, LevelChain.Rung read) {
+  private void read(
+      CallContext context, TableView table, ReadTerms terms, ConsistencyFallbackRead.Rung read) {
     Reply.Failed outdated = outdated(context);
-    LevelChain.Rung rung =
+    ConsistencyFallbackRead.Rung rung =
         (given, one) -> {
           if (outdated == null || given.level().rungs().getFirst().kind() == Level.Kind.EVENTUAL) {
             read.read(given, one);
@@ -125,15 +127,15 @@ final class ItemCalls {
           }
         };
     CallContext once = context.with(reply -> readAnswered(context, table, reply));
-    if (LevelChain.isNeeded(terms.level())) {
-      new LevelChain(once, terms, dispatcher::now, rung).readNext();
+    if (ConsistencyFallbackRead.isNeeded(terms.level())) {
+      new ConsistencyFallbackRead(once, terms, dispatcher::now, rung).readNext();
     } else {
       rung.read(terms, once);
     }
   }
 
   private Reply.@Nullable Failed outdated(CallContext context) {
-    return SessionCheck.refusal(context.call(), requireNonNull(dispatcher.catalog().view()));
+    return SessionTableCheck.refusal(context.call(), requireNonNull(dispatcher.catalog().view()));
   }
 
   /// Delivers the reply to a read, or repeats the read if the table's default level or quorums have
@@ -363,11 +365,11 @@ final class ItemCalls {
     IndexRange range = query.range();
     IndexSpec index = table.table().index(range.index());
     if (index == null) {
-      context.reply(ErrorMessages.noSuchIndex(range.index(), table.table()));
+      context.reply(ClientErrorMessages.noSuchIndex(range.index(), table.table()));
       return;
     }
     if (range.fieldCount() > index.fields().size()) {
-      context.reply(ErrorMessages.tooManyFields(index, range.fieldCount()));
+      context.reply(ClientErrorMessages.tooManyFields(index, range.fieldCount()));
       return;
     }
     if (index.scope() == IndexSpec.Scope.GLOBAL) {
@@ -398,7 +400,7 @@ final class ItemCalls {
             new QueryRun(dispatcher, plan, part, once).start(start, query.page().without());
           });
     } catch (MalformedException e) {
-      context.reply(ErrorMessages.invalidResumeToken(e));
+      context.reply(ClientErrorMessages.invalidResumeToken(e));
     }
   }
 
@@ -436,7 +438,7 @@ final class ItemCalls {
                 new ScanRun(dispatcher, plan, part, sliced.keysOnly(), once).start(position);
               });
         } catch (MalformedException e) {
-          context.reply(ErrorMessages.invalidResumeToken(e));
+          context.reply(ClientErrorMessages.invalidResumeToken(e));
         }
       }
     }

@@ -40,7 +40,7 @@ final class MigrationCalls {
         return;
       }
     }
-    context.reply(ChangesRun.noPartition(table.table(), call.partition()));
+    context.reply(ChangeFeedPageRead.noPartition(table.table(), call.partition()));
   }
 
   static void scan(

@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A migration can change the order of keys. The remaining items are therefore those that follow
 /// two positions: one in the current order, from which the read continues, and one in the other
-/// order, by which it filters. Each reordering exchanges the two. See also [ReorderedRows].
+/// order, by which it filters. Each reordering exchanges the two. See also [ReorderedScanPage].
 ///
 /// `16 u8 · scope i64 · table varint · hash order u8 · other position bytes · inner token`.
 ///
 /// Release 0.5.0 cannot read that format. Until a reordering, a scan's token therefore remains in
-/// format 2, and has these fields as the start of its first [EmptyRanges] entry. That range ends at
-/// `00`, so it contains no key.
+/// format 2, and has these fields as the start of its first [EmptyScanRanges] entry. That range
+/// ends at `00`, so it contains no key.
 ///
 /// @param table the table that issued the token
 /// @param order the order of that table's keys

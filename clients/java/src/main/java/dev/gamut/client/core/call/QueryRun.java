@@ -10,8 +10,8 @@ import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.operation.OperationDispatcher;
+import dev.gamut.client.core.operation.PartitionRoute;
 import dev.gamut.client.core.operation.PendingOperation;
-import dev.gamut.client.core.operation.Route;
 import dev.gamut.model.Key;
 import dev.gamut.model.Limits;
 import dev.gamut.model.PartitionDescriptor;
@@ -182,7 +182,7 @@ final class QueryRun {
     if (isDone) {
       return;
     }
-    Route by = part.pending == null ? null : part.pending.answeredBy;
+    PartitionRoute by = part.pending == null ? null : part.pending.answeredBy;
     part.pending = null;
     part.nanos += dispatcher.now() - part.askedNanos;
     inFlightCount--;

@@ -22,7 +22,7 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
-import dev.gamut.model.internal.Origins;
+import dev.gamut.model.internal.ReplicaOrigins;
 import dev.gamut.rpc.RequestChannel;
 import dev.gamut.rpc.TimedTask;
 import dev.gamut.wire.Operation;
@@ -91,7 +91,7 @@ final class QuorumPage {
   /// replica is also on another one.
   private int needed;
 
-  private @Nullable QuorumMarks marks;
+  private @Nullable QuorumSessionMarks marks;
   private boolean checksSession;
   private boolean isDone;
 
@@ -143,7 +143,7 @@ final class QuorumPage {
     ReadTerms each = terms(checksSession ? Level.session() : Level.eventual(), 0);
     SessionView session = each.session();
     if (session != null && session.isSession()) {
-      marks = new QuorumMarks(session);
+      marks = new QuorumSessionMarks(session);
       each =
           new ReadTerms(each.level(), false, 0, each.timeoutNanos(), marks)
               .withIntent(each.intent());
@@ -182,7 +182,8 @@ final class QuorumPage {
     boolean mayBeLost =
         mark != null
             && mark.dots().stream()
-                .anyMatch(dot -> partition.peers().former().contains(Origins.owner(dot.origin())));
+                .anyMatch(
+                    dot -> partition.peers().former().contains(ReplicaOrigins.owner(dot.origin())));
     return readers >= partition.replicas().size()
         && !mayBeLost
         && partition.peers().move() == null
@@ -322,7 +323,7 @@ final class QuorumPage {
   /// keep the page's items in memory. Run it only if the scan returns the page, because it can make
   /// the session's later reads, even at a fallback level, depend on an unreachable replica.
   Runnable sessionUpdate() {
-    QuorumMarks collected = marks;
+    QuorumSessionMarks collected = marks;
     int quorum = needed;
     return collected == null ? () -> {} : () -> collected.record(quorum);
   }

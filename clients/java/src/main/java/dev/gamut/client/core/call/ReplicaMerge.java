@@ -9,8 +9,8 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Failure;
+import dev.gamut.client.core.ReadQuorumCoverage;
 import dev.gamut.client.core.ReadTerms;
-import dev.gamut.client.core.ReplicaCoverage;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.operation.CatalogView;
 import dev.gamut.client.core.operation.CatalogView.TableView;
@@ -90,7 +90,7 @@ final class ReplicaMerge {
       start(dispatcher, context, call, view);
     } else if (reply instanceof Reply.MergedPage page && page.isComplete() && dependsOnEpoch()) {
       epoch.confirm(
-          new ReplicaCoverage(spec, partition).needsRebuiltReplica(),
+          new ReadQuorumCoverage(spec, partition).needsRebuiltReplica(),
           context.deadlineNanos(),
           () -> context.reply(reply),
           () -> answer(context, reply),
@@ -102,7 +102,7 @@ final class ReplicaMerge {
   }
 
   private boolean dependsOnEpoch() {
-    ReplicaCoverage coverage = new ReplicaCoverage(spec, partition);
+    ReadQuorumCoverage coverage = new ReadQuorumCoverage(spec, partition);
     NodeId replaced = epoch.replaced();
     List<NodeId> excluded = new ArrayList<>(unread);
     if (replaced != null) {
@@ -122,14 +122,14 @@ final class ReplicaMerge {
     }
     EpochCheck epoch = new EpochCheck(dispatcher, table.table().locate(call.from()));
     boolean needsRebuilt =
-        new ReplicaCoverage(table.table().spec(), epoch.partition()).needsRebuiltReplica();
+        new ReadQuorumCoverage(table.table().spec(), epoch.partition()).needsRebuiltReplica();
     boolean dependsOnEpoch = needsRebuilt || call.node().equals(epoch.replaced());
     Reply moved =
         Reply.Failed.of(Failure.Reason.UNAVAILABLE, "the partition's replicas have changed");
     ReadTerms terms = new ReadTerms(Level.eventual(), false, call.timeoutNanos());
     Reply silent = Reply.Failed.of(Failure.Reason.UNAVAILABLE, call.node() + " did not respond");
-    ReplicaRound round =
-        new ReplicaRound(
+    ReplicaReadFanOut round =
+        new ReplicaReadFanOut(
             dispatcher,
             () -> isDispensable(call, table.table(), dispatcher),
             omitted -> omitted.forEach(node -> context.reply(silent)));
@@ -158,7 +158,8 @@ final class ReplicaMerge {
         missing.add(node);
       }
     }
-    return new ReplicaCoverage(table.spec(), partition).isComplete(missing, partition.replicas());
+    return new ReadQuorumCoverage(table.spec(), partition)
+        .isComplete(missing, partition.replicas());
   }
 
   /// Returns a leaderless table, or null after rejecting the call.
@@ -179,7 +180,7 @@ final class ReplicaMerge {
   }
 
   private Reply read(long startNanos, long deadlineNanos) {
-    ReplicaCoverage coverage = new ReplicaCoverage(spec, partition);
+    ReadQuorumCoverage coverage = new ReadQuorumCoverage(spec, partition);
     // A handoff node forgets a write once all replicas have it. Reading it first finds the write in
     // one place or the other.
     ask(coverage.handoffNodes(), startNanos + (deadlineNanos - startNanos) / 2);
@@ -209,7 +210,7 @@ final class ReplicaMerge {
     List<NodeId> omitted =
         steps.await(
             done ->
-                new ReplicaRound(dispatcher, this::hasEnoughPages, done)
+                new ReplicaReadFanOut(dispatcher, this::hasEnoughPages, done)
                     .start(
                         nodes,
                         node -> table.spec(call.from(), scan(node), terms, deadlineNanos).at(node),
@@ -234,7 +235,7 @@ final class ReplicaMerge {
   private boolean hasEnoughPages() {
     List<NodeId> missing =
         partition.participants().stream().filter(node -> !pages.containsKey(node)).toList();
-    return new ReplicaCoverage(spec, partition).isComplete(missing, settled);
+    return new ReadQuorumCoverage(spec, partition).isComplete(missing, settled);
   }
 
   private Operation scan(NodeId node) {

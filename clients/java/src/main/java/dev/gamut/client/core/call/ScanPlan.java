@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// The plan of a scan: a range of encoded keys and, for a hash table, a prefix filter.
 ///
 /// A resume token is `format u8 · table varint · XXH64 of the range i64 · next encoded key`, so
-/// that a token from another scan or a re-created table is rejected. Format 2 has [EmptyRanges]
+/// that a token from another scan or a re-created table is rejected. Format 2 has [EmptyScanRanges]
 /// before the next key, and format 1 does not.
 ///
 /// @param from the first encoded key
@@ -91,8 +91,8 @@ public record ScanPlan(
 
   /// The position at which a scan resumes.
   ///
-  /// @param other the position in the original key order, see [ReorderedRows]; usually empty
-  record Position(Bytes next, EmptyRanges searched, Bytes other) {}
+  /// @param other the position in the original key order, see [ReorderedScanPage]; usually empty
+  record Position(Bytes next, EmptyScanRanges searched, Bytes other) {}
 
   /// Returns the resume token for a position, which remains valid across migrations. For a table
   /// that was never migrated, the plain token suffices; otherwise it is wrapped in a `PageToken`.
@@ -147,7 +147,7 @@ public record ScanPlan(
   /// Returns the position at which a scan resumes. Without a token, that is its start.
   Position resume(@Nullable Bytes token) throws MalformedException {
     if (token == null) {
-      return new Position(from, new EmptyRanges(), Bytes.EMPTY);
+      return new Position(from, new EmptyScanRanges(), Bytes.EMPTY);
     }
     PageToken wrapped = PageToken.readScan(token, table.table(), "");
     Position position =
@@ -172,7 +172,7 @@ public record ScanPlan(
     if ((format != PLAIN && format != SEARCHED) || in.i64() != Token.of(range.encode())) {
       throw new MalformedException("it belongs to another scan");
     }
-    EmptyRanges searched = format == PLAIN ? new EmptyRanges() : EmptyRanges.read(in);
+    EmptyScanRanges searched = format == PLAIN ? new EmptyScanRanges() : EmptyScanRanges.read(in);
     return new Position(in.rest(), searched, other);
   }
 
@@ -206,17 +206,18 @@ public record ScanPlan(
     if (partitionKey == null) {
       PartitionBy previous = order() == PartitionBy.HASH ? PartitionBy.RANGE : PartitionBy.HASH;
       if (position.other().isEmpty()) {
-        return new Position(from, new EmptyRanges(), next);
+        return new Position(from, new EmptyScanRanges(), next);
       }
       boolean hasAdvanced = next.compareTo(ScanBounds.of(range, previous).from()) > 0;
-      return new Position(position.other(), new EmptyRanges(), hasAdvanced ? next : Bytes.EMPTY);
+      return new Position(
+          position.other(), new EmptyScanRanges(), hasAdvanced ? next : Bytes.EMPTY);
     }
     Bytes prefix = PageToken.inOtherOrder(table.table(), Key.of(partitionKey));
     if (!next.startsWith(prefix, 0)) {
       throw new MalformedException("it is outside the scanned range");
     }
     Key key = new Key(partitionKey, next.slice(prefix.length(), next.length()));
-    return new Position(table.encodedKey(key), new EmptyRanges(), Bytes.EMPTY);
+    return new Position(table.encodedKey(key), new EmptyScanRanges(), Bytes.EMPTY);
   }
 
   TableId tableId() {

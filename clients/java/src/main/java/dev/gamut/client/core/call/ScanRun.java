@@ -11,13 +11,13 @@ import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ScanRange;
 import dev.gamut.client.core.operation.OperationDispatcher;
+import dev.gamut.client.core.operation.PartitionRoute;
 import dev.gamut.client.core.operation.PendingOperation;
-import dev.gamut.client.core.operation.Route;
 import dev.gamut.model.Key;
 import dev.gamut.model.Limits;
 import dev.gamut.model.PartitionDescriptor;
-import dev.gamut.wire.Intent;
 import dev.gamut.wire.Operation;
+import dev.gamut.wire.RequestIntent;
 import dev.gamut.wire.RequestShape;
 import dev.gamut.wire.Result;
 import java.util.ArrayDeque;
@@ -60,9 +60,9 @@ final class ScanRun {
   private final int readers;
   private boolean isDone;
   private Bytes pageFrom = Bytes.EMPTY;
-  private EmptyRanges searched = new EmptyRanges();
+  private EmptyScanRanges searched = new EmptyScanRanges();
 
-  private @Nullable ReorderedRows reordered;
+  private @Nullable ReorderedScanPage reordered;
 
   /// The first encoded key of the scanned range that no `Step`, the read of one partition, has been
   /// created for yet; null once the steps reach the end of the range.
@@ -133,7 +133,7 @@ final class ScanRun {
     pageFrom = position.next();
     searched = position.searched();
     if (!position.other().isEmpty()) {
-      reordered = new ReorderedRows(plan, position, countLeft, sizeLeft);
+      reordered = new ReorderedScanPage(plan, position, countLeft, sizeLeft);
       countLeft =
           reordered.keepsOrder() ? Limits.PAGE_COUNT_MAX : Math.max(countLeft, FILTERED_COUNT_MIN);
       sizeLeft = Limits.PAGE_SIZE_MAX;
@@ -233,9 +233,10 @@ final class ScanRun {
   /// single replica has all writes of a table that writes to all replicas, but only while it
   /// belongs to the replica set.
   private void checkEpoch(Step step, Reply reply) {
-    Route by = step.inFlight == null ? null : step.inFlight.answeredBy;
+    PartitionRoute by = step.inFlight == null ? null : step.inFlight.answeredBy;
     PartitionDescriptor partition = by == null ? null : by.descriptor();
-    boolean readsAll = terms.intent() == Intent.ALL_ACKNOWLEDGED && reply instanceof Reply.Part;
+    boolean readsAll =
+        terms.intent() == RequestIntent.ALL_ACKNOWLEDGED && reply instanceof Reply.Part;
     EpochCheck epoch =
         readsAll && partition != null && partition.isLeaderless()
             ? new EpochCheck(dispatcher, partition)
@@ -259,7 +260,7 @@ final class ScanRun {
   }
 
   private void answered(Step step, Reply reply) {
-    Route by = step.inFlight == null ? null : step.inFlight.answeredBy;
+    PartitionRoute by = step.inFlight == null ? null : step.inFlight.answeredBy;
     if (step.quorum != null && reply instanceof Reply.Part) {
       sessionUpdates.add(step.quorum.sessionUpdate());
     }

@@ -17,7 +17,7 @@ import dev.gamut.io.Loop;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Level;
 import dev.gamut.model.Table;
-import dev.gamut.model.internal.PauseLimit;
+import dev.gamut.model.internal.RequestPauseLimit;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.SnapshotStep;
@@ -62,8 +62,8 @@ import org.jspecify.annotations.Nullable;
 /// that precede it were therefore acknowledged before any view opened, and are in the snapshot too.
 ///
 /// A hold expires at least two seconds after it starts, later after a slow probe, and at the latest
-/// after the [dev.gamut.model.internal.PauseLimit]. It requires read access only to the viewed
-/// partitions: it reveals nothing about the coordinator's table, and delays only writes that
+/// after the [dev.gamut.model.internal.RequestPauseLimit]. It requires read access only to the
+/// viewed partitions: it reveals nothing about the coordinator's table, and delays only writes that
 /// involve them.
 ///
 /// See `docs/internals/decisions/0050-consistent-snapshots.md`.
@@ -349,9 +349,9 @@ final class SnapshotRun {
 
     /// Sends one step's request to each partition, and waits for the replies. This can outlast the
     /// call's deadline, because aborting would waste the pause of writes. That pause lasts for 5/3
-    /// of the request's timeout, and must fit the [PauseLimit] however slow the probe was.
+    /// of the request's timeout, and must fit the [RequestPauseLimit] however slow the probe was.
     private List<Reply> send(List<Partition> partitions, Function<Partition, Operation> step) {
-      long pauseNanos = withRoundTrips(PauseLimit.NANOS, PauseLimit.ROUND_TRIPS);
+      long pauseNanos = withRoundTrips(RequestPauseLimit.NANOS, RequestPauseLimit.ROUND_TRIPS);
       long deadline = now() + Math.min(stepNanos(), pauseNanos / 5 * 3);
       return steps.awaitAll(
           partitions, (each, answer) -> submit(each, step.apply(each), deadline, answer));

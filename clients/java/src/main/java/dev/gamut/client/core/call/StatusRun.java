@@ -3,7 +3,7 @@ package dev.gamut.client.core.call;
 import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.operation.CatalogView;
-import dev.gamut.client.core.operation.ErrorMessages;
+import dev.gamut.client.core.operation.ClientErrorMessages;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.model.Member;
 import dev.gamut.rpc.RequestChannel;
@@ -42,7 +42,7 @@ final class StatusRun {
           // Callers choose a short timeout so as not to wait for unresponsive nodes. Add the round
           // trips, so that a distant node can still respond in time.
           dispatcher.channels().withRoundTrips(deadline, isNew ? 4 : 1),
-          reply -> part.accept(ErrorMessages.statusOf(member, reply)));
+          reply -> part.accept(ClientErrorMessages.statusOf(member, reply)));
     }
   }
 }

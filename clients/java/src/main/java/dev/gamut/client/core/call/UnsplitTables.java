@@ -10,7 +10,7 @@ import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.MigrationCall;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.SliceScan;
-import dev.gamut.client.core.operation.ErrorMessages;
+import dev.gamut.client.core.operation.ClientErrorMessages;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.model.IndexRange;
 import dev.gamut.model.Key;
@@ -42,7 +42,7 @@ final class UnsplitTables {
   void handle(ClientCore.CallContext context, Call.OfTable call, Table table) {
     switch (call) {
       case Call.Explain unused ->
-          context.reply(new Reply.Explained(ErrorMessages.unsplitTables(table)));
+          context.reply(new Reply.Explained(ClientErrorMessages.unsplitTables(table)));
       case Call.CutTable(var unused, List<Bytes> splitAt, var unused2) ->
           changes.execute(context, new CatalogChange.PreSplitTable(table.id(), splitAt));
       case Call.GetTable unused -> context.reply(new Reply.TableIs(table));
@@ -58,20 +58,21 @@ final class UnsplitTables {
           readUnsplit(context, table, new Reply.Page(List.of(), null));
       case Call.Query(var unused, IndexRange range, var unused2, var unused3)
           when table.index(range.index()) == null ->
-          context.reply(ErrorMessages.noSuchIndex(range.index(), table));
+          context.reply(ClientErrorMessages.noSuchIndex(range.index(), table));
       case Call.Query unused ->
           readUnsplit(context, table, new Reply.Queried(List.of(), null, List.of()));
       case Call.ReadChanges read when read.waitMillis() == ConfirmedRead.WAIT ->
           readUnsplit(
               context, table, new Reply.PartitionChanges(List.of(), read.after(), false, ""));
-      case Call.ReadChanges read -> context.reply(ChangesRun.noPartition(table, read.partition()));
+      case Call.ReadChanges read ->
+          context.reply(ChangeFeedPageRead.noPartition(table, read.partition()));
       case MigrationCall.SendRequest(
               var unused,
               var partition,
               var unused2,
               var unused3,
               var unused4) ->
-          context.reply(ChangesRun.noPartition(table, partition));
+          context.reply(ChangeFeedPageRead.noPartition(table, partition));
       case Call.ChooseLeader unused -> readUnsplit(context, table, new Reply.Changed(0));
       case MigrationCall.RefreshLoss unused ->
           readUnsplit(context, table, new Reply.Conflicts(List.of(), List.of(), List.of()));

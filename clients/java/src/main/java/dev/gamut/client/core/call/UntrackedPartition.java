@@ -7,8 +7,8 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.client.core.DelegatingSessionView;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
-import dev.gamut.client.core.SessionHolders;
 import dev.gamut.client.core.SessionView;
+import dev.gamut.client.core.SessionWriteReplicas;
 import dev.gamut.client.core.operation.CatalogView.TableView;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.client.core.operation.PendingOperation;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Restores the mark of a leaderless partition that a session's token has dropped, before one
 /// replica serves a scan or query. The new mark covers every acknowledged write: those of a read
-/// quorum and the [SessionHolders], or of all nodes if quorums need not overlap. The session
+/// quorum and the [SessionWriteReplicas], or of all nodes if quorums need not overlap. The session
 /// records nothing unless they all respond.
 final class UntrackedPartition implements DelegatingSessionView {
   private final SessionView session;
@@ -55,7 +55,7 @@ final class UntrackedPartition implements DelegatingSessionView {
     return session.markOf(partition.id()) == null
             && (needsAllNodes(spec)
                 || level == Level.Kind.SESSION
-                || !SessionHolders.of(session, partition).isEmpty())
+                || !SessionWriteReplicas.of(session, partition).isEmpty())
         ? new UntrackedPartition(session, table, partition)
         : null;
   }
@@ -111,7 +111,7 @@ final class UntrackedPartition implements DelegatingSessionView {
         nodes.removeIf(current::isRebuilding);
       }
       needed = Math.min(quorum, nodes.size());
-      holders = SessionHolders.of(session, current).stream().filter(nodes::contains).toList();
+      holders = SessionWriteReplicas.of(session, current).stream().filter(nodes::contains).toList();
     }
 
     void start() {

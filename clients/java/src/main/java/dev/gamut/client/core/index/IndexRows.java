@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 ///     00, sort key 01   1 u8 · count varint · (partition varint · log index varint)…
 ///                       · build varint, if known: bounds the changes whose rows were deleted
 ///     00, sort key F0…  the markers of incompletely indexed documents
-///     00 01             BuildProgress, valid only if its build number matches
+///     00 01             BackfillProgress, valid only if its build number matches
 ///     00 02 · n varint  an empty seal: the first such key in each partition
 public final class IndexRows {
   /// The key of the row that records which changes the index includes; see [IndexState]. No encoded

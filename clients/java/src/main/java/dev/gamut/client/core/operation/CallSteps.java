@@ -1,6 +1,6 @@
 package dev.gamut.client.core.operation;
 
-import dev.gamut.client.core.Defects;
+import dev.gamut.client.core.CallExceptionPolicy;
 import dev.gamut.client.core.Reply;
 import dev.gamut.world.Steps;
 import java.util.function.Consumer;
@@ -12,10 +12,10 @@ import java.util.function.Supplier;
 /// Shared state, such as the catalog, client IDs and connections, belongs to no call. An exception
 /// there stops the client and fails all calls.
 public final class CallSteps {
-  private final Defects defects;
+  private final CallExceptionPolicy defects;
   private final Steps steps;
 
-  public CallSteps(Defects defects, Steps steps) {
+  public CallSteps(CallExceptionPolicy defects, Steps steps) {
     this.defects = defects;
     this.steps = steps;
   }
@@ -62,7 +62,7 @@ public final class CallSteps {
   }
 
   private Reply broken(Throwable defect) {
-    if (defects == Defects.ESCAPE) {
+    if (defects == CallExceptionPolicy.ESCAPE) {
       throw rethrown(defect);
     }
     return new Reply.Broken(defect);

@@ -24,7 +24,7 @@ public final class CatalogCache extends TimedTask {
   private static final int FORBIDDEN_COUNT_MAX = 3;
 
   private final OperationDispatcher dispatcher;
-  private final SiteChoice sites;
+  private final ClientSiteSelector sites;
   private @Nullable CatalogView view;
   private Consumer<Catalog> catalogListener = unused -> {};
 
@@ -51,7 +51,7 @@ public final class CatalogCache extends TimedTask {
 
   CatalogCache(OperationDispatcher dispatcher) {
     this.dispatcher = dispatcher;
-    this.sites = new SiteChoice(dispatcher);
+    this.sites = new ClientSiteSelector(dispatcher);
     this.refusedSinceNanos = dispatcher.now();
   }
 
@@ -81,7 +81,7 @@ public final class CatalogCache extends TimedTask {
       return replaced;
     }
     List<RequestChannel> sources = sources(dispatcher.now());
-    return ErrorMessages.noCatalog(
+    return ClientErrorMessages.noCatalog(
         lastError,
         sources.stream().filter(RequestChannel::isOpen).map(RequestChannel::address).toList(),
         sources.stream().map(RequestChannel::address).toList());
@@ -92,7 +92,7 @@ public final class CatalogCache extends TimedTask {
   Reply.@Nullable Failed failureIfReplaced() {
     CatalogView known = view;
     return known != null && known.members().stream().allMatch(RequestChannel::hasMetOtherCluster)
-        ? ErrorMessages.clusterReplaced(known.catalog().cluster())
+        ? ClientErrorMessages.clusterReplaced(known.catalog().cluster())
         : null;
   }
 
@@ -286,7 +286,7 @@ public final class CatalogCache extends TimedTask {
     }
     RequestChannel node = request.node;
     return request.lastError.isEmpty() && node != null
-        ? ErrorMessages.noResponse(node, node.isOpen())
+        ? ClientErrorMessages.noResponse(node, node.isOpen())
         : request.lastError;
   }
 

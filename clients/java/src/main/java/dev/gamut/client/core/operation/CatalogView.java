@@ -35,7 +35,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// One version of the catalog, with a [Route] for each partition.
+/// One version of the catalog, with a [PartitionRoute] for each partition.
 public final class CatalogView {
   private final Catalog catalog;
   private final String site;
@@ -57,10 +57,10 @@ public final class CatalogView {
   /// The monotonic time at which the client first saw each table under its present name.
   private final Map<TableId, Long> firstSeenNanos = new HashMap<>();
 
-  private final Route catalogRoute;
+  private final PartitionRoute catalogRoute;
 
   /// A table with the routes to its partitions, in their order.
-  public record TableView(Table table, List<Route> routes) {
+  public record TableView(Table table, List<PartitionRoute> routes) {
     /// Encodes a key for this table's partitioning scheme.
     public Bytes encodedKey(Key key) {
       return key.encodedKey(table.spec().partitionBy());
@@ -77,7 +77,7 @@ public final class CatalogView {
           table.name(), table.id(), table.spec().partitionBy(), encodedKey);
     }
 
-    Route locate(Bytes encodedKey) {
+    PartitionRoute locate(Bytes encodedKey) {
       return routes.get(table.indexOf(encodedKey));
     }
   }
@@ -113,7 +113,8 @@ public final class CatalogView {
     catalog.history().events().forEach(this::addDeparture);
     // Renames from before catalog format 12 are recorded in the renamed table, not in the history.
     catalog.tables().values().stream().flatMap(FormerNames::events).forEach(this::addDeparture);
-    catalogRoute = new Route(null, members, members, new Route.Nearness(near, false));
+    catalogRoute =
+        new PartitionRoute(null, members, members, new PartitionRoute.Nearness(near, false));
     if (older != null) {
       catalogRoute.learnFrom(older.catalogRoute);
     }
@@ -145,17 +146,17 @@ public final class CatalogView {
     return departures.getOrDefault(name, List.of());
   }
 
-  private List<Route> routes(
+  private List<PartitionRoute> routes(
       Table table, List<RequestChannel> members, @Nullable CatalogView older) {
     TableView before = older == null ? null : older.table(table.name());
-    List<Route> routes = new ArrayList<>(table.partitions().size());
+    List<PartitionRoute> routes = new ArrayList<>(table.partitions().size());
     for (PartitionDescriptor partition : table.partitions()) {
-      Route route =
-          new Route(
+      PartitionRoute route =
+          new PartitionRoute(
               partition,
               reachable(partition.participants()),
               members,
-              new Route.Nearness(near, table.spec().strategy().isOfSites()));
+              new PartitionRoute.Nearness(near, table.spec().strategy().isOfSites()));
       if (before != null && before.table().isCut()) {
         route.learnFrom(before.locate(partition.from()));
       }
@@ -225,7 +226,7 @@ public final class CatalogView {
 
   /// Returns the route of an operation, or null if one of its tables or its index no longer exists,
   /// even if another one has the name.
-  @Nullable Route locate(PendingOperation pending) {
+  @Nullable PartitionRoute locate(PendingOperation pending) {
     PendingOperation.Where where = pending.where;
     if (where == null) {
       return catalogRoute;
@@ -248,7 +249,8 @@ public final class CatalogView {
   /// Returns the route to the old table for the retry of a write whose leaderless table a migration
   /// has replaced. An earlier attempt may have been applied there, and only the old replicas know.
   /// Returns null if no such lookup is needed, as when all attempts were rejected.
-  private @Nullable Route locateLookup(PendingOperation pending, PendingOperation.Where where) {
+  private @Nullable PartitionRoute locateLookup(
+      PendingOperation pending, PendingOperation.Where where) {
     Table former = catalog.table(where.id());
     if (former == null
         || !TableState.of(former).isReplaced()
@@ -317,7 +319,7 @@ public final class CatalogView {
     }
   }
 
-  Route catalogRoute() {
+  PartitionRoute catalogRoute() {
     return catalogRoute;
   }
 

@@ -57,7 +57,7 @@ public final class ClientIds extends TimedTask {
 
   /// Assigns an operation ID to a write. Returns false if the write must wait for a client ID that
   /// is valid until its deadline.
-  boolean assignId(PendingOperation write, Route route, long nowNanos) {
+  boolean assignId(PendingOperation write, PartitionRoute route, long nowNanos) {
     if (route.isLeaderless()) {
       assignRandomId(write);
       return true;

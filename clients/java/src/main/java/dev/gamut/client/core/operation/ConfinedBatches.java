@@ -38,7 +38,7 @@ public final class ConfinedBatches {
   /// If that is uncertain, returns false for a first attempt and true for a retry. A rejected write
   /// is resent without a scope, and a retry then needs a response from every site.
   private static boolean stays(
-      OperationDispatcher dispatcher, SiteScope scope, Route route, AttemptAge age) {
+      OperationDispatcher dispatcher, SiteScope scope, PartitionRoute route, AttemptAge age) {
     SiteScope.Replicas site = scope.replicasOf(requireNonNull(route.descriptor()));
     if (site == null) {
       return true;

@@ -30,7 +30,7 @@ final class CoordinatorFailover {
   /// does not change as long as that node responds. If that node has already failed to serve the
   /// operation, the replicas are tried in turn instead.
   static @Nullable RequestChannel choose(
-      CatalogView view, Route route, PendingOperation pending, long nowNanos) {
+      CatalogView view, PartitionRoute route, PendingOperation pending, long nowNanos) {
     RequestChannel chosen = route.choose(pending, nowNanos);
     OperationAttempt latest = pending.latest;
     PartitionDescriptor partition = route.descriptor();
@@ -70,7 +70,8 @@ final class CoordinatorFailover {
   /// Returns whether the operation's last attempt on a node is still unanswered, or was rejected
   /// because the node could not serve it. A rejection in an earlier epoch does not count, because
   /// it may only mean that the client's catalog was outdated.
-  private static boolean hasFailed(RequestChannel node, Route route, OperationAttempt latest) {
+  private static boolean hasFailed(
+      RequestChannel node, PartitionRoute route, OperationAttempt latest) {
     for (OperationAttempt each = latest; each != null; each = each.earlier) {
       if (each.peer == node) {
         return (each.wasUnableToServe && route.isSameAs(each.route)) || !each.isEnded();

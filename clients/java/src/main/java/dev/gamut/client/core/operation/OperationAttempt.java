@@ -7,8 +7,8 @@ import dev.gamut.base.Frontier;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
-import dev.gamut.client.core.SessionHolders;
 import dev.gamut.client.core.SessionView;
+import dev.gamut.client.core.SessionWriteReplicas;
 import dev.gamut.client.core.index.IndexRows;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.IndexSpec;
@@ -27,15 +27,15 @@ import dev.gamut.model.internal.GuaranteedCopies;
 import dev.gamut.model.internal.SessionGaps;
 import dev.gamut.rpc.ChannelRequest;
 import dev.gamut.rpc.RequestChannel;
-import dev.gamut.wire.Attempts;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Envelope;
-import dev.gamut.wire.LongTtls;
+import dev.gamut.wire.LongTtlCompatibility;
 import dev.gamut.wire.MessageBatch;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.OperationKind;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Response;
+import dev.gamut.wire.WriteRetryHistory;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +46,7 @@ final class OperationAttempt extends ChannelRequest {
   final RequestChannel peer;
 
   /// The route when the attempt was made; null for a request to a specific node.
-  final @Nullable Route route;
+  final @Nullable PartitionRoute route;
 
   /// The previous attempt. The chain includes every attempt that can still get a response.
   final @Nullable OperationAttempt earlier;
@@ -72,7 +72,10 @@ final class OperationAttempt extends ChannelRequest {
   private Frontier sentGaps = Frontier.EMPTY;
 
   OperationAttempt(
-      PendingOperation pending, RequestChannel peer, @Nullable Route route, boolean isForwarded) {
+      PendingOperation pending,
+      RequestChannel peer,
+      @Nullable PartitionRoute route,
+      boolean isForwarded) {
     this.pending = pending;
     this.peer = peer;
     this.route = route;
@@ -123,9 +126,9 @@ final class OperationAttempt extends ChannelRequest {
   }
 
   /// Returns the encoded description of the call that nodes record in their table usage statistics.
-  /// A read adds the flag [LongTtls#READABLE]. If the description is otherwise empty and nodes of
-  /// release 0.5.0 may exist, the flag is omitted, because they would count it as a use of the
-  /// table.
+  /// A read adds the flag [LongTtlCompatibility#READABLE]. If the description is otherwise empty
+  /// and nodes of release 0.5.0 may exist, the flag is omitted, because they would count it as a
+  /// use of the table.
   private long use() {
     long code = pending.use().code();
     if (!(pending.operation instanceof Operation.Read
@@ -135,7 +138,7 @@ final class OperationAttempt extends ChannelRequest {
     CatalogView view = pending.dispatcher.catalog().view();
     return code != 0
             || (view != null && view.catalog().clusterVersion().isAtLeast(ClusterVersion.V0_6))
-        ? code | LongTtls.READABLE
+        ? code | LongTtlCompatibility.READABLE
         : code;
   }
 
@@ -162,7 +165,7 @@ final class OperationAttempt extends ChannelRequest {
         route == null ? 0 : route.epoch(),
         pending.terms.receiptWanted() || (session != null && session.wantsReceipts()),
         pending.terms.quorum(),
-        new Attempts(
+        new WriteRetryHistory(
             pending.ageNanos(nowNanos),
             pending.transitNanos(nowNanos),
             SiteConfinement.isOfSite(this, nowNanos)),
@@ -239,7 +242,7 @@ final class OperationAttempt extends ChannelRequest {
             && view != null
             && view.catalog().clusterVersion().isAtLeast(ClusterVersion.V0_6)
             && staysUntracked()
-        ? SessionHolders.of(session, partition)
+        ? SessionWriteReplicas.of(session, partition)
         : List.of();
   }
 
@@ -260,7 +263,7 @@ final class OperationAttempt extends ChannelRequest {
           pending.operation instanceof Operation.Write && pending.terms.quorum() == 0;
       int quorum = isDefault ? Math.max(exempt, table.spec().quorums().write()) : assumed;
       SessionMark unconfirmed =
-          SessionHolders.record(
+          SessionWriteReplicas.record(
               session, partition, quorum, pending.operation, receipt, hasEarlierWrite);
       if (assumed > 1 && !unconfirmed.isEmpty() && CausalPast.appliesTo(table.spec())) {
         session.updateCausalPast(CausalPast.EMPTY, new CausalPast(unconfirmed, SessionMark.NONE));

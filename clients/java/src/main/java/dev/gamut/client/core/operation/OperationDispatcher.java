@@ -7,8 +7,8 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.operation.PendingOperation.State;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.TableId;
+import dev.gamut.resilience.FairShareBulkhead;
 import dev.gamut.resilience.RetryBudget;
-import dev.gamut.resilience.SharedCapacity;
 import dev.gamut.rpc.DeadlineQueue;
 import dev.gamut.rpc.RequestChannel;
 import dev.gamut.rpc.RequestChannels;
@@ -43,7 +43,7 @@ public final class OperationDispatcher {
   private final ClientIds clientIds;
   private final RetryHandler retries;
   private final TimeoutPolicy timeouts;
-  private final SharedCapacity<TableId> pendingSizes;
+  private final FairShareBulkhead<TableId> pendingSizes;
   private boolean isClosed;
 
   public OperationDispatcher(
@@ -62,7 +62,7 @@ public final class OperationDispatcher {
     clientIds = new ClientIds(this);
     retries = new RetryHandler(this, catalog);
     timeouts = new TimeoutPolicy(this, budget, channels.config());
-    pendingSizes = new SharedCapacity<>(config.limits().pendingSizeMax());
+    pendingSizes = new FairShareBulkhead<>(config.limits().pendingSizeMax());
   }
 
   /// Returns the runner that confines an unexpected exception to one call or operation.
@@ -135,7 +135,7 @@ public final class OperationDispatcher {
   public void submit(PendingOperation pending) {
     if (!pendingSizes.tryTake(pending.table(), pending.cost)) {
       pending.state = State.DONE;
-      pending.done.accept(ErrorMessages.clientFull(pendingSizes.usedBy(pending.table())));
+      pending.done.accept(ClientErrorMessages.clientFull(pendingSizes.usedBy(pending.table())));
       return;
     }
     budget.earn();
@@ -202,7 +202,7 @@ public final class OperationDispatcher {
       return;
     }
     catalog.reconsiderSite(view, nowNanos);
-    Route route = view.locate(pending);
+    PartitionRoute route = view.locate(pending);
     if (route == null) {
       noTable(pending);
       return;
@@ -231,7 +231,11 @@ public final class OperationDispatcher {
     send(pending, peer, route, nowNanos);
   }
 
-  void send(PendingOperation pending, RequestChannel peer, @Nullable Route route, long nowNanos) {
+  void send(
+      PendingOperation pending,
+      RequestChannel peer,
+      @Nullable PartitionRoute route,
+      long nowNanos) {
     if (pending.hasSoleAttempt) {
       endWithoutRetry(pending);
       return;
@@ -294,7 +298,7 @@ public final class OperationDispatcher {
   void catalogRefreshed(PendingOperation pending, long nowNanos) {
     OperationAttempt latest = pending.latest;
     CatalogView view = catalog.view();
-    Route route = view == null ? null : view.locate(pending);
+    PartitionRoute route = view == null ? null : view.locate(pending);
     if (route != null && latest != null && route.isSameAs(latest.route)) {
       // The refresh did not change the route. Either the rejecting node and the catalog's source
       // disagree, and will converge, or the node has no such replica and another node does.
@@ -335,7 +339,8 @@ public final class OperationDispatcher {
   /// Ends an operation with a failure, or with an unknown outcome if it may have been applied.
   void abort(PendingOperation pending) {
     switch (pending.outcome.finalVerdict()) {
-      case FAILED -> finish(pending, isClosed ? ErrorMessages.closed() : unavailable(pending));
+      case FAILED ->
+          finish(pending, isClosed ? ClientErrorMessages.closed() : unavailable(pending));
       case UNKNOWN, SETTLED, TRY_AGAIN, WAIT -> finish(pending, unknown(pending));
     }
   }
@@ -349,8 +354,8 @@ public final class OperationDispatcher {
     String answering =
         view == null || pending.node != null
             ? ""
-            : ErrorMessages.answering(view.members(), channels.now());
-    return ErrorMessages.unavailable(pending, answering, catalog.lastError());
+            : ClientErrorMessages.answering(view.members(), channels.now());
+    return ClientErrorMessages.unavailable(pending, answering, catalog.lastError());
   }
 
   private void noTable(PendingOperation pending) {

@@ -81,7 +81,7 @@ public final class PendingOperation extends CatalogWaiter {
   private @Nullable TableTtls ttls;
 
   /// The route of the partition that responded, for callers that need its key range.
-  @Nullable public Route answeredBy;
+  @Nullable public PartitionRoute answeredBy;
 
   /// The caller's operation ID; null if this client assigns one.
   private final @Nullable OperationId name;
@@ -100,7 +100,7 @@ public final class PendingOperation extends CatalogWaiter {
   private long firstSentNanos;
 
   /// The route whose leader this operation is waiting for, if any.
-  @Nullable Route searching;
+  @Nullable PartitionRoute searching;
 
   /// When the latest attempt was made, or last timed out.
   long attemptAtNanos;

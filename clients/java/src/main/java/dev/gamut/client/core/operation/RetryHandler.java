@@ -13,7 +13,7 @@ import dev.gamut.model.ItemConversion;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.Table;
-import dev.gamut.model.internal.NameDots;
+import dev.gamut.model.internal.OperationIdDots;
 import dev.gamut.rpc.RequestChannel;
 import dev.gamut.wire.FindLatestWrite;
 import dev.gamut.wire.Operation;
@@ -32,7 +32,7 @@ final class RetryHandler {
   private static final Limit HINTS_MAX = new Limit("client.leader-hints", 3, 1, 2);
 
   /// The maximum number of times that the backoff doubles for the few operations that search for a
-  /// leader on behalf of the others; see [Route#isScout].
+  /// leader on behalf of the others; see [PartitionRoute#isScout].
   private static final int SCOUT_BACKOFFS_MAX = 3;
 
   private static final Result EXPIRED =
@@ -89,7 +89,7 @@ final class RetryHandler {
           catalog.preferSource(attempt.peer);
           dispatcher.awaitCatalog(pending, dispatcher.now());
         } else {
-          dispatcher.finish(pending, ErrorMessages.refused(pending, attempt.peer, result));
+          dispatcher.finish(pending, ClientErrorMessages.refused(pending, attempt.peer, result));
         }
       }
       case UNKNOWN -> dispatcher.finish(pending, OperationDispatcher.unknown(pending));
@@ -126,7 +126,7 @@ final class RetryHandler {
 
   private void settled(OperationAttempt attempt, Response answer) {
     PendingOperation pending = attempt.pending;
-    Route route = attempt.route;
+    PartitionRoute route = attempt.route;
     pending.answeredBy = route;
     dispatcher.timeouts().settled(attempt, dispatcher.now());
     SessionView session = pending.terms.session();
@@ -174,7 +174,7 @@ final class RetryHandler {
     if (pending.isDone() || isAwaited || !isCurrent(attempt) || pending.node != null) {
       return;
     }
-    pending.lastError = ErrorMessages.noResponse(attempt.peer, true);
+    pending.lastError = ClientErrorMessages.noResponse(attempt.peer, true);
     attempt.reportRetry(Outcome.Cause.TIMED_OUT, 0);
     avoidNode(attempt);
     dispatcher.route(pending, dispatcher.now());
@@ -227,7 +227,7 @@ final class RetryHandler {
 
   void avoidNode(OperationAttempt attempt) {
     CatalogView view = catalog.view();
-    Route route = view == null ? null : view.locate(attempt.pending);
+    PartitionRoute route = view == null ? null : view.locate(attempt.pending);
     if (route != null) {
       route.avoidNode(attempt.peer, dispatcher.now());
     }
@@ -310,7 +310,7 @@ final class RetryHandler {
     boolean isUninformative =
         refused != null && (refused.leader() != null || refused.reason() == Result.Reason.TOO_LATE);
     if (!isUninformative || pending.lastError.isEmpty()) {
-      pending.lastError = ErrorMessages.lastError(attempt.peer, result);
+      pending.lastError = ClientErrorMessages.lastError(attempt.peer, result);
       pending.lastRejection = refused == null ? null : refused.reason();
       pending.isPermanentError = refused != null && refused.isLasting();
     }
@@ -319,7 +319,7 @@ final class RetryHandler {
   private void followLeader(OperationAttempt attempt, Result.Refused refused, long nowNanos) {
     PendingOperation pending = attempt.pending;
     CatalogView view = catalog.view();
-    Route route = view == null ? null : view.locate(pending);
+    PartitionRoute route = view == null ? null : view.locate(pending);
     NodeId leader = refused.leader();
     RequestChannel hinted = view == null || leader == null ? null : view.nodeOrNull(leader);
     if (leader != null && hinted == null) {
@@ -361,7 +361,7 @@ final class RetryHandler {
   /// notice the end of an election soon, without overloading the nodes that hold it.
   private void awaitLeader(PendingOperation pending, long atLeastNanos, long nowNanos) {
     CatalogView view = catalog.view();
-    Route route = view == null ? null : view.locate(pending);
+    PartitionRoute route = view == null ? null : view.locate(pending);
     if (route == null) {
       dispatcher.scheduleRetry(pending, atLeastNanos, nowNanos);
       return;
@@ -441,7 +441,7 @@ final class RetryHandler {
     /// once every node has the value.
     private static void collect(Bytes encodedKey, Item item, List<Found> found) {
       for (Item.Sibling value : item.siblings()) {
-        if (NameDots.covers(item.context(), value.name())) {
+        if (OperationIdDots.covers(item.context(), value.name())) {
           found.add(new Found(encodedKey, value));
         }
       }

@@ -24,7 +24,8 @@ final class SiteConfinement {
 
   private SiteConfinement() {}
 
-  private static SiteScope.@Nullable Replicas replicas(PendingOperation pending, Route route) {
+  private static SiteScope.@Nullable Replicas replicas(
+      PendingOperation pending, PartitionRoute route) {
     return pending.scope != null
             && (pending.scope.isOfBatch() ? route.isOfSites() : route.isLeaderless())
             && pending.operation instanceof Operation.Write write
@@ -48,7 +49,8 @@ final class SiteConfinement {
 
   /// Returns whether a write's scope allows an attempt to be sent to a node. A node that would
   /// forward the attempt is not allowed, because it could choose a replica in any site.
-  static boolean permits(PendingOperation pending, Route route, RequestChannel peer, long now) {
+  static boolean permits(
+      PendingOperation pending, PartitionRoute route, RequestChannel peer, long now) {
     SiteScope.Replicas site = replicas(pending, route);
     return site == null
         || (channels(pending, site).contains(peer) && !route.mustForward(pending, peer, now));
@@ -56,7 +58,8 @@ final class SiteConfinement {
 
   /// Handles a confined write for which routing chose a node outside its scope. The write is sent
   /// to a permitted replica instead, rejected, or left to its attempts in flight.
-  static void divert(PendingOperation pending, Route route, RequestChannel chosen, long now) {
+  static void divert(
+      PendingOperation pending, PartitionRoute route, RequestChannel chosen, long now) {
     OperationDispatcher dispatcher = pending.dispatcher;
     List<RequestChannel> site = channels(pending, requireNonNull(replicas(pending, route)));
     if (pending.outcome.outstanding() == 0 && stays(pending, site, chosen, now)) {
@@ -98,10 +101,10 @@ final class SiteConfinement {
 
   /// Returns whether all attempts of a write, including the one being sent, went to one site. A
   /// node then need not query other sites to detect a duplicate; see
-  /// [dev.gamut.wire.Attempts#isOfSite].
+  /// [dev.gamut.wire.WriteRetryHistory#isOfSite].
   static boolean isOfSite(OperationAttempt attempt, long now) {
     PendingOperation pending = attempt.pending;
-    Route route = attempt.route;
+    PartitionRoute route = attempt.route;
     if (route == null || !route.isLeaderless()) {
       return false;
     }

@@ -46,7 +46,7 @@ final class TimeoutPolicy {
   }
 
   /// Schedules the first check of an attempt that is being sent.
-  void begin(PendingOperation pending, @Nullable Route route, long nowNanos) {
+  void begin(PendingOperation pending, @Nullable PartitionRoute route, long nowNanos) {
     pending.attemptAtNanos = nowNanos;
     boolean isFirst = pending.latest == null || pending.latest.earlier == null;
     long hedgeNanos = route != null && isFirst ? hedging.delayNanos(pending, route) : 0;
@@ -175,7 +175,7 @@ final class TimeoutPolicy {
   /// attempt that is still queued uses no budget.
   private void sendToAnotherReplica(
       PendingOperation pending, OperationAttempt attempt, RetryBudget spent, long nowNanos) {
-    Route route = attempt.route;
+    PartitionRoute route = attempt.route;
     if (route == null
         || !route.isForAnyReplica(pending)
         || pending.outcome.outstanding() >= OUTSTANDING_MAX) {
@@ -232,7 +232,7 @@ final class TimeoutPolicy {
     if (wasSent
         ? pending.outcome.outstanding() < OUTSTANDING_MAX && (isSilent || budget.take(nowNanos))
         : !attempt.peer.isOpen()) {
-      pending.lastError = ErrorMessages.noResponse(attempt.peer, wasSent);
+      pending.lastError = ClientErrorMessages.noResponse(attempt.peer, wasSent);
       attempt.reportRetry(Outcome.Cause.TIMED_OUT, 0);
       if (!wasSent) {
         attempt.peer.abandon(attempt);
@@ -259,7 +259,7 @@ final class TimeoutPolicy {
     }
 
     /// Returns how long to wait for the first replica, or 0 if the read is not hedged.
-    long delayNanos(PendingOperation pending, Route route) {
+    long delayNanos(PendingOperation pending, PartitionRoute route) {
       if (!isFor(pending, route)) {
         return 0;
       }
@@ -271,7 +271,7 @@ final class TimeoutPolicy {
       return usual.isKnown() ? Math.max(DELAY_NANOS_MIN, usual.nanos()) : 0;
     }
 
-    private static boolean isFor(PendingOperation pending, @Nullable Route route) {
+    private static boolean isFor(PendingOperation pending, @Nullable PartitionRoute route) {
       return pending.operation instanceof Operation.Get
           && route != null
           && route.isForAnyReplica(pending)
@@ -284,7 +284,7 @@ final class TimeoutPolicy {
 
     /// Records the latency of a completed read.
     void settled(OperationAttempt attempt, long nowNanos) {
-      Route route = attempt.route;
+      PartitionRoute route = attempt.route;
       if (route == null || !isFor(attempt.pending, route)) {
         return;
       }

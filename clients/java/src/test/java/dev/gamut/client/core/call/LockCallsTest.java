@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.client.core.CallExceptionPolicy;
 import dev.gamut.client.core.ClientConfig;
-import dev.gamut.client.core.Defects;
 import dev.gamut.client.core.LockCall;
 import dev.gamut.client.core.Reply;
 import dev.gamut.io.BatonSteps;
@@ -218,7 +218,7 @@ final class LockCallsTest {
                 world, world, world.entropy, world, new BatonSteps(), unused -> {}),
             ClientConfig.of(List.of("n1:7400")),
             ClientApi.GATEWAY,
-            Defects.ESCAPE);
+            CallExceptionPolicy.ESCAPE);
     cluster.warm();
     cluster.replies.clear();
     Claim claim = new Claim(new ClaimId(3, 4), "backup", "bob", 1, 500);

@@ -5,12 +5,12 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.io.Connection;
 import dev.gamut.model.Receipt;
+import dev.gamut.wire.FrameSendTime;
 import dev.gamut.wire.MessageBatch;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Response;
 import dev.gamut.wire.Result;
-import dev.gamut.wire.SendTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -76,7 +76,7 @@ public final class ToyNode {
 
     @Override
     public long acceptedAtNanos() {
-      return isOfThisRelease ? world.monotonicNanos() : SendTime.UNKNOWN;
+      return isOfThisRelease ? world.monotonicNanos() : FrameSendTime.UNKNOWN;
     }
 
     @Override
@@ -149,7 +149,7 @@ public final class ToyNode {
 
   private void receive(Stream stream, Bytes frame) {
     frameCount++;
-    ByteReader in = SendTime.messages(frame);
+    ByteReader in = FrameSendTime.messages(frame);
     try {
       while (in.remaining() > 0) {
         Received received =

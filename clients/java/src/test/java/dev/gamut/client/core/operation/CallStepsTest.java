@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.gamut.base.Invariant;
-import dev.gamut.client.core.Defects;
+import dev.gamut.client.core.CallExceptionPolicy;
 import dev.gamut.client.core.Reply;
 import dev.gamut.io.BatonSteps;
 import java.util.ArrayList;
@@ -23,14 +23,15 @@ final class CallStepsTest {
 
   @Test
   void itIsTheReplyToItsCall() {
-    new CallSteps(Defects.END_THEIR_CALL, new BatonSteps()).run(replies::add, this::fail);
+    new CallSteps(CallExceptionPolicy.END_THEIR_CALL, new BatonSteps())
+        .run(replies::add, this::fail);
     assertEquals(List.of(new Reply.Broken(defect)), replies);
   }
 
   @Test
   void aViolatedInvariantIsOneToo() {
     Invariant.Violation violation = Invariant.unreachable("planted");
-    new CallSteps(Defects.END_THEIR_CALL, new BatonSteps())
+    new CallSteps(CallExceptionPolicy.END_THEIR_CALL, new BatonSteps())
         .run(
             replies::add,
             () -> {
@@ -41,7 +42,7 @@ final class CallStepsTest {
 
   @Test
   void theSimulatorHearsOfIt() {
-    CallSteps steps = new CallSteps(Defects.ESCAPE, new BatonSteps());
+    CallSteps steps = new CallSteps(CallExceptionPolicy.ESCAPE, new BatonSteps());
     assertSame(
         defect,
         assertThrows(IllegalStateException.class, () -> steps.run(replies::add, this::fail)));

@@ -18,11 +18,11 @@ import dev.gamut.node.statemachine.Transactions;
 import dev.gamut.node.strategy.consensus.LinearizableReads.AnsweredBy;
 import dev.gamut.node.strategy.replica.AppliedStateReader;
 import dev.gamut.node.strategy.replica.Applier;
-import dev.gamut.node.strategy.replica.EventProcessor;
 import dev.gamut.node.strategy.replica.NodeCall;
-import dev.gamut.node.strategy.replica.OrderedItems;
-import dev.gamut.node.strategy.replica.Refusals;
+import dev.gamut.node.strategy.replica.OrderedReplicaItems;
+import dev.gamut.node.strategy.replica.ProtocolEventProcessor;
 import dev.gamut.node.strategy.replica.Replica;
+import dev.gamut.node.strategy.replica.ReplicaErrorResponses;
 import dev.gamut.node.strategy.replica.ReplicaEvent;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.node.strategy.replica.ReplicaTimers;
@@ -32,19 +32,19 @@ import dev.gamut.node.strategy.transaction.TransactionCoordinator;
 import dev.gamut.replication.raft.FollowerStatus;
 import dev.gamut.replication.raft.Raft;
 import dev.gamut.replication.raft.log.Entry;
-import dev.gamut.replication.raft.message.InitialState;
 import dev.gamut.replication.raft.message.RaftCodec;
 import dev.gamut.replication.raft.message.RaftEffect;
 import dev.gamut.replication.raft.message.RaftEffect.ChangeRefusal;
 import dev.gamut.replication.raft.message.RaftEvent;
+import dev.gamut.replication.raft.message.RaftInitialState;
 import dev.gamut.replication.raft.message.RaftMessage;
+import dev.gamut.replication.raft.message.RaftRole;
 import dev.gamut.replication.raft.message.RaftTimer;
-import dev.gamut.replication.raft.message.Role;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.NodeStatus;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
-import dev.gamut.wire.SlowDetails.Wait;
+import dev.gamut.wire.SlowRequestDetails.Wait;
 import dev.gamut.wire.TransactionRequest;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +55,7 @@ import org.jspecify.annotations.Nullable;
 /// A replica of a partition that Raft replicates. It feeds events to the `Raft` state machine and
 /// executes the resulting effects. Writes, reads, snapshots and compaction each have their own
 /// class.
-public final class ConsensusReplica extends EventProcessor<RaftEvent> implements Replica {
+public final class ConsensusReplica extends ProtocolEventProcessor<RaftEvent> implements Replica {
   /// The delays after startup at which the preferred leader (the partition's first replica) starts
   /// an election if it knows no leader, so that a new or restarted group need not wait for an
   /// election timeout.
@@ -81,15 +81,15 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
   private final LogCompaction compaction;
   private final LogTrimmer trimmer;
   private final LeaderRebalancing rebalancing;
-  private final GroupMembers members;
+  private final RaftMembershipReconciler members;
   private final RaftEventReporter reporter;
   private final NonVotingMarker nonVotingMarker;
-  private final OrderedItems items;
+  private final OrderedReplicaItems items;
   private final ReplicaTimers<RaftTimer> timers;
-  private final ReplicaReads replicaReads;
+  private final RaftReplicaReads replicaReads;
   private final RaftStatus status;
-  private final StrangerFilter strangers;
-  private final CommitRelay relay;
+  private final RaftNonMemberFilter strangers;
+  private final CatalogCommitRelay relay;
   private final RaftLogWriter logWriter;
   private final AppendCoalescer appends;
   private Applier applier;
@@ -97,7 +97,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
   private boolean closed;
 
   record Origin(
-      InitialState start,
+      RaftInitialState start,
       AppliedPosition applied,
       LogCompaction.GroupState groupState,
       StrategySettings settings) {}
@@ -109,7 +109,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
     this.epoch = descriptor.epoch();
     this.machine = machine;
     this.items =
-        new OrderedItems(
+        new OrderedReplicaItems(
             host, descriptor, machine, () -> applier, this::handle, () -> leadingTerm() != 0);
     AppliedStateReader reader = items.reader();
     AnsweredBy answeredBy = new AnsweredBy(host.self(), this::followers);
@@ -127,11 +127,12 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
       transactions.confirmLeadershipWith(reads::confirmLeadership);
       reader.views().coordinateWith(transactions::serve, this::writeToLog, this::needsFullDisk);
     }
-    this.replicaReads = new ReplicaReads(descriptor);
+    this.replicaReads = new RaftReplicaReads(descriptor);
     this.compaction = new LogCompaction(host, origin.groupState(), origin.settings().entriesKept());
     this.rebalancing = new LeaderRebalancing(host, descriptor);
     this.members =
-        new GroupMembers(host, descriptor, origin.settings(), this::step, () -> resignLeadership());
+        new RaftMembershipReconciler(
+            host, descriptor, origin.settings(), this::step, () -> resignLeadership());
     this.reporter = RaftEventReporter.of(host.probe(), descriptor.id());
     this.logWriter = new RaftLogWriter(host, compaction, reporter);
     this.snapshots = new Snapshots(host, descriptor, machine, origin.settings(), this::step);
@@ -146,8 +147,8 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
     List<RaftEffect> effects = new ArrayList<>();
     this.raft = new Raft(origin.start(), host.now(), effects, host::clusterVersion);
     this.status = new RaftStatus(descriptor, raft);
-    this.strangers = new StrangerFilter(host, descriptor.id(), origin.settings().raft());
-    this.relay = new CommitRelay(host, raft, this::sendIfOpen);
+    this.strangers = new RaftNonMemberFilter(host, descriptor.id(), origin.settings().raft());
+    this.relay = new CatalogCommitRelay(host, raft, this::sendIfOpen);
     this.appends = new AppendCoalescer(host, origin.settings().raft(), this::deliver);
     feedAfter(() -> effects.forEach(this::execute));
   }
@@ -203,12 +204,13 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
   public void handle(NodeCall call) {
     Operation operation = call.request().operation();
     if (operation instanceof Operation.Read read
-        && ReplicaReads.allowsAnyReplica(call)
+        && RaftReplicaReads.allowsAnyReplica(call)
         && tryServeLocally(call, read)) {
       return;
     }
-    if (raft.role() != Role.LEADER) {
-      call.answer(Refusals.notLeader(raft.responsiveLeader(host.monotonicNanos())), null);
+    if (raft.role() != RaftRole.LEADER) {
+      call.answer(
+          ReplicaErrorResponses.notLeader(raft.responsiveLeader(host.monotonicNanos())), null);
       return;
     }
     switch (operation) {
@@ -237,7 +239,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
 
   @Override
   public boolean coordinatesWrites() {
-    return raft.role() == Role.LEADER;
+    return raft.role() == RaftRole.LEADER;
   }
 
   @Override
@@ -246,11 +248,12 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
   }
 
   private void writeToLog(NodeCall call) {
-    if (raft.role() == Role.LEADER && !closed) {
+    if (raft.role() == RaftRole.LEADER && !closed) {
       items.syncRetention();
       writes.arrive(call);
     } else {
-      call.answer(Refusals.notLeader(raft.responsiveLeader(host.monotonicNanos())), null);
+      call.answer(
+          ReplicaErrorResponses.notLeader(raft.responsiveLeader(host.monotonicNanos())), null);
     }
   }
 
@@ -263,7 +266,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
       step(new RaftEvent.ApplyGathered());
     }
     if (!items.isCompleteFor(read)
-        || (!ReplicaReads.isEventual(call) && locks.reads().isLocked(read))) {
+        || (!RaftReplicaReads.isEventual(call) && locks.reads().isLocked(read))) {
       // A migration or a transaction has yet to determine the result, so leave the read to the
       // leader.
       return false;
@@ -391,10 +394,10 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
   private void roleChanged(RaftEffect.RoleChanged changed) {
     reportLeaderChange(changed);
     rebalancing.leaderChanged(changed.leader(), host.monotonicNanos());
-    if (changed.role() != Role.LEADER) {
+    if (changed.role() != RaftRole.LEADER) {
       writes.leadershipLost();
       if (transactions != null) {
-        transactions.leadershipLost(Refusals.notLeader(changed.leader()));
+        transactions.leadershipLost(ReplicaErrorResponses.notLeader(changed.leader()));
       }
       host.touch(); // A wrapping replica ends its waiting requests in endTurn.
     }
@@ -403,7 +406,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
 
   /// Counts elections and leader changes in the node's metrics, and logs the leader changes.
   private void reportLeaderChange(RaftEffect.RoleChanged changed) {
-    if (changed.role() == Role.CANDIDATE) {
+    if (changed.role() == RaftRole.CANDIDATE) {
       host.count(ReplicaEvent.CANDIDACY);
     }
     if (Objects.equals(reportedLeader, changed.leader())) {
@@ -411,7 +414,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
     }
     reportedLeader = changed.leader();
     host.count(
-        changed.role() == Role.LEADER ? ReplicaEvent.LEADERSHIP : ReplicaEvent.LEADER_CHANGE);
+        changed.role() == RaftRole.LEADER ? ReplicaEvent.LEADERSHIP : ReplicaEvent.LEADER_CHANGE);
     host.event(
         LogLine.of(
             "leader-changed",
@@ -428,7 +431,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
       snapshots.stop(applier);
       trimmer.discardArchive();
       writes.leadershipLost();
-      locks.endAll(Refusals.notLeader(null));
+      locks.endAll(ReplicaErrorResponses.notLeader(null));
       replicaReads.reset();
     }
     snapshots.install(chunk, new LogRestart(chunk));
@@ -451,7 +454,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
 
   /// Returns the current term if this replica is the leader, and otherwise 0.
   long leadingTerm() {
-    return raft.role() == Role.LEADER ? raft.term() : 0;
+    return raft.role() == RaftRole.LEADER ? raft.term() : 0;
   }
 
   @Override
@@ -463,7 +466,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
   public boolean chooseLeader(NodeId leader) {
     rebalancing.choose(leader, host.monotonicNanos());
     rebalancing.runMaintenance(raft, host.monotonicNanos(), this::step);
-    return !leader.equals(host.self()) || raft.role() == Role.LEADER;
+    return !leader.equals(host.self()) || raft.role() == RaftRole.LEADER;
   }
 
   @Override
@@ -522,7 +525,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
     if (transactions != null) {
       transactions.close();
     }
-    locks.endAll(Refusals.notLeader(null));
+    locks.endAll(ReplicaErrorResponses.notLeader(null));
     writes.close();
     reads.close();
     snapshots.closeAll();

@@ -20,9 +20,9 @@ import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.node.strategy.replica.StrategySettings;
 import dev.gamut.replication.raft.log.SnapshotPoint;
 import dev.gamut.replication.raft.message.HardState;
-import dev.gamut.replication.raft.message.InitialState;
-import dev.gamut.replication.raft.message.MemberLists;
 import dev.gamut.replication.raft.message.Membership;
+import dev.gamut.replication.raft.message.RaftInitialState;
+import dev.gamut.replication.raft.message.RaftMemberLists;
 import dev.gamut.storage.journal.RecoveredGroup;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,7 +94,7 @@ public final class ConsensusStarter {
             new HardState(applied.term(), null, applied.index(), null), point);
     restartLog(
         groupState,
-        new TermReader(host::readLog),
+        new RaftTermReader(host::readLog),
         applied,
         replica -> host.replaceWith(requireNonNull(replica)));
   }
@@ -117,7 +117,7 @@ public final class ConsensusStarter {
       resumeInstalling(SnapshotInstallMarker.decode(installing), groupState, done);
       return;
     }
-    TermReader reader = new TermReader(host::readLog);
+    RaftTermReader reader = new RaftTermReader(host::readLog);
     long last = group == null ? 0 : group.lastIndex();
     if (last < applied.index()) {
       host.store()
@@ -149,22 +149,22 @@ public final class ConsensusStarter {
   /// is actually in the log applies instead.
   private static void repairMembership(
       LogCompaction.GroupState groupState,
-      TermReader reader,
+      RaftTermReader reader,
       Consumer<LogCompaction.GroupState> next) {
-    MemberLists lists = groupState.state().members();
-    MemberLists.Listed pending = lists == null ? null : lists.pending();
+    RaftMemberLists lists = groupState.state().members();
+    RaftMemberLists.Listed pending = lists == null ? null : lists.pending();
     if (lists == null || pending == null || reader.has(pending.index(), pending.term())) {
       next.accept(groupState);
       return;
     }
-    MemberLists.Listed committed = lists.committed();
+    RaftMemberLists.Listed committed = lists.committed();
     reader.findMembers(
         Math.max(committed.index(), groupState.point().index()) + 1,
         null,
         found ->
             next.accept(
                 groupState.with(
-                    groupState.state().withMembers(new MemberLists(committed, found)))));
+                    groupState.state().withMembers(new RaftMemberLists(committed, found)))));
   }
 
   /// Returns whether the log was discarded to install a Raft snapshot, and the node stopped before
@@ -214,8 +214,8 @@ public final class ConsensusStarter {
               "the replica is missing from this node's disk and is being recovered from the"
                   + " other nodes"));
     }
-    InitialState.Standing standing =
-        hadLeft ? InitialState.Standing.INSTALLING : InitialState.Standing.BLANK;
+    RaftInitialState.Standing standing =
+        hadLeft ? RaftInitialState.Standing.INSTALLING : RaftInitialState.Standing.BLANK;
     Runnable startReplica =
         () -> finish(start(groupState, standing, null), AppliedPosition.START, groupState, done);
     if (behind) {
@@ -263,7 +263,7 @@ public final class ConsensusStarter {
   /// The journal must know where the log starts before it accepts the next entry.
   private void restartLog(
       LogCompaction.GroupState groupState,
-      TermReader reader,
+      RaftTermReader reader,
       AppliedPosition applied,
       Consumer<@Nullable Replica> done) {
     SnapshotPoint point = new SnapshotPoint(applied.index(), applied.term(), applied.time());
@@ -276,7 +276,7 @@ public final class ConsensusStarter {
   /// proves the loss. The replica must not vote again in the terms that it has forgotten.
   private void finishCheckingTerm(
       LogCompaction.GroupState groupState,
-      TermReader reader,
+      RaftTermReader reader,
       AppliedPosition applied,
       Consumer<@Nullable Replica> done) {
     long term = Math.max(applied.term(), reader.lastTerm());
@@ -292,7 +292,7 @@ public final class ConsensusStarter {
 
   private void finishWithLog(
       LogCompaction.GroupState groupState,
-      TermReader reader,
+      RaftTermReader reader,
       AppliedPosition applied,
       Consumer<@Nullable Replica> done) {
     finish(
@@ -330,13 +330,13 @@ public final class ConsensusStarter {
     }
   }
 
-  private InitialState stateWithLog(
+  private RaftInitialState stateWithLog(
       LogCompaction.GroupState groupState,
       SnapshotPoint point,
-      TermReader reader,
+      RaftTermReader reader,
       AppliedPosition applied) {
     boolean empty = reader.runs().isEmpty();
-    return new InitialState(
+    return new RaftInitialState(
         host.self(),
         membership(),
         groupState.state(),
@@ -345,24 +345,24 @@ public final class ConsensusStarter {
         empty ? point.index() : reader.lastIndex(),
         empty ? point.time() : reader.lastTime(),
         Math.max(applied.index(), point.index()),
-        behind ? InitialState.Standing.BEHIND : InitialState.Standing.WHOLE,
+        behind ? RaftInitialState.Standing.BEHIND : RaftInitialState.Standing.WHOLE,
         null,
         settings.raft(),
         host.seed());
   }
 
-  private InitialState rebuilding(
+  private RaftInitialState rebuilding(
       LogCompaction.GroupState groupState, @Nullable SnapshotPoint discardedLogEnd) {
-    return start(groupState, InitialState.Standing.INSTALLING, discardedLogEnd);
+    return start(groupState, RaftInitialState.Standing.INSTALLING, discardedLogEnd);
   }
 
   /// Returns the state with which Raft starts when the replica has no usable log. The stored term,
   /// vote and membership are retained.
-  private InitialState start(
+  private RaftInitialState start(
       LogCompaction.GroupState groupState,
-      InitialState.Standing standing,
+      RaftInitialState.Standing standing,
       @Nullable SnapshotPoint discardedLogEnd) {
-    return new InitialState(
+    return new RaftInitialState(
         host.self(),
         membership(),
         new HardState(
@@ -396,7 +396,7 @@ public final class ConsensusStarter {
   /// replica move that the group has yet to remove.
   private static Membership membership(
       PartitionDescriptor descriptor, @Nullable RecoveredGroup group, int votersMax) {
-    MemberLists known = groupState(descriptor, group).state().members();
+    RaftMemberLists known = groupState(descriptor, group).state().members();
     if (known != null) {
       return known.latest().members();
     }
@@ -405,11 +405,11 @@ public final class ConsensusStarter {
     if (move != null && move.stage() == Move.Stage.REMOVING) {
       first.add(move.from());
     }
-    return GroupMembers.of(first, votersMax);
+    return RaftMembershipReconciler.of(first, votersMax);
   }
 
   private void finish(
-      InitialState start,
+      RaftInitialState start,
       AppliedPosition applied,
       LogCompaction.GroupState groupState,
       Consumer<@Nullable Replica> done) {

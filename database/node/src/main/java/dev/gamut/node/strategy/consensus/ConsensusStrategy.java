@@ -13,10 +13,10 @@ import dev.gamut.node.strategy.lock.LockReplica;
 import dev.gamut.node.strategy.lock.LockStateMachine;
 import dev.gamut.node.strategy.replica.QuarantinedReplica;
 import dev.gamut.node.strategy.replica.Replica;
-import dev.gamut.node.strategy.replica.SilentReplica;
+import dev.gamut.node.strategy.replica.ReplicaStrategy;
 import dev.gamut.node.strategy.replica.StateMachineHost;
-import dev.gamut.node.strategy.replica.Strategy;
 import dev.gamut.node.strategy.replica.StrategySettings;
+import dev.gamut.node.strategy.replica.UnresponsiveReplicaStub;
 import dev.gamut.node.strategy.singleleader.SingleLeaderReplica;
 import dev.gamut.replication.raft.FollowerStatus;
 import dev.gamut.storage.journal.RecoveredGroup;
@@ -25,14 +25,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Starts Raft replicas, for `consensus` tables, single-leader tables and the lock table.
-public final class ConsensusStrategy implements Strategy {
+public final class ConsensusStrategy implements ReplicaStrategy {
   @Override
   public StateMachine newStateMachine(
       Table table, PartitionDescriptor partition, StateMachineHost host) {
     if (table.name().equals(LocksTable.NAME)) {
       return new LockStateMachine(host.store(), partition);
     }
-    TableStateMachine items = Strategy.tableMachine(table, partition, host);
+    TableStateMachine items = ReplicaStrategy.tableMachine(table, partition, host);
     return table.spec().strategy() == StrategyKind.SINGLE_LEADER
         ? new SingleLeaderStateMachine(
             host.store(), partition, items, SingleLeaderReplica.acknowledgement(table.spec()))
@@ -84,7 +84,7 @@ public final class ConsensusStrategy implements Strategy {
   @Override
   public void start(Recovered replica, Consumer<@Nullable Replica> done) {
     if (replica.isBehindLog()) {
-      startDamaged(replica, SilentReplica.BEHIND, done);
+      startDamaged(replica, UnresponsiveReplicaStub.BEHIND, done);
     } else {
       starter(replica, replica.group())
           .start(replica.installing(), replica.applied(), wrapping(replica, done));

@@ -9,7 +9,7 @@ import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.replication.raft.FollowerStatus;
 import dev.gamut.replication.raft.Raft;
 import dev.gamut.replication.raft.message.RaftEvent;
-import dev.gamut.replication.raft.message.Role;
+import dev.gamut.replication.raft.message.RaftRole;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -135,7 +135,7 @@ final class LeaderRebalancing {
   /// Returns whether this replica is the leader, and can reach a majority only by counting a voter
   /// that is read-only because its disk is full.
   boolean needsFullDisk(Raft raft, long nowNanos) {
-    if (!pressure.isAnyReadOnly() || raft.role() != Role.LEADER) {
+    if (!pressure.isAnyReadOnly() || raft.role() != RaftRole.LEADER) {
       return false;
     }
     List<NodeId> voters = raft.members().latest().members().voters();
@@ -162,7 +162,7 @@ final class LeaderRebalancing {
   @CanIgnoreReturnValue
   private boolean resign(
       Raft raft, long nowNanos, Predicate<NodeId> isEligible, Consumer<RaftEvent> step) {
-    if (raft.role() != Role.LEADER) {
+    if (raft.role() != RaftRole.LEADER) {
       return false;
     }
     List<NodeId> ready =
@@ -187,12 +187,12 @@ final class LeaderRebalancing {
       resignBackoffNanos = Math.min(2 * resignBackoffNanos, BACKOFF_NANOS_MAX);
     }
     step.accept(new RaftEvent.TransferLeadership(ready.get(successorIndex)));
-    return raft.role() == Role.LEADER;
+    return raft.role() == RaftRole.LEADER;
   }
 
   private @Nullable NodeId dueTarget(Raft raft, long nowNanos) {
     NodeId wanted = preferred(nowNanos);
-    if (raft.role() != Role.LEADER
+    if (raft.role() != RaftRole.LEADER
         || wanted.equals(self)
         || nowNanos < notBeforeNanos
         || !pressure.isKeepingUp(wanted)) {

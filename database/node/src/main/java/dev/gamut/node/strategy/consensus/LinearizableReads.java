@@ -8,15 +8,15 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.node.request.VisibleCatalog;
 import dev.gamut.node.strategy.replica.AppliedStateReader;
 import dev.gamut.node.strategy.replica.NodeCall;
-import dev.gamut.node.strategy.replica.Refusals;
+import dev.gamut.node.strategy.replica.ReplicaErrorResponses;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.node.strategy.replica.ReplicaObserver;
-import dev.gamut.node.strategy.transaction.LockWaits;
+import dev.gamut.node.strategy.transaction.TransactionLockWaiters;
 import dev.gamut.replication.raft.FollowerStatus;
 import dev.gamut.replication.raft.message.RaftEvent;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
-import dev.gamut.wire.SlowDetails.Wait;
+import dev.gamut.wire.SlowRequestDetails.Wait;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,7 +34,7 @@ final class LinearizableReads {
   private final PartitionDescriptor descriptor;
   private final AppliedStateReader reader;
   private final AnsweredBy answeredBy;
-  private final LockWaits locks;
+  private final TransactionLockWaiters locks;
   private List<NodeCall> arrived = new ArrayList<>();
 
   /// The batches of reads that wait for a majority to confirm this leader, by Raft read ID. The map
@@ -63,7 +63,7 @@ final class LinearizableReads {
       PartitionDescriptor descriptor,
       AppliedStateReader reader,
       AnsweredBy answeredBy,
-      LockWaits locks) {
+      TransactionLockWaiters locks) {
     this.host = host;
     this.locks = locks;
     this.answeredBy = answeredBy;
@@ -139,7 +139,7 @@ final class LinearizableReads {
   /// or serves the reads that did, once the log is applied up to `index`.
   ///
   /// @return a time such that the log up to `index` contains every write acknowledged before it;
-  ///     [Long#MIN_VALUE] if the confirmation gives no such guarantee
+  ///   [Long#MIN_VALUE] if the confirmation gives no such guarantee
   long ready(long id, long index, long appliedIndex) {
     List<Runnable> tasks = unconfirmedTasks.remove(id);
     if (tasks != null) {
@@ -202,7 +202,7 @@ final class LinearizableReads {
     unconfirmedTasks.remove(id);
     Round round = unconfirmed.remove(id);
     if (round != null) {
-      round.calls().forEach(call -> call.answer(Refusals.notLeader(leader), null));
+      round.calls().forEach(call -> call.answer(ReplicaErrorResponses.notLeader(leader), null));
     }
   }
 

@@ -12,8 +12,8 @@ import dev.gamut.replication.raft.FollowerStatus;
 import dev.gamut.replication.raft.Raft;
 import dev.gamut.replication.raft.log.SnapshotPoint;
 import dev.gamut.replication.raft.message.HardState;
-import dev.gamut.replication.raft.message.MemberLists;
-import dev.gamut.replication.raft.message.Role;
+import dev.gamut.replication.raft.message.RaftMemberLists;
+import dev.gamut.replication.raft.message.RaftRole;
 
 /// Maintains a group's state record in the journal, and decides how far its log may be truncated.
 /// Entries are retained until the store has flushed them and slow followers have received them. If
@@ -24,7 +24,7 @@ import dev.gamut.replication.raft.message.Role;
 ///     format u8 · term varint · vote varint, or 0 · commit varint
 ///     · index varint · term varint · time i64       the entry after which the log starts
 ///     · recovered varint                            from format 2
-///     · MemberLists                                 in format 3, once the membership has changed
+///     · RaftMemberLists                                 in format 3, once the membership has changed
 ///
 /// `recovered` counts how often the replica has recovered lost data. All 64 bits are set if it has
 /// left its group.
@@ -47,7 +47,7 @@ final class LogCompaction {
   /// Format 1 is `format u8 = 1 · hard state · index varint · term varint · time i64`. The last
   /// three fields are the point after which the log starts. Format 2, for a replica that has
   /// recovered from data loss, appends `recovered varint`. Format 3, for a group whose membership
-  /// has changed, appends the [MemberLists] to format 2.
+  /// has changed, appends the [RaftMemberLists] to format 2.
   ///
   /// @param recovered the number of the last data loss that the replica recovered from (see
   ///   [NonVotingMarker]); 0 for none, or [#LEFT]
@@ -69,7 +69,7 @@ final class LogCompaction {
     }
 
     Bytes encode() {
-      MemberLists members = state.members();
+      RaftMemberLists members = state.members();
       int format = members != null ? FORMAT_MEMBERS : recovered == 0 ? FORMAT : FORMAT_RECOVERED;
       ByteWriter out = new ByteWriter(56).u8(format);
       state.write(out);
@@ -92,7 +92,7 @@ final class LogCompaction {
       HardState state = HardState.read(in);
       SnapshotPoint point = new SnapshotPoint(in.varint(), in.varint(), new HybridTime(in.i64()));
       long recovered = format == FORMAT ? 0 : in.varint();
-      MemberLists members = format == FORMAT_MEMBERS ? MemberLists.read(in) : null;
+      RaftMemberLists members = format == FORMAT_MEMBERS ? RaftMemberLists.read(in) : null;
       in.finish();
       return new GroupState(state.withMembers(members), point, recovered);
     }
@@ -129,7 +129,7 @@ final class LogCompaction {
   /// Returns the highest index that may be dropped from the log.
   long limit(Raft raft) {
     long limit = raft.appliedIndex() - Math.min(retainedEntries, host.entriesKeptMax());
-    if (raft.role() == Role.LEADER && !FOLLOWERS_IGNORED.isTaken()) {
+    if (raft.role() == RaftRole.LEADER && !FOLLOWERS_IGNORED.isTaken()) {
       for (FollowerStatus follower : raft.followers()) {
         limit = Math.min(limit, follower.matchIndex());
       }

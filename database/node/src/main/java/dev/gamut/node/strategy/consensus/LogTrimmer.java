@@ -116,7 +116,7 @@ final class LogTrimmer {
           load.from(), load.toExclusive(), load.bytesMax(), records -> loaded(load, records));
       return;
     }
-    EntryLoader.load(
+    RaftEntryLoader.load(
         host,
         load,
         index -> isInJournal(index, raft),
@@ -131,7 +131,8 @@ final class LogTrimmer {
   }
 
   private void loaded(RaftEffect.LoadEntries load, List<Bytes> records) {
-    step.accept(new RaftEvent.EntriesLoaded(load.from(), TermReader.decode(load.from(), records)));
+    step.accept(
+        new RaftEvent.EntriesLoaded(load.from(), RaftTermReader.decode(load.from(), records)));
   }
 
   private boolean isInJournal(long index, Raft raft) {

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 
 /// A marker in the store that records that a Raft replica lost acknowledged data. It prevents the
 /// replica from voting until it has caught up, even across restarts (see
-/// `InitialState.Standing.BEHIND`).
+/// `RaftInitialState.Standing.BEHIND`).
 ///
 /// The marker is durable before the replica does anything else. Its deletion is not durable
 /// immediately, so it can reappear after a crash, and a cluster-wide power failure could then leave

@@ -16,7 +16,7 @@ import dev.gamut.node.strategy.replica.AppliedStateReader;
 import dev.gamut.node.strategy.replica.Applier;
 import dev.gamut.node.strategy.replica.LoggedCall;
 import dev.gamut.node.strategy.replica.NodeCall;
-import dev.gamut.node.strategy.replica.Refusals;
+import dev.gamut.node.strategy.replica.ReplicaErrorResponses;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.node.strategy.transaction.LockQueue;
 import dev.gamut.replication.raft.message.RaftEffect;
@@ -25,7 +25,7 @@ import dev.gamut.replication.raft.message.RaftEvent.Proposal;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
-import dev.gamut.wire.SlowDetails.Wait;
+import dev.gamut.wire.SlowRequestDetails.Wait;
 import dev.gamut.wire.TransactionRequest;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -150,11 +150,11 @@ final class PendingWrites {
     List<Runnable> refusals = new ArrayList<>(0);
     for (NodeCall call : arrived) {
       if (nowNanos >= call.deadlineNanos()) {
-        refusals.add(() -> call.answer(Refusals.TOO_LATE, null));
+        refusals.add(() -> call.answer(ReplicaErrorResponses.TOO_LATE, null));
         continue;
       }
       Result refusal =
-          Refusals.beforeLog(
+          ReplicaErrorResponses.beforeLog(
               machine, call, proposed.size() + appended.size(), this::unapplied, inherited);
       if (refusal != null) {
         refusals.add(() -> call.answer(refusal, null));
@@ -203,7 +203,8 @@ final class PendingWrites {
   void refused(RaftEffect.ProposalRefused event) {
     NodeCall call = next(event.id());
     switch (event.reason()) {
-      case NOT_LEADER, TRANSFERRING -> call.answer(Refusals.notLeader(event.leader()), null);
+      case NOT_LEADER, TRANSFERRING ->
+          call.answer(ReplicaErrorResponses.notLeader(event.leader()), null);
       case TOO_MUCH_UNCOMMITTED ->
           call.answer(
               new Result.Refused(

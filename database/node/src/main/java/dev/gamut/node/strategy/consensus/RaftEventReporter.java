@@ -9,13 +9,13 @@ import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.node.strategy.replica.Applier;
 import dev.gamut.node.strategy.replica.ReplicaObserver;
 import dev.gamut.replication.raft.log.Entry;
-import dev.gamut.replication.raft.log.Joined;
+import dev.gamut.replication.raft.log.LogAdoptionPayload;
 import dev.gamut.replication.raft.message.HardState;
-import dev.gamut.replication.raft.message.InitialState;
-import dev.gamut.replication.raft.message.MemberLists;
 import dev.gamut.replication.raft.message.Membership;
 import dev.gamut.replication.raft.message.RaftEffect;
-import dev.gamut.replication.raft.message.Role;
+import dev.gamut.replication.raft.message.RaftInitialState;
+import dev.gamut.replication.raft.message.RaftMemberLists;
+import dev.gamut.replication.raft.message.RaftRole;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +38,7 @@ final class RaftEventReporter {
     return probe == null ? NONE : new RaftEventReporter(probe, partition);
   }
 
-  void started(InitialState start) {
+  void started(RaftInitialState start) {
     if (probe != null) {
       List<ReplicaObserver.Run> runs = new ArrayList<>();
       runs.add(new ReplicaObserver.Run(start.snapshot().index(), start.snapshot().term()));
@@ -50,8 +50,8 @@ final class RaftEventReporter {
               runs,
               start.lastIndex(),
               start.appliedIndex(),
-              start.standing() == InitialState.Standing.INSTALLING,
-              start.standing() != InitialState.Standing.WHOLE && start.givenUp() == null));
+              start.standing() == RaftInitialState.Standing.INSTALLING,
+              start.standing() != RaftInitialState.Standing.WHOLE && start.givenUp() == null));
     }
   }
 
@@ -59,7 +59,7 @@ final class RaftEventReporter {
     if (probe != null) {
       probe.appended(partition, logEntry(entry));
       if (entry.kind() == Entry.Kind.MEMBERS) {
-        probe.members(partition, entry.index(), voters(MemberLists.Listed.of(entry).members()));
+        probe.members(partition, entry.index(), voters(RaftMemberLists.Listed.of(entry).members()));
       }
     }
   }
@@ -93,9 +93,9 @@ final class RaftEventReporter {
   ///
   /// @param members the latest membership in the replica's log
   void roleChanged(RaftEffect.RoleChanged changed, Membership members) {
-    if (probe != null && changed.role() == Role.CANDIDATE) {
+    if (probe != null && changed.role() == RaftRole.CANDIDATE) {
       probe.campaigns(partition, changed.term(), voters(members));
-    } else if (probe != null && changed.role() == Role.LEADER) {
+    } else if (probe != null && changed.role() == RaftRole.LEADER) {
       probe.leads(partition, changed.term(), voters(members));
     }
   }
@@ -131,7 +131,7 @@ final class RaftEventReporter {
         case MEMBERS -> Bytes.EMPTY;
         case LOST -> logEntry(Entry.read(new ByteReader(entry.payload()))).asLost();
         case JOINED -> {
-          Joined joined = Joined.decode(entry.payload());
+          LogAdoptionPayload joined = LogAdoptionPayload.decode(entry.payload());
           yield new LogEntry.Joined(
                   joined.node(),
                   joined.hasLostLog(),

@@ -4,7 +4,7 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.replication.raft.FollowerStatus;
 import dev.gamut.replication.raft.Raft;
 import dev.gamut.replication.raft.message.RaftMessage;
-import dev.gamut.replication.raft.message.Role;
+import dev.gamut.replication.raft.message.RaftRole;
 import dev.gamut.wire.NodeStatus;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,7 +70,7 @@ final class RaftStatus {
   ///
   /// @param hasJoined false while the replica is still moving to this node
   void addFigures(Map<String, Long> metrics, boolean hasJoined, long nowNanos) {
-    if (hasJoined && raft.role() != Role.LEADER) {
+    if (hasJoined && raft.role() != RaftRole.LEADER) {
       if (lag.isStarting(nowNanos)) {
         metrics.merge(NodeStatus.REPLICAS_STARTING, 1L, Long::sum);
       }

@@ -341,7 +341,7 @@ final class Snapshots {
 
   /// The marker that is in the store while a Raft snapshot is installed. It contains the last
   /// position of the log that was discarded for the snapshot. The replica compares election
-  /// candidates with that position, even after a crash (see `InitialState.givenUp`).
+  /// candidates with that position, even after a crash (see `RaftInitialState.givenUp`).
   static final class SnapshotInstallMarker {
     private static final Bytes UNKNOWN = Bytes.wrap(new byte[] {1});
 

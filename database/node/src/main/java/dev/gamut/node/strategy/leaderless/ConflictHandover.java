@@ -9,7 +9,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.LostValue;
 import dev.gamut.node.strategy.replica.ReplicaHost;
-import dev.gamut.replication.leaderless.message.LogRecord;
+import dev.gamut.replication.leaderless.message.LeaderlessLogRecord;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import java.util.List;
@@ -123,7 +123,7 @@ final class ConflictHandover {
     if (lost.isEmpty()) {
       acknowledged(id);
     } else {
-      Bytes record = new LogRecord.Conflicts(lost).encode();
+      Bytes record = new LeaderlessLogRecord.Conflicts(lost).encode();
       host.send(
           targets.get(timeouts % targets.size()),
           out -> out.u8(replica.channel()).u8(PAGE).varint(id).bytes(record));
@@ -131,7 +131,7 @@ final class ConflictHandover {
   }
 
   void receivePage(NodeId from, long id, Bytes record) throws MalformedException {
-    if (!(LogRecord.decode(record) instanceof LogRecord.Conflicts)) {
+    if (!(LeaderlessLogRecord.decode(record) instanceof LeaderlessLogRecord.Conflicts)) {
       throw new MalformedException("expected a page of a conflict log");
     }
     Runnable acknowledge =

@@ -7,17 +7,17 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.WriteName;
 import dev.gamut.model.internal.TableState;
-import dev.gamut.node.statemachine.InheritedWrites;
+import dev.gamut.node.statemachine.MigratedWriteOutcomes;
 import dev.gamut.node.statemachine.RetryMatcher;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.leaderless.state.MigrationRecords;
 import dev.gamut.node.strategy.replica.NodeCall;
-import dev.gamut.node.strategy.replica.Refusals;
+import dev.gamut.node.strategy.replica.ReplicaErrorResponses;
 import dev.gamut.node.strategy.replica.ReplicaHost;
-import dev.gamut.wire.FeedEnd;
+import dev.gamut.wire.FeedEndRequest;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
-import dev.gamut.wire.SlowDetails.Wait;
+import dev.gamut.wire.SlowRequestDetails.Wait;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -82,7 +82,7 @@ final class CutoverGate {
     isReplaced = state.isReplaced();
     List<NodeCall> all = held.stream().map(Held::call).toList();
     held = new ArrayList<>();
-    (isOpen() ? WriteAttempts.withoutOvertaken(all, host.monotonicNanos()) : all)
+    (isOpen() ? FirstAttemptCheck.withoutOvertaken(all, host.monotonicNanos()) : all)
         .forEach(redispatch);
   }
 
@@ -130,7 +130,8 @@ final class CutoverGate {
     if (isReplaced) {
       // The lookup of a retry precedes this check, so no earlier attempt was applied.
       boolean isRetry = call.request().operation() instanceof Operation.Write && age(call) > 0;
-      call.answer(isRetry ? Result.Refused.NEVER_CARRIED_OUT : Refusals.REPLACED, null);
+      call.answer(
+          isRetry ? Result.Refused.NEVER_CARRIED_OUT : ReplicaErrorResponses.REPLACED, null);
     } else {
       long now = host.monotonicNanos();
       DefensiveBranch.REQUEST_HELD_DURING_CUTOVER.taken();
@@ -142,7 +143,7 @@ final class CutoverGate {
 
   private boolean isBlockable(NodeCall call) {
     return switch (call.request().operation()) {
-      case Operation.ReadChanges read -> isBeingFilled || read.equals(FeedEnd.REQUEST);
+      case Operation.ReadChanges read -> isBeingFilled || read.equals(FeedEndRequest.REQUEST);
       case Operation.ScanStored _, Operation.NodeRead _ -> false;
       default -> true;
     };
@@ -184,7 +185,7 @@ final class CutoverGate {
         && age(call) > 0
         && sentMillis < cutoverMillis + MARGIN_MILLIS
         && (records.marks().openedFor() == 0
-            || records.inherited().adopted(InheritedWrites.evictionOf(id)) != null);
+            || records.inherited().adopted(MigratedWriteOutcomes.evictionOf(id)) != null);
   }
 
   /// Returns whether the call's operation ID was used for a different write in the replaced table,

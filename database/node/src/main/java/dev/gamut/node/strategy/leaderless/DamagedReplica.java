@@ -9,7 +9,7 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.model.internal.TableState;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
-import dev.gamut.node.strategy.replica.SilentReplica;
+import dev.gamut.node.strategy.replica.UnresponsiveReplicaStub;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Result;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// It therefore sends no messages, serves no requests, and asks the catalog for a rebuild. If the
 /// other replicas may be missing a write that it acknowledged, it leaves that decision to an
 /// operator.
-public final class DamagedReplica extends SilentReplica {
+public final class DamagedReplica extends UnresponsiveReplicaStub {
   private final ReplicaHost host;
   private TableSpec table;
   private final boolean lost;

@@ -15,10 +15,10 @@ import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.replication.leaderless.Leaderless;
 import dev.gamut.replication.leaderless.message.LeaderlessMessage;
 import dev.gamut.replication.leaderless.state.LeaderlessConfig;
-import dev.gamut.wire.Attempts;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
-import dev.gamut.wire.SlowDetails.Wait;
+import dev.gamut.wire.SlowRequestDetails.Wait;
+import dev.gamut.wire.WriteRetryHistory;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -130,7 +130,7 @@ record DeleteViews(
   /// @param readers how many replicas to read; null to read only this one
   void read(NodeCall call, Bytes encodedKey, QuorumRounds.@Nullable Goal readers) {
     QuorumRounds.Goal goal = readers == null ? new QuorumRounds.Goal(1, 1) : readers;
-    Attempts attempts = call.request().envelope().attempts();
+    WriteRetryHistory attempts = call.request().envelope().attempts();
     // A client does not retry an attempt that states its transit time, and no delay gives it an
     // age.
     boolean isSole = attempts.ageNanos() == 0 && attempts.transitNanos() > 0;
@@ -146,7 +146,7 @@ record DeleteViews(
   }
 
   private boolean hasUnreachableNode() {
-    return Contexts.hasUnreachableNode(terms.descriptor(), host);
+    return CausalContexts.hasUnreachableNode(terms.descriptor(), host);
   }
 
   private void check(

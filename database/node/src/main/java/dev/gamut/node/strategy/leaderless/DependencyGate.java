@@ -6,7 +6,7 @@ import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.node.strategy.leaderless.state.PaxosRecord;
 import dev.gamut.node.strategy.replica.Applier;
 import dev.gamut.node.strategy.replica.PendingDependencies;
-import dev.gamut.replication.leaderless.message.LogRecord;
+import dev.gamut.replication.leaderless.message.LeaderlessLogRecord;
 import dev.gamut.replication.leaderless.message.Write;
 import dev.gamut.replication.paxos.PaxosMessage;
 import java.util.ArrayList;
@@ -44,7 +44,7 @@ final class DependencyGate implements Applier.Gate {
     try {
       if (PaxosRecord.decode(entry.payload()) instanceof PaxosMessage.Commit commit
           && PaxosRecord.proposal(commit.proposal())
-              instanceof LogRecord.ReplicatedWrite(Write write)) {
+              instanceof LeaderlessLogRecord.ReplicatedWrite(Write write)) {
         applied(write);
       }
     } catch (MalformedException e) {

@@ -5,11 +5,11 @@ import dev.gamut.base.LogLine;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Item;
 import dev.gamut.model.PartitionDescriptor;
-import dev.gamut.model.internal.Origins;
+import dev.gamut.model.internal.ReplicaOrigins;
 import dev.gamut.node.strategy.leaderless.state.PaxosRecord;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.replication.leaderless.Leaderless;
-import dev.gamut.replication.leaderless.message.LogRecord;
+import dev.gamut.replication.leaderless.message.LeaderlessLogRecord;
 import dev.gamut.replication.leaderless.message.TransferredItem;
 import dev.gamut.replication.leaderless.message.Write;
 import dev.gamut.replication.paxos.AcceptorGarbageCollection.GarbageCollectionEvent;
@@ -32,7 +32,7 @@ final class DotGapRepair {
   private final Leaderless core;
   private final LeaderlessLog log;
   private final Runnable onFrontierAdvanced;
-  private final PeerScan scan;
+  private final ReplicaStatePager scan;
   private PartitionDescriptor descriptor;
 
   /// The missing dots of former replicas that the current scan will mark as seen. A dot is removed
@@ -46,7 +46,7 @@ final class DotGapRepair {
       ReplicaHost host,
       PartitionDescriptor descriptor,
       ReplicaMoveTask.Shared replica,
-      PeerScan scan) {
+      ReplicaStatePager scan) {
     this.host = host;
     this.descriptor = descriptor;
     this.core = replica.core();
@@ -92,7 +92,7 @@ final class DotGapRepair {
   /// dots of the same origins.
   private Frontier gaps(Frontier all) {
     Frontier gaps = Frontier.EMPTY;
-    for (long origin : Origins.ownedBy(descriptor.peers().former(), all)) {
+    for (long origin : ReplicaOrigins.ownedBy(descriptor.peers().former(), all)) {
       if (all.last(origin) > all.base(origin)) {
         gaps = gaps.join(Frontier.ofRange(origin, 1, all.last(origin)).minus(all));
       }
@@ -117,8 +117,8 @@ final class DotGapRepair {
   /// Returns the dots of the writes in an acceptor's accepted proposal.
   static Frontier dots(AcceptorState state) {
     return switch (PaxosRecord.proposal(state.proposal())) {
-      case LogRecord.ReplicatedWrite(Write write) -> Frontier.of(write.dot());
-      case LogRecord.Merge(List<TransferredItem> items) ->
+      case LeaderlessLogRecord.ReplicatedWrite(Write write) -> Frontier.of(write.dot());
+      case LeaderlessLogRecord.Merge(List<TransferredItem> items) ->
           items.stream().map(TransferredItem::dots).reduce(Frontier.EMPTY, Frontier::join);
       default -> throw new IllegalStateException("nothing that is proposed: " + state);
     };
@@ -134,7 +134,7 @@ final class DotGapRepair {
     closing = gaps;
     host.event(LogLine.of("gaps-closed", "partition", descriptor.id(), "writes", gaps.dotCount()));
     TransferredItem nothing = new TransferredItem(descriptor.from(), Item.NOTHING, gaps);
-    LogRecord record = new LogRecord.Merge(List.of(nothing));
+    LeaderlessLogRecord record = new LeaderlessLogRecord.Merge(List.of(nothing));
     log.append(record, _ -> onFrontierAdvanced.run());
   }
 }

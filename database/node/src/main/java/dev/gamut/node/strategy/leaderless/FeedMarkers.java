@@ -5,8 +5,8 @@ import dev.gamut.base.ClusterVersion;
 import dev.gamut.model.internal.Marker;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.replication.leaderless.Leaderless;
-import dev.gamut.replication.leaderless.message.Continuation;
-import dev.gamut.replication.leaderless.message.LogRecord;
+import dev.gamut.replication.leaderless.message.LeaderlessContinuation;
+import dev.gamut.replication.leaderless.message.LeaderlessLogRecord;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 
@@ -22,7 +22,7 @@ record FeedMarkers(
     ReplicaHost host,
     Leaderless core,
     LeaderlessLog log,
-    BiConsumer<LogRecord, Continuation> appender,
+    BiConsumer<LeaderlessLogRecord, LeaderlessContinuation> appender,
     Runnable exchange,
     BooleanSupplier isRetained) {
   /// Returns whether the cluster version guarantees that all nodes can read markers.
@@ -33,7 +33,7 @@ record FeedMarkers(
   /// Writes a marker into a key's item through the log, so that every replica's change feed reports
   /// the key. Returns false if the replica cannot write.
   boolean write(Bytes encodedKey, Marker marker) {
-    LogRecord record =
+    LeaderlessLogRecord record =
         areSupported() && isRetained.getAsBoolean()
             ? core.mark(encodedKey, marker, host.now())
             : null;
@@ -43,8 +43,8 @@ record FeedMarkers(
     return record != null;
   }
 
-  void append(LogRecord record) {
-    appender.accept(record, new Continuation.Housekeeping());
+  void append(LeaderlessLogRecord record) {
+    appender.accept(record, new LeaderlessContinuation.Housekeeping());
   }
 
   /// Replicates the markers that have been written, once they are durable.

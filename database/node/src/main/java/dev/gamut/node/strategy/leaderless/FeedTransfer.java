@@ -49,7 +49,7 @@ final class FeedTransfer {
   private final ReplicaHost host;
   private final ReplicaMoveTask.Shared replica;
   private final ChangeFeed feed;
-  private final PeerScan scan;
+  private final ReplicaStatePager scan;
 
   /// The writes that precede the first change in a source replica's feed: for the feed that is
   /// being read, and for the one that reaches back furthest so far.
@@ -70,7 +70,7 @@ final class FeedTransfer {
     this.replica = replica;
     this.feed = replica.machine().changes();
     this.scan =
-        new PeerScan(
+        new ReplicaStatePager(
             host,
             (source, id, from) ->
                 host.send(

@@ -8,7 +8,7 @@ import dev.gamut.base.RandomSource;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableSpec;
-import dev.gamut.model.internal.Origins;
+import dev.gamut.model.internal.ReplicaOrigins;
 import dev.gamut.model.internal.TableState;
 import dev.gamut.node.strategy.leaderless.state.CutoverLock;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessRoles;
@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A disk that was reverted, or has lost synced writes, does not show which dots were assigned. A
 /// process therefore continues the previous origin only after a normal shutdown, and if every peer
-/// has confirmed that the disk is current. Otherwise it derives a random origin ([Origins]), which
-/// needs neither a peer nor a clock.
+/// has confirmed that the disk is current. Otherwise it derives a random origin ([ReplicaOrigins]),
+/// which needs neither a peer nor a clock.
 ///
 /// Origins remain in frontiers permanently, so their number is limited. A replica that has used
 /// [#ORIGINS_MAX] of them reuses a random one other than the last. That repeats a dot only if the
@@ -154,7 +154,7 @@ final class Incarnation {
   /// and otherwise another. `earlier` has the dots that earlier processes assigned.
   long chooseOrigin(Frontier earlier) {
     if (!mayContinue()) {
-      dotOrigin = otherOrigin(Origins.ownedBy(List.of(initial.origin()), earlier));
+      dotOrigin = otherOrigin(ReplicaOrigins.ownedBy(List.of(initial.origin()), earlier));
       log(false);
     }
     isComplete = true;
@@ -175,7 +175,7 @@ final class Incarnation {
     while (true) {
       long origin =
           used.size() < ORIGINS_MAX
-              ? Origins.derive(initial.origin(), random.below(Origins.VARIANTS))
+              ? ReplicaOrigins.derive(initial.origin(), random.below(ReplicaOrigins.VARIANTS))
               : used.get(random.below(used.size()));
       if (origin != dotOrigin && (used.size() >= ORIGINS_MAX || !used.contains(origin))) {
         return origin;

@@ -20,20 +20,20 @@ import dev.gamut.model.internal.Markers;
 import dev.gamut.model.internal.TableState;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessRoles;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
-import dev.gamut.node.strategy.replica.Expiry;
 import dev.gamut.node.strategy.replica.InternalCall;
+import dev.gamut.node.strategy.replica.ItemExpiry;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.node.strategy.replica.ReplicaObserver;
 import dev.gamut.replication.leaderless.Leaderless;
 import dev.gamut.replication.leaderless.message.LeaderlessEffect;
 import dev.gamut.replication.leaderless.message.LeaderlessEvent;
-import dev.gamut.wire.Attempts;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
-import dev.gamut.wire.SlowDetails.Wait;
+import dev.gamut.wire.SlowRequestDetails.Wait;
+import dev.gamut.wire.WriteRetryHistory;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -56,7 +56,7 @@ final class LeaderlessCalls {
   private PartitionDescriptor descriptor;
   private final LeaderlessStateMachine machine;
   private TableSpec table;
-  private final Expiry expiry;
+  private final ItemExpiry expiry;
   private LeaderlessCapabilities terms;
   private LeaderlessScans scans;
   private LeaderlessReceipts receipts;
@@ -83,7 +83,7 @@ final class LeaderlessCalls {
       Level.Kind level,
       @Nullable Item counter,
       int copies,
-      @Nullable LookupLimit lookup) {}
+      @Nullable RetryLookupTimeLimit lookup) {}
 
   /// @param execute continues a retry whose lookup found no earlier attempt, or a delete that has
   ///   read the values that it replaces
@@ -110,7 +110,7 @@ final class LeaderlessCalls {
     this.items = items;
     this.rounds =
         new QuorumRounds(host, LeaderlessRoles.replicaSet(machine, descriptor, host.self()), items);
-    this.expiry = Expiry.byClock(host);
+    this.expiry = ItemExpiry.byClock(host);
     this.sync = new QuorumSync(host, descriptor, machine, rounds, asked.keySet());
     this.terms = sync.follow(table, descriptor);
     this.scans = scans(descriptor);
@@ -169,7 +169,7 @@ final class LeaderlessCalls {
     sync.start();
     long retentionMillis = host.limits().namesKeptNanos() / 1_000_000;
     machine.sequences().rememberSince(() -> host.wallMillis() - retentionMillis);
-    List<NodeCall> now = WriteAttempts.withoutOvertaken(early, host.monotonicNanos());
+    List<NodeCall> now = FirstAttemptCheck.withoutOvertaken(early, host.monotonicNanos());
     early = List.of();
     return now;
   }
@@ -189,32 +189,34 @@ final class LeaderlessCalls {
     NodeCall attempt = DeleteViews.forLookup(call, host.monotonicNanos());
     Envelope envelope = attempt.request().envelope();
     WriteName name = WriteName.of(envelope.operation());
-    boolean isLate = WriteAttempts.isLate(call, machine, core);
+    boolean isLate = FirstAttemptCheck.isLate(call, machine, core);
     if (!open
-        || !(isKnown || isLate || WriteAttempts.needsLookup(attempt, machine))
+        || !(isKnown || isLate || FirstAttemptCheck.needsLookup(attempt, machine))
         || name.isNone()
         || !(call.request().operation() instanceof Operation.Write write)) {
       return null;
     }
-    LookupQuorums quorums = new LookupQuorums(host, terms, machine.rules(), rounds);
+    RetryLookupQuorums quorums = new RetryLookupQuorums(host, terms, machine.rules(), rounds);
     int quorum =
         terms.needsPaxos(call) ? quorums.decidedCopies(isReplaced) : terms.writeQuorum(call);
     int copies = sync.earlierQuorum(call, quorum);
     boolean isBlocked = !isKnown && !isLate && quorums.isBlocked(envelope, copies);
-    var rejection = isKnown || isLate ? LookupLimit.Rejection.NEVER : quorums.rejection(call);
+    var rejection =
+        isKnown || isLate ? RetryLookupTimeLimit.Rejection.NEVER : quorums.rejection(call);
     boolean isApplied = !machine.rules().counts() && machine.sequences().isUsed(name);
-    LookupLimit limit = LookupLimit.of(attempt, isBlocked, isApplied, rejection, host);
+    RetryLookupTimeLimit limit =
+        RetryLookupTimeLimit.of(attempt, isBlocked, isApplied, rejection, host);
     long now = host.monotonicNanos();
     return new LeaderlessEvent.LookUpRetry(
         register(new PendingCall(call, terms.writeLevel(call), null, 0, limit)),
         write.encodedKey(),
         ConditionEvaluator.writtenValue(write),
         name,
-        isLate ? Attempts.AGE_UNKNOWN : Math.max(1, attempt.ageNanos(now)),
+        isLate ? WriteRetryHistory.AGE_UNKNOWN : Math.max(1, attempt.ageNanos(now)),
         quorums.confinement(attempt, machine.sequences()),
         quorum,
         copies,
-        WriteAttempts.isRepeatable(attempt, machine.rules(), host),
+        FirstAttemptCheck.isRepeatable(attempt, machine.rules(), host),
         isBlocked,
         isBlocked && !isReplaced && !machine.sequences().mayBeUsed(name)
             ? quorums.unreachable()
@@ -236,7 +238,7 @@ final class LeaderlessCalls {
         yield null;
       }
       case Operation.Write _
-          when WriteAttempts.blocksRetries(call, terms)
+          when FirstAttemptCheck.blocksRetries(call, terms)
               && !rounds.canWrite(terms.writeQuorum(call)) -> {
         rejectWithoutQuorum(call, TOO_FEW_WRITERS, rounds.writable());
         yield null;
@@ -313,7 +315,8 @@ final class LeaderlessCalls {
   private @Nullable LeaderlessEvent admitWithView(NodeCall call, Draft draft) {
     if (call instanceof DeleteViews.ViewedDelete viewed) {
       return viewed.doubt() != DeleteViews.Doubt.NONE
-              || (!WriteAttempts.mayBeRetry(call) && WriteAttempts.isLate(call, machine, core))
+              || (!FirstAttemptCheck.mayBeRetry(call)
+                  && FirstAttemptCheck.isLate(call, machine, core))
           ? retryLookup(viewed, viewed.doubt() == DeleteViews.Doubt.RETRIED, false)
           : put(call, draft, viewed.context(host.wallMillis()));
     }
@@ -346,10 +349,10 @@ final class LeaderlessCalls {
     Context context =
         switch (condition) {
           case Condition.Always() ->
-              RetriedAdds.context(
+              AddWinsRetryContext.context(
                   call,
                   terms,
-                  WriteAttempts.isUndated(call) && core.quorumsOverlap(terms.writeQuorum(call)),
+                  FirstAttemptCheck.isUndated(call) && core.quorumsOverlap(terms.writeQuorum(call)),
                   host);
           case Condition.Seen(Context seen) -> seen;
           case Condition.Absent _,
@@ -360,7 +363,8 @@ final class LeaderlessCalls {
               throw new IllegalStateException("decided by Paxos: " + call);
         };
     if (context != null
-        && !Contexts.belongsTo(context, call.request().envelope().epoch(), table, descriptor)) {
+        && !CausalContexts.belongsTo(
+            context, call.request().envelope().epoch(), table, descriptor)) {
       call.refuse(
           Result.Reason.BAD_REQUEST,
           "the context belongs to another key or table: pass the context that a read of"
@@ -381,7 +385,7 @@ final class LeaderlessCalls {
         call.deadlineNanos(),
         SessionRequests.pastWithNames(call, machine.rules().conflict()),
         call instanceof DeleteViews.ViewedDelete viewed ? viewed.view() : Item.NOTHING,
-        WriteAttempts.mayBeRetry(call) || DeleteViews.isSlow(call, host.monotonicNanos()),
+        FirstAttemptCheck.mayBeRetry(call) || DeleteViews.isSlow(call, host.monotonicNanos()),
         host.monotonicNanos() - call.arrivedNanos());
   }
 
@@ -437,7 +441,7 @@ final class LeaderlessCalls {
               new Result.Written(new Outcome.Unknown(Outcome.Cause.QUORUM_NOT_REACHED)),
               receipts.ofWrite(call, done.level(), stored, Version.NONE));
       case LeaderlessEffect.WriteRefused(_, var reason) ->
-          WriteAttempts.reject(call, reason, items);
+          FirstAttemptCheck.reject(call, reason, items);
 
       case LeaderlessEffect.Read read -> respond(done, read);
       case LeaderlessEffect.ReadFailed(_, _, List<NodeId> answered) ->

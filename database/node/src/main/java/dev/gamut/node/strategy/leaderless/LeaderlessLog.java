@@ -8,14 +8,14 @@ import dev.gamut.base.HybridTime;
 import dev.gamut.base.PartitionId;
 import dev.gamut.node.statemachine.AppliedPosition;
 import dev.gamut.node.statemachine.LogEntry;
-import dev.gamut.node.statemachine.MigrationMarks;
+import dev.gamut.node.statemachine.ReplicaMigrationProgress;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.replica.Applier;
+import dev.gamut.node.strategy.replica.IrreversibleStepObserver.LeaderlessProgress;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.node.strategy.replica.ReplicaObserver;
-import dev.gamut.node.strategy.replica.StepObserver.LeaderlessProgress;
-import dev.gamut.replication.leaderless.message.LogRecord;
+import dev.gamut.replication.leaderless.message.LeaderlessLogRecord;
 import dev.gamut.wire.Result;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -171,8 +171,8 @@ final class LeaderlessLog {
   /// Appends a record, and usually caches it so that the state machine need not decode it.
   ///
   /// @param then called with the entry's index when it is durable and applied
-  void append(LogRecord record, LongConsumer then) {
-    if (CACHE_MISS.isTaken() || EntryFragments.mayBeNeeded(record, host.entryBytesMax())) {
+  void append(LeaderlessLogRecord record, LongConsumer then) {
+    if (CACHE_MISS.isTaken() || JournalRecordFragments.mayBeNeeded(record, host.entryBytesMax())) {
       append(record.encode(), record.time(), then);
       return;
     }
@@ -194,7 +194,7 @@ final class LeaderlessLog {
     if (closed) {
       return;
     }
-    List<Bytes> payloads = EntryFragments.split(record, host.entryBytesMax());
+    List<Bytes> payloads = JournalRecordFragments.split(record, host.entryBytesMax());
     for (Bytes payload : payloads.subList(0, payloads.size() - 1)) {
       LogEntry fragment = next(timestamp, payload);
       host.logEntry(fragment.index(), fragment::write);
@@ -265,7 +265,7 @@ final class LeaderlessLog {
   private void applied(List<Applier.Applied> entries) {
     ReplicaObserver probe = host.probe();
     if (probe != null) {
-      MigrationMarks marks = machine.migrationRecords().marks();
+      ReplicaMigrationProgress marks = machine.migrationRecords().marks();
       var progress =
           new LeaderlessProgress(
               machine.seen(), machine.sync().unlisted(), marks.lockedFor(), marks.openedFor());

@@ -13,9 +13,9 @@ import dev.gamut.model.SessionMark;
 import dev.gamut.model.SessionNeed;
 import dev.gamut.model.internal.CausalPast;
 import dev.gamut.model.internal.Markers;
-import dev.gamut.model.internal.Origins;
+import dev.gamut.model.internal.ReplicaOrigins;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
-import dev.gamut.node.strategy.replica.Expiry;
+import dev.gamut.node.strategy.replica.ItemExpiry;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.wire.Result;
@@ -33,7 +33,7 @@ record LeaderlessReceipts(
     ReplicaHost host,
     PartitionDescriptor descriptor,
     LeaderlessStateMachine machine,
-    Expiry expiry,
+    ItemExpiry expiry,
     Supplier<Frontier> implicit) {
   /// @param answered the nodes whose responses counted toward the quorum
   @Nullable Receipt of(
@@ -136,7 +136,7 @@ record LeaderlessReceipts(
   }
 
   private boolean isFromOtherSite(Version version) {
-    long origin = Origins.owner(version.dot().origin());
+    long origin = ReplicaOrigins.owner(version.dot().origin());
     return machine.table().strategy().isOfSites()
         && descriptor.originOf(host.self()) != origin
         && descriptor.siteOf(host.self(), machine.table()).stream()

@@ -14,23 +14,23 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableSpec;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessRoles;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
-import dev.gamut.node.strategy.replica.EventProcessor;
 import dev.gamut.node.strategy.replica.NodeCall;
-import dev.gamut.node.strategy.replica.Refusals;
+import dev.gamut.node.strategy.replica.ProtocolEventProcessor;
 import dev.gamut.node.strategy.replica.Replica;
+import dev.gamut.node.strategy.replica.ReplicaErrorResponses;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.node.strategy.replica.ReplicaTimers;
 import dev.gamut.replication.leaderless.Leaderless;
 import dev.gamut.replication.leaderless.antientropy.AntiEntropy.ReplicaLag;
 import dev.gamut.replication.leaderless.antientropy.ConsistencyCheck.ConsistencyCheckResult;
-import dev.gamut.replication.leaderless.merkle.KeyQuery;
-import dev.gamut.replication.leaderless.message.Continuation;
+import dev.gamut.replication.leaderless.merkle.MerkleKeyQuery;
 import dev.gamut.replication.leaderless.message.LeaderlessCodec;
+import dev.gamut.replication.leaderless.message.LeaderlessContinuation;
 import dev.gamut.replication.leaderless.message.LeaderlessEffect;
 import dev.gamut.replication.leaderless.message.LeaderlessEvent;
+import dev.gamut.replication.leaderless.message.LeaderlessLogRecord;
 import dev.gamut.replication.leaderless.message.LeaderlessMessage;
 import dev.gamut.replication.leaderless.message.LeaderlessTimer;
-import dev.gamut.replication.leaderless.message.LogRecord;
 import dev.gamut.replication.leaderless.message.Write;
 import dev.gamut.replication.leaderless.state.HybridClock;
 import dev.gamut.replication.leaderless.state.LeaderlessConfig;
@@ -51,7 +51,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Every replica coordinates the requests that it receives. The records that it logs in one event
 /// loop iteration become durable as one batch.
-public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> implements Replica {
+public final class LeaderlessReplica extends ProtocolEventProcessor<LeaderlessEvent>
+    implements Replica {
   /// The channels of messages between replicas. The first byte of a message identifies its channel.
   public static final int PLAIN = 0;
 
@@ -78,10 +79,10 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
   private final ReplicaMoveTask moveTask;
   private final ReplicaChangeFeed changes;
   private final CatchUpMonitor catchUpMonitor;
-  private final TransferPages pages;
+  private final CatchUpFlowControl pages;
   private final WriteBatcher batcher;
   private final CutoverGate gate;
-  private final CallPreparation preparation;
+  private final LeaderlessRequestGate preparation;
   private final MigrationParticipant copying;
   private final ReplicaTimers<LeaderlessTimer> timers;
   private List<LeaderlessInitialState.Left> recentWrites;
@@ -123,12 +124,12 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
         new ReplicaMoveTask.Shared(
             machine, core, log, paxos, MOVING, page, this::onFrontierAdvanced);
     this.preparation =
-        new CallPreparation(host, moves, transferReader, this::dispatch, this::resume);
+        new LeaderlessRequestGate(host, moves, transferReader, this::dispatch, this::resume);
     this.moveTask = new ReplicaMoveTask(host, descriptor, moves);
     this.handover = new RebuildHandover(host, moves, incarnation);
     this.changes = new ReplicaChangeFeed(host, descriptor, machine, markers);
     this.catchUpMonitor = new CatchUpMonitor(host, core.antiEntropy().catching());
-    this.pages = new TransferPages(host, descriptor.id(), core.antiEntropy().catching());
+    this.pages = new CatchUpFlowControl(host, descriptor.id(), core.antiEntropy().catching());
     this.batcher = new WriteBatcher(host, core);
     log.listen(changes::applied);
     this.gate = new CutoverGate(host, descriptor, machine, this::dispatch);
@@ -223,10 +224,10 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
   }
 
   private void onFrontierAdvanced() {
-    applied(new Continuation.Housekeeping(), null);
+    applied(new LeaderlessContinuation.Housekeeping(), null);
   }
 
-  private void applied(Continuation purpose, @Nullable Write write) {
+  private void applied(LeaderlessContinuation purpose, @Nullable Write write) {
     step(new LeaderlessEvent.Applied(purpose, write, machine.seen(), machine.sync().unlisted()));
   }
 
@@ -257,7 +258,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
       paxos.completeDecisions(descriptor, call, this::resume);
       return;
     }
-    boolean isKnown = calls.terms().needsPaxos(call) && WriteAttempts.mayBeApplied(call, core);
+    boolean isKnown = calls.terms().needsPaxos(call) && FirstAttemptCheck.mayBeApplied(call, core);
     LeaderlessEvent lookup = calls.retryLookup(call, isKnown, gate.isReplaced());
     if (lookup == null) {
       execute(call);
@@ -300,7 +301,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
   /// Executes a call. Its deadline may have passed while it waited for recovery or for a lookup.
   private void execute(NodeCall call) {
     if (host.monotonicNanos() >= call.deadlineNanos()) {
-      call.answer(Refusals.TOO_LATE, null);
+      call.answer(ReplicaErrorResponses.TOO_LATE, null);
       return;
     }
     SessionRequests sessions = new SessionRequests(host, descriptor(), machine, core);
@@ -355,7 +356,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     int channel = message.u8();
     if (!calls.isOpen()
         || (gate.isBeingFilled() && (channel != MOVING || machine.rules().replica()))
-        || !EntryFragments.permitsMessage(host, message.remaining())
+        || !JournalRecordFragments.permitsMessage(host, message.remaining())
         || (channel == PAXOS && calls.sync.isOutdated(from))) {
       return;
     }
@@ -410,10 +411,11 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
 
   private void execute(LeaderlessEffect effect) {
     switch (effect) {
-      case LeaderlessEffect.Log(LogRecord record, Continuation purpose) -> log(record, purpose);
+      case LeaderlessEffect.Log(LeaderlessLogRecord record, LeaderlessContinuation purpose) ->
+          log(record, purpose);
       case LeaderlessEffect.Send(NodeId to, LeaderlessMessage message) ->
           moveTask.sequences.sendAfterRetries(to, message);
-      case LeaderlessEffect.ReadItem(Bytes encodedKey, Continuation purpose) ->
+      case LeaderlessEffect.ReadItem(Bytes encodedKey, LeaderlessContinuation purpose) ->
           transferReader.item(
               encodedKey, item -> step(new LeaderlessEvent.ItemRead(purpose, item)));
       case LeaderlessEffect.ReadMissed missed ->
@@ -423,7 +425,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
           transferReader.readAll(
               request,
               (items, next) -> step(new LeaderlessEvent.WalkRead(request.purpose(), items, next)));
-      case LeaderlessEffect.ReadKeys(KeyQuery query, var purpose) ->
+      case LeaderlessEffect.ReadKeys(MerkleKeyQuery query, var purpose) ->
           treeBuilder.read(query, page -> step(new LeaderlessEvent.KeysRead(purpose, page)));
       case LeaderlessEffect.Found found -> treeBuilder.report(found);
       case LeaderlessEffect.SetTimer(LeaderlessTimer kind, long atNanos) ->
@@ -437,12 +439,12 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     }
   }
 
-  private void log(LogRecord record, Continuation purpose) {
+  private void log(LeaderlessLogRecord record, LeaderlessContinuation purpose) {
     log.append(
         record,
         index -> {
           LeaderlessStateMachine.Coordinated coordinated = machine.takeCoordinatedWrite(index);
-          if (coordinated != null && purpose instanceof Continuation.Write write) {
+          if (coordinated != null && purpose instanceof LeaderlessContinuation.Write write) {
             calls.applied(write.call(), coordinated.item());
           }
           collector.applied(record);

@@ -12,7 +12,7 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.SessionMark;
 import dev.gamut.node.statemachine.LocalIndexes;
 import dev.gamut.node.strategy.replica.AppliedStateReader;
-import dev.gamut.node.strategy.replica.Expiry;
+import dev.gamut.node.strategy.replica.ItemExpiry;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.replication.leaderless.message.MergeRules;
@@ -65,7 +65,7 @@ final class LeaderlessScans {
         new AppliedStateReader(
             host,
             descriptor,
-            Expiry.byClock(host),
+            ItemExpiry.byClock(host),
             indexes,
             null,
             new AppliedStateReader.Applied(() -> 0, state::isClosed, this::shown, this::copied));
@@ -78,7 +78,7 @@ final class LeaderlessScans {
   }
 
   Item withNames(Item shown, Item stored) {
-    return Contexts.withNames(shown, stored, state.common().get(), state.rules(), host);
+    return CausalContexts.withNames(shown, stored, state.common().get(), state.rules(), host);
   }
 
   /// Converts a stored item to the form that a migration reads. Unlike a client's read, this

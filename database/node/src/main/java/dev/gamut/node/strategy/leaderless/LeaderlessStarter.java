@@ -10,7 +10,7 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.model.Item;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Value;
-import dev.gamut.model.internal.Origins;
+import dev.gamut.model.internal.ReplicaOrigins;
 import dev.gamut.node.statemachine.AppliedPosition;
 import dev.gamut.node.statemachine.ConflictWriteAhead;
 import dev.gamut.node.statemachine.LogEntry;
@@ -21,15 +21,15 @@ import dev.gamut.node.strategy.leaderless.state.MigrationRecords;
 import dev.gamut.node.strategy.leaderless.state.PaxosRecord;
 import dev.gamut.node.strategy.leaderless.state.RejectedDots;
 import dev.gamut.node.strategy.leaderless.state.ReplicaIdentity;
-import dev.gamut.node.strategy.replica.LogReader;
+import dev.gamut.node.strategy.replica.PlainLogEntryReader;
 import dev.gamut.node.strategy.replica.Replica;
 import dev.gamut.node.strategy.replica.ReplicaDataRemoval;
 import dev.gamut.node.strategy.replica.ReplicaHost;
-import dev.gamut.node.strategy.replica.SilentReplica;
 import dev.gamut.node.strategy.replica.StrategySettings;
+import dev.gamut.node.strategy.replica.UnresponsiveReplicaStub;
 import dev.gamut.replication.leaderless.Leaderless;
 import dev.gamut.replication.leaderless.merkle.ConsistencyCheckConfig;
-import dev.gamut.replication.leaderless.message.LogRecord;
+import dev.gamut.replication.leaderless.message.LeaderlessLogRecord;
 import dev.gamut.replication.leaderless.message.Write;
 import dev.gamut.replication.leaderless.state.DotSequence;
 import dev.gamut.replication.leaderless.state.LeaderlessConfig;
@@ -98,7 +98,8 @@ public final class LeaderlessStarter {
     }
     if (group != null && group.damaged()) {
       // It is also unknown which replica the lost records belonged to.
-      startDamaged(group.isLost() ? SilentReplica.LOST : SilentReplica.UNREADABLE, done);
+      startDamaged(
+          group.isLost() ? UnresponsiveReplicaStub.LOST : UnresponsiveReplicaStub.UNREADABLE, done);
       return;
     }
     if (logged == ReplicaIdentity.Standing.OLDER) {
@@ -139,11 +140,11 @@ public final class LeaderlessStarter {
     } else if (last < first) {
       finish(first, incarnation, done);
     } else {
-      new LogReader(host, last, new EntryFragments(last, this::recoverEntry))
+      new PlainLogEntryReader(host, last, new JournalRecordFragments(last, this::recoverEntry))
           .read(
               first,
               () -> finish(first, incarnation, done),
-              () -> startDamaged(SilentReplica.UNREADABLE, done));
+              () -> startDamaged(UnresponsiveReplicaStub.UNREADABLE, done));
     }
   }
 
@@ -170,20 +171,22 @@ public final class LeaderlessStarter {
     }
     PaxosMessage request = PaxosRecord.decode(payload);
     if (request == null) {
-      if (LogRecord.decode(payload) instanceof LogRecord.CoordinatedWrite coordinated) {
+      if (LeaderlessLogRecord.decode(payload)
+          instanceof LeaderlessLogRecord.CoordinatedWrite coordinated) {
         assigned = assigned.with(coordinated.dot());
         addRecentWrite(coordinated);
       }
     } else if (request instanceof PaxosMessage.Accept accept
-        && PaxosRecord.proposal(accept.proposal()) instanceof LogRecord.ReplicatedWrite(Write write)
-        && Origins.owner(write.dot().origin()) == descriptor.originOf(host.self())) {
+        && PaxosRecord.proposal(accept.proposal())
+            instanceof LeaderlessLogRecord.ReplicatedWrite(Write write)
+        && ReplicaOrigins.owner(write.dot().origin()) == descriptor.originOf(host.self())) {
       assigned = assigned.with(write.dot());
     }
   }
 
   /// Retains the IDs of the latest writes that this replica coordinated, because their clients may
   /// have retried on another replica.
-  private void addRecentWrite(LogRecord.CoordinatedWrite coordinated) {
+  private void addRecentWrite(LeaderlessLogRecord.CoordinatedWrite coordinated) {
     if (coordinated.sibling().name().isNone()) {
       return;
     }

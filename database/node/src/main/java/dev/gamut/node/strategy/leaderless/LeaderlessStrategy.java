@@ -9,13 +9,13 @@ import dev.gamut.node.statemachine.StateMachine;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.replica.QuarantinedReplica;
 import dev.gamut.node.strategy.replica.Replica;
+import dev.gamut.node.strategy.replica.ReplicaStrategy;
 import dev.gamut.node.strategy.replica.StateMachineHost;
-import dev.gamut.node.strategy.replica.Strategy;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The leaderless replication strategy, in which any replica coordinates quorum reads and writes.
-public final class LeaderlessStrategy implements Strategy {
+public final class LeaderlessStrategy implements ReplicaStrategy {
   @Override
   public StateMachine newStateMachine(
       Table table, PartitionDescriptor partition, StateMachineHost host) {

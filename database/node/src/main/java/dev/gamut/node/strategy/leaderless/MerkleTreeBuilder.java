@@ -13,10 +13,10 @@ import dev.gamut.node.strategy.replica.ReplicaEvent;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.node.strategy.replica.ReplicaObserver;
 import dev.gamut.replication.leaderless.merkle.ConsistencyCheckConfig;
-import dev.gamut.replication.leaderless.merkle.KeyPage;
-import dev.gamut.replication.leaderless.merkle.KeyPage.KeyHashes;
-import dev.gamut.replication.leaderless.merkle.KeyQuery;
 import dev.gamut.replication.leaderless.merkle.MerkleBuckets;
+import dev.gamut.replication.leaderless.merkle.MerkleKeyPage;
+import dev.gamut.replication.leaderless.merkle.MerkleKeyPage.KeyHashes;
+import dev.gamut.replication.leaderless.merkle.MerkleKeyQuery;
 import dev.gamut.replication.leaderless.merkle.MerkleTree;
 import dev.gamut.replication.leaderless.message.LeaderlessEffect;
 import dev.gamut.storage.Store;
@@ -96,14 +96,14 @@ final class MerkleTreeBuilder {
   }
 
   /// Reads the next page of key hashes in the requested buckets.
-  void read(KeyQuery query, Consumer<KeyPage> done) {
+  void read(MerkleKeyQuery query, Consumer<MerkleKeyPage> done) {
     Frontier before = machine.seen();
     BitSet wanted = query.bucketSet();
     MerkleBuckets.Span span = tree.buckets().next(wanted, query.from());
     Bytes end = StoreKeys.itemsTo(descriptor);
     Bytes start = span == null ? end : startKey(span.from());
     if (span == null || start.compareTo(end) >= 0) {
-      done.accept(new KeyPage(before, before, List.of(), null));
+      done.accept(new MerkleKeyPage(before, before, List.of(), null));
       return;
     }
     Bytes to = span.to();
@@ -121,7 +121,7 @@ final class MerkleTreeBuilder {
                 // A write that is stored but not yet in the frontier may have superseded a value,
                 // too.
                 Frontier after = machine.seen().join(machine.sync().unlisted().withoutGaps());
-                done.accept(new KeyPage(before, after, keys, resumeKey));
+                done.accept(new MerkleKeyPage(before, after, keys, resumeKey));
               }
             });
   }

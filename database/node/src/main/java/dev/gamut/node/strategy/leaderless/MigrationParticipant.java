@@ -12,14 +12,14 @@ import dev.gamut.model.Item;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.WriteName;
 import dev.gamut.model.internal.TableState;
-import dev.gamut.node.statemachine.Fences;
-import dev.gamut.node.statemachine.InheritedWrites;
+import dev.gamut.node.statemachine.MigratedWriteOutcomes;
 import dev.gamut.node.statemachine.MigrationSteps;
+import dev.gamut.node.statemachine.PartitionFencingTokens;
 import dev.gamut.node.strategy.leaderless.state.ClientSequences;
-import dev.gamut.node.strategy.leaderless.state.ForgottenWrites;
+import dev.gamut.node.strategy.leaderless.state.ExpiredOutcomeNumbers;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.leaderless.state.MigrationRecords;
-import dev.gamut.node.strategy.leaderless.state.UsedNumbers;
+import dev.gamut.node.strategy.leaderless.state.UsedWriteNumbers;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.replication.leaderless.Leaderless;
@@ -42,7 +42,7 @@ final class MigrationParticipant {
   private final ReplicaHost host;
   private final Shared replica;
   private final CutoverGate gate;
-  private final OrphanedProposals orphans;
+  private final OrphanedPaxosProposals orphans;
 
   /// The pages of write outcomes that the migration's target table needs in order to recognize
   /// retries. They were encoded for the cutover attempt [#pagedFor].
@@ -70,7 +70,7 @@ final class MigrationParticipant {
     this.replica = replica;
     this.gate = gate;
     this.partition = descriptor;
-    this.orphans = new OrphanedProposals(host, descriptor, replica.machine(), replica.paxos());
+    this.orphans = new OrphanedPaxosProposals(host, descriptor, replica.machine(), replica.paxos());
   }
 
   /// Switches to the partition's descriptor for a new epoch.
@@ -132,7 +132,7 @@ final class MigrationParticipant {
       call.refuseForNow(Result.Reason.RECOVERING, "this node has no complete replica");
       return;
     }
-    Fences fences = replica.machine().migrationRecords().fences();
+    PartitionFencingTokens fences = replica.machine().migrationRecords().fences();
     fences.read(
         read,
         MigrationRecords.position(replica.log().writtenIndex()),
@@ -181,8 +181,8 @@ final class MigrationParticipant {
         .inherited()
         .listSequences(
             (client, used) -> {
-              if (client == InheritedWrites.EVICTED_IDS) {
-                machine.sequences().addRemote(client, new UsedNumbers(used, Long.MAX_VALUE));
+              if (client == MigratedWriteOutcomes.EVICTED_IDS) {
+                machine.sequences().addRemote(client, new UsedWriteNumbers(used, Long.MAX_VALUE));
               }
             });
   }
@@ -239,12 +239,12 @@ final class MigrationParticipant {
     boolean isExact =
         host.clusterVersion().isAtLeast(ClusterVersion.V0_6)
             && TableState.of(gate.table()).cutover() != null;
-    return InheritedWrites.pages(
+    return MigratedWriteOutcomes.pages(
         replica.machine().migrationRecords().inherited(),
         replica.machine().migrationRecords().fences().toBytes(),
-        isExact ? ForgottenWrites.enumerate(callers, numbers) : callers,
+        isExact ? ExpiredOutcomeNumbers.enumerate(callers, numbers) : callers,
         gate.table(),
-        new InheritedWrites.Paging(sizeMax, host.wallMillis()));
+        new MigratedWriteOutcomes.Paging(sizeMax, host.wallMillis()));
   }
 
   private void respondWithPage(NodeCall call, int page) {

@@ -55,7 +55,7 @@ final class PartitionPolls {
   private long lastId;
 
   /// The puts with a sloppy quorum whose poll has timed out on an unresponsive node. Such a delay
-  /// can cause a put to be rejected ([WriteAttempts#isRepeatable]), so their next attempts wait
+  /// can cause a put to be rejected ([FirstAttemptCheck#isRepeatable]), so their next attempts wait
   /// only briefly.
   private final Set<WriteName> timedOut = new HashSet<>();
 

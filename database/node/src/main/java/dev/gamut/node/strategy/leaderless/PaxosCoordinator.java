@@ -11,11 +11,11 @@ import dev.gamut.model.Outcome;
 import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
 import dev.gamut.node.statemachine.ItemWriter;
-import dev.gamut.node.strategy.replica.EventProcessor;
 import dev.gamut.node.strategy.replica.NodeCall;
+import dev.gamut.node.strategy.replica.ProtocolEventProcessor;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.replication.leaderless.message.LeaderlessEffect;
-import dev.gamut.replication.leaderless.message.LogRecord;
+import dev.gamut.replication.leaderless.message.LeaderlessLogRecord;
 import dev.gamut.replication.leaderless.message.MergeRules;
 import dev.gamut.replication.leaderless.message.TransferredItem;
 import dev.gamut.replication.leaderless.message.Write;
@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 /// Coordinates the conditional writes and linearizable reads of a leaderless partition with per-key
 /// Paxos (`docs/internals/protocols/paxos.md`). This replica is the proposer. A proposed write
 /// supersedes exactly the values that the proposer has read.
-final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
+final class PaxosCoordinator extends ProtocolEventProcessor<PaxosEvent> {
   private static final long MILLI = 1_000_000;
   private static final long SETTLE_RETRY_MILLIS_MAX = 10_000;
 
@@ -402,7 +402,9 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
   /// undecided proposal can take effect later.
   private void proposeNoChange(long id, PaxosOperation attempt) {
     TransferredItem unchanged = TransferredItem.of(attempt.encodedKey, attempt.view);
-    step(new PaxosEvent.ProposeNothing(id, new LogRecord.Merge(List.of(unchanged)).encode()));
+    step(
+        new PaxosEvent.ProposeNothing(
+            id, new LeaderlessLogRecord.Merge(List.of(unchanged)).encode()));
   }
 
   private void propose(long id, PaxosOperation attempt, NodeCall call, Item merged) {
@@ -434,7 +436,7 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
     Write write =
         new Write(attempt.encodedKey, sibling, merged.seen(), replica.markersReplacing(merged));
     writeBack.proposed(attempt, proposer.round(id), write);
-    step(new PaxosEvent.Propose(id, new LogRecord.ReplicatedWrite(write).encode()));
+    step(new PaxosEvent.Propose(id, new LeaderlessLogRecord.ReplicatedWrite(write).encode()));
   }
 
   private void finish(long id) {

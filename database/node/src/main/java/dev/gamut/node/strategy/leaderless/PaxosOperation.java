@@ -8,7 +8,7 @@ import dev.gamut.io.Loop;
 import dev.gamut.model.Item;
 import dev.gamut.model.Level;
 import dev.gamut.node.strategy.replica.NodeCall;
-import dev.gamut.replication.leaderless.message.WriteStamps;
+import dev.gamut.replication.leaderless.message.WriteTimestampRules;
 import dev.gamut.wire.Result;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,7 +89,7 @@ final class PaxosOperation {
   /// shows in a flag in the value's timestamp, which only tables with sloppy quorums set.
   boolean seesConditionalWrite() {
     return view.siblings().stream()
-        .anyMatch(each -> WriteStamps.isConditional(each.version().time()));
+        .anyMatch(each -> WriteTimestampRules.isConditional(each.version().time()));
   }
 
   /// Responds to the client, unless there is none or it already has a response.

@@ -20,15 +20,15 @@ import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.leaderless.state.PaxosRecord;
 import dev.gamut.node.strategy.leaderless.state.ProposedDots;
 import dev.gamut.node.strategy.replica.InternalCall;
+import dev.gamut.node.strategy.replica.IrreversibleStepObserver.AcceptorKey;
+import dev.gamut.node.strategy.replica.IrreversibleStepObserver.BallotNumber;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.node.strategy.replica.ReplicaObserver;
-import dev.gamut.node.strategy.replica.StepObserver.AcceptorKey;
-import dev.gamut.node.strategy.replica.StepObserver.BallotNumber;
 import dev.gamut.replication.leaderless.Leaderless;
 import dev.gamut.replication.leaderless.message.LeaderlessCodec;
+import dev.gamut.replication.leaderless.message.LeaderlessLogRecord;
 import dev.gamut.replication.leaderless.message.LeaderlessMessage;
-import dev.gamut.replication.leaderless.message.LogRecord;
 import dev.gamut.replication.leaderless.message.TransferredItem;
 import dev.gamut.replication.leaderless.message.Write;
 import dev.gamut.replication.paxos.AcceptorState;
@@ -156,7 +156,7 @@ final class PaxosParticipant implements PaxosHost {
     long now = host.monotonicNanos();
     var reader = new AcceptorStateReader(host, descriptor, replica.machine(), PAGE_COUNT.getInt());
     long untilNanos = now + (call.deadlineNanos() - now) / 2;
-    new PendingDecisions(host, reader, coordinator, untilNanos, then).start();
+    new UndecidedPaxosProposals(host, reader, coordinator, untilNanos, then).start();
   }
 
   private static NodeCall settled(NodeCall call) {
@@ -208,7 +208,7 @@ final class PaxosParticipant implements PaxosHost {
   }
 
   private static void checkProposal(Bytes key, Bytes proposal) throws MalformedException {
-    if (!LogRecord.decode(proposal).encodedKeys().equals(List.of(key))) {
+    if (!LeaderlessLogRecord.decode(proposal).encodedKeys().equals(List.of(key))) {
       throw new MalformedException("a proposal for another key");
     }
   }
@@ -248,7 +248,7 @@ final class PaxosParticipant implements PaxosHost {
     HybridTime timestamp = timestamp(request);
     if (request instanceof PaxosMessage.Commit commit
         && PaxosRecord.proposal(commit.proposal())
-            instanceof LogRecord.ReplicatedWrite(Write write)) {
+            instanceof LeaderlessLogRecord.ReplicatedWrite(Write write)) {
       replica.core().decided(write, now());
     }
     replica.core().clock().observe(timestamp, now());
@@ -344,7 +344,8 @@ final class PaxosParticipant implements PaxosHost {
 
   private boolean introducesDot(PaxosMessage request) {
     if (request instanceof PaxosMessage.Accept accept
-        && PaxosRecord.proposal(accept.proposal()) instanceof LogRecord.ReplicatedWrite(Write write)
+        && PaxosRecord.proposal(accept.proposal())
+            instanceof LeaderlessLogRecord.ReplicatedWrite(Write write)
         && replica.core().clock().dots().isCurrent(write.dot())
         && write.dot().sequence() > loggedSequence) {
       loggedSequence = write.dot().sequence();
@@ -430,7 +431,7 @@ final class PaxosParticipant implements PaxosHost {
   }
 
   private void merge(TransferredItem item, Runnable done) {
-    LogRecord.Merge record = new LogRecord.Merge(List.of(item));
+    LeaderlessLogRecord.Merge record = new LeaderlessLogRecord.Merge(List.of(item));
     replica.core().clock().observe(record.time(), now());
     replica
         .log()

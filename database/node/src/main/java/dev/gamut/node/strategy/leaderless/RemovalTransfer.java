@@ -6,18 +6,18 @@ import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.FencingTokens;
-import dev.gamut.node.statemachine.Fences;
-import dev.gamut.node.statemachine.MigrationWatch;
+import dev.gamut.node.statemachine.MigrationRemovalRecorder;
+import dev.gamut.node.statemachine.PartitionFencingTokens;
 import dev.gamut.node.strategy.replica.ReplicaHost;
-import dev.gamut.replication.leaderless.message.LogRecord;
+import dev.gamut.replication.leaderless.message.LeaderlessLogRecord;
 import dev.gamut.wire.FencePage.Position;
 import dev.gamut.wire.MigrationRequest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Copies a migrated table's record of removed writes (`MigrationWatch`) and its fencing tokens to
-/// a new replica. The replica starts to record removals immediately, and copies the existing
-/// records after the items, so that it misses no removal in between.
+/// Copies a migrated table's record of removed writes (`MigrationRemovalRecorder`) and its fencing
+/// tokens to a new replica. The replica starts to record removals immediately, and copies the
+/// existing records after the items, so that it misses no removal in between.
 ///
 ///     request    7 · id varint · position bytes
 ///     page       8 · id varint · optional next position bytes · log record
@@ -31,8 +31,8 @@ final class RemovalTransfer {
 
   private final ReplicaHost host;
   private final ReplicaMoveTask.Shared replica;
-  private final PeerScan retention;
-  private final PeerScan records;
+  private final ReplicaStatePager retention;
+  private final ReplicaStatePager records;
   private int unappliedPages;
   private boolean isClosed;
 
@@ -40,8 +40,9 @@ final class RemovalTransfer {
     this.host = host;
     this.replica = replica;
     this.retention =
-        new PeerScan(host, (source, id, from) -> request(source, id, Bytes.concat(END, from)));
-    this.records = new PeerScan(host, this::request);
+        new ReplicaStatePager(
+            host, (source, id, from) -> request(source, id, Bytes.concat(END, from)));
+    this.records = new ReplicaStatePager(host, this::request);
   }
 
   void start(List<NodeId> sources) {
@@ -68,7 +69,7 @@ final class RemovalTransfer {
   }
 
   void sendPage(NodeId to, long id, Bytes position) {
-    MigrationWatch watch = replica.machine().migration();
+    MigrationRemovalRecorder watch = replica.machine().migration();
     if (!position.startsWith(END)) {
       watch.read(
           position, replica.pageBytesMax(), page -> send(to, id, page, page.next(), Bytes.EMPTY));
@@ -76,7 +77,7 @@ final class RemovalTransfer {
     }
     Bytes from = position.slice(END.length(), position.length());
     var request = new MigrationRequest.ReadFences(Position.START, replica.pageBytesMax(), from);
-    Fences fences = replica.machine().migrationRecords().fences();
+    PartitionFencingTokens fences = replica.machine().migrationRecords().fences();
     fences.read(
         request,
         Position.START,
@@ -89,13 +90,13 @@ final class RemovalTransfer {
   }
 
   private void send(
-      NodeId to, long id, MigrationWatch.Page page, @Nullable Bytes next, Bytes fences) {
+      NodeId to, long id, MigrationRemovalRecorder.Page page, @Nullable Bytes next, Bytes fences) {
     if (!isClosed) {
       host.send(
           to,
           out -> {
             out.u8(replica.channel()).u8(PAGE).varint(id).optional(next, out::bytes);
-            new LogRecord.Removals(page.untilMillis(), page.writes(), fences).write(out);
+            new LeaderlessLogRecord.Removals(page.untilMillis(), page.writes(), fences).write(out);
           });
     }
   }
@@ -107,7 +108,7 @@ final class RemovalTransfer {
   void receivePage(NodeId from, ByteReader in) throws MalformedException {
     long id = in.varint();
     Bytes next = in.bool() ? in.bytes() : null;
-    if (!(LogRecord.decode(in.rest()) instanceof LogRecord.Removals page)) {
+    if (!(LeaderlessLogRecord.decode(in.rest()) instanceof LeaderlessLogRecord.Removals page)) {
       throw new MalformedException("expected a page of removed writes");
     }
     if (retention.advance(from, id, next) || records.advance(from, id, next)) {

@@ -14,7 +14,7 @@ import dev.gamut.node.strategy.replica.ChangeRetention;
 import dev.gamut.node.strategy.replica.ChangedKeys;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
-import dev.gamut.replication.leaderless.message.LogRecord;
+import dev.gamut.replication.leaderless.message.LeaderlessLogRecord;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.ReadChangedKeys;
 import dev.gamut.wire.Result;
@@ -108,7 +108,7 @@ final class ReplicaChangeFeed implements FeedProgress, ChangeRetention.Log {
 
   private void correct(NodeCall call, Result result) {
     if (!isClosed && result instanceof Result.ChangesResult page && !page.records().isEmpty()) {
-      new FailoverPage(markers, machine, descriptor, page)
+      new FeedFailoverPage(markers, machine, descriptor, page)
           .correct(isReplaced, () -> isClosed, corrected -> answer(call, corrected));
     } else {
       answer(call, result);
@@ -140,7 +140,7 @@ final class ReplicaChangeFeed implements FeedProgress, ChangeRetention.Log {
 
   @Override
   public void keep(long millis, boolean isKeysOnly, Runnable done) {
-    log.append(new LogRecord.KeepChanges(millis, isKeysOnly), _ -> done.run());
+    log.append(new LeaderlessLogRecord.KeepChanges(millis, isKeysOnly), _ -> done.run());
   }
 
   @Override

@@ -23,7 +23,7 @@ record ReplicaGaps(
   boolean appliesTo(NodeCall call) {
     Bytes session = call.request().envelope().session();
     return !session.isEmpty()
-        && Contexts.hasUnreachableNode(partition, host)
+        && CausalContexts.hasUnreachableNode(partition, host)
         && SessionNeed.causalPast(session) != null;
   }
 

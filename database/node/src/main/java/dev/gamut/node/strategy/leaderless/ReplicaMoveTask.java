@@ -78,9 +78,9 @@ final class ReplicaMoveTask {
   private final Shared replica;
   private PartitionDescriptor descriptor;
   private final AcceptorStateReader stateReader;
-  private final PeerScan scan;
+  private final ReplicaStatePager scan;
   private final DotGapRepair gapRepair;
-  final SequenceExchange sequences;
+  final WriteNumberExchange sequences;
   private final ConflictHandover conflicts;
   private final RemovalTransfer removals;
   private final FeedTransfer changes;
@@ -115,13 +115,13 @@ final class ReplicaMoveTask {
     this.replica = replica;
     this.stateReader =
         new AcceptorStateReader(host, descriptor, replica.machine(), STATES_MAX.getInt());
-    this.scan = new PeerScan(host, this::requestPage);
-    this.sequences = new SequenceExchange(host, replica);
+    this.scan = new ReplicaStatePager(host, this::requestPage);
+    this.sequences = new WriteNumberExchange(host, replica);
     this.conflicts = new ConflictHandover(host, replica, descriptor.id());
     this.removals = new RemovalTransfer(host, replica);
     this.changes = new FeedTransfer(host, replica);
     this.gapRepair =
-        new DotGapRepair(host, descriptor, replica, new PeerScan(host, this::requestPage));
+        new DotGapRepair(host, descriptor, replica, new ReplicaStatePager(host, this::requestPage));
     replica.core().antiEntropy().limitFloor(this::reportableFloor);
   }
 
@@ -329,8 +329,8 @@ final class ReplicaMoveTask {
       return;
     }
     switch (in.u8()) {
-      case SequenceExchange.PAGE -> sequences.receivePage(sender, in);
-      case SequenceExchange.ACKNOWLEDGMENT -> sequences.acknowledged(sender, in.varint());
+      case WriteNumberExchange.PAGE -> sequences.receivePage(sender, in);
+      case WriteNumberExchange.ACKNOWLEDGMENT -> sequences.acknowledged(sender, in.varint());
       case REQUEST -> lockAndSendPage(sender, in.varint(), in.bytes());
       case PAGE -> handlePage(sender, AcceptorStateReader.Page.read(in));
       case ConflictHandover.PAGE -> conflicts.receivePage(sender, in.varint(), in.bytes());

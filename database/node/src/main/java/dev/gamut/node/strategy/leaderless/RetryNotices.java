@@ -8,7 +8,7 @@ import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.node.strategy.leaderless.state.ClientSequences;
-import dev.gamut.node.strategy.leaderless.state.UsedNumbers;
+import dev.gamut.node.strategy.leaderless.state.UsedWriteNumbers;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.replication.leaderless.message.LeaderlessCodec;
 import dev.gamut.replication.leaderless.message.LeaderlessMessage;
@@ -21,7 +21,7 @@ import java.util.TreeMap;
 ///
 /// A notice holds a range of the sender's changes of [ClientSequences]. A message states the change
 /// that it requires, and is dropped unless the receiver has all changes up to that one. Notices are
-/// repeated until [SequenceExchange] has an acknowledgment.
+/// repeated until [WriteNumberExchange] has an acknowledgment.
 ///
 ///     notice     0 · stream varint · acknowledged varint · after varint · last varint ·
 ///                more u8 · numbers
@@ -143,7 +143,7 @@ public final class RetryNotices {
   }
 
   private int sendNotice(NodeId node, Outgoing peer, long acknowledged) {
-    Map<Long, UsedNumbers> page = new TreeMap<>();
+    Map<Long, UsedWriteNumbers> page = new TreeMap<>();
     long after = Math.max(peer.sent, acknowledged);
     long last = sequences.changedAfter(after, false, BYTES_MAX.getInt(), page);
     peer.sent = last;
@@ -152,7 +152,7 @@ public final class RetryNotices {
         node,
         out -> {
           peer.header(out, NOTICE).varint(acknowledged).varint(after).varint(last);
-          UsedNumbers.write(page, out.u8(peer.hasMore ? 1 : 0));
+          UsedWriteNumbers.write(page, out.u8(peer.hasMore ? 1 : 0));
         });
     return page.size();
   }
@@ -169,7 +169,7 @@ public final class RetryNotices {
       long after = in.varint();
       long last = in.varint();
       long complete = Math.max(known.complete(), in.u8() == 0 ? last : 0);
-      apply(UsedNumbers.read(in));
+      apply(UsedWriteNumbers.read(in));
       if (after <= received) {
         incoming.put(from, new Incoming(stream, Math.max(received, last), complete));
       }
@@ -182,7 +182,7 @@ public final class RetryNotices {
 
   /// Adds the write numbers of a received notice. They take effect before they are logged, so that
   /// a slow disk delays no message.
-  private void apply(Map<Long, UsedNumbers> page) {
+  private void apply(Map<Long, UsedWriteNumbers> page) {
     Bytes record = sequences.recordOf(page);
     page.forEach(sequences::addRemote);
     if (record != null && host.hasDiskSpace()) {

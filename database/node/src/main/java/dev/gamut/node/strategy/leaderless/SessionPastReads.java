@@ -17,7 +17,7 @@ import dev.gamut.model.SessionMark;
 import dev.gamut.model.SessionNeed;
 import dev.gamut.model.WriteName;
 import dev.gamut.model.internal.Marker;
-import dev.gamut.model.internal.Origins;
+import dev.gamut.model.internal.ReplicaOrigins;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.replica.DelegatingCall;
 import dev.gamut.node.strategy.replica.InternalCall;
@@ -140,15 +140,15 @@ record SessionPastReads(
         && machine.table().quorums().sloppy()
         && !machine.isSuccessor()
         && clock.latest().equals(clock.last())
-        && mark.dots().stream().allMatch(dot -> Origins.owner(dot.origin()) == origin);
+        && mark.dots().stream().allMatch(dot -> ReplicaOrigins.owner(dot.origin()) == origin);
   }
 
   private boolean lacksWriteQuorum(NodeCall call) {
     LeaderlessCapabilities terms = replica.terms();
     return call.request().operation() instanceof Operation.Write
         && !terms.needsPaxos(call)
-        && !WriteAttempts.mayBeRetry(call)
-        && WriteAttempts.blocksRetries(call, terms)
+        && !FirstAttemptCheck.mayBeRetry(call)
+        && FirstAttemptCheck.blocksRetries(call, terms)
         && !replica.rounds().reachesWriters(terms.writeQuorum(call));
   }
 
@@ -291,7 +291,7 @@ record SessionPastReads(
     }
 
     private boolean hasAssigned(NodeId node, Dot dot) {
-      return partition.originOf(node) == Origins.owner(dot.origin());
+      return partition.originOf(node) == ReplicaOrigins.owner(dot.origin());
     }
 
     /// Returns whether to treat a write that the session has seen as permanently lost, because no
@@ -304,7 +304,7 @@ record SessionPastReads(
       boolean mayBeReverted =
           need == Need.REQUIRED
               && partition.replicas().stream().anyMatch(node -> hasAssigned(node, last));
-      boolean isRemoved = partition.peers().former().contains(Origins.owner(origin));
+      boolean isRemoved = partition.peers().former().contains(ReplicaOrigins.owner(origin));
       // A current replica reports its writes to other keys only in the context.
       Item proof =
           isRemoved && !contextProvesWrites() ? new Item(found.siblings(), Frontier.EMPTY) : found;

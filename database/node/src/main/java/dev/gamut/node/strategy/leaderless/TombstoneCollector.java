@@ -8,11 +8,11 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.WriteName;
 import dev.gamut.model.internal.Marker;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
-import dev.gamut.node.strategy.replica.Expiry;
+import dev.gamut.node.strategy.replica.ItemExpiry;
 import dev.gamut.node.strategy.replica.ItemMaintenance;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.node.strategy.replica.ReplicaObserver;
-import dev.gamut.replication.leaderless.message.LogRecord;
+import dev.gamut.replication.leaderless.message.LeaderlessLogRecord;
 import dev.gamut.replication.leaderless.message.TransferredItem;
 import dev.gamut.wire.Result.EncodedItem;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ final class TombstoneCollector {
   private final LeaderlessStateMachine machine;
   private final int recordBytesMax;
   private final LeaderlessLog applied;
-  private final Consumer<LogRecord> log;
+  private final Consumer<LeaderlessLogRecord> log;
   private final FeedMarkers markers;
   private final TombstoneCleanup cleanup;
   private @Nullable ItemMaintenance items;
@@ -45,8 +45,8 @@ final class TombstoneCollector {
   private boolean isExpiring;
   private long nextTrimMillis;
 
-  /// The number of log records that remove tombstones ([LogRecord.Collect]), and are not applied
-  /// yet.
+  /// The number of log records that remove tombstones ([LeaderlessLogRecord.Collect]), and are not
+  /// applied yet.
   private int pendingRecords;
 
   /// @param recordBytesMax the approximate size limit of a record, which is that of a transfer page
@@ -101,11 +101,11 @@ final class TombstoneCollector {
   /// Reacts to an applied log record. After one that removed tombstones, logs the next batch. After
   /// one that merged a peer's items without listing their dots, registers their tombstones for a
   /// scan of all items.
-  void applied(LogRecord record) {
-    if (record instanceof LogRecord.Collect) {
+  void applied(LeaderlessLogRecord record) {
+    if (record instanceof LeaderlessLogRecord.Collect) {
       pendingRecords--;
       collectNext();
-    } else if (record instanceof LogRecord.PartialMerge merge) {
+    } else if (record instanceof LeaderlessLogRecord.PartialMerge merge) {
       merge.items().forEach(this::addUnlistedTombstones);
     }
   }
@@ -140,7 +140,7 @@ final class TombstoneCollector {
         encodedKeys.add(each.encodedKey());
       }
     }
-    log(encodedKeys, keys -> new LogRecord.Expire(keys, millis, collectable));
+    log(encodedKeys, keys -> new LeaderlessLogRecord.Expire(keys, millis, collectable));
     if (hasMarked) {
       markers.replicate();
     }
@@ -152,11 +152,11 @@ final class TombstoneCollector {
         encodedKeys,
         keys -> {
           pendingRecords++;
-          return new LogRecord.Collect(keys, collectable);
+          return new LeaderlessLogRecord.Collect(keys, collectable);
         });
   }
 
-  private void log(List<Bytes> encodedKeys, Function<List<Bytes>, LogRecord> record) {
+  private void log(List<Bytes> encodedKeys, Function<List<Bytes>, LeaderlessLogRecord> record) {
     int from = 0;
     int size = 0;
     for (int i = 0; i < encodedKeys.size(); i++) {
@@ -175,7 +175,7 @@ final class TombstoneCollector {
   void runMaintenance(boolean expires) {
     isExpiring = expires;
     if (items == null) {
-      Expiry expiry = Expiry.byClock(host);
+      ItemExpiry expiry = ItemExpiry.byClock(host);
       LongSupplier expiredBy = () -> expiry.now() - EXPIRED_RETENTION_MILLIS;
       items =
           new ItemMaintenance(
@@ -207,7 +207,8 @@ final class TombstoneCollector {
     long now = host.wallMillis();
     if (now >= nextTrimMillis && machine.changes().needsTrimming(now)) {
       nextTrimMillis = now + EXPIRED_RETENTION_MILLIS;
-      log.accept(new LogRecord.Expire(List.of(), now - EXPIRED_RETENTION_MILLIS, collectable));
+      log.accept(
+          new LeaderlessLogRecord.Expire(List.of(), now - EXPIRED_RETENTION_MILLIS, collectable));
     }
   }
 

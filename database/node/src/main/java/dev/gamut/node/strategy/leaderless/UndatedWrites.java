@@ -52,7 +52,7 @@ record UndatedWrites(
   /// `done`. Returns false, and asks nothing, if the call is not undated or needs no other node.
   boolean check(NodeCall call, LeaderlessCapabilities terms, Consumer<Finding> done) {
     if (!(call.request().operation() instanceof Operation.Write write)
-        || !WriteAttempts.isUndated(call)) {
+        || !FirstAttemptCheck.isUndated(call)) {
       return false;
     }
     WriteName name = WriteName.of(call.request().envelope().operation());
@@ -72,14 +72,14 @@ record UndatedWrites(
   }
 
   /// Tells another node whether this one may have applied a write, and with which version. Answers
-  /// the queries of this class, `OvertakenAttempts` and [RetryCommitWait].
+  /// the queries of this class, `StaleAttemptFilter` and [RetryCommitWait].
   void respond(NodeId to, RetryLookupRequest request) {
     RetryLookupResponse.Kind kind = RetryLookupResponse.Kind.NEVER_CAME;
     if (mayBeApplied(request.encodedKey(), request.name())) {
       kind = RetryLookupResponse.Kind.UNDER_WAY;
     } else if (request.ageNanos() > 1
         && !core.grantCheck(to, request.name(), host.monotonicNanos() + request.ageNanos())) {
-      // A retry may be executed before the response arrives; see OvertakenAttempts.
+      // A retry may be executed before the response arrives; see StaleAttemptFilter.
       kind = RetryLookupResponse.Kind.CONTESTED;
     }
     Version known = core.known(request.encodedKey(), request.name());

@@ -23,9 +23,9 @@ import dev.gamut.node.statemachine.Transactions;
 import dev.gamut.node.strategy.replica.AppliedStateReader;
 import dev.gamut.node.strategy.replica.Applier;
 import dev.gamut.node.strategy.replica.NodeCall;
-import dev.gamut.node.strategy.replica.OrderedItems;
-import dev.gamut.node.strategy.replica.Refusals;
+import dev.gamut.node.strategy.replica.OrderedReplicaItems;
 import dev.gamut.node.strategy.replica.Replica;
+import dev.gamut.node.strategy.replica.ReplicaErrorResponses;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.node.strategy.transaction.LockQueue;
 import dev.gamut.node.strategy.transaction.TransactionCoordinator;
@@ -33,7 +33,7 @@ import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.NodeStatus;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
-import dev.gamut.wire.SlowDetails.Wait;
+import dev.gamut.wire.SlowRequestDetails.Wait;
 import dev.gamut.wire.TransactionRequest;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -54,7 +54,7 @@ public final class LocalReplica implements Replica {
   private final AppliedStateReader reader;
   private final LockQueue locks;
   private final TransactionCoordinator transactions;
-  private final OrderedItems items;
+  private final OrderedReplicaItems items;
   private final ArrayDeque<NodeCall> arrived = new ArrayDeque<>();
   private final Map<Long, NodeCall> unanswered = new HashMap<>();
   private final List<NodeCall> earlyReads = new ArrayList<>();
@@ -82,7 +82,7 @@ public final class LocalReplica implements Replica {
     this.machine = machine;
     this.applier = Applier.ordered(host, machine, descriptor.id(), applied, this::answerApplied);
     this.items =
-        new OrderedItems(host, descriptor, machine, () -> applier, this::handle, () -> true);
+        new OrderedReplicaItems(host, descriptor, machine, () -> applier, this::handle, () -> true);
     this.reader = items.reader();
     Transactions state = Objects.requireNonNull(machine.transactions());
     this.locks = new LockQueue(state.locks(), host::monotonicNanos);
@@ -174,7 +174,7 @@ public final class LocalReplica implements Replica {
     while (!arrived.isEmpty()) {
       NodeCall call = arrived.poll();
       Result refusal =
-          Refusals.beforeLog(
+          ReplicaErrorResponses.beforeLog(
               machine, call, unanswered.size(), () -> unanswered.values().stream(), inherited);
       if (refusal != null) {
         call.answer(refusal, null);

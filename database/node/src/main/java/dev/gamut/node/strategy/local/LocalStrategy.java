@@ -3,10 +3,10 @@ package dev.gamut.node.strategy.local;
 import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.node.strategy.consensus.ConsensusStarter;
 import dev.gamut.node.strategy.consensus.ConsensusStrategy;
-import dev.gamut.node.strategy.replica.LogReader;
+import dev.gamut.node.strategy.replica.PlainLogEntryReader;
 import dev.gamut.node.strategy.replica.Replica;
-import dev.gamut.node.strategy.replica.SilentReplica;
-import dev.gamut.node.strategy.replica.Strategy;
+import dev.gamut.node.strategy.replica.ReplicaStrategy;
+import dev.gamut.node.strategy.replica.UnresponsiveReplicaStub;
 import dev.gamut.storage.journal.RecoveredGroup;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Starts the unreplicated replicas of `local` tables. Once an online migration has replaced such a
 /// table, its partitions can move to other nodes, and use Raft from then on.
-public final class LocalStrategy implements Strategy {
-  private final Strategy raft = new ConsensusStrategy();
+public final class LocalStrategy implements ReplicaStrategy {
+  private final ReplicaStrategy raft = new ConsensusStrategy();
 
   @Override
   public void start(Recovered replica, Consumer<@Nullable Replica> done) {
@@ -26,7 +26,7 @@ public final class LocalStrategy implements Strategy {
       return;
     }
     if (replica.isBehindLog()) {
-      startDamaged(replica, SilentReplica.BEHIND, done);
+      startDamaged(replica, UnresponsiveReplicaStub.BEHIND, done);
       return;
     }
     if (group == null || group.lastIndex() <= replica.applied().index()) {
@@ -34,11 +34,11 @@ public final class LocalStrategy implements Strategy {
       return;
     }
     List<LogEntry> entries = new ArrayList<>();
-    new LogReader(replica.host(), group.lastIndex(), entries::add)
+    new PlainLogEntryReader(replica.host(), group.lastIndex(), entries::add)
         .read(
             replica.applied().index() + 1,
             () -> done.accept(replica(replica, entries)),
-            () -> startDamaged(replica, SilentReplica.UNREADABLE, done));
+            () -> startDamaged(replica, UnresponsiveReplicaStub.UNREADABLE, done));
   }
 
   /// Returns whether this partition of a `local` table has switched to Raft in order to move. The

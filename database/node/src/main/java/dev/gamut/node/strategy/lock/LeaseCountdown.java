@@ -40,13 +40,13 @@ final class LeaseCountdown {
     leases.clear();
   }
 
-  void remove(ClaimState claim) {
+  void remove(LockClaimState claim) {
     leases.remove(claim.claim.id());
   }
 
   /// Starts or updates the countdown of a claim's lease after a log entry for the claim was
   /// applied. The entry may come from an earlier leader.
-  void applied(ClaimState claim, long nowNanos) {
+  void applied(LockClaimState claim, long nowNanos) {
     Lease old = leases.get(claim.claim.id());
     long ends = nowNanos + claim.leftMillis * MILLI;
     if (old == null) {
@@ -58,7 +58,7 @@ final class LeaseCountdown {
     }
   }
 
-  private Lease leaseOf(ClaimState claim, long nowNanos) {
+  private Lease leaseOf(LockClaimState claim, long nowNanos) {
     return leases.computeIfAbsent(
         claim.claim.id(),
         _ -> {
@@ -69,41 +69,41 @@ final class LeaseCountdown {
 
   /// Returns whether the leader has proposed the claim's expiration, after which it must neither
   /// renew the claim nor report it as holding the lock.
-  boolean isEnding(ClaimState claim, long nowNanos) {
+  boolean isEnding(LockClaimState claim, long nowNanos) {
     return leaseOf(claim, nowNanos).isEnding;
   }
 
   /// Returns whether the log records less than a full lease for the claim. A renewal must then log
   /// the full lease first, or the next leader would expire the claim too early.
-  boolean isShortened(ClaimState claim, long nowNanos) {
+  boolean isShortened(LockClaimState claim, long nowNanos) {
     return leaseOf(claim, nowNanos).loggedMillis < claim.claim.leaseMillis();
   }
 
   /// Restarts the countdown of a claim's lease. The caller must have ensured that the log records
   /// the full lease time, from which the next leader would count.
-  void renewed(ClaimState claim, long nowNanos) {
+  void renewed(LockClaimState claim, long nowNanos) {
     long lease = claim.claim.leaseMillis();
     leases.put(claim.claim.id(), new Lease(nowNanos + lease * MILLI, lease, false));
   }
 
   /// Returns for how long the claim is certain to remain valid without a renewal. It is capped by
   /// the remaining time in the log, because a new leader would know only that.
-  long leftMillis(ClaimState claim, long nowNanos) {
+  long leftMillis(LockClaimState claim, long nowNanos) {
     Lease lease = leaseOf(claim, nowNanos);
     return Math.clamp((lease.expiresNanos - nowNanos) / MILLI, 0, lease.loggedMillis);
   }
 
   /// Returns the remaining time of a claim's lease as the log records it, including entries that
   /// are not yet applied.
-  long loggedMillis(ClaimState claim, long nowNanos) {
+  long loggedMillis(LockClaimState claim, long nowNanos) {
     return leaseOf(claim, nowNanos).loggedMillis;
   }
 
   /// Returns the log entries to propose now, each of which records the remaining time of a lease,
   /// or its expiration. Call [#updateFailed] for any that fails to reach the log.
-  List<LockRequest.NoteLease> due(Collection<ClaimState> claims, long nowNanos) {
+  List<LockRequest.NoteLease> due(Collection<LockClaimState> claims, long nowNanos) {
     List<LockRequest.NoteLease> updates = new ArrayList<>();
-    for (ClaimState claim : claims) {
+    for (LockClaimState claim : claims) {
       Lease lease = leaseOf(claim, nowNanos);
       if (!lease.isEnding && nowNanos >= nextNanos(claim, lease)) {
         long left = Math.max(0, (lease.expiresNanos - nowNanos + MILLI - 1) / MILLI);
@@ -115,7 +115,7 @@ final class LeaseCountdown {
   }
 
   /// Records that a lease update may not have reached the log, so that it is proposed again.
-  void updateFailed(ClaimState claim) {
+  void updateFailed(LockClaimState claim) {
     Lease lease = leases.get(claim.claim.id());
     if (lease != null) {
       leases.put(
@@ -124,9 +124,9 @@ final class LeaseCountdown {
   }
 
   /// Returns when the next lease update is due, or [Long#MAX_VALUE] if none is.
-  long nextNanos(Collection<ClaimState> claims, long nowNanos) {
+  long nextNanos(Collection<LockClaimState> claims, long nowNanos) {
     long next = Long.MAX_VALUE;
-    for (ClaimState claim : claims) {
+    for (LockClaimState claim : claims) {
       Lease lease = leaseOf(claim, nowNanos);
       if (!lease.isEnding) {
         next = Math.min(next, nextNanos(claim, lease));
@@ -135,7 +135,7 @@ final class LeaseCountdown {
     return next;
   }
 
-  private static long nextNanos(ClaimState claim, Lease lease) {
+  private static long nextNanos(LockClaimState claim, Lease lease) {
     long half = lease.expiresNanos - lease.loggedMillis * MILLI / 2;
     return lease.loggedMillis > claim.claim.leaseMillis() / PARTS_MAX.getInt()
         ? half

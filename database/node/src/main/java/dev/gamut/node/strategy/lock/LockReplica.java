@@ -16,8 +16,8 @@ import dev.gamut.model.lock.LockAnswer;
 import dev.gamut.model.lock.LockRequest;
 import dev.gamut.node.strategy.replica.InternalCall;
 import dev.gamut.node.strategy.replica.NodeCall;
-import dev.gamut.node.strategy.replica.Refusals;
 import dev.gamut.node.strategy.replica.Replica;
+import dev.gamut.node.strategy.replica.ReplicaErrorResponses;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.node.strategy.replica.ReplicaObserver;
 import dev.gamut.node.strategy.replica.WrappedReplica;
@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 /// count. Only the clocks of the holder and the leader matter, and only their rates. A deposed
 /// leader cannot confirm its leadership, and so renews no lease.
 ///
-/// [ClaimState] describes the stored records.
+/// [LockClaimState] describes the stored records.
 public final class LockReplica extends WrappedReplica {
   /// The minimum interval between lease checks, regardless of the number of leases.
   private static final Limit TICK_NANOS_MIN =
@@ -157,7 +157,7 @@ public final class LockReplica extends WrappedReplica {
               if (result instanceof Result.Refused) {
                 call.answer(result, null);
               } else if (requestTerm != leadingTerm.getAsLong()) {
-                call.answer(Refusals.notLeader(null), null);
+                call.answer(ReplicaErrorResponses.notLeader(null), null);
               } else {
                 isReady = true;
                 next.run();
@@ -166,7 +166,7 @@ public final class LockReplica extends WrappedReplica {
   }
 
   private void renew(NodeCall call, LockRequest.Renew renew) {
-    ClaimState claim = locks.find(renew.claim());
+    LockClaimState claim = locks.find(renew.claim());
     long now = now();
     if (claim == null) {
       DefensiveBranch.RENEWAL_OF_ENDED_CLAIM.taken();
@@ -186,7 +186,7 @@ public final class LockReplica extends WrappedReplica {
   /// a new leader would honor the renewal. The renewal can still fail, because the claim may end,
   /// its expiration or a shorter time may be proposed, or the leader may change before that entry
   /// is applied.
-  private void logFullLease(NodeCall call, LockRequest.Renew renew, ClaimState claim) {
+  private void logFullLease(NodeCall call, LockRequest.Renew renew, LockClaimState claim) {
     long requestTerm = term;
     long loggedMillis = leases.loggedMillis(claim, now());
     logLease(
@@ -194,7 +194,7 @@ public final class LockReplica extends WrappedReplica {
         result -> {
           long now = now();
           if (!(result instanceof Result.LockResult) || requestTerm != leadingTerm.getAsLong()) {
-            call.answer(Refusals.notLeader(null), null);
+            call.answer(ReplicaErrorResponses.notLeader(null), null);
           } else if (locks.find(renew.claim()) != claim) {
             call.answer(new Result.LockResult(LockAnswer.of(LockAnswer.State.GONE)), null);
           } else if (leases.isEnding(claim, now)
@@ -206,7 +206,7 @@ public final class LockReplica extends WrappedReplica {
         });
   }
 
-  private void keepAlive(NodeCall call, LockRequest.Renew renew, ClaimState claim) {
+  private void keepAlive(NodeCall call, LockRequest.Renew renew, LockClaimState claim) {
     long now = now();
     leases.renewed(claim, now);
     ReplicaObserver probe = host.probe();
@@ -234,11 +234,11 @@ public final class LockReplica extends WrappedReplica {
 
   /// Updates the lease countdowns and responds to waiting requests, after changes to these claims
   /// have been written to the store.
-  private void changed(List<ClaimState> claims) {
+  private void changed(List<LockClaimState> claims) {
     long now = now();
-    for (ClaimState claim : claims) {
+    for (LockClaimState claim : claims) {
       ClaimId id = claim.claim.id();
-      ClaimState current = locks.find(id);
+      LockClaimState current = locks.find(id);
       if (current != claim) {
         leases.remove(claim);
         ended.add(id, now);
@@ -260,7 +260,7 @@ public final class LockReplica extends WrappedReplica {
     term = currentTerm;
     isReady = false;
     leases.clear();
-    parked.endAll(call -> call.answer(Refusals.notLeader(null), null));
+    parked.endAll(call -> call.answer(ReplicaErrorResponses.notLeader(null), null));
     if (term != 0) {
       catchUp();
     }
@@ -315,7 +315,7 @@ public final class LockReplica extends WrappedReplica {
   }
 
   private void leaseLogged(LockRequest.NoteLease update, Result result) {
-    ClaimState claim = locks.find(update.claim());
+    LockClaimState claim = locks.find(update.claim());
     if (claim != null && !(result instanceof Result.LockResult)) {
       leases.updateFailed(claim);
       schedule();
@@ -375,7 +375,7 @@ public final class LockReplica extends WrappedReplica {
     /// Responds to a claim's request if the claim was granted or has ended.
     ///
     /// @param now the state of the claim; null if it has ended
-    void changed(ClaimId claim, @Nullable ClaimState now) {
+    void changed(ClaimId claim, @Nullable LockClaimState now) {
       if (now != null && !now.isHolding()) {
         return;
       }

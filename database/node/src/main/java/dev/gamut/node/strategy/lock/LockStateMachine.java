@@ -9,8 +9,8 @@ import dev.gamut.model.lock.LockRequest;
 import dev.gamut.model.lock.LocksTable;
 import dev.gamut.node.statemachine.Command;
 import dev.gamut.node.statemachine.LogEntry;
-import dev.gamut.node.statemachine.StateLoader;
 import dev.gamut.node.statemachine.StateMachine;
+import dev.gamut.node.statemachine.StateMachineLoader;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.Operation;
@@ -35,15 +35,15 @@ public final class LockStateMachine implements StateMachine {
   private final Bytes records;
 
   /// The changed claims that have not been added to a store batch yet, by
-  /// [ClaimState#createdIndex]. The value is null for a removed claim.
-  private final Map<Long, @Nullable ClaimState> unsaved = new LinkedHashMap<>();
+  /// [LockClaimState#createdIndex]. The value is null for a removed claim.
+  private final Map<Long, @Nullable LockClaimState> unsaved = new LinkedHashMap<>();
 
   /// Claims that changed since the store was last written.
-  private final List<ClaimState> changedClaims = new ArrayList<>();
+  private final List<LockClaimState> changedClaims = new ArrayList<>();
 
   private final LockTable locks;
 
-  private Consumer<List<ClaimState>> listener = _ -> {};
+  private Consumer<List<LockClaimState>> listener = _ -> {};
 
   public LockStateMachine(Store store, PartitionDescriptor descriptor) {
     this.store = store;
@@ -53,13 +53,13 @@ public final class LockStateMachine implements StateMachine {
         new LockTable(
             new LockTable.Changes() {
               @Override
-              public void changed(ClaimState claim) {
+              public void changed(LockClaimState claim) {
                 unsaved.put(claim.createdIndex, claim);
                 changedClaims.add(claim);
               }
 
               @Override
-              public void removed(ClaimState claim) {
+              public void removed(LockClaimState claim) {
                 unsaved.put(claim.createdIndex, null);
                 changedClaims.add(claim);
               }
@@ -72,7 +72,7 @@ public final class LockStateMachine implements StateMachine {
   }
 
   /// Sets the listener for changed and removed claims. It is called after the store is written.
-  void onChange(Consumer<List<ClaimState>> next) {
+  void onChange(Consumer<List<LockClaimState>> next) {
     listener = next;
   }
 
@@ -113,7 +113,7 @@ public final class LockStateMachine implements StateMachine {
   @Override
   public void written() {
     if (!changedClaims.isEmpty()) {
-      List<ClaimState> changed = List.copyOf(changedClaims);
+      List<LockClaimState> changed = List.copyOf(changedClaims);
       changedClaims.clear();
       listener.accept(changed);
     }
@@ -124,12 +124,12 @@ public final class LockStateMachine implements StateMachine {
     locks.clear();
     unsaved.clear();
     changedClaims.clear();
-    StateLoader.page(
+    StateMachineLoader.page(
         store,
         new Store.Range(records, StoreKeys.behind(records), PAGE_COUNT, PAGE_SIZE),
         found -> {
           for (Store.Entry record : found) {
-            locks.restore(ClaimState.decode(record.value()));
+            locks.restore(LockClaimState.decode(record.value()));
           }
         },
         done);

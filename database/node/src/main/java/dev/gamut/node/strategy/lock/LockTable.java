@@ -22,16 +22,16 @@ import org.jspecify.annotations.Nullable;
 /// The entry that frees a permit also grants it to the longest waiter. An entry grants at most one
 /// permit, so its index yields a unique fencing token.
 final class LockTable {
-  private final Map<ClaimId, ClaimState> claims = new LinkedHashMap<>();
-  private final NavigableMap<String, ClaimQueue> locks = new TreeMap<>();
+  private final Map<ClaimId, LockClaimState> claims = new LinkedHashMap<>();
+  private final NavigableMap<String, LockClaimQueue> locks = new TreeMap<>();
   private final Changes changes;
   private final long tokensFrom;
 
   /// Receives every changed or removed claim.
   interface Changes {
-    void changed(ClaimState claim);
+    void changed(LockClaimState claim);
 
-    void removed(ClaimState claim);
+    void removed(LockClaimState claim);
   }
 
   /// @param tokensFrom added to the index of the entry that grants a lock to form its fencing
@@ -41,15 +41,15 @@ final class LockTable {
     this.tokensFrom = tokensFrom;
   }
 
-  Collection<ClaimState> claims() {
+  Collection<LockClaimState> claims() {
     return claims.values();
   }
 
-  @Nullable ClaimState find(ClaimId id) {
+  @Nullable LockClaimState find(ClaimId id) {
     return claims.get(id);
   }
 
-  NavigableMap<String, ClaimQueue> locks() {
+  NavigableMap<String, LockClaimQueue> locks() {
     return locks;
   }
 
@@ -60,10 +60,10 @@ final class LockTable {
 
   /// Adds a claim as a holder or waiter of its lock, according to its existing state, without
   /// granting anything. The claims to one lock must be added in creation order.
-  void restore(ClaimState claim) {
+  void restore(LockClaimState claim) {
     claims.put(claim.claim.id(), claim);
     locks
-        .computeIfAbsent(claim.claim.lock(), _ -> new ClaimQueue(claim.claim.permits()))
+        .computeIfAbsent(claim.claim.lock(), _ -> new LockClaimQueue(claim.claim.permits()))
         .add(claim);
   }
 
@@ -74,22 +74,22 @@ final class LockTable {
   Result apply(LockRequest.Change change, long index, long nowMillis) {
     return switch (change) {
       case LockRequest.Acquire(Claim claim, boolean waits) ->
-          acquire(new ClaimState(claim, index, nowMillis), waits);
+          acquire(new LockClaimState(claim, index, nowMillis), waits);
       case LockRequest.Release(ClaimId id) -> end(id, index, nowMillis);
       case LockRequest.NoteLease(ClaimId id, long leftMillis) ->
           leftMillis == 0 ? end(id, index, nowMillis) : setRemainingLease(id, leftMillis);
     };
   }
 
-  private Result acquire(ClaimState claim, boolean waits) {
-    ClaimState known = claims.get(claim.claim.id());
+  private Result acquire(LockClaimState claim, boolean waits) {
+    LockClaimState known = claims.get(claim.claim.id());
     if (known != null) {
       DefensiveBranch.DUPLICATE_CLAIM_RECOGNIZED.taken();
       return claim.claim.repeats(known.claim)
           ? new Result.LockResult(known.answer())
           : parameterMismatch(known.claim);
     }
-    ClaimQueue lock = locks.get(claim.claim.lock());
+    LockClaimQueue lock = locks.get(claim.claim.lock());
     if (lock != null && lock.permits != claim.claim.permits()) {
       return Result.Refused.of(
           Result.Reason.BAD_REQUEST,
@@ -128,18 +128,18 @@ final class LockTable {
   }
 
   private Result end(ClaimId id, long index, long nowMillis) {
-    ClaimState claim = claims.remove(id);
+    LockClaimState claim = claims.remove(id);
     if (claim == null) {
       return new Result.LockResult(LockAnswer.of(LockAnswer.State.GONE));
     }
     changes.removed(claim);
     String name = claim.claim.lock();
-    ClaimQueue lock = locks.get(name);
+    LockClaimQueue lock = locks.get(name);
     if (lock == null) {
       throw new IllegalStateException("claim " + id + " is to no lock");
     }
     lock.remove(claim);
-    ClaimState next = lock.next();
+    LockClaimState next = lock.next();
     if (next != null) {
       next.grant(tokensFrom + index, nowMillis);
       lock.add(next);
@@ -151,7 +151,7 @@ final class LockTable {
   }
 
   private Result setRemainingLease(ClaimId id, long leftMillis) {
-    ClaimState claim = claims.get(id);
+    LockClaimState claim = claims.get(id);
     if (claim == null) {
       return new Result.LockResult(LockAnswer.of(LockAnswer.State.GONE));
     }

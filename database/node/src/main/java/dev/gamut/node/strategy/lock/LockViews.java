@@ -40,7 +40,7 @@ final class LockViews {
   /// did not get the lock, or the remaining lease if it did. A claim that has ended since the log
   /// granted it is reported as gone.
   Result explain(Result result, Claim requested, long nowNanos) {
-    ClaimQueue lock = locks.locks().get(requested.lock());
+    LockClaimQueue lock = locks.locks().get(requested.lock());
     if (!(result instanceof Result.LockResult(LockAnswer answer))) {
       return result;
     }
@@ -55,7 +55,7 @@ final class LockViews {
     };
   }
 
-  private Result held(LockAnswer answer, @Nullable ClaimState claim, long nowNanos) {
+  private Result held(LockAnswer answer, @Nullable LockClaimState claim, long nowNanos) {
     if (claim == null || claim.token != answer.token()) {
       return new Result.LockResult(LockAnswer.of(LockAnswer.State.GONE));
     }
@@ -75,7 +75,8 @@ final class LockViews {
   LockPage page(LockRequest.List requested, long nowNanos) {
     int countMax = Math.clamp(requested.countMax(), 1, Limits.LOCK_PAGE_COUNT_MAX);
     List<LockView> found = new ArrayList<>();
-    for (Map.Entry<String, ClaimQueue> lock : locks.locks().tailMap(requested.from()).entrySet()) {
+    for (Map.Entry<String, LockClaimQueue> lock :
+        locks.locks().tailMap(requested.from()).entrySet()) {
       if (found.size() == countMax) {
         return new LockPage(found, false);
       }
@@ -84,7 +85,7 @@ final class LockViews {
     return new LockPage(found, true);
   }
 
-  private LockView view(String name, ClaimQueue lock, long nowNanos) {
+  private LockView view(String name, LockClaimQueue lock, long nowNanos) {
     boolean hidesIds = name.equals(BackupSchedule.LOCK);
     return new LockView(
         name,
@@ -95,9 +96,9 @@ final class LockViews {
   }
 
   private List<LockView.Member> members(
-      Iterable<ClaimState> claims, boolean hidesIds, long nowNanos) {
+      Iterable<LockClaimState> claims, boolean hidesIds, long nowNanos) {
     List<LockView.Member> members = new ArrayList<>();
-    for (ClaimState claim : claims) {
+    for (LockClaimState claim : claims) {
       if (members.size() == MEMBERS_MAX) {
         break;
       }

@@ -49,7 +49,7 @@ public final class AppliedStateReader {
 
   private final ReplicaHost host;
   private PartitionDescriptor descriptor;
-  private final Expiry expiry;
+  private final ItemExpiry expiry;
   private final @Nullable IndexReader indexes;
   private final @Nullable ChangeFeedReader readChanges;
   private final Applied applied;
@@ -78,7 +78,7 @@ public final class AppliedStateReader {
   public AppliedStateReader(
       ReplicaHost host,
       PartitionDescriptor descriptor,
-      Expiry expiry,
+      ItemExpiry expiry,
       @Nullable LocalIndexes indexes,
       @Nullable ChangeFeed feed,
       Applied applied) {
@@ -99,7 +99,7 @@ public final class AppliedStateReader {
 
   /// Sets the record of recently deleted keys. It lets the receipt for a missing key report the
   /// version of the key's last write, which Redis commands use to detect concurrent changes
-  /// ([dev.gamut.wire.Intent#REVALIDATE]).
+  /// ([dev.gamut.wire.RequestIntent#REVALIDATE]).
   void reportRemovals(RecentRemovals history) {
     removals = history;
   }

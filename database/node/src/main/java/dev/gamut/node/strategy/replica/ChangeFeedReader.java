@@ -12,7 +12,7 @@ import dev.gamut.model.PartitionPosition;
 import dev.gamut.node.statemachine.ChangeFeed;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.storage.Store;
-import dev.gamut.wire.FeedEnd;
+import dev.gamut.wire.FeedEndRequest;
 import dev.gamut.wire.Operation.ReadChanges;
 import dev.gamut.wire.Result;
 import java.util.ArrayDeque;
@@ -111,7 +111,9 @@ public final class ChangeFeedReader {
       PartitionPosition end = at(index, 0, progress.seen());
       Frontier seen = progress.seen();
       Bytes next =
-          request.equals(FeedEnd.REQUEST) ? end.encode(seen) : FeedFloor.NONE.encode(end, seen);
+          request.equals(FeedEndRequest.REQUEST)
+              ? end.encode(seen)
+              : FeedFloor.NONE.encode(end, seen);
       callback.accept(emptyPage(next, false));
     } else if (request.after().equals(ReadChanges.FROM_FIRST) && feed.hasBackfill()) {
       answerWithStart(callback, true);
@@ -194,7 +196,7 @@ public final class ChangeFeedReader {
     } else if (foreign.seen().reaches(progress.seen())) {
       found.accept(Math.max(all.index(), feed.from()));
     } else {
-      PositionSearch.run(host.store(), feed, feed.start(), foreign.seen(), found);
+      FeedPositionSearch.run(host.store(), feed, feed.start(), foreign.seen(), found);
     }
   }
 
@@ -240,7 +242,7 @@ public final class ChangeFeedReader {
                 found.accept(
                     page.entries().isEmpty()
                         ? seen
-                        : PositionSearch.seen(page.entries().getFirst())));
+                        : FeedPositionSearch.seen(page.entries().getFirst())));
   }
 
   private boolean isTrimmed(long index) {
@@ -311,7 +313,7 @@ public final class ChangeFeedReader {
     // After a change, the consumer has everything that the replica had seen before the next one.
     Frontier after = applied;
     for (Store.Entry entry : entries.reversed()) {
-      Frontier before = PositionSearch.seen(entry);
+      Frontier before = FeedPositionSearch.seen(entry);
       PartitionPosition resumeAt =
           positionAfter(entry, ChangeRecord.hasMore(entry.value()) ? before : after);
       // Changes that come from a migration or a replica rebuild record no frontier, so use the

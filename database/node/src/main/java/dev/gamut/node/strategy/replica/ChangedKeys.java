@@ -74,7 +74,7 @@ public final class ChangedKeys {
           } else if (resumeFrom.seen().reaches(here.seen())) {
             callback.accept(TrackedChanges.of(State.END, end.encode()));
           } else {
-            PositionSearch.run(
+            FeedPositionSearch.run(
                 store,
                 feed,
                 feed.keysFrom(),

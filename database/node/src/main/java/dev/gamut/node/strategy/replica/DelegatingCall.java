@@ -3,7 +3,7 @@ package dev.gamut.node.strategy.replica;
 import dev.gamut.model.Receipt;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
-import dev.gamut.wire.SlowDetails.Wait;
+import dev.gamut.wire.SlowRequestDetails.Wait;
 import org.jspecify.annotations.Nullable;
 
 /// A wrapper that adds state to a request in progress, and forwards its methods to the wrapped

@@ -8,7 +8,7 @@ import dev.gamut.model.IndexValues;
 import dev.gamut.model.Item;
 import dev.gamut.model.Limits;
 import dev.gamut.model.PartitionDescriptor;
-import dev.gamut.node.statemachine.DerivedEntries;
+import dev.gamut.node.statemachine.IndexAndExpiryEntries;
 import dev.gamut.node.statemachine.ItemWriter;
 import dev.gamut.node.statemachine.LocalIndexes;
 import dev.gamut.node.statemachine.StoreKeys;
@@ -40,7 +40,7 @@ final class IndexReader {
   private final Store store;
   private final PartitionDescriptor partition;
   private final LocalIndexes indexes;
-  private final Expiry expiry;
+  private final ItemExpiry expiry;
   private final UnaryOperator<Item> shown;
 
   /// @param shown converts a stored item to the form that clients see
@@ -48,7 +48,7 @@ final class IndexReader {
       Store store,
       PartitionDescriptor partition,
       LocalIndexes indexes,
-      Expiry expiry,
+      ItemExpiry expiry,
       UnaryOperator<Item> shown) {
     this.shown = shown;
     this.store = store;
@@ -59,7 +59,7 @@ final class IndexReader {
 
   /// Returns the error for an index that cannot be queried, or null if it can.
   Result.@Nullable Refused refusal(long id) {
-    DerivedEntries index = indexes.find(id);
+    IndexAndExpiryEntries index = indexes.find(id);
     if (index != null && index.isBuilt()) {
       return null;
     }
@@ -76,7 +76,7 @@ final class IndexReader {
   }
 
   void read(Operation.Query query, Store.Caller caller, Consumer<Found> callback) {
-    DerivedEntries index = indexes.find(query.index());
+    IndexAndExpiryEntries index = indexes.find(query.index());
     if (index == null) {
       throw new IllegalStateException("no index " + query.index());
     }
@@ -84,7 +84,7 @@ final class IndexReader {
         found -> {
           if (index.mayHaveMarkers() && !query.from().isEmpty()) {
             UnaryOperator<Item> visible = stored -> shown.apply(stored.at(expiry.now()));
-            new OverflowReader(store, partition, index, query, visible)
+            new IndexOverflowReader(store, partition, index, query, visible)
                 .addTo(found, caller, callback);
           } else {
             callback.accept(found);
@@ -100,7 +100,7 @@ final class IndexReader {
 
   private final class PageRead {
     private final Operation.Query query;
-    private final DerivedEntries index;
+    private final IndexAndExpiryEntries index;
     private final Store.Caller caller;
     private final Consumer<Found> callback;
     private final List<Result.Match> matches = new ArrayList<>();
@@ -122,7 +122,7 @@ final class IndexReader {
 
     PageRead(
         Operation.Query query,
-        DerivedEntries index,
+        IndexAndExpiryEntries index,
         Store.Caller caller,
         Consumer<Found> callback) {
       this.caller = caller.onDropped(() -> readAhead.close());

@@ -199,7 +199,7 @@ public final class ItemMaintenance {
   /// Returns an `Expired` that deletes each expired item with an entry in the partition's log.
   ///
   /// @param isLeader whether this replica can write; nothing is deleted otherwise
-  public static Expired throughLog(Expiry expiry, BooleanSupplier isLeader) {
+  public static Expired throughLog(ItemExpiry expiry, BooleanSupplier isLeader) {
     return (items, more) -> {
       if (!isLeader.getAsBoolean()) {
         return;

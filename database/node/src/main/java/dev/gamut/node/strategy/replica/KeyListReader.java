@@ -3,7 +3,7 @@ package dev.gamut.node.strategy.replica;
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
-import dev.gamut.storage.PageBuilder;
+import dev.gamut.storage.ScanPageBuilder;
 import dev.gamut.storage.Store;
 import java.util.HashMap;
 import java.util.List;
@@ -19,7 +19,7 @@ public final class KeyListReader {
 
   private final Store store;
   private final List<Bytes> keys;
-  private final PageBuilder page;
+  private final ScanPageBuilder page;
   private final Consumer<Store.Page> answer;
   private final Map<Bytes, Bytes> values = new HashMap<>();
   private int start;
@@ -30,7 +30,7 @@ public final class KeyListReader {
   public KeyListReader(Store store, List<Bytes> keys, int bytesMax, Consumer<Store.Page> answer) {
     this.store = store;
     this.keys = keys;
-    this.page = new PageBuilder(keys.size() > 1 && SHORT_PAGE.isTaken() ? 1 : bytesMax);
+    this.page = new ScanPageBuilder(keys.size() > 1 && SHORT_PAGE.isTaken() ? 1 : bytesMax);
     this.answer = answer;
   }
 

@@ -4,10 +4,10 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionNeed;
-import dev.gamut.wire.Attempts;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
-import dev.gamut.wire.SlowDetails.Wait;
+import dev.gamut.wire.SlowRequestDetails.Wait;
+import dev.gamut.wire.WriteRetryHistory;
 import org.jspecify.annotations.Nullable;
 
 /// A request that a node is processing. It receives exactly one response.
@@ -29,7 +29,8 @@ public interface NodeCall {
   /// Returns the time since the first attempt at this write was sent, including the time that this
   /// attempt has waited on the node; 0 for a first attempt.
   default long ageNanos(long nowNanos) {
-    long sentAge = Math.min(request().envelope().attempts().ageNanos(), Attempts.AGE_UNKNOWN);
+    long sentAge =
+        Math.min(request().envelope().attempts().ageNanos(), WriteRetryHistory.AGE_UNKNOWN);
     return sentAge == 0 ? 0 : sentAge + Math.max(0, nowNanos - arrivedNanos());
   }
 

@@ -10,7 +10,7 @@ import dev.gamut.wire.Result;
 
 /// Stands in for a damaged replica that cannot be rebuilt, because its partition has no other. It
 /// rejects all requests with recovery instructions. The node's other partitions remain available.
-public final class QuarantinedReplica extends SilentReplica {
+public final class QuarantinedReplica extends UnresponsiveReplicaStub {
   private static final String HELP =
       "this was its only replica. Save the remaining data with `gamut export TABLE --skip-missing`,"
           + " and recover the table from a backup and that export (see"

@@ -5,9 +5,9 @@ import dev.gamut.base.Version;
 import dev.gamut.model.Item;
 import dev.gamut.model.Outcome;
 import dev.gamut.node.statemachine.RecentRemovals;
-import dev.gamut.wire.Intent;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
+import dev.gamut.wire.RequestIntent;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.TableUse;
 import java.util.Comparator;
@@ -21,8 +21,8 @@ final class ReceiptVersions {
   private ReceiptVersions() {}
 
   /// Returns the version that a receipt reports for a missing key. If a Redis command is checking
-  /// the key for concurrent changes ([Intent#REVALIDATE]), this is the version of the key's last
-  /// write, or an upper bound on it. The command can then detect that the key was created and
+  /// the key for concurrent changes ([RequestIntent#REVALIDATE]), this is the version of the key's
+  /// last write, or an upper bound on it. The command can then detect that the key was created and
   /// deleted again. Other requests get no version.
   ///
   /// @param expired the key's item, if it is still stored
@@ -34,7 +34,7 @@ final class ReceiptVersions {
       long position) {
     TableUse use = TableUse.decode(request.envelope().use());
     if (use == null
-        || (use.intent() != Intent.REVALIDATE && use.intent() != Intent.WATCH)
+        || (use.intent() != RequestIntent.REVALIDATE && use.intent() != RequestIntent.WATCH)
         || !(request.operation() instanceof Operation.Get(Bytes encodedKey))) {
       return Version.NONE;
     }
@@ -42,7 +42,7 @@ final class ReceiptVersions {
     return removals.lastWrite(
         encodedKey,
         expired == null ? Version.NONE : expired.item().single().version(),
-        use.intent() == Intent.WATCH);
+        use.intent() == RequestIntent.WATCH);
   }
 
   static Version of(Result result) {

@@ -8,7 +8,7 @@ import dev.gamut.model.Level;
 import dev.gamut.model.LevelOffer;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableSpec;
-import dev.gamut.node.statemachine.MigrationWatch;
+import dev.gamut.node.statemachine.MigrationRemovalRecorder;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.FindLatestWrite;
 import dev.gamut.wire.NodeStatus;
@@ -142,7 +142,8 @@ public interface Replica {
   /// looks up the latest write to the key of a lost one.
   default void readLostWrites(NodeCall call, Store store) {
     if (call.request().operation() instanceof FindLatestWrite(_, Bytes key)) {
-      new MigrationWatch(store, descriptor()).find(key, result -> call.answer(result, null));
+      new MigrationRemovalRecorder(store, descriptor())
+          .find(key, result -> call.answer(result, null));
     } else if (keepsLostWrites()) {
       handle(call);
     } else {

@@ -186,7 +186,7 @@ public interface ReplicaHost {
 
   /// Returns the interface through which the replica sends requests to the leaders of other
   /// partitions, as a transaction coordinator does.
-  OtherPartitions others();
+  CrossPartitionSender others();
 
   /// Returns whether another node has stopped, or has been silent for an election timeout.
   default boolean isUnreachable(NodeId peer) {

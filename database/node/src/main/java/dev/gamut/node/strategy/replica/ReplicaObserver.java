@@ -128,5 +128,5 @@ public interface ReplicaObserver {
 
   /// Returns the observer of irreversible actions that appear in no replicated log, such as
   /// acknowledging a write or discarding tombstones.
-  StepObserver steps();
+  IrreversibleStepObserver steps();
 }

@@ -34,7 +34,7 @@ public final class ViewOpener {
           Result.Reason.BAD_REQUEST, "the partition's leader changed or its followers are lagging");
 
   private final ReplicaHost host;
-  private final Expiry expiry;
+  private final ItemExpiry expiry;
   private final LongSupplier position;
   private final @Nullable ChangeFeed feed;
 
@@ -75,7 +75,8 @@ public final class ViewOpener {
   }
 
   /// @param position returns the last log entry that is in the store
-  ViewOpener(ReplicaHost host, Expiry expiry, LongSupplier position, @Nullable ChangeFeed feed) {
+  ViewOpener(
+      ReplicaHost host, ItemExpiry expiry, LongSupplier position, @Nullable ChangeFeed feed) {
     this.feed = feed;
     this.position = position;
     this.host = host;

@@ -7,8 +7,8 @@ import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.OperationId;
-import dev.gamut.node.strategy.replica.OtherPartitions;
-import dev.gamut.node.strategy.replica.Refusals;
+import dev.gamut.node.strategy.replica.CrossPartitionSender;
+import dev.gamut.node.strategy.replica.ReplicaErrorResponses;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.TransactionRequest;
 import dev.gamut.wire.TransactionRequest.Step;
@@ -153,8 +153,8 @@ final class CommitAttempt {
         result -> {
           boolean isDone =
               result instanceof Result.Missing
-                  || result.equals(OtherPartitions.DROPPED)
-                  || result.equals(Refusals.REPLACED);
+                  || result.equals(CrossPartitionSender.DROPPED)
+                  || result.equals(ReplicaErrorResponses.REPLACED);
           if (isDone && holders.remove(participant) && holders.isEmpty()) {
             onReleased.run();
           } else if (!isDone && retries > 0) {

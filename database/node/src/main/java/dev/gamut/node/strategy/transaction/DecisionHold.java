@@ -5,10 +5,10 @@ import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.PartitionId;
 import dev.gamut.io.Loop;
 import dev.gamut.model.TransactionTables;
-import dev.gamut.model.internal.PauseLimit;
+import dev.gamut.model.internal.RequestPauseLimit;
 import dev.gamut.node.apply.EvaluatedStep;
 import dev.gamut.node.statemachine.CommitRecord;
-import dev.gamut.node.statemachine.Prepared;
+import dev.gamut.node.statemachine.PreparedTransaction;
 import dev.gamut.node.statemachine.Transactions;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
@@ -82,7 +82,7 @@ final class DecisionHold implements ViewOpener.SnapshotBarrier {
   ///   the hold
   /// @param waiting hold requests that have no response yet
   /// @param pauseMark the number of writes that had arrived when the snapshot paused writes
-  ///     ([WritePause#start]); [Long#MAX_VALUE] if it does not pause them
+  ///   ([WritePause#start]); [Long#MAX_VALUE] if it does not pause them
   private record Hold(
       Set<PartitionId> scope,
       Expiry expiry,
@@ -99,8 +99,8 @@ final class DecisionHold implements ViewOpener.SnapshotBarrier {
   ///
   /// The request that opens the snapshot's view extends the timer once: the first request may have
   /// been a retry with little time left, and the client may have waited for other coordinators
-  /// since. The total delay exceeds [PauseLimit] only if the client's round trips are longer than
-  /// those between nodes.
+  /// since. The total delay exceeds [RequestPauseLimit] only if the client's round trips are longer
+  /// than those between nodes.
   private final class Expiry {
     private final long snapshotId;
     private final long startNanos = host.monotonicNanos();
@@ -115,7 +115,7 @@ final class DecisionHold implements ViewOpener.SnapshotBarrier {
     }
 
     void extendOnce(long holdNanos) {
-      long limitNanos = host.withRoundTrips(PauseLimit.NANOS, PauseLimit.ROUND_TRIPS);
+      long limitNanos = host.withRoundTrips(RequestPauseLimit.NANOS, RequestPauseLimit.ROUND_TRIPS);
       long atNanos =
           Math.min(host.monotonicNanos() + holdNanos, startNanos + Math.max(limitNanos, holdNanos));
       if (!isExtended && atNanos > firstNanos) {
@@ -178,7 +178,7 @@ final class DecisionHold implements ViewOpener.SnapshotBarrier {
   /// Returns whether a prepared transaction may write outside its coordinator's partition, so that
   /// a snapshot could contain only part of it. Returns false for a batch of writes to an `async` or
   /// `local` table, which writes only the coordinator's partition.
-  private boolean mayWriteOutsideHome(Prepared prepared) {
+  private boolean mayWriteOutsideHome(PreparedTransaction prepared) {
     return prepared.steps().stream().anyMatch(EvaluatedStep::isWritten)
         || host.catalog().tables().values().stream()
             .filter(table -> TransactionTables.fault(table.spec()) != null)

@@ -9,10 +9,10 @@ import dev.gamut.base.Version;
 import dev.gamut.model.Outcome;
 import dev.gamut.node.statemachine.TransactionLocks;
 import dev.gamut.node.strategy.replica.NodeCall;
-import dev.gamut.node.strategy.replica.Refusals;
+import dev.gamut.node.strategy.replica.ReplicaErrorResponses;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
-import dev.gamut.wire.SlowDetails.Wait;
+import dev.gamut.wire.SlowRequestDetails.Wait;
 import dev.gamut.wire.TransactionRequest;
 import dev.gamut.wire.TransactionRequest.KeyUse;
 import dev.gamut.wire.TransactionRequest.Step;
@@ -68,7 +68,7 @@ public final class LockQueue {
   private static final RarePath LOCK_MISSED = new RarePath("transaction.lock-missed");
 
   private final @Nullable TransactionLocks locks;
-  private final LockWaits reads;
+  private final TransactionLockWaiters reads;
   private final LongSupplier nowNanos;
   private long extensionNanos;
   private List<WaitingWrite> writes = new ArrayList<>();
@@ -104,7 +104,7 @@ public final class LockQueue {
   /// @param locks null if the partition does not support transactions
   public LockQueue(@Nullable TransactionLocks locks, LongSupplier nowNanos) {
     this.locks = locks;
-    this.reads = new LockWaits(locks);
+    this.reads = new TransactionLockWaiters(locks);
     this.nowNanos = nowNanos;
     if (locks != null) {
       locks.onReleased(this::released);
@@ -123,7 +123,7 @@ public final class LockQueue {
   }
 
   /// Returns the separate queue of the reads that wait for transaction locks.
-  public LockWaits reads() {
+  public TransactionLockWaiters reads() {
     return reads;
   }
 
@@ -236,7 +236,7 @@ public final class LockQueue {
   void await(TransactionId id, List<KeyUse> keys, long untilNanos, Consumer<Result> answer) {
     Turn known = turns.get(id);
     if (isReplaced) {
-      answer.accept(Refusals.REPLACED);
+      answer.accept(ReplicaErrorResponses.REPLACED);
     } else if (known == null) {
       if (TURN_COUNT_MAX.isReachedBy(turns.size()) || hasStaleReads(id, keys)) {
         answer.accept(COLLISION);
@@ -407,7 +407,7 @@ public final class LockQueue {
   /// replaced the table. A replaced table remains locked permanently, so they would wait in vain.
   public void tableReplaced() {
     isReplaced = true;
-    endAll(Refusals.REPLACED);
+    endAll(ReplicaErrorResponses.REPLACED);
   }
 
   /// Rejects all waiting requests, including reads.

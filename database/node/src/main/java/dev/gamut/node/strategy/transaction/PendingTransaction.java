@@ -24,9 +24,9 @@ import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.TableId;
 import dev.gamut.node.statemachine.RedisLocks;
+import dev.gamut.node.strategy.replica.CrossPartitionSender;
 import dev.gamut.node.strategy.replica.NodeCall;
-import dev.gamut.node.strategy.replica.OtherPartitions;
-import dev.gamut.node.strategy.replica.Refusals;
+import dev.gamut.node.strategy.replica.ReplicaErrorResponses;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.RedisItems;
 import dev.gamut.wire.Result;
@@ -123,7 +123,7 @@ final class PendingTransaction {
     return first.request().envelope().operation();
   }
 
-  void located(OtherPartitions.Located located) {
+  void located(CrossPartitionSender.Located located) {
     if (isAbandoned) {
       return;
     }
@@ -220,7 +220,7 @@ final class PendingTransaction {
       awaitTurns(left.subList(1, left.size()));
     } else if (result instanceof Result.Refused refused && isFinal(refused)) {
       abort(rejected(refused));
-    } else if (result.equals(Refusals.REPLACED)) {
+    } else if (result.equals(ReplicaErrorResponses.REPLACED)) {
       // A replaced table stays locked, so waiting would only use up the caller's time.
       recordError(left.getFirst(), result);
       abort(abortAsUnavailable(left.getFirst()));
@@ -494,7 +494,7 @@ final class PendingTransaction {
     // The migration's target may have copied the outcomes before this abort, and may commit another
     // attempt, or have done so. If the cutover is canceled, the retry receives the stored abort.
     if (coordinator.queue.isReplaced()) {
-      return Refusals.REPLACED;
+      return ReplicaErrorResponses.REPLACED;
     }
     return coordinator.state.locks().isAllLocked() ? IN_CUTOVER : result;
   }

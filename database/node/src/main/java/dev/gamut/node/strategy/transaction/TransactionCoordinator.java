@@ -13,16 +13,16 @@ import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.node.statemachine.CommitRecord;
-import dev.gamut.node.statemachine.Prepared;
+import dev.gamut.node.statemachine.PreparedTransaction;
 import dev.gamut.node.statemachine.TransactionLocks;
 import dev.gamut.node.statemachine.Transactions;
+import dev.gamut.node.strategy.replica.CrossPartitionSender;
 import dev.gamut.node.strategy.replica.InternalCall;
 import dev.gamut.node.strategy.replica.NodeCall;
-import dev.gamut.node.strategy.replica.OtherPartitions;
 import dev.gamut.node.strategy.replica.ReplicaHost;
-import dev.gamut.wire.LongLock;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
+import dev.gamut.wire.StuckTransactionLock;
 import dev.gamut.wire.TransactionRequest;
 import dev.gamut.wire.TransactionRequest.KeyUse;
 import dev.gamut.wire.TransactionRequest.Step;
@@ -54,7 +54,7 @@ import org.jspecify.annotations.Nullable;
 /// so a leader may fail at any step, and the next one finishes the decided transactions.
 ///
 /// The leader of a participant resolves locks that remain too long by asking the home, which aborts
-/// a transaction that it does not know ([OrphanedLocks]).
+/// a transaction that it does not know ([OrphanedTransactionLocks]).
 public final class TransactionCoordinator {
   private static final RarePath EARLY_RESEND = new RarePath("transaction.finish-resent");
   private static final Limit CHECK_INTERVAL_NANOS =
@@ -85,12 +85,12 @@ public final class TransactionCoordinator {
       new Result.Written(new Outcome.Unknown(Outcome.Cause.LEADER_CHANGED));
 
   final ReplicaHost host;
-  final OtherPartitions others;
+  final CrossPartitionSender others;
   private final PartitionDescriptor descriptor;
   final Transactions state;
   final LockQueue queue;
-  final LeaderLog log;
-  private final OrphanedLocks orphanedLocks;
+  final TransactionLogSubmitter log;
+  private final OrphanedTransactionLocks orphanedLocks;
   final DecisionHold hold;
   final ContendedKeys contended = new ContendedKeys();
 
@@ -139,8 +139,8 @@ public final class TransactionCoordinator {
     this.descriptor = descriptor;
     this.state = state;
     this.queue = queue;
-    this.log = new LeaderLog(host, descriptor, leadingTerm, log);
-    this.orphanedLocks = new OrphanedLocks(others, state, this.log);
+    this.log = new TransactionLogSubmitter(host, descriptor, leadingTerm, log);
+    this.orphanedLocks = new OrphanedTransactionLocks(others, state, this.log);
     this.hold = new DecisionHold(host, state, this::unfinished);
   }
 
@@ -386,7 +386,8 @@ public final class TransactionCoordinator {
 
   private void finished(TransactionId id, PartitionId participant, Result result) {
     Finishing progress = finishing.get(id);
-    boolean isDone = result instanceof Result.Missing || result.equals(OtherPartitions.DROPPED);
+    boolean isDone =
+        result instanceof Result.Missing || result.equals(CrossPartitionSender.DROPPED);
     if (progress != null && (isDone || Defect.FORGET_UNFINISHED_COMMIT.isPlanted())) {
       progress.remaining().remove(participant);
       if (progress.remaining().isEmpty()) {
@@ -494,9 +495,9 @@ public final class TransactionCoordinator {
     if (log.leadingTerm() == 0) {
       return;
     }
-    for (Prepared each : state.prepared()) {
+    for (PreparedTransaction each : state.prepared()) {
       long millis = host.wallMillis() - each.time().millis();
-      new LongLock(descriptor.id(), each.home(), millis).putInto(metrics);
+      new StuckTransactionLock(descriptor.id(), each.home(), millis).putInto(metrics);
     }
   }
 

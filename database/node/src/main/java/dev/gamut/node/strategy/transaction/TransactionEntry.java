@@ -7,7 +7,7 @@ import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
-import dev.gamut.wire.SlowDetails.Wait;
+import dev.gamut.wire.SlowRequestDetails.Wait;
 import dev.gamut.wire.TransactionRequest;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;

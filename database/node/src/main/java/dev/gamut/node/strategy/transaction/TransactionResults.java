@@ -5,8 +5,8 @@ import dev.gamut.base.Text;
 import dev.gamut.model.Outcome;
 import dev.gamut.node.statemachine.RetryMatcher;
 import dev.gamut.node.statemachine.TransactionLocks;
-import dev.gamut.node.strategy.replica.OtherPartitions;
-import dev.gamut.node.strategy.replica.Refusals;
+import dev.gamut.node.strategy.replica.CrossPartitionSender;
+import dev.gamut.node.strategy.replica.ReplicaErrorResponses;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
@@ -44,7 +44,7 @@ final class TransactionResults {
   }
 
   static Outcome.Aborted rejected(Result.Refused error) {
-    return error.equals(OtherPartitions.DROPPED)
+    return error.equals(CrossPartitionSender.DROPPED)
         ? Outcome.Aborted.DROPPED
         : new Outcome.Aborted(-1, error.message());
   }
@@ -56,8 +56,8 @@ final class TransactionResults {
       return TransactionLocks.IN_CUTOVER;
     }
     boolean isRemoved =
-        result.equals(Refusals.REPLACED)
-            || result.equals(OtherPartitions.DROPPED)
+        result.equals(ReplicaErrorResponses.REPLACED)
+            || result.equals(CrossPartitionSender.DROPPED)
             || result.equals(Result.Refused.ALTERED);
     return isRemoved ? Result.Refused.ALTERED : null;
   }
@@ -92,7 +92,7 @@ final class TransactionResults {
   /// The abort names the first of the transaction's steps in that partition as its cause.
   static Outcome.Aborted missing(
       PartitionId partition, List<Step> steps, Result.@Nullable Refused lastError) {
-    if (OtherPartitions.DROPPED.equals(lastError)) {
+    if (CrossPartitionSender.DROPPED.equals(lastError)) {
       return Outcome.Aborted.DROPPED;
     }
     return Outcome.Aborted.unavailable(

@@ -18,9 +18,9 @@ import dev.gamut.node.strategy.ReplicaStarter;
 import dev.gamut.replication.raft.log.Entry;
 import dev.gamut.replication.raft.log.SnapshotPoint;
 import dev.gamut.replication.raft.message.HardState;
-import dev.gamut.replication.raft.message.MemberLists;
 import dev.gamut.replication.raft.message.Membership;
 import dev.gamut.replication.raft.message.RaftConfig;
+import dev.gamut.replication.raft.message.RaftMemberLists;
 import dev.gamut.storage.MemoryStore;
 import dev.gamut.storage.Store;
 import dev.gamut.storage.journal.RecoveredGroup;
@@ -94,8 +94,9 @@ final class FirstMembersTest {
     Membership lost = Membership.ofVoters(SELF, STAYS, new NodeId(4));
     host.logEntry(1, new Entry(1, 1, HybridTime.ZERO, Entry.Kind.NOOP, Bytes.EMPTY)::write);
     host.logEntry(2, new Entry(2, 1, HybridTime.ZERO, Entry.Kind.MEMBERS, logged.encode())::write);
-    MemberLists lists =
-        new MemberLists(new MemberLists.Listed(0, 0, first), new MemberLists.Listed(2, 2, lost));
+    RaftMemberLists lists =
+        new RaftMemberLists(
+            new RaftMemberLists.Listed(0, 0, first), new RaftMemberLists.Listed(2, 2, lost));
     HardState state = new HardState(2, null, 1, lists);
     host.logState(new LogCompaction.GroupState(state, SnapshotPoint.ZERO).encode());
     PartitionDescriptor partition = REMOVING.movedTo(REMOVING.replicas(), NO_MOVE);

@@ -14,11 +14,11 @@ import dev.gamut.node.strategy.LoneReplicaHost;
 import dev.gamut.replication.raft.Raft;
 import dev.gamut.replication.raft.log.SnapshotPoint;
 import dev.gamut.replication.raft.message.HardState;
-import dev.gamut.replication.raft.message.InitialState;
 import dev.gamut.replication.raft.message.Membership;
 import dev.gamut.replication.raft.message.RaftConfig;
 import dev.gamut.replication.raft.message.RaftEffect;
 import dev.gamut.replication.raft.message.RaftEvent;
+import dev.gamut.replication.raft.message.RaftInitialState;
 import dev.gamut.replication.raft.message.RaftMessage;
 import dev.gamut.storage.MemoryStore;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ final class LeaderRebalancingTest {
 
   private final Raft raft =
       new Raft(
-          new InitialState(
+          new RaftInitialState(
               SELF,
               new Membership(REPLICAS, List.of()),
               HardState.INITIAL,
@@ -43,7 +43,7 @@ final class LeaderRebalancingTest {
               0,
               HybridTime.ZERO,
               0,
-              InitialState.Standing.WHOLE,
+              RaftInitialState.Standing.WHOLE,
               null,
               RaftConfig.defaults(),
               1),

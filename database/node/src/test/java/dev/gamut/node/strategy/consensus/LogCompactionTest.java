@@ -12,11 +12,11 @@ import dev.gamut.replication.raft.Raft;
 import dev.gamut.replication.raft.log.SnapshotPoint;
 import dev.gamut.replication.raft.log.TermRuns.TermRun;
 import dev.gamut.replication.raft.message.HardState;
-import dev.gamut.replication.raft.message.InitialState;
-import dev.gamut.replication.raft.message.MemberLists;
 import dev.gamut.replication.raft.message.Membership;
 import dev.gamut.replication.raft.message.Membership.MemberRole;
 import dev.gamut.replication.raft.message.RaftConfig;
+import dev.gamut.replication.raft.message.RaftInitialState;
+import dev.gamut.replication.raft.message.RaftMemberLists;
 import dev.gamut.storage.MemoryStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,10 +55,11 @@ final class LogCompactionTest {
     assertEquals(second, LogCompaction.GroupState.decode(second.encode()));
     assertEquals(2, second.encode().get(0));
     Membership before = Membership.ofVoters(SELF, new NodeId(2));
-    MemberLists members =
-        MemberLists.first(before)
+    RaftMemberLists members =
+        RaftMemberLists.first(before)
             .append(
-                new MemberLists.Listed(299, 7, before.with(new NodeId(300), MemberRole.LEARNER)));
+                new RaftMemberLists.Listed(
+                    299, 7, before.with(new NodeId(300), MemberRole.LEARNER)));
     LogCompaction.GroupState third =
         new LogCompaction.GroupState(state.withMembers(members), point, 3);
     assertEquals(
@@ -77,8 +78,8 @@ final class LogCompactionTest {
   }
 
   private long limit(long entriesKept) {
-    InitialState start =
-        new InitialState(
+    RaftInitialState start =
+        new RaftInitialState(
             SELF,
             new Membership(List.of(SELF, new NodeId(2), new NodeId(3)), List.of()),
             new HardState(1, null, APPLIED),
@@ -87,7 +88,7 @@ final class LogCompactionTest {
             APPLIED,
             HybridTime.ofMillis(1),
             APPLIED,
-            InitialState.Standing.WHOLE,
+            RaftInitialState.Standing.WHOLE,
             null,
             RaftConfig.defaults(),
             1);

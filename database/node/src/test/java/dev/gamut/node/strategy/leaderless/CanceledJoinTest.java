@@ -16,8 +16,8 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.node.Requests;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.replication.leaderless.message.LeaderlessCodec;
+import dev.gamut.replication.leaderless.message.LeaderlessLogRecord;
 import dev.gamut.replication.leaderless.message.LeaderlessMessage;
-import dev.gamut.replication.leaderless.message.LogRecord;
 import dev.gamut.replication.leaderless.message.TransferredItem;
 import dev.gamut.replication.paxos.Ballot;
 import dev.gamut.replication.paxos.PaxosCodec;
@@ -58,7 +58,8 @@ final class CanceledJoinTest {
   void aPaxosRoundThatAScanStartedDoesNotBlockTheWithdrawal() throws MalformedException {
     LoneHome joining = new LoneHome(SELF, partition(2, Move.Stage.JOINING), TABLE);
     Bytes key = Bytes.utf8("k");
-    Bytes proposal = new LogRecord.Merge(List.of(TransferredItem.of(key, Item.NOTHING))).encode();
+    Bytes proposal =
+        new LeaderlessLogRecord.Merge(List.of(TransferredItem.of(key, Item.NOTHING))).encode();
     PaxosMessage accept = new PaxosMessage.Accept(5, key, new Ballot(10, 1), Ballot.NONE, proposal);
     joining.receive(REPLICAS.getFirst(), out -> PaxosCodec.write(out.u8(LoneHome.PAXOS), accept));
     joining.pass();

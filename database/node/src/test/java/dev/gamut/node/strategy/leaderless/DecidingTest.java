@@ -36,8 +36,8 @@ import dev.gamut.node.Requests;
 import dev.gamut.node.strategy.LoneReplicaHost;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.replication.leaderless.message.LeaderlessCodec;
+import dev.gamut.replication.leaderless.message.LeaderlessLogRecord;
 import dev.gamut.replication.leaderless.message.LeaderlessMessage;
-import dev.gamut.replication.leaderless.message.LogRecord;
 import dev.gamut.replication.leaderless.message.TransferredItem;
 import dev.gamut.replication.paxos.AcceptorState;
 import dev.gamut.replication.paxos.Ballot;
@@ -329,7 +329,7 @@ final class DecidingTest {
     Version version = new Version(HybridTime.ofMillis(1), new Dot(3, valueSize));
     TransferredItem item =
         TransferredItem.of(key, Item.of(version, Value.text("v".repeat(valueSize))));
-    Bytes proposal = new LogRecord.Merge(List.of(item)).encode();
+    Bytes proposal = new LeaderlessLogRecord.Merge(List.of(item)).encode();
     answers(home, D, new PaxosMessage.Accept(1, key, ballot, ballot, proposal));
     home.pass();
   }

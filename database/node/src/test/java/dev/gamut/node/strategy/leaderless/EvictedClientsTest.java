@@ -12,9 +12,9 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.WriteName;
 import dev.gamut.model.internal.SequenceWindow;
-import dev.gamut.node.statemachine.InheritedWrites;
+import dev.gamut.node.statemachine.MigratedWriteOutcomes;
 import dev.gamut.node.strategy.leaderless.state.ClientSequences;
-import dev.gamut.node.strategy.leaderless.state.UsedNumbers;
+import dev.gamut.node.strategy.leaderless.state.UsedWriteNumbers;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -29,10 +29,11 @@ final class EvictedClientsTest {
     ClientSequences first = new LoneHome(LoneHome.table(3, 2)).machine.sequences();
     ClientSequences second = new LoneHome(LoneHome.table(3, 2)).machine.sequences();
     for (long client = 1; client <= 20_000; client++) {
-      first.addRemote(client, new UsedNumbers(SequenceWindow.of(1), client * 1_000 + 3_600_000));
+      first.addRemote(
+          client, new UsedWriteNumbers(SequenceWindow.of(1), client * 1_000 + 3_600_000));
     }
     first.evictExpired(9_000_000);
-    Map<Long, UsedNumbers> page = new TreeMap<>();
+    Map<Long, UsedWriteNumbers> page = new TreeMap<>();
     assertEquals(first.lastChange(), first.changedAfter(0, false, 1 << 20, page));
     page.forEach(second::addRemote);
 
@@ -43,7 +44,7 @@ final class EvictedClientsTest {
     }
     assertTrue(second.hasExpired(id(1, 1_000)));
     assertFalse(second.hasExpired(id(6_000, 6_000_000)));
-    assertNull(second.recordOf(Map.of(1L, new UsedNumbers(SequenceWindow.of(1), 1_000))));
+    assertNull(second.recordOf(Map.of(1L, new UsedWriteNumbers(SequenceWindow.of(1), 1_000))));
   }
 
   @Test
@@ -51,13 +52,13 @@ final class EvictedClientsTest {
     ClientSequences first = new LoneHome(LoneHome.table(3, 2)).machine.sequences();
     ClientSequences second = new LoneHome(LoneHome.table(3, 2)).machine.sequences();
     for (long number = 3; number <= 240_000; number += 3) {
-      first.addRemote(1, new UsedNumbers(SequenceWindow.of(number), 1));
+      first.addRemote(1, new UsedWriteNumbers(SequenceWindow.of(number), 1));
     }
     long sent = 0;
     while (sent < first.lastChange()) {
       sent = send(first, sent, second, 6_000);
     }
-    first.addRemote(1, new UsedNumbers(SequenceWindow.of(90_001), 1));
+    first.addRemote(1, new UsedWriteNumbers(SequenceWindow.of(90_001), 1));
     assertEquals(first.lastChange(), send(first, sent, second, 1_000));
 
     assertTrue(second.isUsed(new WriteName(1, 90_001)));
@@ -66,7 +67,7 @@ final class EvictedClientsTest {
   }
 
   private static long send(ClientSequences from, long after, ClientSequences to, int bytesMax) {
-    Map<Long, UsedNumbers> page = new TreeMap<>();
+    Map<Long, UsedWriteNumbers> page = new TreeMap<>();
     long last = from.changedAfter(after, false, 4_096, page);
     page.values().forEach(each -> assertTrue(each.window().sizeBytes() < bytesMax));
     page.forEach(to::addRemote);
@@ -75,11 +76,12 @@ final class EvictedClientsTest {
 
   @Test
   void theReservedClientsMatchTheirGoldenSample() throws MalformedException {
-    Map<Long, UsedNumbers> page = new TreeMap<>();
+    Map<Long, UsedWriteNumbers> page = new TreeMap<>();
     ClientSequences.markComplete(page);
-    page.put(InheritedWrites.EVICTED_IDS, new UsedNumbers(SequenceWindow.below(8_001), 7));
+    page.put(
+        MigratedWriteOutcomes.EVICTED_IDS, new UsedWriteNumbers(SequenceWindow.below(8_001), 7));
     ByteWriter out = new ByteWriter();
-    UsedNumbers.write(page, out);
+    UsedWriteNumbers.write(page, out);
     Bytes encoded = out.take();
     assertEquals(
         "02feffffffffffff3f00000100010100"
@@ -88,7 +90,7 @@ final class EvictedClientsTest {
         encoded.toHex());
 
     ClientSequences receiver = new LoneHome(LoneHome.table(3, 2)).machine.sequences();
-    UsedNumbers.read(new ByteReader(encoded)).forEach(receiver::addRemote);
+    UsedWriteNumbers.read(new ByteReader(encoded)).forEach(receiver::addRemote);
     assertTrue(receiver.hasNumbersOfReplica());
   }
 }

@@ -18,8 +18,8 @@ import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
 import dev.gamut.node.strategy.LoneReplicaHost;
 import dev.gamut.replication.leaderless.message.LeaderlessCodec;
+import dev.gamut.replication.leaderless.message.LeaderlessLogRecord;
 import dev.gamut.replication.leaderless.message.LeaderlessMessage;
-import dev.gamut.replication.leaderless.message.LogRecord;
 import dev.gamut.replication.leaderless.message.Write;
 import dev.gamut.replication.paxos.Ballot;
 import dev.gamut.replication.paxos.PaxosCodec;
@@ -45,7 +45,8 @@ final class FutureStampTest {
         new Version(
             HybridTime.ofMillis(home.host.wallMillis() + aheadMillis), new Dot(2, aheadMillis));
     Item.Sibling sibling = new Item.Sibling(version, Value.bytes(Bytes.utf8("v")), WriteName.NONE);
-    return new LogRecord.ReplicatedWrite(new Write(PLACE, sibling, Frontier.EMPTY)).encode();
+    return new LeaderlessLogRecord.ReplicatedWrite(new Write(PLACE, sibling, Frontier.EMPTY))
+        .encode();
   }
 
   /// What this replica answers.

@@ -18,9 +18,9 @@ import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.node.statemachine.LogEntry;
-import dev.gamut.replication.leaderless.message.Continuation;
+import dev.gamut.replication.leaderless.message.LeaderlessContinuation;
 import dev.gamut.replication.leaderless.message.LeaderlessEffect;
-import dev.gamut.replication.leaderless.message.LogRecord;
+import dev.gamut.replication.leaderless.message.LeaderlessLogRecord;
 import dev.gamut.replication.leaderless.message.TransferredItem;
 import dev.gamut.replication.leaderless.message.Write;
 import dev.gamut.storage.Store;
@@ -61,13 +61,13 @@ final class HandoffTransferTest {
     return Frontier.ofRange(2, first, last);
   }
 
-  private static LogRecord write(Bytes key, int sequence, Frontier superseded) {
+  private static LeaderlessLogRecord write(Bytes key, int sequence, Frontier superseded) {
     Version version = new Version(new HybridTime(sequence), new Dot(2, sequence));
-    return new LogRecord.ReplicatedWrite(
+    return new LeaderlessLogRecord.ReplicatedWrite(
         new Write(key, new Item.Sibling(version, Value.bytes(key)), superseded));
   }
 
-  private LogEntry apply(LogRecord record) {
+  private LogEntry apply(LeaderlessLogRecord record) {
     LogEntry entry = new LogEntry(++index, 1, record.time(), record.encode());
     Store.Batch batch = new Store.Batch();
     node.machine.apply(entry, batch, _ -> {});
@@ -80,14 +80,14 @@ final class HandoffTransferTest {
   /// Discards a key's writes, as when all replicas of the current epoch have them.
   private LogEntry discard(Bytes key, Frontier common) {
     assertEquals(List.of(key), node.machine.dotLog().collect(common, 1));
-    return apply(new LogRecord.Collect(List.of(key), common));
+    return apply(new LeaderlessLogRecord.Collect(List.of(key), common));
   }
 
   private void fetch(Frontier wanted) {
     new ItemTransferReader(node.host, PARTITION, node.machine)
         .read(
             new LeaderlessEffect.ReadMissed(
-                wanted, 1 << 20, 0, new Continuation.Missed(new NodeId(4), 1)),
+                wanted, 1 << 20, 0, new LeaderlessContinuation.Missed(new NodeId(4), 1)),
             page::addAll);
   }
 
@@ -150,7 +150,9 @@ final class HandoffTransferTest {
     }
     Dot dot = new Dot(3, 1);
     Version version = new Version(new HybridTime(100), dot);
-    apply(new LogRecord.CoordinatedWrite(A, new Item.Sibling(version, Value.bytes(A)), null));
+    apply(
+        new LeaderlessLogRecord.CoordinatedWrite(
+            A, new Item.Sibling(version, Value.bytes(A)), null));
     assertTrue(node.machine.refused().contains(dot));
     fetch(Frontier.EMPTY.with(dot));
     assertTrue(TransferredItem.dotsOf(page).covers(dot));

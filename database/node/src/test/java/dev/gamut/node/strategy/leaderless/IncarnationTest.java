@@ -11,7 +11,7 @@ import dev.gamut.model.Key;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
-import dev.gamut.model.internal.Origins;
+import dev.gamut.model.internal.ReplicaOrigins;
 import dev.gamut.node.Requests;
 import dev.gamut.node.strategy.leaderless.state.ReplicaIdentity.ReplicaMarker;
 import dev.gamut.node.strategy.replica.InternalCall;
@@ -52,7 +52,7 @@ final class IncarnationTest {
       restart();
       long origin = write();
       assertNotEquals(previous, origin);
-      assertEquals(1, Origins.owner(origin));
+      assertEquals(1, ReplicaOrigins.owner(origin));
       assertEquals(Math.min(processes, Incarnation.ORIGINS_MAX), home.machine.seen().originCount());
       previous = origin;
     }
@@ -90,7 +90,7 @@ final class IncarnationTest {
   void theMarkerHasItsDocumentedLayout() {
     ReplicaMarker marker =
         new ReplicaMarker(
-            2, 3, true, Origins.derive(2, 5), true, true, false, Frontier.ofRange(2, 1, 7));
+            2, 3, true, ReplicaOrigins.derive(2, 5), true, true, false, Frontier.ofRange(2, 1, 7));
     Bytes golden = Bytes.wrap(HexFormat.of().parseHex("020301858088808040010100" + "0102010006"));
     assertEquals(golden, marker.encode());
     assertEquals(marker, ReplicaMarker.decode(golden));

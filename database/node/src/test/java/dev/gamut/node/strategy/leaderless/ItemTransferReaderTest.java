@@ -17,10 +17,10 @@ import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.node.strategy.LoneReplicaHost;
 import dev.gamut.node.strategy.SlowDisk;
-import dev.gamut.replication.leaderless.message.Continuation;
+import dev.gamut.replication.leaderless.message.FullSyncFilter;
+import dev.gamut.replication.leaderless.message.LeaderlessContinuation;
 import dev.gamut.replication.leaderless.message.LeaderlessEffect;
-import dev.gamut.replication.leaderless.message.LogRecord;
-import dev.gamut.replication.leaderless.message.SyncFilter;
+import dev.gamut.replication.leaderless.message.LeaderlessLogRecord;
 import dev.gamut.replication.leaderless.message.TransferredItem;
 import dev.gamut.storage.Store;
 import java.util.ArrayList;
@@ -48,7 +48,7 @@ final class ItemTransferReaderTest {
   }
 
   private void apply(int sequence, TransferredItem item) {
-    LogRecord record = new LogRecord.Merge(List.of(item));
+    LeaderlessLogRecord record = new LeaderlessLogRecord.Merge(List.of(item));
     Store.Batch batch = new Store.Batch();
     home.machine.apply(new LogEntry(sequence, 1, record.time(), record.encode()), batch, _ -> {});
     home.machine.save(batch);
@@ -62,7 +62,11 @@ final class ItemTransferReaderTest {
     new ItemTransferReader(home.host, PARTITION, home.machine)
         .readAll(
             new LeaderlessEffect.ReadAll(
-                Bytes.EMPTY, 1_000, 0, SyncFilter.ALL, new Continuation.Walk(new NodeId(3), 1)),
+                Bytes.EMPTY,
+                1_000,
+                0,
+                FullSyncFilter.ALL,
+                new LeaderlessContinuation.Walk(new NodeId(3), 1)),
             (items, _) -> page.addAll(items));
     home.store.readsLate(false);
   }
@@ -84,7 +88,7 @@ final class ItemTransferReaderTest {
                 Frontier.ofRange(2, 1, count),
                 1 << 20,
                 0,
-                new Continuation.Missed(new NodeId(3), 1)),
+                new LeaderlessContinuation.Missed(new NodeId(3), 1)),
             page::addAll);
     long rounds = disk.roundsUntil(() -> !page.isEmpty());
     assertEquals(count, page.size());
@@ -99,11 +103,11 @@ final class ItemTransferReaderTest {
       apply(i, TransferredItem.of(keys.get(i - 1), item(i)));
     }
     int windowBytes = 220_000;
-    var purpose = new Continuation.Walk(new NodeId(3), 1);
+    var purpose = new LeaderlessContinuation.Walk(new NodeId(3), 1);
     new ItemTransferReader(home.host, PARTITION, home.machine)
         .readAll(
             new LeaderlessEffect.ReadAll(
-                Bytes.EMPTY, 100_000, windowBytes, SyncFilter.ALL, purpose),
+                Bytes.EMPTY, 100_000, windowBytes, FullSyncFilter.ALL, purpose),
             (items, next) -> {
               page.addAll(items);
               assertEquals(keys.get(items.size()), next);

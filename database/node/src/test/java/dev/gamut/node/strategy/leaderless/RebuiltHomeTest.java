@@ -25,8 +25,8 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.node.strategy.LoneReplicaHost;
 import dev.gamut.replication.leaderless.message.LeaderlessCodec;
+import dev.gamut.replication.leaderless.message.LeaderlessLogRecord;
 import dev.gamut.replication.leaderless.message.LeaderlessMessage;
-import dev.gamut.replication.leaderless.message.LogRecord;
 import dev.gamut.replication.leaderless.message.Write;
 import dev.gamut.replication.paxos.AcceptorGarbageCollection.GarbageCollectionEvent.Held;
 import dev.gamut.replication.paxos.AcceptorState;
@@ -171,10 +171,10 @@ final class RebuiltHomeTest {
     assertTrue(other.host.lost.isEmpty());
   }
 
-  private static LogRecord.ReplicatedWrite write(long sequence) {
+  private static LeaderlessLogRecord.ReplicatedWrite write(long sequence) {
     Version version = new Version(HybridTime.ofMillis(1), new Dot(LOST_ORIGIN, sequence));
     Item.Sibling sibling = new Item.Sibling(version, Value.bytes(Bytes.utf8("v")));
-    return new LogRecord.ReplicatedWrite(new Write(KEY, sibling, Frontier.EMPTY));
+    return new LeaderlessLogRecord.ReplicatedWrite(new Write(KEY, sibling, Frontier.EMPTY));
   }
 
   private static Held inDoubt(long sequence) {

@@ -32,16 +32,16 @@ import dev.gamut.replication.leaderless.message.LeaderlessCodec;
 import dev.gamut.replication.leaderless.message.LeaderlessMessage.ItemRequest;
 import dev.gamut.replication.leaderless.message.LeaderlessMessage.ItemResponse;
 import dev.gamut.replication.leaderless.message.LeaderlessMessage.RetryLookupRequest;
-import dev.gamut.wire.Attempts;
 import dev.gamut.wire.ClientApi;
 import dev.gamut.wire.Envelope;
-import dev.gamut.wire.Intent;
 import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
+import dev.gamut.wire.RequestIntent;
 import dev.gamut.wire.RequestShape;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.TableUse;
+import dev.gamut.wire.WriteRetryHistory;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -59,10 +59,10 @@ final class RetryAgeTest {
   }
 
   private static Request put(long ageNanos, long use) {
-    return put(new Attempts(ageNanos, 0, false), use);
+    return put(new WriteRetryHistory(ageNanos, 0, false), use);
   }
 
-  private static Request put(Attempts attempts, long use) {
+  private static Request put(WriteRetryHistory attempts, long use) {
     Envelope envelope =
         new Envelope(
             1,
@@ -120,7 +120,7 @@ final class RetryAgeTest {
     Operation delete =
         new Operation.Delete(Key.of("k").encodedKey(PartitionBy.RANGE), new Condition.Always());
     replica.host.sent.clear();
-    replica.replica().handle(call(put(new Attempts(0, 1, false), 0).with(delete)));
+    replica.replica().handle(call(put(new WriteRetryHistory(0, 1, false), 0).with(delete)));
     ByteReader sent = new ByteReader(replica.host.sent.getFirst().body());
     assertEquals(LoneHome.PLAIN, sent.u8());
     long id = assertInstanceOf(ItemRequest.class, LeaderlessCodec.read(sent)).id();
@@ -142,7 +142,8 @@ final class RetryAgeTest {
     Quorums quorums = new Quorums(2, 2, false, ConflictPolicy.LAST_WRITER_WINS);
     LoneHome replica = new LoneHome(LoneHome.table(3, 2).with(quorums));
     RequestShape undated = RequestShape.of(put(0)).undated();
-    long use = new TableUse(ClientApi.JAVA, Release.CURRENT, Intent.INTERNAL, undated).code();
+    long use =
+        new TableUse(ClientApi.JAVA, Release.CURRENT, RequestIntent.INTERNAL, undated).code();
     replica.replica().handle(call(put(0, use)));
     for (int i = 0; i < 51; i++) {
       replica.pass();

@@ -15,9 +15,9 @@ final class LeaseCountdownTest {
   private static final long SECOND = 1_000_000_000L;
   private static final long LEASE_MILLIS = 8_000;
 
-  private final ClaimState claim =
-      new ClaimState(new Claim(new ClaimId(1, 1), "jobs", "", 1, LEASE_MILLIS), 1, 0);
-  private final List<ClaimState> claims = List.of(claim);
+  private final LockClaimState claim =
+      new LockClaimState(new Claim(new ClaimId(1, 1), "jobs", "", 1, LEASE_MILLIS), 1, 0);
+  private final List<LockClaimState> claims = List.of(claim);
 
   /// What a leader notes by then, as the log has it at once.
   private List<Long> notes(LeaseCountdown leader, long nowNanos) {

@@ -76,7 +76,7 @@ final class LockStateMachineTest {
   }
 
   private long tokenOf(int number) {
-    ClaimState claim = machine.locks().find(id(number));
+    LockClaimState claim = machine.locks().find(id(number));
     return claim == null ? -1 : claim.token;
   }
 
@@ -163,7 +163,7 @@ final class LockStateMachineTest {
     acquire(2);
     answer(new LockRequest.NoteLease(id(1), 4_000));
     restart();
-    ClaimState holder = machine.locks().claims().iterator().next();
+    LockClaimState holder = machine.locks().claims().iterator().next();
     assertEquals(4_000, holder.leftMillis);
     answer(new LockRequest.NoteLease(id(1), 0));
     assertEquals(-1, tokenOf(1));

@@ -35,7 +35,7 @@ import dev.gamut.node.strategy.leaderless.LoneHome;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.leaderless.state.MigrationRecords;
 import dev.gamut.node.strategy.leaderless.state.PaxosRecord;
-import dev.gamut.replication.leaderless.message.LogRecord;
+import dev.gamut.replication.leaderless.message.LeaderlessLogRecord;
 import dev.gamut.replication.paxos.Ballot;
 import dev.gamut.replication.paxos.PaxosMessage;
 import dev.gamut.storage.Store;
@@ -231,7 +231,8 @@ final class ColdReadsTest {
         KEYS,
         KEYS,
         i -> {
-          LogRecord record = new LogRecord.CoordinatedWrite(key(i), item(i).single(), null);
+          LeaderlessLogRecord record =
+              new LeaderlessLogRecord.CoordinatedWrite(key(i), item(i).single(), null);
           if (i % 2 == 0) {
             return record.encode();
           }
@@ -264,7 +265,7 @@ final class ColdReadsTest {
     disk.roundsUntil(() -> !indexes.hasWork());
     disk.cool();
     List<IndexReader.Found> pages = new ArrayList<>();
-    new IndexReader(store, PARTITION, indexes, Expiry.byClock(host), item -> item)
+    new IndexReader(store, PARTITION, indexes, ItemExpiry.byClock(host), item -> item)
         .read(
             new Operation.Query(INDEX.id(), Bytes.EMPTY, null, Bytes.EMPTY, 1_000, 1 << 20),
             Store.Caller.PATIENT,

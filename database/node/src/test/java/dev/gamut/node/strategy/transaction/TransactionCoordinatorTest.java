@@ -31,10 +31,10 @@ import dev.gamut.node.statemachine.RetryMatcher;
 import dev.gamut.node.statemachine.TableStateMachine;
 import dev.gamut.node.statemachine.TransactionLocks;
 import dev.gamut.node.strategy.LoneReplicaHost;
+import dev.gamut.node.strategy.replica.CrossPartitionSender;
 import dev.gamut.node.strategy.replica.LoggedCall;
 import dev.gamut.node.strategy.replica.NodeCall;
-import dev.gamut.node.strategy.replica.OtherPartitions;
-import dev.gamut.node.strategy.replica.Refusals;
+import dev.gamut.node.strategy.replica.ReplicaErrorResponses;
 import dev.gamut.storage.MemoryStore;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.Operation;
@@ -90,7 +90,7 @@ final class TransactionCoordinatorTest {
   }
 
   /// One participant, which has all steps of another table.
-  private final class Participants implements OtherPartitions {
+  private final class Participants implements CrossPartitionSender {
     @Override
     public void send(
         PartitionId partition,
@@ -231,7 +231,8 @@ final class TransactionCoordinatorTest {
 
   @Test
   void onlyTheFirstTransactionOfAnOutageWaitsForAnElection() {
-    whenPrepared = Refusals.notLeader(new NodeId(2)); // A redirect is not reported as the cause.
+    whenPrepared =
+        ReplicaErrorResponses.notLeader(new NodeId(2)); // A redirect is not reported as the cause.
     commit();
     loop.pass(3_001_000_000L);
     log.removeLast().answer(new Result.Written(SILENT), null);
@@ -249,13 +250,14 @@ final class TransactionCoordinatorTest {
 
   @Test
   void aReplacedParticipantIsNotWaitedFor() {
-    whenPrepared = Refusals.REPLACED;
+    whenPrepared = ReplicaErrorResponses.REPLACED;
     assertEquals(List.of(Result.Refused.ALTERED), commit().answers());
     isOutdated = true;
     assertEquals(List.of(Result.Refused.ALTERED), commit().answers());
     assertEquals(List.of(), log);
     commit();
-    assertEquals(Outcome.Aborted.unavailable(1, Refusals.REPLACED.message()), aborted());
+    assertEquals(
+        Outcome.Aborted.unavailable(1, ReplicaErrorResponses.REPLACED.message()), aborted());
   }
 
   @Test
@@ -430,8 +432,8 @@ final class TransactionCoordinatorTest {
     send(new TransactionRequest.Prepare(OTHER, 77, List.of(step(1, HOME.table())), sent, 0));
     apply(1, false);
     loop.pass(1_000_000);
-    OrphanedLocks locks =
-        new OrphanedLocks(new Participants(), machine.transactions(), coordinator.log);
+    OrphanedTransactionLocks locks =
+        new OrphanedTransactionLocks(new Participants(), machine.transactions(), coordinator.log);
     locks.resolveOverdue(0);
     locks.resolveOverdue(1_000_000_000);
     return asked.getLast();

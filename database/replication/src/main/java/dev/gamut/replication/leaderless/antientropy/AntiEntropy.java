@@ -6,12 +6,12 @@ import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
 import dev.gamut.replication.leaderless.antientropy.ConsistencyCheck.ConsistencyCheckResult;
-import dev.gamut.replication.leaderless.message.Continuation;
+import dev.gamut.replication.leaderless.message.CatchUpState;
+import dev.gamut.replication.leaderless.message.LeaderlessContinuation;
 import dev.gamut.replication.leaderless.message.LeaderlessEffect;
+import dev.gamut.replication.leaderless.message.LeaderlessLogRecord;
 import dev.gamut.replication.leaderless.message.LeaderlessMessage;
 import dev.gamut.replication.leaderless.message.LeaderlessTimer;
-import dev.gamut.replication.leaderless.message.LogRecord;
-import dev.gamut.replication.leaderless.message.SyncState;
 import dev.gamut.replication.leaderless.state.HybridClock;
 import dev.gamut.replication.leaderless.state.LeaderlessConfig;
 import dev.gamut.replication.leaderless.state.LeaderlessState;
@@ -56,7 +56,7 @@ public final class AntiEntropy {
   private final ReplicaSet replicaSet;
   private final LeaderlessConfig config;
   private final HybridClock clock;
-  private final Map<NodeId, PeerState> peers = new TreeMap<>();
+  private final Map<NodeId, AntiEntropyPeerState> peers = new TreeMap<>();
   private Frontier seen = Frontier.EMPTY;
   private Frontier unlisted = Frontier.EMPTY;
   private Frontier common = Frontier.EMPTY;
@@ -111,12 +111,14 @@ public final class AntiEntropy {
   /// that this replica has.
   private void meetPeers() {
     peers.clear();
-    replicaSet.others().forEach(replica -> peers.put(replica, new PeerState(true)));
+    replicaSet.others().forEach(replica -> peers.put(replica, new AntiEntropyPeerState(true)));
     if (replicaSet.isReplica()) {
-      replicaSet.handoffNodes().forEach(fallback -> peers.put(fallback, new PeerState(false)));
+      replicaSet
+          .handoffNodes()
+          .forEach(fallback -> peers.put(fallback, new AntiEntropyPeerState(false)));
       NodeId leaver = replicaSet.leaver();
       if (leaver != null) {
-        peers.put(leaver, new PeerState(false));
+        peers.put(leaver, new AntiEntropyPeerState(false));
       }
     }
   }
@@ -136,7 +138,7 @@ public final class AntiEntropy {
   /// on.
   public boolean isCaughtUp() {
     for (NodeId elder : replicaSet.sourceReplicas()) {
-      PeerState peer = peers.get(elder);
+      AntiEntropyPeerState peer = peers.get(elder);
       if (peer != null && !(peer.isResponsive() && seen.coversAll(peer.first()))) {
         return false;
       }
@@ -152,13 +154,15 @@ public final class AntiEntropy {
 
   /// Returns the union of all nodes' frontiers; null until every peer has reported in this epoch.
   public @Nullable Frontier everybodys() {
-    return peers.values().stream().allMatch(PeerState::isResponsive) ? everything() : null;
+    return peers.values().stream().allMatch(AntiEntropyPeerState::isResponsive)
+        ? everything()
+        : null;
   }
 
   /// Whether every replica that is not lost has seen all that this replica has.
   public boolean isHandedOver() {
     for (NodeId elder : replicaSet.sourceReplicas()) {
-      PeerState peer = peers.get(elder);
+      AntiEntropyPeerState peer = peers.get(elder);
       if (peer != null && !(peer.isResponsive() && peer.seen().coversAll(seen))) {
         return false;
       }
@@ -168,7 +172,7 @@ public final class AntiEntropy {
 
   /// Returns whether a peer has reported all the given writes in this epoch.
   public boolean hasSeen(NodeId node, Frontier writes) {
-    PeerState peer = peers.get(node);
+    AntiEntropyPeerState peer = peers.get(node);
     return peer != null && peer.seen().coversAll(writes);
   }
 
@@ -194,7 +198,7 @@ public final class AntiEntropy {
   /// Reports durably logged [#converged] writes in the next exchange.
   public void convergenceLogged(Frontier writes) {
     convergedWrites.logged(writes);
-    for (PeerState peer : peers.values()) {
+    for (AntiEntropyPeerState peer : peers.values()) {
       if (!convergedWrites.reportTo(peer).isEmpty()) {
         peer.resendFrontier();
         state.ensure(LeaderlessTimer.EXCHANGE, config.nextExchange(state.nowNanos()));
@@ -228,7 +232,7 @@ public final class AntiEntropy {
   }
 
   /// Restores the stored sync state. Call it before the replica starts.
-  public void restore(SyncState stored) {
+  public void restore(CatchUpState stored) {
     unlisted = stored.unlisted();
     catching.restore(stored.position());
   }
@@ -263,7 +267,7 @@ public final class AntiEntropy {
   /// Handles a peer's frontier update. Returns whether it is the peer's first since a change of
   /// epoch, in which case the caller resends pending requests.
   public boolean frontierIs(NodeId from, LeaderlessMessage.FrontierUpdate told) {
-    PeerState peer = peers.get(from);
+    AntiEntropyPeerState peer = peers.get(from);
     if (peer == null) {
       return false;
     }
@@ -297,7 +301,8 @@ public final class AntiEntropy {
     return isFirst;
   }
 
-  private void contacted(NodeId from, PeerState peer, LeaderlessMessage.FrontierUpdate told) {
+  private void contacted(
+      NodeId from, AntiEntropyPeerState peer, LeaderlessMessage.FrontierUpdate told) {
     // A future floor does not hold once the handoff node resets its clock.
     if (!peer.replica
         && !from.equals(replicaSet.leaver())
@@ -323,7 +328,8 @@ public final class AntiEntropy {
       HybridTime next = clock.isBehind() ? time : floorHolds.limit(time, state.nowNanos());
       if (next.compareTo(floor) > 0) {
         state.add(
-            new LeaderlessEffect.Log(new LogRecord.ClockFloor(next), new Continuation.Floor(next)));
+            new LeaderlessEffect.Log(
+                new LeaderlessLogRecord.ClockFloor(next), new LeaderlessContinuation.Floor(next)));
       }
     }
   }
@@ -332,8 +338,8 @@ public final class AntiEntropy {
   public void clockReset() {
     floor = HybridTime.ZERO;
     horizon.restart();
-    LogRecord record = new LogRecord.ClockFloor(clock.last());
-    state.add(new LeaderlessEffect.Log(record, new Continuation.Housekeeping()));
+    LeaderlessLogRecord record = new LeaderlessLogRecord.ClockFloor(clock.last());
+    state.add(new LeaderlessEffect.Log(record, new LeaderlessContinuation.Housekeeping()));
   }
 
   /// Records that a logged clock floor is durable, so that the next exchange can report it.
@@ -355,7 +361,7 @@ public final class AntiEntropy {
 
   /// Returns whether this replica or a peer has lacked a write of the other for several exchanges.
   boolean isOutOfSync(NodeId node) {
-    PeerState peer = peers.get(node);
+    AntiEntropyPeerState peer = peers.get(node);
     return peer == null
         || peer.isOutOfSyncFor(APART_EXCHANGES * config.exchangeNanos(), state.now());
   }
@@ -365,8 +371,8 @@ public final class AntiEntropy {
       return;
     }
     Frontier all = replicaSet.isReplica() ? seen.bases() : null;
-    for (Map.Entry<NodeId, PeerState> entry : peers.entrySet()) {
-      PeerState peer = entry.getValue();
+    for (Map.Entry<NodeId, AntiEntropyPeerState> entry : peers.entrySet()) {
+      AntiEntropyPeerState peer = entry.getValue();
       boolean isSkipped =
           replicaSet.isFar(entry.getKey()) && Defect.COLLECT_WITHOUT_FAR_SITES.isPlanted();
       if (!peer.replica || isSkipped) {
@@ -390,7 +396,8 @@ public final class AntiEntropy {
     }
     // Until a leaving replica responds in this epoch, it may still serve reads of the previous one,
     // so sessions must remember the writes that it lacks.
-    PeerState leaver = replicaSet.leaver() == null ? null : peers.get(replicaSet.leaver());
+    AntiEntropyPeerState leaver =
+        replicaSet.leaver() == null ? null : peers.get(replicaSet.leaver());
     if (leaver != null && !leaver.isResponsive()) {
       return;
     }
@@ -416,7 +423,7 @@ public final class AntiEntropy {
 
   private Frontier everything() {
     Frontier all = seen.join(unlisted);
-    for (PeerState peer : peers.values()) {
+    for (AntiEntropyPeerState peer : peers.values()) {
       all = all.join(peer.seen());
     }
     return all;
@@ -428,7 +435,7 @@ public final class AntiEntropy {
 
   /// Sends this replica's frontier to all peers, and immediately fetches the writes that it lacks.
   public void exchangeNow() {
-    peers.values().forEach(PeerState::resendFrontier);
+    peers.values().forEach(AntiEntropyPeerState::resendFrontier);
     exchange(0);
   }
 
@@ -437,8 +444,8 @@ public final class AntiEntropy {
   private void exchange(long lackedNanos) {
     boolean lacking = false;
     boolean silent = false;
-    for (Map.Entry<NodeId, PeerState> entry : peers.entrySet()) {
-      PeerState peer = entry.getValue();
+    for (Map.Entry<NodeId, AntiEntropyPeerState> entry : peers.entrySet()) {
+      AntiEntropyPeerState peer = entry.getValue();
       silent |= noteSilence(entry.getKey(), peer);
       sendFrontiers(entry.getKey(), peer);
       if (replicaSet.isReplica()) {
@@ -466,7 +473,7 @@ public final class AntiEntropy {
 
   /// Returns whether a replica in another site is overdue with its frontier update, and if so marks
   /// it as unresponsive.
-  private boolean noteSilence(NodeId node, PeerState peer) {
+  private boolean noteSilence(NodeId node, AntiEntropyPeerState peer) {
     boolean isSilent = isSilent(node, peer);
     if (isSilent && peer.isResponsive()) {
       state.unresponsive().unresponsive(node);
@@ -474,11 +481,11 @@ public final class AntiEntropy {
     return isSilent;
   }
 
-  private boolean isSilent(NodeId node, PeerState peer) {
+  private boolean isSilent(NodeId node, AntiEntropyPeerState peer) {
     return replicaSet.isFar(node) && peer.isSilentFor(2 * config.idleExchangeNanos(), state.now());
   }
 
-  private void sendFrontiers(NodeId to, PeerState peer) {
+  private void sendFrontiers(NodeId to, AntiEntropyPeerState peer) {
     HybridTime stated = replicaSet.isReplica() ? clock.last() : floorLimit.apply(floor);
     long idle = isSilent(to, peer) ? probeNanos() : config.idleExchangeNanos();
     // Include the highest unlisted dots, so that tombstones remain until all replicas have the

@@ -6,12 +6,12 @@ import dev.gamut.base.Defect;
 import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.NodeId;
-import dev.gamut.replication.leaderless.message.Continuation;
+import dev.gamut.replication.leaderless.message.FullSyncFilter;
+import dev.gamut.replication.leaderless.message.FullSyncPosition;
+import dev.gamut.replication.leaderless.message.LeaderlessContinuation;
 import dev.gamut.replication.leaderless.message.LeaderlessEffect;
+import dev.gamut.replication.leaderless.message.LeaderlessLogRecord;
 import dev.gamut.replication.leaderless.message.LeaderlessMessage;
-import dev.gamut.replication.leaderless.message.LogRecord;
-import dev.gamut.replication.leaderless.message.SyncFilter;
-import dev.gamut.replication.leaderless.message.SyncPosition;
 import dev.gamut.replication.leaderless.message.TransferredItem;
 import dev.gamut.replication.leaderless.state.LeaderlessState;
 import dev.gamut.replication.leaderless.state.ReplicaSet;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 ///
 ///     fetch       request the keys of the missing dots from a peer's dot log
 ///     full sync   if no dot log has them, scan a peer's items in key order ([FullSync]), and
-///                 copy those that may differ ([SyncFilter])
+///                 copy those that may differ ([FullSyncFilter])
 ///
 /// The next page is requested only when the previous one is applied, and the dots of a full sync
 /// are added to the frontier only at its end. Memory use therefore depends neither on the size of
@@ -46,16 +46,16 @@ public final class CatchUp {
 
   private final LeaderlessState state;
   private final ReplicaSet replicaSet;
-  private final Map<NodeId, PeerState> peers;
+  private final Map<NodeId, AntiEntropyPeerState> peers;
   private final TransferRequests requests;
   private final UnlistedDotScan unlistedScan;
   private @Nullable FullSync sync;
 
   /// The position of an interrupted full sync, until the next exchange resumes it.
-  private @Nullable SyncPosition interrupted;
+  private @Nullable FullSyncPosition interrupted;
 
   /// The position of a full sync that had no source. A later sync may continue from it.
-  private @Nullable SyncPosition suspended;
+  private @Nullable FullSyncPosition suspended;
 
   /// During a full sync, the dots that peers had reported by the previous exchange.
   private Frontier reported = Frontier.EMPTY;
@@ -68,7 +68,7 @@ public final class CatchUp {
   private long receivedBytes;
   private @Nullable NodeId latestSource;
 
-  CatchUp(LeaderlessState state, Map<NodeId, PeerState> peers) {
+  CatchUp(LeaderlessState state, Map<NodeId, AntiEntropyPeerState> peers) {
     this.state = state;
     this.replicaSet = state.start().replicaSet();
     this.peers = peers;
@@ -78,7 +78,7 @@ public final class CatchUp {
     this.windowBytesMax = pageBytesMax;
   }
 
-  void restore(@Nullable SyncPosition position) {
+  void restore(@Nullable FullSyncPosition position) {
     interrupted = position;
   }
 
@@ -166,14 +166,14 @@ public final class CatchUp {
   }
 
   private void suspend(FullSync current) {
-    SyncPosition position = current.resumableAt(current.position().next());
+    FullSyncPosition position = current.resumableAt(current.position().next());
     suspended = position == null ? suspended : position;
     sync = null;
   }
 
-  private void beginFullSync(NodeId source, PeerState peer, Frontier seen) {
+  private void beginFullSync(NodeId source, AntiEntropyPeerState peer, Frontier seen) {
     DefensiveBranch.FULL_SYNC_STARTED.taken();
-    SyncPosition start = new SyncPosition(peer.seen(), Bytes.EMPTY);
+    FullSyncPosition start = new FullSyncPosition(peer.seen(), Bytes.EMPTY);
     if (suspended != null && FullSync.canContinue(suspended, peer, seen)) {
       start = FullSync.continuedBy(suspended, peer);
       suspended = null;
@@ -183,7 +183,7 @@ public final class CatchUp {
   }
 
   private boolean hasReported(NodeId replica) {
-    PeerState peer = peers.get(replica);
+    AntiEntropyPeerState peer = peers.get(replica);
     return peer == null || peer.isResponsive();
   }
 
@@ -208,9 +208,9 @@ public final class CatchUp {
   /// prefers a responsive peer, then one whose dot log has the keys, then the one with most writes.
   private void begin(Frontier seen, long lackedNanos) {
     NodeId best = null;
-    PeerState of = null;
-    for (Map.Entry<NodeId, PeerState> entry : peers.entrySet()) {
-      PeerState peer = entry.getValue();
+    AntiEntropyPeerState of = null;
+    for (Map.Entry<NodeId, AntiEntropyPeerState> entry : peers.entrySet()) {
+      AntiEntropyPeerState peer = entry.getValue();
       if (peer.isLackedFor(lackedNanos, state.now())
           && mayBeAsked(peer, seen)
           && (of == null || compare(entry.getKey(), peer, best, of) > 0)) {
@@ -243,19 +243,21 @@ public final class CatchUp {
   /// complete replica's first frontier update includes those writes. A full sync from such a node
   /// is therefore allowed only once this replica has them, to obtain the writes that no replica
   /// has.
-  private boolean mayBeAsked(PeerState peer, Frontier seen) {
+  private boolean mayBeAsked(AntiEntropyPeerState peer, Frontier seen) {
     if (peer.replica || !peer.isForgotten()) {
       return true;
     }
-    List<PeerState> sourceReplicas =
+    List<AntiEntropyPeerState> sourceReplicas =
         replicaSet.sourceReplicas().stream().map(peers::get).filter(Objects::nonNull).toList();
-    List<PeerState> heard = sourceReplicas.stream().filter(PeerState::isResponsive).toList();
+    List<AntiEntropyPeerState> heard =
+        sourceReplicas.stream().filter(AntiEntropyPeerState::isResponsive).toList();
     return heard.isEmpty()
         ? sourceReplicas.isEmpty()
         : heard.stream().allMatch(replica -> seen.coversAll(replica.first()));
   }
 
-  private int compare(NodeId one, PeerState of, @Nullable NodeId other, PeerState than) {
+  private int compare(
+      NodeId one, AntiEntropyPeerState of, @Nullable NodeId other, AntiEntropyPeerState than) {
     int present =
         Boolean.compare(
             other != null && state.unresponsive().isAway(other), state.unresponsive().isAway(one));
@@ -277,22 +279,24 @@ public final class CatchUp {
 
   private void requestPage(NodeId source, FullSync current, int bytesMax, Frontier seen) {
     Bytes from = current.position().next();
-    SyncFilter filter = canFilter(seen) && !UNFILTERED.isTaken() ? current.filter : SyncFilter.ALL;
+    FullSyncFilter filter =
+        canFilter(seen) && !UNFILTERED.isTaken() ? current.filter : FullSyncFilter.ALL;
     if (filter != null && filter.reaches(from)) {
       long id = requests.add(source, Frontier.EMPTY);
       state.send(
           source, new LeaderlessMessage.FullSyncRequest(id, from, bytesMax, filter.from(from)));
       return;
     }
-    Continuation.Walk purpose = new Continuation.Walk(replicaSet.self(), state.nextId());
+    LeaderlessContinuation.Walk purpose =
+        new LeaderlessContinuation.Walk(replicaSet.self(), state.nextId());
     current.scan = new FullSync.Scan(purpose.id(), seen, source, bytesMax);
     state.add(
         new LeaderlessEffect.ReadAll(
-            from, pageBytesMax, windowBytesMax, SyncFilter.of(seen), purpose));
+            from, pageBytesMax, windowBytesMax, FullSyncFilter.of(seen), purpose));
   }
 
-  /// Returns whether a full sync may skip items by a `SyncFilter`. A new replica must not, because
-  /// it can lack deletes whose tombstones are collected, so that no item names them.
+  /// Returns whether a full sync may skip items by a `FullSyncFilter`. A new replica must not,
+  /// because it can lack deletes whose tombstones are collected, so that no item names them.
   private boolean canFilter(Frontier seen) {
     return state.isUpgraded()
         && !seen.isEmpty()
@@ -307,7 +311,7 @@ public final class CatchUp {
     } else if (sync != null && sync.scan != null && sync.scan.id() == id) {
       FullSync.Scan scan = sync.scan;
       List<Bytes> keys = items.stream().map(TransferredItem::encodedKey).toList();
-      sync.filter = new SyncFilter(scan.seen(), new TreeSet<>(keys), next);
+      sync.filter = new FullSyncFilter(scan.seen(), new TreeSet<>(keys), next);
       sync.scan = null;
       requestPage(scan.source(), sync, scan.bytesMax(), seen);
     }
@@ -321,7 +325,7 @@ public final class CatchUp {
     if (!requests.isAwaited(from, fetched.id())) {
       return;
     }
-    PeerState peer = peers.get(from);
+    AntiEntropyPeerState peer = peers.get(from);
     if (fetched.items().isEmpty() && peer != null) {
       // The peer cannot find the keys. The next exchange fetches from another peer if possible.
       TransferRequests.Request request = requests.remove(fetched.id());
@@ -333,7 +337,7 @@ public final class CatchUp {
       logPages(
           believed,
           (page, _) -> state.frontierLimit().fetched(page),
-          new Continuation.Fetched(fetched.id()));
+          new LeaderlessContinuation.Fetched(fetched.id()));
     }
   }
 
@@ -345,12 +349,12 @@ public final class CatchUp {
 
   public void merged(long id, Frontier seen) {
     TransferRequests.Request answered = requests.remove(id);
-    PeerState peer = answered == null ? null : peers.get(answered.peer());
+    AntiEntropyPeerState peer = answered == null ? null : peers.get(answered.peer());
     if (answered == null || peer == null) {
       return;
     }
     if (answered.isPage()) {
-      peers.values().forEach(PeerState::retryFetch);
+      peers.values().forEach(AntiEntropyPeerState::retryFetch);
     }
     boolean isPart = sync != null || replicaSet.isFar(answered.peer());
     Frontier left = (isPart ? answered.wanted() : peer.missingThere()).minus(seen);
@@ -380,24 +384,25 @@ public final class CatchUp {
           believed,
           (items, next) ->
               partialMerge(items, current.resumableAt(next == null ? page.next() : next)),
-          new Continuation.Walked(page.id(), page.next()));
+          new LeaderlessContinuation.Walked(page.id(), page.next()));
     }
   }
 
   private interface PageRecord {
     /// @param next the first key of the following page, or null for the last page of a window
-    LogRecord of(List<TransferredItem> page, @Nullable Bytes next);
+    LeaderlessLogRecord of(List<TransferredItem> page, @Nullable Bytes next);
   }
 
   /// Logs one record per page, because a whole window can exceed the size limit of a record.
-  private void logPages(List<TransferredItem> window, PageRecord record, Continuation then) {
+  private void logPages(
+      List<TransferredItem> window, PageRecord record, LeaderlessContinuation then) {
     List<TransferredItem> page = new ArrayList<>();
     long bytes = 0;
     for (TransferredItem item : window) {
       if (bytes >= state.start().config().fetchBytesMax()) {
         state.add(
             new LeaderlessEffect.Log(
-                record.of(page, item.encodedKey()), new Continuation.Housekeeping()));
+                record.of(page, item.encodedKey()), new LeaderlessContinuation.Housekeeping()));
         page = new ArrayList<>();
         bytes = 0;
       }
@@ -407,10 +412,11 @@ public final class CatchUp {
     state.add(new LeaderlessEffect.Log(record.of(page, null), then));
   }
 
-  private static LogRecord partialMerge(List<TransferredItem> items, @Nullable SyncPosition end) {
+  private static LeaderlessLogRecord partialMerge(
+      List<TransferredItem> items, @Nullable FullSyncPosition end) {
     Frontier listed =
         Defect.LIST_DOTS_OF_FULL_SYNC.isPlanted() ? TransferredItem.dotsOf(items) : Frontier.EMPTY;
-    return new LogRecord.PartialMerge(items, listed, end);
+    return new LeaderlessLogRecord.PartialMerge(items, listed, end);
   }
 
   /// Requests the next page of the full sync, or ends the sync, once a page is durable and applied.
@@ -431,6 +437,7 @@ public final class CatchUp {
     sync = null;
     state.add(
         new LeaderlessEffect.Log(
-            new LogRecord.CaughtUp(current.position().target()), new Continuation.Fetched(id)));
+            new LeaderlessLogRecord.CaughtUp(current.position().target()),
+            new LeaderlessContinuation.Fetched(id)));
   }
 }

@@ -6,10 +6,10 @@ import dev.gamut.base.Dot;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Item;
 import dev.gamut.replication.leaderless.merkle.ConsistencyCheckConfig;
-import dev.gamut.replication.leaderless.merkle.KeyPage;
-import dev.gamut.replication.leaderless.merkle.KeyQuery;
+import dev.gamut.replication.leaderless.merkle.MerkleKeyPage;
+import dev.gamut.replication.leaderless.merkle.MerkleKeyQuery;
 import dev.gamut.replication.leaderless.merkle.MerkleTree;
-import dev.gamut.replication.leaderless.message.Continuation;
+import dev.gamut.replication.leaderless.message.LeaderlessContinuation;
 import dev.gamut.replication.leaderless.message.LeaderlessEffect;
 import dev.gamut.replication.leaderless.message.LeaderlessMessage;
 import dev.gamut.replication.leaderless.message.LeaderlessTimer;
@@ -212,7 +212,7 @@ public final class ConsistencyCheck {
   private void list(ConsistencyCheckRound one) {
     one.pagesSinceLook++;
     one.asked = state.nextId();
-    KeyQuery query = one.query(config.comparing().pageBytesMax());
+    MerkleKeyQuery query = one.query(config.comparing().pageBytesMax());
     ask(one, new LeaderlessMessage.KeyHashesRequest(one.asked, query));
   }
 
@@ -220,19 +220,20 @@ public final class ConsistencyCheck {
     switch (message) {
       case LeaderlessMessage.MerkleTreeRequest(long id, List<Long> groups) ->
           state.send(from, buckets(id, groups));
-      case LeaderlessMessage.KeyHashesRequest(long id, KeyQuery query) ->
+      case LeaderlessMessage.KeyHashesRequest(long id, MerkleKeyQuery query) ->
           state.add(
               new LeaderlessEffect.ReadKeys(
                   query.within(config.comparing().pageBytesMax()),
-                  new Continuation.Keys(from, id)));
+                  new LeaderlessContinuation.Keys(from, id)));
       case LeaderlessMessage.MerkleTreeResponse answer -> bucketsAre(from, answer);
-      case LeaderlessMessage.KeyHashesResponse(long id, KeyPage page) -> {
+      case LeaderlessMessage.KeyHashesResponse(long id, MerkleKeyPage page) -> {
         ConsistencyCheckRound one = asked(from, id);
         if (one != null && one.theirs == null) {
           one.theirs = page;
           state.add(
               new LeaderlessEffect.ReadKeys(
-                  one.query(config.comparing().pageBytesMax()), new Continuation.OwnKeys(id)));
+                  one.query(config.comparing().pageBytesMax()),
+                  new LeaderlessContinuation.OwnKeys(id)));
         }
       }
     }
@@ -269,16 +270,16 @@ public final class ConsistencyCheck {
     }
   }
 
-  public void keysRead(Continuation.OfKeys purpose, KeyPage page) {
+  public void keysRead(LeaderlessContinuation.OfKeys purpose, MerkleKeyPage page) {
     switch (purpose) {
-      case Continuation.Keys(NodeId to, long id) ->
+      case LeaderlessContinuation.Keys(NodeId to, long id) ->
           state.send(to, new LeaderlessMessage.KeyHashesResponse(id, page));
-      case Continuation.OwnKeys(long id) -> ownKeysRead(id, page);
+      case LeaderlessContinuation.OwnKeys(long id) -> ownKeysRead(id, page);
     }
   }
 
   /// Compares a page of this replica's key hashes with the page received from the peer.
-  private void ownKeysRead(long id, KeyPage mine) {
+  private void ownKeysRead(long id, MerkleKeyPage mine) {
     ConsistencyCheckRound one = under;
     if (one == null || one.asked != id || one.theirs == null) {
       return;
@@ -302,7 +303,8 @@ public final class ConsistencyCheck {
     } else if (antiEntropy.seen().coversAll(next.until())) {
       one.asked = state.nextId();
       state.add(
-          new LeaderlessEffect.ReadItem(next.encodedKey(), new Continuation.Suspect(one.asked)));
+          new LeaderlessEffect.ReadItem(
+              next.encodedKey(), new LeaderlessContinuation.Suspect(one.asked)));
       due(config.fetchTimeoutNanos());
     } else if (CONFIRM_LOOKS_MAX.isExceededBy(++one.confirmLooks)) {
       end();

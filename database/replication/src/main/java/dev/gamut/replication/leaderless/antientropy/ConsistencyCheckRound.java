@@ -5,10 +5,10 @@ import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Item;
-import dev.gamut.replication.leaderless.merkle.KeyPage;
-import dev.gamut.replication.leaderless.merkle.KeyPage.KeyHashes;
-import dev.gamut.replication.leaderless.merkle.KeyQuery;
 import dev.gamut.replication.leaderless.merkle.MerkleBuckets;
+import dev.gamut.replication.leaderless.merkle.MerkleKeyPage;
+import dev.gamut.replication.leaderless.merkle.MerkleKeyPage.KeyHashes;
+import dev.gamut.replication.leaderless.merkle.MerkleKeyQuery;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -39,7 +39,7 @@ final class ConsistencyCheckRound {
   long asked;
 
   /// The peer's key hashes for the current page, until the local ones are read.
-  @Nullable KeyPage theirs;
+  @Nullable MerkleKeyPage theirs;
 
   /// The encoded key at which the next page starts.
   private Bytes from = Bytes.EMPTY;
@@ -76,14 +76,14 @@ final class ConsistencyCheckRound {
     buckets.set(0, MerkleBuckets.COUNT);
   }
 
-  KeyQuery query(int bytesMax) {
-    return new KeyQuery(buckets.stream().boxed().toList(), from, bytesMax);
+  MerkleKeyQuery query(int bytesMax) {
+    return new MerkleKeyQuery(buckets.stream().boxed().toList(), from, bytesMax);
   }
 
   /// Compares a local page of key hashes with the peer's, as far as both reach, and records suspect
   /// keys. Returns whether that was the last page.
-  boolean hold(KeyPage mine) {
-    KeyPage others = theirs;
+  boolean hold(MerkleKeyPage mine) {
+    MerkleKeyPage others = theirs;
     if (others == null) {
       throw new IllegalStateException("nothing to hold against");
     }
@@ -107,7 +107,7 @@ final class ConsistencyCheckRound {
     return one.compareTo(other) < 0 ? one : other;
   }
 
-  private void hold(KeyHashes key, @Nullable KeyHashes other, KeyPage page) {
+  private void hold(KeyHashes key, @Nullable KeyHashes other, MerkleKeyPage page) {
     List<KeyHashes.Live> mine = new ArrayList<>();
     for (KeyHashes.Live each : key.live()) {
       KeyHashes.Live same = other == null ? null : other.of(each.dot());

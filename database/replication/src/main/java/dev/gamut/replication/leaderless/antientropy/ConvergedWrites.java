@@ -11,7 +11,7 @@ import java.util.Collection;
 /// have converged. A mark can therefore omit a write only when every replica has logged that fact.
 public final class ConvergedWrites {
   private final LeaderlessState state;
-  private final Collection<PeerState> peers;
+  private final Collection<AntiEntropyPeerState> peers;
 
   /// The writes known to be on every replica. Includes the reports of peers, because a new replica
   /// may be unable to reach all of them.
@@ -20,7 +20,7 @@ public final class ConvergedWrites {
   private Frontier logged = Frontier.EMPTY;
   private Frontier implicit = Frontier.EMPTY;
 
-  ConvergedWrites(LeaderlessState state, Collection<PeerState> peers) {
+  ConvergedWrites(LeaderlessState state, Collection<AntiEntropyPeerState> peers) {
     this.state = state;
     this.peers = peers;
   }
@@ -40,11 +40,11 @@ public final class ConvergedWrites {
     return known;
   }
 
-  Frontier reportTo(PeerState peer) {
+  Frontier reportTo(AntiEntropyPeerState peer) {
     return peer.replica && isExchanged() ? logged : Frontier.EMPTY;
   }
 
-  void received(PeerState peer, Frontier writes) {
+  void received(AntiEntropyPeerState peer, Frontier writes) {
     peer.converged = writes;
     known = known.join(writes);
   }
@@ -53,7 +53,7 @@ public final class ConvergedWrites {
   void update(Frontier common) {
     implicit = common;
     if (isExchanged()) {
-      for (PeerState peer : peers) {
+      for (AntiEntropyPeerState peer : peers) {
         // A sole replica need not wait for its log.
         implicit = peer.replica ? implicit.meet(peer.converged).meet(logged) : implicit;
       }

@@ -3,8 +3,8 @@ package dev.gamut.replication.leaderless.antientropy;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.NodeId;
-import dev.gamut.replication.leaderless.message.SyncFilter;
-import dev.gamut.replication.leaderless.message.SyncPosition;
+import dev.gamut.replication.leaderless.message.FullSyncFilter;
+import dev.gamut.replication.leaderless.message.FullSyncPosition;
 import dev.gamut.replication.leaderless.state.UnresponsiveReplicas;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// other peers, and retains its position.
 final class FullSync {
   private final boolean fromReplica;
-  private SyncPosition position;
+  private FullSyncPosition position;
 
   /// Null after a restart or a change of epoch.
   private @Nullable NodeId source;
@@ -29,7 +29,7 @@ final class FullSync {
   private long advancedNanos;
 
   /// The result of the latest scan of this replica's own items.
-  @Nullable SyncFilter filter;
+  @Nullable FullSyncFilter filter;
 
   /// The scan that is in progress.
   @Nullable Scan scan;
@@ -38,7 +38,7 @@ final class FullSync {
   record Scan(long id, Frontier seen, NodeId source, int bytesMax) {}
 
   /// Starts a sync from a source that has seen the position's target.
-  FullSync(NodeId source, boolean fromReplica, SyncPosition position, long nowNanos) {
+  FullSync(NodeId source, boolean fromReplica, FullSyncPosition position, long nowNanos) {
     this.fromReplica = fromReplica;
     this.position = position;
     this.source = source;
@@ -46,23 +46,23 @@ final class FullSync {
   }
 
   /// Resumes a sync from whichever replica can continue it.
-  FullSync(SyncPosition position, long nowNanos) {
+  FullSync(FullSyncPosition position, long nowNanos) {
     this.fromReplica = true;
     this.position = position;
     this.advancedNanos = nowNanos;
   }
 
-  SyncPosition position() {
+  FullSyncPosition position() {
     return position;
   }
 
   /// Returns the position at a key, or null if no other source could continue from there.
-  @Nullable SyncPosition resumableAt(@Nullable Bytes next) {
-    return fromReplica && next != null ? new SyncPosition(position.target(), next) : null;
+  @Nullable FullSyncPosition resumableAt(@Nullable Bytes next) {
+    return fromReplica && next != null ? new FullSyncPosition(position.target(), next) : null;
   }
 
   void advance(Bytes next, long nowNanos) {
-    position = new SyncPosition(position.target(), next);
+    position = new FullSyncPosition(position.target(), next);
     advancedNanos = nowNanos;
   }
 
@@ -73,15 +73,15 @@ final class FullSync {
   /// Returns the peer to ask for the next page: the current source unless it is unresponsive and
   /// another can take over. Returns null if no peer can continue.
   @Nullable NodeId chooseSource(
-      Map<NodeId, PeerState> peers, Frontier seen, UnresponsiveReplicas unresponsive) {
+      Map<NodeId, AntiEntropyPeerState> peers, Frontier seen, UnresponsiveReplicas unresponsive) {
     if (!fromReplica || (source != null && !unresponsive.isAway(source))) {
       return source;
     }
     Frontier missing = position.target().minus(seen);
     long most = 0;
-    SyncPosition continued = position;
-    for (Map.Entry<NodeId, PeerState> entry : peers.entrySet()) {
-      PeerState peer = entry.getValue();
+    FullSyncPosition continued = position;
+    for (Map.Entry<NodeId, AntiEntropyPeerState> entry : peers.entrySet()) {
+      AntiEntropyPeerState peer = entry.getValue();
       long count = missing.meet(peer.seen()).dotCount();
       if (count > most
           && canContinue(position, peer, seen)
@@ -97,14 +97,14 @@ final class FullSync {
 
   /// Returns whether a peer can continue from a position. One with less than half of the missing
   /// writes would waste most of the progress.
-  static boolean canContinue(SyncPosition position, PeerState peer, Frontier seen) {
+  static boolean canContinue(FullSyncPosition position, AntiEntropyPeerState peer, Frontier seen) {
     Frontier missing = position.target().minus(seen);
     long count = missing.meet(peer.seen()).dotCount();
     return peer.replica && count > 0 && 2 * count >= missing.dotCount();
   }
 
   /// Returns the position with its target reduced to what the new source has seen.
-  static SyncPosition continuedBy(SyncPosition position, PeerState peer) {
-    return new SyncPosition(position.target().meet(peer.seen()), position.next());
+  static FullSyncPosition continuedBy(FullSyncPosition position, AntiEntropyPeerState peer) {
+    return new FullSyncPosition(position.target().meet(peer.seen()), position.next());
   }
 }

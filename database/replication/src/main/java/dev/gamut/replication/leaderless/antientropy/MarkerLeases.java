@@ -25,14 +25,14 @@ public final class MarkerLeases {
   private static final long HONORED_NANOS = HELD_NANOS + LAG_NANOS_MAX + 15 * SECOND;
 
   private final LeaderlessState state;
-  private final Map<NodeId, PeerState> peers;
+  private final Map<NodeId, AntiEntropyPeerState> peers;
   private final Map<NodeId, Long> receivedNanos = new TreeMap<>();
   private long honoredUntilNanos = Long.MIN_VALUE;
   private long declinedUntilNanos = Long.MIN_VALUE;
   private LongSupplier crowdedWrites = () -> 0;
   private long lastCrowdedWrites;
 
-  MarkerLeases(LeaderlessState state, Map<NodeId, PeerState> peers) {
+  MarkerLeases(LeaderlessState state, Map<NodeId, AntiEntropyPeerState> peers) {
     this.state = state;
     this.peers = peers;
   }
@@ -92,7 +92,7 @@ public final class MarkerLeases {
     return true;
   }
 
-  private boolean lags(NodeId node, PeerState peer) {
+  private boolean lags(NodeId node, AntiEntropyPeerState peer) {
     return peer.isOutOfSyncFor(LAG_NANOS_MAX, state.now())
         || (peer.replica
             ? peer.isSilentFor(LAG_NANOS_MAX, state.now())

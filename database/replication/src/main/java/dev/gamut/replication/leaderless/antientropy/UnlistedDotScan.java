@@ -3,10 +3,10 @@ package dev.gamut.replication.leaderless.antientropy;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.NodeId;
-import dev.gamut.replication.leaderless.message.Continuation;
+import dev.gamut.replication.leaderless.message.FullSyncFilter;
+import dev.gamut.replication.leaderless.message.LeaderlessContinuation;
 import dev.gamut.replication.leaderless.message.LeaderlessEffect;
-import dev.gamut.replication.leaderless.message.LogRecord;
-import dev.gamut.replication.leaderless.message.SyncFilter;
+import dev.gamut.replication.leaderless.message.LeaderlessLogRecord;
 import dev.gamut.replication.leaderless.message.TransferredItem;
 import dev.gamut.replication.leaderless.state.LeaderlessState;
 import java.util.List;
@@ -28,11 +28,11 @@ public final class UnlistedDotScan {
   private static final long NEVER = Long.MAX_VALUE;
 
   private final LeaderlessState state;
-  private final Map<NodeId, PeerState> peers;
+  private final Map<NodeId, AntiEntropyPeerState> peers;
   private long dueNanos = NEVER;
   private boolean running;
 
-  UnlistedDotScan(LeaderlessState state, Map<NodeId, PeerState> peers) {
+  UnlistedDotScan(LeaderlessState state, Map<NodeId, AntiEntropyPeerState> peers) {
     this.state = state;
     this.peers = peers;
   }
@@ -59,8 +59,8 @@ public final class UnlistedDotScan {
 
   private boolean isUnavailable(Frontier missing) {
     List<NodeId> complete = state.start().replicaSet().completeReplicas();
-    for (Map.Entry<NodeId, PeerState> entry : peers.entrySet()) {
-      PeerState peer = entry.getValue();
+    for (Map.Entry<NodeId, AntiEntropyPeerState> entry : peers.entrySet()) {
+      AntiEntropyPeerState peer = entry.getValue();
       boolean isAwaited = !peer.isResponsive() && complete.contains(entry.getKey());
       if (isAwaited || missing.intersects(peer.seen())) {
         return false;
@@ -75,19 +75,24 @@ public final class UnlistedDotScan {
   }
 
   private void log(List<TransferredItem> items, @Nullable Bytes next) {
-    state.add(new LeaderlessEffect.Log(new LogRecord.Merge(items), new Continuation.Listed(next)));
+    state.add(
+        new LeaderlessEffect.Log(
+            new LeaderlessLogRecord.Merge(items), new LeaderlessContinuation.Listed(next)));
   }
 
   /// Continues after a page is applied.
   public void proceed(@Nullable Bytes next) {
     if (next != null) {
-      Continuation.Walk purpose = new Continuation.Walk(state.start().replicaSet().self(), READ_ID);
+      LeaderlessContinuation.Walk purpose =
+          new LeaderlessContinuation.Walk(state.start().replicaSet().self(), READ_ID);
       state.add(
           new LeaderlessEffect.ReadAll(
-              next, state.start().config().fetchBytesMax(), 0, SyncFilter.ALL, purpose));
+              next, state.start().config().fetchBytesMax(), 0, FullSyncFilter.ALL, purpose));
       return;
     }
-    state.add(new LeaderlessEffect.Log(new LogRecord.AllListed(), new Continuation.Housekeeping()));
+    state.add(
+        new LeaderlessEffect.Log(
+            new LeaderlessLogRecord.AllListed(), new LeaderlessContinuation.Housekeeping()));
     running = false;
     state.frontierLimit().suspend(false);
   }

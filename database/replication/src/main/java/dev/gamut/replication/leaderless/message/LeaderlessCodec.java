@@ -10,9 +10,9 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.base.Version;
 import dev.gamut.model.Item;
 import dev.gamut.model.WriteName;
-import dev.gamut.replication.leaderless.merkle.KeyPage;
-import dev.gamut.replication.leaderless.merkle.KeyQuery;
 import dev.gamut.replication.leaderless.merkle.MerkleBuckets;
+import dev.gamut.replication.leaderless.merkle.MerkleKeyPage;
+import dev.gamut.replication.leaderless.merkle.MerkleKeyQuery;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -34,12 +34,12 @@ import java.util.TreeMap;
 ///     9   frontier update       clock floor i64 · frontier; 30 adds lease u8 · converged frontier
 ///     10  fetch                 wanted frontier · maximum size i32
 ///     11  fetch response        count · TransferredItem…
-///     12  full sync request     first key bytes · maximum size i32; 23 adds a SyncFilter
+///     12  full sync request     first key bytes · maximum size i32; 23 adds a FullSyncFilter
 ///     13  full sync response    count · TransferredItem… · optional next key bytes
 ///     14  Merkle tree request   group hash i64…
 ///     15  Merkle tree response  built u8 · count · (group u8 · bucket hash i64…)…
-///     16  key hashes request    KeyQuery
-///     17  key hashes response   KeyPage
+///     16  key hashes request    MerkleKeyQuery
+///     17  key hashes response   MerkleKeyPage
 ///     20  retry lookup          key bytes · WriteName · age in nanoseconds
 ///     21  lookup response       result u8 · Version; 24 adds the value hash i32
 ///
@@ -69,7 +69,7 @@ public final class LeaderlessCodec {
       case LeaderlessMessage.Fetched(long id, List<TransferredItem> items) ->
           out.u8(11).varint(id).list(items, each -> each.write(out));
       case LeaderlessMessage.FullSyncRequest(long id, Bytes from, int bytesMax, var filter) -> {
-        boolean isFiltered = !filter.equals(SyncFilter.ALL);
+        boolean isFiltered = !filter.equals(FullSyncFilter.ALL);
         out.u8(isFiltered ? 23 : 12).varint(id).bytes(from).i32(bytesMax);
         if (isFiltered) {
           filter.write(out);
@@ -94,9 +94,9 @@ public final class LeaderlessCodec {
         out.varint(groups.size());
         groups.forEach((group, hashes) -> hashes.forEach(out.u8(group)::i64));
       }
-      case LeaderlessMessage.KeyHashesRequest(long id, KeyQuery query) ->
+      case LeaderlessMessage.KeyHashesRequest(long id, MerkleKeyQuery query) ->
           query.write(out.u8(16).varint(id));
-      case LeaderlessMessage.KeyHashesResponse(long id, KeyPage page) ->
+      case LeaderlessMessage.KeyHashesResponse(long id, MerkleKeyPage page) ->
           page.write(out.u8(17).varint(id));
     }
   }
@@ -123,7 +123,7 @@ public final class LeaderlessCodec {
                   in.varint(),
                   in.bytes(),
                   in.i32(),
-                  kind == 23 ? SyncFilter.read(in) : SyncFilter.ALL);
+                  kind == 23 ? FullSyncFilter.read(in) : FullSyncFilter.ALL);
           case 13 ->
               new LeaderlessMessage.FullSyncResponse(
                   in.varint(), in.list(4, TransferredItem::read), in.bool() ? in.bytes() : null);
@@ -140,8 +140,8 @@ public final class LeaderlessCodec {
               new LeaderlessMessage.MerkleTreeRequest(
                   in.varint(), in.repeated(MerkleBuckets.GROUP_COUNT, ByteReader::i64));
           case 15 -> readBucketsAre(in);
-          case 16 -> new LeaderlessMessage.KeyHashesRequest(in.varint(), KeyQuery.read(in));
-          case 17 -> new LeaderlessMessage.KeyHashesResponse(in.varint(), KeyPage.read(in));
+          case 16 -> new LeaderlessMessage.KeyHashesRequest(in.varint(), MerkleKeyQuery.read(in));
+          case 17 -> new LeaderlessMessage.KeyHashesResponse(in.varint(), MerkleKeyPage.read(in));
           default -> throw new MalformedException("unknown message " + kind);
         };
     in.finish();

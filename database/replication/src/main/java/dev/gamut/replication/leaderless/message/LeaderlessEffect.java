@@ -6,7 +6,7 @@ import dev.gamut.base.Frontier;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Version;
 import dev.gamut.model.Item;
-import dev.gamut.replication.leaderless.merkle.KeyQuery;
+import dev.gamut.replication.leaderless.merkle.MerkleKeyQuery;
 import java.util.List;
 
 /// An action that a leaderless replica asks its node to perform. The node must process effects in
@@ -14,18 +14,20 @@ import java.util.List;
 public sealed interface LeaderlessEffect {
   /// Appends a record to this replica's log, and applies it once it is durable. The node responds
   /// with [LeaderlessEvent.Applied]. Records and responses retain the order of the effects.
-  record Log(LogRecord record, Continuation purpose) implements LeaderlessEffect {}
+  record Log(LeaderlessLogRecord record, LeaderlessContinuation purpose)
+      implements LeaderlessEffect {}
 
   /// Sends a message to another node. The message may be lost.
   record Send(NodeId to, LeaderlessMessage message) implements LeaderlessEffect {}
 
   /// Reads an item, including all records applied so far. Its context is filled in with the dots
   /// that the replica had seen. The node responds with [LeaderlessEvent.ItemRead].
-  record ReadItem(Bytes encodedKey, Continuation purpose) implements LeaderlessEffect {}
+  record ReadItem(Bytes encodedKey, LeaderlessContinuation purpose) implements LeaderlessEffect {}
 
   /// Reads the current items of the keys to which the `wanted` dots were written. The node responds
   /// with [LeaderlessEvent.MissedRead]. The size limits are as for [ReadAll].
-  record ReadMissed(Frontier wanted, int bytesMax, int windowBytes, Continuation.Missed purpose)
+  record ReadMissed(
+      Frontier wanted, int bytesMax, int windowBytes, LeaderlessContinuation.Missed purpose)
       implements LeaderlessEffect {}
 
   /// Reads items in key order, up to a size limit. The node responds with
@@ -34,12 +36,17 @@ public sealed interface LeaderlessEffect {
   /// @param bytesMax the size of a page
   /// @param windowBytes further pages are added while the result has room for a full one
   record ReadAll(
-      Bytes from, int bytesMax, int windowBytes, SyncFilter filter, Continuation.Walk purpose)
+      Bytes from,
+      int bytesMax,
+      int windowBytes,
+      FullSyncFilter filter,
+      LeaderlessContinuation.Walk purpose)
       implements LeaderlessEffect {}
 
   /// Reads the dots and hashes of some keys' values, for the consistency check. The node responds
   /// with [LeaderlessEvent.KeysRead].
-  record ReadKeys(KeyQuery query, Continuation.OfKeys purpose) implements LeaderlessEffect {}
+  record ReadKeys(MerkleKeyQuery query, LeaderlessContinuation.OfKeys purpose)
+      implements LeaderlessEffect {}
 
   /// A result of the consistency check against another replica, reported for monitoring.
   sealed interface Found extends LeaderlessEffect {}

@@ -8,7 +8,7 @@ import dev.gamut.model.Context;
 import dev.gamut.model.Item;
 import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
-import dev.gamut.replication.leaderless.merkle.KeyPage;
+import dev.gamut.replication.leaderless.merkle.MerkleKeyPage;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -76,7 +76,7 @@ public sealed interface LeaderlessEvent {
       Value value,
       WriteName name,
       long ageNanos,
-      Confinement confinement,
+      WriteAttemptScope confinement,
       int quorum,
       int copies,
       boolean isRepeatable,
@@ -100,7 +100,7 @@ public sealed interface LeaderlessEvent {
           value,
           name,
           ageNanos,
-          new Confinement(isOfSite, List.of(), false, List.of()),
+          new WriteAttemptScope(isOfSite, List.of(), false, List.of()),
           quorum,
           quorum,
           true,
@@ -127,33 +127,38 @@ public sealed interface LeaderlessEvent {
 
   /// A record that [LeaderlessEffect.Log] asked for is durable and applied.
   ///
-  /// @param coordinated for a [LogRecord.CoordinatedWrite], the write to send to the other
-  ///   replicas; null if it was rejected because the key has too many siblings, and for other
+  /// @param coordinated for a [LeaderlessLogRecord.CoordinatedWrite], the write to send to the
+  ///   other replicas; null if it was rejected because the key has too many siblings, and for other
   ///   records
   /// @param frontier this replica's frontier after the record
-  /// @param unlisted see [SyncState#unlisted]
+  /// @param unlisted see [CatchUpState#unlisted]
   record Applied(
-      Continuation purpose, @Nullable Write coordinated, Frontier frontier, Frontier unlisted)
+      LeaderlessContinuation purpose,
+      @Nullable Write coordinated,
+      Frontier frontier,
+      Frontier unlisted)
       implements LeaderlessEvent {}
 
   /// The answer to [LeaderlessEffect.ReadItem].
   ///
   /// @param item the stored item, whose context includes all dots that the replica has seen for the
   ///   key
-  record ItemRead(Continuation purpose, Item item) implements LeaderlessEvent {}
+  record ItemRead(LeaderlessContinuation purpose, Item item) implements LeaderlessEvent {}
 
   /// The answer to [LeaderlessEffect.ReadMissed].
-  record MissedRead(Continuation.Missed purpose, List<TransferredItem> items)
+  record MissedRead(LeaderlessContinuation.Missed purpose, List<TransferredItem> items)
       implements LeaderlessEvent {}
 
   /// The answer to [LeaderlessEffect.ReadAll].
   ///
   /// @param next the key at which the scan continues; null after the last page
-  record WalkRead(Continuation.Walk purpose, List<TransferredItem> items, @Nullable Bytes next)
+  record WalkRead(
+      LeaderlessContinuation.Walk purpose, List<TransferredItem> items, @Nullable Bytes next)
       implements LeaderlessEvent {}
 
   /// The answer to [LeaderlessEffect.ReadKeys].
-  record KeysRead(Continuation.OfKeys purpose, KeyPage page) implements LeaderlessEvent {}
+  record KeysRead(LeaderlessContinuation.OfKeys purpose, MerkleKeyPage page)
+      implements LeaderlessEvent {}
 
   /// Starts an anti-entropy exchange immediately, because a caller waits for replicas to converge.
   record Converge() implements LeaderlessEvent {}

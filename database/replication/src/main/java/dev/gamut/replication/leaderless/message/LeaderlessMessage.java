@@ -8,8 +8,8 @@ import dev.gamut.base.Version;
 import dev.gamut.model.Item;
 import dev.gamut.model.WriteName;
 import dev.gamut.model.internal.Marker;
-import dev.gamut.replication.leaderless.merkle.KeyPage;
-import dev.gamut.replication.leaderless.merkle.KeyQuery;
+import dev.gamut.replication.leaderless.merkle.MerkleKeyPage;
+import dev.gamut.replication.leaderless.merkle.MerkleKeyQuery;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -152,14 +152,14 @@ public sealed interface LeaderlessMessage {
   }
 
   /// Requests the dots and hashes of the receiver's values in the buckets that the query selects.
-  record KeyHashesRequest(long id, KeyQuery query) implements AboutHashes {}
+  record KeyHashesRequest(long id, MerkleKeyQuery query) implements AboutHashes {}
 
-  record KeyHashesResponse(long id, KeyPage page) implements AboutHashes {}
+  record KeyHashesResponse(long id, MerkleKeyPage page) implements AboutHashes {}
 
   /// Requests the items from a key on, because no dot log has the keys of the missing writes.
   ///
-  /// @param filter [SyncFilter#ALL] before cluster version 1
-  record FullSyncRequest(long id, Bytes from, int bytesMax, SyncFilter filter)
+  /// @param filter [FullSyncFilter#ALL] before cluster version 1
+  record FullSyncRequest(long id, Bytes from, int bytesMax, FullSyncFilter filter)
       implements Question {}
 
   /// @param next the key at which the full sync continues; null after the last page

@@ -10,7 +10,7 @@ import dev.gamut.model.Item;
 import dev.gamut.model.WriteName;
 import dev.gamut.model.internal.Marker;
 import dev.gamut.model.internal.Markers;
-import dev.gamut.model.internal.NameDots;
+import dev.gamut.model.internal.OperationIdDots;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -20,7 +20,7 @@ import java.util.Set;
 /// @param isRetry whether another attempt of the write may have been executed
 /// @param isLeased whether another node may execute a retry without asking this one
 /// @param past the dots that the write replaces because its session has seen them, and the
-///   [NameDots] of some of those puts
+///   [OperationIdDots] of some of those puts
 /// @param common the dots that every replica has
 /// @param inherited markers for what the write's read found on other replicas, and for the write
 ///   itself if the lookup of a retry can miss it
@@ -108,7 +108,7 @@ public record Marking(
 
   /// Adds the session's past and the markers to a put, delete or reset.
   ///
-  /// @param names the [NameDots] of the write's context
+  /// @param names the [OperationIdDots] of the write's context
   Write mark(Write write, Frontier names, Item held, boolean isCounter) {
     Item.Sibling sibling = write.sibling();
     boolean isPut = !sibling.value().isTombstone() && !sibling.name().isNone();
@@ -128,7 +128,7 @@ public record Marking(
       unseenNames = takesPrecautions(held) ? unseenNames.join(past.minus(pastDots)) : unseenNames;
     }
     unseenNames =
-        unseenNames.isEmpty() ? unseenNames : unseenNames.minus(NameDots.of(sibling.name()));
+        unseenNames.isEmpty() ? unseenNames : unseenNames.minus(OperationIdDots.of(sibling.name()));
     if (!unseenNames.isEmpty()) {
       markers.add(new Marker.Replaced(unseenNames));
     }

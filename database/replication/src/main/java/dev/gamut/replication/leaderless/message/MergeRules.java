@@ -14,8 +14,8 @@ import dev.gamut.model.LostValue;
 import dev.gamut.model.Value;
 import dev.gamut.model.internal.Marker;
 import dev.gamut.model.internal.Markers;
-import dev.gamut.model.internal.NameDots;
-import dev.gamut.model.internal.RepeatedValues;
+import dev.gamut.model.internal.OperationIdDots;
+import dev.gamut.model.internal.RetriedPutValueSharing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -129,7 +129,7 @@ public record MergeRules(ConflictPolicy conflict, int siblingsMax, boolean repli
 
   /// Returns the write that results from a coordinator's log record, given the coordinator's stored
   /// item; null if the key has too many siblings or markers to accept it.
-  public @Nullable Write coordinate(LogRecord.CoordinatedWrite mint, Item held) {
+  public @Nullable Write coordinate(LeaderlessLogRecord.CoordinatedWrite mint, Item held) {
     if (Marker.isMarker(mint.sibling())) {
       // Only a retry can be rejected. Any other marker is for a write that is already applied.
       Marking facts = mint.marking();
@@ -162,7 +162,7 @@ public record MergeRules(ConflictPolicy conflict, int siblingsMax, boolean repli
           case LAST_WRITER_WINS -> held.seen();
           case ADD_WINS -> supersededWhereAddsWin(mint, held);
         };
-    Frontier names = NameDots.among(superseded);
+    Frontier names = OperationIdDots.among(superseded);
     Write write =
         new Write(
             mint.encodedKey(),
@@ -175,7 +175,7 @@ public record MergeRules(ConflictPolicy conflict, int siblingsMax, boolean repli
         && (marking == null || exceedsLimits(held.shown(), after.shown()))) {
       return null;
     }
-    return marking == null ? write : withMarkers(write, RepeatedValues.markers(after));
+    return marking == null ? write : withMarkers(write, RetriedPutValueSharing.markers(after));
   }
 
   private boolean exceedsLimits(Item before, Item after) {
@@ -196,7 +196,8 @@ public record MergeRules(ConflictPolicy conflict, int siblingsMax, boolean repli
 
   /// Returns a write without effect if another attempt of a put has been replaced, and otherwise
   /// null. This attempt must not replace the successor.
-  private static @Nullable Write alreadyReplaced(LogRecord.CoordinatedWrite mint, Item held) {
+  private static @Nullable Write alreadyReplaced(
+      LeaderlessLogRecord.CoordinatedWrite mint, Item held) {
     Item.Sibling put = mint.sibling();
     for (Marker marker : Markers.of(held)) {
       if (marker instanceof Marker.Attempt earlier
@@ -210,7 +211,7 @@ public record MergeRules(ConflictPolicy conflict, int siblingsMax, boolean repli
             mint.encodedKey(),
             put,
             Frontier.EMPTY,
-            List.of(new Marker.Replaced(NameDots.of(put.name()))));
+            List.of(new Marker.Replaced(OperationIdDots.of(put.name()))));
       }
     }
     return null;
@@ -223,7 +224,8 @@ public record MergeRules(ConflictPolicy conflict, int siblingsMax, boolean repli
   /// An equal value from another recent put is an exception, and remains as a sibling. If a retry
   /// gives this put a second dot, a delete that saw only the first removes both, and must not
   /// thereby remove a value that it had not seen.
-  private static Frontier supersededWhereAddsWin(LogRecord.CoordinatedWrite mint, Item held) {
+  private static Frontier supersededWhereAddsWin(
+      LeaderlessLogRecord.CoordinatedWrite mint, Item held) {
     Context context = mint.context();
     Value value = mint.sibling().value();
     if (context == null || (value.isTombstone() && Defect.DELETE_UNSEEN_ADDS.isPlanted())) {
@@ -250,7 +252,7 @@ public record MergeRules(ConflictPolicy conflict, int siblingsMax, boolean repli
 
   /// A retry only hides recent values, while the item has space for them. One of them may have
   /// replaced the first attempt, and the two puts would then supersede each other.
-  private static Frontier replacedByAdd(LogRecord.CoordinatedWrite mint, Item held) {
+  private static Frontier replacedByAdd(LeaderlessLogRecord.CoordinatedWrite mint, Item held) {
     Marking marking = mint.marking();
     long sizeBytes = held.sizeBytes() + mint.sibling().value().bytes().length();
     return marking != null
@@ -280,7 +282,7 @@ public record MergeRules(ConflictPolicy conflict, int siblingsMax, boolean repli
   /// supersedes all earlier dots of its origin, and none of another origin. That includes dots that
   /// are no longer stored here, because other replicas may receive them after this write.
   private static @Nullable Write add(
-      LogRecord.CoordinatedWrite mint, Item held, boolean recordsStart) {
+      LeaderlessLogRecord.CoordinatedWrite mint, Item held, boolean recordsStart) {
     Dot dot = mint.dot();
     Value before = null;
     for (Item.Sibling sibling : held.live()) {
@@ -307,7 +309,7 @@ public record MergeRules(ConflictPolicy conflict, int siblingsMax, boolean repli
 
   /// Returns the dots that a write without a context supersedes: none for a put, whose client may
   /// have read nothing, and everything stored for a delete.
-  private static Frontier unsaid(LogRecord.CoordinatedWrite mint, Item held) {
+  private static Frontier unsaid(LeaderlessLogRecord.CoordinatedWrite mint, Item held) {
     return mint.sibling().value().isTombstone() ? held.seen() : Frontier.EMPTY;
   }
 }

@@ -3,7 +3,7 @@ package dev.gamut.replication.leaderless.state;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
-import dev.gamut.model.internal.Origins;
+import dev.gamut.model.internal.ReplicaOrigins;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 
@@ -44,7 +44,7 @@ public final class DotSequence {
 
   /// Returns whether any process of this replica assigned a dot.
   public boolean isOwn(Dot dot) {
-    return Origins.owner(dot.origin()) == owner;
+    return ReplicaOrigins.owner(dot.origin()) == owner;
   }
 
   /// Returns whether a dot has the origin that this process uses.

@@ -4,7 +4,7 @@ import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.Frontier;
-import dev.gamut.replication.leaderless.message.LogRecord;
+import dev.gamut.replication.leaderless.message.LeaderlessLogRecord;
 import dev.gamut.replication.leaderless.message.TransferredItem;
 import java.util.List;
 
@@ -38,28 +38,28 @@ public final class FrontierLimit {
   }
 
   /// Returns the record that merges the result of a read repair.
-  public LogRecord repair(TransferredItem item) {
+  public LeaderlessLogRecord repair(TransferredItem item) {
     return merge(List.of(item), 0);
   }
 
   /// Returns the record that merges the response to a fetch.
-  public LogRecord fetched(List<TransferredItem> items) {
+  public LeaderlessLogRecord fetched(List<TransferredItem> items) {
     return merge(items, FETCHED_RANGES_MIN.getInt());
   }
 
-  private LogRecord merge(List<TransferredItem> items, int newRangesMax) {
+  private LeaderlessLogRecord merge(List<TransferredItem> items, int newRangesMax) {
     // A replica that is leaving, or a handoff node, fetches nothing and could not list dots later.
     if (suspended
         || !start.replicaSet().isReplica()
         || (seen.gapCount() < start.config().gapCountMax() && !REACHED.isTaken())) {
-      return new LogRecord.Merge(items);
+      return new LeaderlessLogRecord.Merge(items);
     }
     Frontier dots = TransferredItem.dotsOf(items);
     Frontier listed = seen.extension(dots, newRangesMax);
     if (seen.join(listed).coversAll(dots)) {
-      return new LogRecord.Merge(items);
+      return new LeaderlessLogRecord.Merge(items);
     }
     DefensiveBranch.FRONTIER_LIMIT_REACHED.taken();
-    return new LogRecord.PartialMerge(items, listed, null);
+    return new LeaderlessLogRecord.PartialMerge(items, listed, null);
   }
 }

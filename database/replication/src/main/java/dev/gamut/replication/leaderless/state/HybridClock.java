@@ -5,7 +5,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.Now;
 import dev.gamut.base.Version;
 import dev.gamut.replication.leaderless.message.TransferredItem;
-import dev.gamut.replication.leaderless.message.WriteStamps;
+import dev.gamut.replication.leaderless.message.WriteTimestampRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -91,15 +91,15 @@ public final class HybridClock {
   public @Nullable Version next(HybridTime after, Now now, long agoMillis) {
     long wallMillis = Math.max(0, now.wallMillis() - (keepsSiblings ? 0 : agoMillis));
     boolean isOfKey = isFuture(after, now) && isUpgraded.getAsBoolean();
-    HybridTime stamp = WriteStamps.next(isOfKey ? lastTime : later(after), wallMillis);
+    HybridTime stamp = WriteTimestampRules.next(isOfKey ? lastTime : later(after), wallMillis);
     if (now.monotonicNanos() < distrustUntilNanos || excessMillis(stamp, now) > 0) {
       return null;
     }
     lastTime = stamp;
-    HybridTime time = isOfKey ? WriteStamps.next(after, 0) : stamp;
+    HybridTime time = isOfKey ? WriteTimestampRules.next(after, 0) : stamp;
     if (keepsSiblings && agoMillis > 0) {
       HybridTime floor = after.compareTo(stored.get()) > 0 ? after : stored.get();
-      HybridTime earlier = WriteStamps.next(floor, Math.max(0, time.millis() - agoMillis));
+      HybridTime earlier = WriteTimestampRules.next(floor, Math.max(0, time.millis() - agoMillis));
       time = earlier.millis() < time.millis() ? earlier : time;
     }
     return new Version(time, dots.next());
@@ -114,7 +114,7 @@ public final class HybridClock {
 
   /// Advances the timestamp of a proposal to the next one that identifies a conditional write.
   public Version asConditional(Version version, Now now) {
-    HybridTime stamp = WriteStamps.asConditional(version.time());
+    HybridTime stamp = WriteTimestampRules.asConditional(version.time());
     observe(stamp, now);
     return new Version(stamp, version.dot());
   }

@@ -32,7 +32,7 @@ public record Entry(long index, long term, HybridTime time, Kind kind, Bytes pay
     /// payload is that entry.
     LOST,
     /// Records that a node has adopted this leader's log, and has no conflicting entries left. The
-    /// payload is a [Joined].
+    /// payload is a [LogAdoptionPayload].
     JOINED,
     /// Changes the membership from this entry on. The payload is a list of members.
     MEMBERS;

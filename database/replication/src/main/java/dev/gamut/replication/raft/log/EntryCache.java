@@ -77,7 +77,7 @@ public final class EntryCache {
   }
 
   /// Returns as many entries as fit in `bytesMax`, but at least one. `from` must be cached.
-  public Entries slice(long from, long toExclusive, long bytesMax) {
+  public RaftEntries slice(long from, long toExclusive, long bytesMax) {
     long size = get(from).sizeBytes();
     long end = from + 1;
     while (end < toExclusive) {
@@ -92,7 +92,7 @@ public final class EntryCache {
     for (int i = 0; i < slice.length; i++) {
       slice[i] = get(from + i);
     }
-    return new Entries(slice, size);
+    return new RaftEntries(slice, size);
   }
 
   private void release(long index) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param members null while the group has its initial membership
 public record HardState(
-    long term, @Nullable NodeId vote, long commit, @Nullable MemberLists members) {
+    long term, @Nullable NodeId vote, long commit, @Nullable RaftMemberLists members) {
   public static final HardState INITIAL = new HardState(0, null, 0);
 
   /// Creates the state of a replica whose group has never changed its membership.
@@ -32,7 +32,7 @@ public record HardState(
     return members != null && members.pending() != null;
   }
 
-  public HardState withMembers(@Nullable MemberLists lists) {
+  public HardState withMembers(@Nullable RaftMemberLists lists) {
     return new HardState(term, vote, commit, lists);
   }
 

@@ -32,11 +32,11 @@ public final class Quorum {
   /// per slot; 0 unless the latest membership is joint.
   private final long stayingVoters;
 
-  private final MemberLists lists;
+  private final RaftMemberLists lists;
   private final boolean needsAll;
   private final boolean replacesAll;
 
-  public Quorum(MemberLists lists, NodeId self) {
+  public Quorum(RaftMemberLists lists, NodeId self) {
     Membership latest = lists.latest().members();
     Membership committed = lists.committed().members();
     List<NodeId> all = new ArrayList<>(latest.voters());

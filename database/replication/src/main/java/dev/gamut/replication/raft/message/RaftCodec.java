@@ -230,7 +230,7 @@ public final class RaftCodec {
     };
   }
 
-  private static ByteWriter members(ByteWriter out, MemberLists.@Nullable Listed members) {
+  private static ByteWriter members(ByteWriter out, RaftMemberLists.@Nullable Listed members) {
     if (members != null) {
       members.write(out.u8(WITH_MEMBERS));
     }
@@ -238,7 +238,7 @@ public final class RaftCodec {
   }
 
   private static RaftMessage readWithMembers(ByteReader in) throws MalformedException {
-    MemberLists.Listed members = MemberLists.Listed.read(in);
+    RaftMemberLists.Listed members = RaftMemberLists.Listed.read(in);
     return switch (read(in.u8(), in)) {
       case InstallSnapshot m ->
           new InstallSnapshot(

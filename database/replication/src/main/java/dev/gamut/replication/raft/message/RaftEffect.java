@@ -71,7 +71,7 @@ public sealed interface RaftEffect {
   /// once every earlier [Persist] is durable may the node record it as `WHOLE` for the next start.
   record CaughtUp() implements RaftEffect {}
 
-  record RoleChanged(Role role, long term, @Nullable NodeId leader) implements RaftEffect {}
+  record RoleChanged(RaftRole role, long term, @Nullable NodeId leader) implements RaftEffect {}
 
   /// Reads the next chunk of a snapshot of the applied state. Chunk 0 opens a consistent view of
   /// the store. The node responds with [RaftEvent.SnapshotChunkRead] or [RaftEvent.SnapshotFailed].
@@ -87,8 +87,9 @@ public sealed interface RaftEffect {
   /// replica never reuses a `snapshotId`.
   ///
   /// The node stores `givenUp`, the end of the discarded log or null, with the record of the start,
-  /// for [InitialState#givenUp]. If the snapshot ends before it ([SnapshotPoint#leavesBehind]), the
-  /// node records that the replica has lost entries atomically with the end of the installation.
+  /// for [RaftInitialState#givenUp]. If the snapshot ends before it ([SnapshotPoint#leavesBehind]),
+  /// the node records that the replica has lost entries atomically with the end of the
+  /// installation.
   record InstallChunk(
       long snapshotId,
       SnapshotPoint point,

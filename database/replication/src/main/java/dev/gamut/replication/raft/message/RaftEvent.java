@@ -73,7 +73,7 @@ public sealed interface RaftEvent {
   /// (`Raft.members()`). Nothing happens if the node already has the role.
   ///
   /// All nodes must run a release that can read that entry. A joining replica is started before it
-  /// is added, as [InitialState.Standing#BLANK].
+  /// is added, as [RaftInitialState.Standing#BLANK].
   ///
   /// @param replaced see [Membership#toward]
   record ChangeMember(NodeId node, MemberRole role, @Nullable NodeId replaced)

@@ -107,7 +107,7 @@ public sealed interface RaftMessage {
       long chunk,
       Bytes data,
       boolean last,
-      MemberLists.@Nullable Listed members,
+      RaftMemberLists.@Nullable Listed members,
       long estimatedBytes)
       implements RaftMessage {
     /// Creates a chunk without a member list or a size estimate, which only a first chunk can have.
@@ -180,7 +180,7 @@ public sealed interface RaftMessage {
       boolean blank,
       boolean leads,
       long commit,
-      MemberLists.@Nullable Listed members)
+      RaftMemberLists.@Nullable Listed members)
       implements RaftMessage {
     /// Creates a response in a group whose membership has never changed.
     public RecoveryResponse(

@@ -36,15 +36,15 @@ final class CatchUpTest {
   private static final Frontier SOME = Frontier.ofRange(2, 1, 5);
 
   private final LeaderlessConfig config = LeaderlessConfig.defaults();
-  private final Map<NodeId, PeerState> peers = new LinkedHashMap<>();
+  private final Map<NodeId, AntiEntropyPeerState> peers = new LinkedHashMap<>();
   private LeaderlessState state = state(List.of());
   private CatchUp catching = new CatchUp(state, peers);
   private Now now = new Now(1_000_000_000L, 1_000);
 
   private CatchUpTest() {
-    peers.put(FALLBACK, new PeerState(false));
-    peers.put(HOME, new PeerState(true));
-    peers.put(OTHER_HOME, new PeerState(true));
+    peers.put(FALLBACK, new AntiEntropyPeerState(false));
+    peers.put(HOME, new AntiEntropyPeerState(true));
+    peers.put(OTHER_HOME, new AntiEntropyPeerState(true));
   }
 
   private LeaderlessState state(List<NodeId> rebuilding) {
@@ -64,13 +64,13 @@ final class CatchUpTest {
             new MerkleTree(new MerkleBuckets(PartitionBy.HASH, Bytes.EMPTY, null))));
   }
 
-  private PeerState peer(NodeId node) {
+  private AntiEntropyPeerState peer(NodeId node) {
     return requireNonNull(peers.get(node));
   }
 
   /// It tells that it has seen something, but does not know which keys that was.
   private void tells(NodeId from, Frontier told, Frontier seenHere) {
-    PeerState peer = peer(from);
+    AntiEntropyPeerState peer = peer(from);
     peer.contacted(told, now);
     peer.compare(seenHere, now);
     peer.forgot();

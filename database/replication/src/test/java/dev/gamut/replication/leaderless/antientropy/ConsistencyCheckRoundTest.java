@@ -8,9 +8,9 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.NodeId;
-import dev.gamut.replication.leaderless.merkle.KeyPage;
-import dev.gamut.replication.leaderless.merkle.KeyPage.KeyHashes;
-import dev.gamut.replication.leaderless.merkle.KeyQuery;
+import dev.gamut.replication.leaderless.merkle.MerkleKeyPage;
+import dev.gamut.replication.leaderless.merkle.MerkleKeyPage.KeyHashes;
+import dev.gamut.replication.leaderless.merkle.MerkleKeyQuery;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -31,11 +31,11 @@ final class ConsistencyCheckRoundTest {
     return new KeyHashes(encodedKey(key), List.of(new KeyHashes.Live(dot, hash)));
   }
 
-  private static KeyPage page(Frontier seen, @Nullable String next, KeyHashes... keys) {
-    return new KeyPage(seen, seen, List.of(keys), next == null ? null : encodedKey(next));
+  private static MerkleKeyPage page(Frontier seen, @Nullable String next, KeyHashes... keys) {
+    return new MerkleKeyPage(seen, seen, List.of(keys), next == null ? null : encodedKey(next));
   }
 
-  private boolean hold(KeyPage mine, KeyPage theirs) {
+  private boolean hold(MerkleKeyPage mine, MerkleKeyPage theirs) {
     comparison.theirs = theirs;
     return comparison.hold(mine);
   }
@@ -52,7 +52,7 @@ final class ConsistencyCheckRoundTest {
 
   @Test
   void whatTheOtherHasNotSeenIsExplained() {
-    KeyPage theirs = page(Frontier.of(OLD), null, key("a", OLD, 5));
+    MerkleKeyPage theirs = page(Frontier.of(OLD), null, key("a", OLD, 5));
     assertTrue(hold(page(BOTH, null, key("a", NEW, 7), key("b", NEW, 8)), theirs));
     assertEquals(List.of(), suspected());
   }
@@ -70,7 +70,7 @@ final class ConsistencyCheckRoundTest {
   /// What came while the other read may be missing from what it read.
   @Test
   void whatTheOtherSawWhileItReadIsNotSuspected() {
-    KeyPage theirs = new KeyPage(Frontier.of(OLD), BOTH, List.of(), null);
+    MerkleKeyPage theirs = new MerkleKeyPage(Frontier.of(OLD), BOTH, List.of(), null);
     assertTrue(hold(page(BOTH, null, key("a", NEW, 7)), theirs));
     assertEquals(List.of(), suspected());
   }
@@ -91,7 +91,7 @@ final class ConsistencyCheckRoundTest {
   /// Each page ends where it is full; what lies beyond the shorter one comes with the next.
   @Test
   void pagesAreHeldAgainstEachOtherAsFarAsBothReach() {
-    KeyPage mine = page(BOTH, "c", key("a", NEW, 7), key("b", NEW, 7));
+    MerkleKeyPage mine = page(BOTH, "c", key("a", NEW, 7), key("b", NEW, 7));
     assertFalse(hold(mine, page(BOTH, "b", key("a", NEW, 7))));
     assertEquals(List.of(), suspected(), "b is beyond the other's page");
     assertEquals(encodedKey("b"), comparison.query(9).from());
@@ -107,10 +107,10 @@ final class ConsistencyCheckRoundTest {
     comparison.buckets.clear();
     comparison.buckets.set(3);
     comparison.buckets.set(1_023);
-    KeyQuery query = comparison.query(9);
+    MerkleKeyQuery query = comparison.query(9);
     assertEquals(List.of(3, 1_023), query.buckets());
     assertEquals(comparison.buckets, query.bucketSet());
     assertEquals(5, query.within(5).bytesMax());
-    assertEquals(1, new KeyQuery(List.of(), Bytes.EMPTY, -4).within(5).bytesMax());
+    assertEquals(1, new MerkleKeyQuery(List.of(), Bytes.EMPTY, -4).within(5).bytesMax());
   }
 }

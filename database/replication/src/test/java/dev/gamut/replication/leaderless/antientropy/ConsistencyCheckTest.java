@@ -19,12 +19,12 @@ import dev.gamut.replication.leaderless.DotSequences;
 import dev.gamut.replication.leaderless.Leaderless;
 import dev.gamut.replication.leaderless.antientropy.ConsistencyCheck.ConsistencyCheckResult;
 import dev.gamut.replication.leaderless.merkle.ConsistencyCheckConfig;
-import dev.gamut.replication.leaderless.merkle.KeyPage;
-import dev.gamut.replication.leaderless.merkle.KeyPage.KeyHashes;
-import dev.gamut.replication.leaderless.merkle.KeyQuery;
 import dev.gamut.replication.leaderless.merkle.MerkleBuckets;
+import dev.gamut.replication.leaderless.merkle.MerkleKeyPage;
+import dev.gamut.replication.leaderless.merkle.MerkleKeyPage.KeyHashes;
+import dev.gamut.replication.leaderless.merkle.MerkleKeyQuery;
 import dev.gamut.replication.leaderless.merkle.MerkleTree;
-import dev.gamut.replication.leaderless.message.Continuation;
+import dev.gamut.replication.leaderless.message.LeaderlessContinuation;
 import dev.gamut.replication.leaderless.message.LeaderlessEffect;
 import dev.gamut.replication.leaderless.message.LeaderlessEvent;
 import dev.gamut.replication.leaderless.message.LeaderlessMessage;
@@ -81,9 +81,9 @@ final class ConsistencyCheckTest {
     tree.took(held, null);
   }
 
-  private static KeyPage page(Frontier seen, Item item) {
+  private static MerkleKeyPage page(Frontier seen, Item item) {
     KeyHashes key = KeyHashes.of(PLACE, item);
-    return new KeyPage(seen, seen, key == null ? List.of() : List.of(key), null);
+    return new MerkleKeyPage(seen, seen, key == null ? List.of() : List.of(key), null);
   }
 
   private Now now() {
@@ -129,7 +129,9 @@ final class ConsistencyCheckTest {
   }
 
   private void see(Frontier seen) {
-    step(new LeaderlessEvent.Applied(new Continuation.Housekeeping(), null, seen, Frontier.EMPTY));
+    step(
+        new LeaderlessEvent.Applied(
+            new LeaderlessContinuation.Housekeeping(), null, seen, Frontier.EMPTY));
   }
 
   /// The looks, in which the other's hashes are those of nothing.
@@ -156,7 +158,7 @@ final class ConsistencyCheckTest {
     pass(1);
     LeaderlessMessage.KeyHashesRequest asked = only(LeaderlessMessage.KeyHashesRequest.class);
     receive(new LeaderlessMessage.KeyHashesResponse(asked.id(), page(ALL, Item.NOTHING)));
-    Continuation.OfKeys purpose = only(LeaderlessEffect.ReadKeys.class).purpose();
+    LeaderlessContinuation.OfKeys purpose = only(LeaderlessEffect.ReadKeys.class).purpose();
     step(new LeaderlessEvent.KeysRead(purpose, page(Frontier.of(DOT), ITEM)));
     assertEquals(List.of(), all(LeaderlessEffect.Differs.class));
     pass(1);
@@ -291,7 +293,7 @@ final class ConsistencyCheckTest {
 
   /// Answers the request for a page of keys, and returns the delay until the next one.
   private long listPage() {
-    KeyPage page = new KeyPage(ALL, ALL, List.of(), PLACE);
+    MerkleKeyPage page = new MerkleKeyPage(ALL, ALL, List.of(), PLACE);
     long id = only(LeaderlessMessage.KeyHashesRequest.class).id();
     receive(new LeaderlessMessage.KeyHashesResponse(id, page));
     step(new LeaderlessEvent.KeysRead(only(LeaderlessEffect.ReadKeys.class).purpose(), page));
@@ -347,7 +349,7 @@ final class ConsistencyCheckTest {
     LeaderlessMessage.MerkleTreeResponse differ = only(LeaderlessMessage.MerkleTreeResponse.class);
     assertTrue(differ.built());
     assertEquals(1, differ.groups().size());
-    KeyQuery query = new KeyQuery(List.of(3), Bytes.EMPTY, Integer.MAX_VALUE);
+    MerkleKeyQuery query = new MerkleKeyQuery(List.of(3), Bytes.EMPTY, Integer.MAX_VALUE);
     receive(new LeaderlessMessage.KeyHashesRequest(9, query));
     LeaderlessEffect.ReadKeys read = only(LeaderlessEffect.ReadKeys.class);
     assertEquals(ConsistencyCheckConfig.defaults().pageBytesMax(), read.query().bytesMax());

@@ -13,10 +13,10 @@ import dev.gamut.model.Context;
 import dev.gamut.model.Item;
 import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
-import dev.gamut.replication.leaderless.merkle.KeyPage;
-import dev.gamut.replication.leaderless.merkle.KeyPage.KeyHashes;
-import dev.gamut.replication.leaderless.merkle.KeyQuery;
 import dev.gamut.replication.leaderless.merkle.MerkleBuckets;
+import dev.gamut.replication.leaderless.merkle.MerkleKeyPage;
+import dev.gamut.replication.leaderless.merkle.MerkleKeyPage.KeyHashes;
+import dev.gamut.replication.leaderless.merkle.MerkleKeyQuery;
 import dev.gamut.testing.CodecCheck;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -104,20 +104,21 @@ final class LeaderlessCodecTest {
     return buckets.stream().boxed().toList();
   }
 
-  private static KeyPage page(RandomSource entropy) {
+  private static MerkleKeyPage page(RandomSource entropy) {
     List<KeyHashes> keys = new ArrayList<>();
     for (int i = entropy.below(3); i > 0; i--) {
       KeyHashes.Live live = new KeyHashes.Live(dot(entropy), entropy.nextLong());
       keys.add(new KeyHashes(bytes(entropy), List.of(live)));
     }
     Bytes next = entropy.chance(0.5) ? null : bytes(entropy);
-    return new KeyPage(frontier(entropy), frontier(entropy), keys, next);
+    return new MerkleKeyPage(frontier(entropy), frontier(entropy), keys, next);
   }
 
-  private static SyncFilter filter(RandomSource entropy) {
+  private static FullSyncFilter filter(RandomSource entropy) {
     return entropy.chance(0.5)
-        ? SyncFilter.ALL
-        : new SyncFilter(frontier(entropy), new TreeSet<>(List.of(bytes(entropy))), bytes(entropy));
+        ? FullSyncFilter.ALL
+        : new FullSyncFilter(
+            frontier(entropy), new TreeSet<>(List.of(bytes(entropy))), bytes(entropy));
   }
 
   static LeaderlessMessage message(RandomSource entropy) {
@@ -152,32 +153,34 @@ final class LeaderlessCodecTest {
       case 15 -> new LeaderlessMessage.MerkleTreeResponse(id, entropy.chance(0.5), groups(entropy));
       case 16 ->
           new LeaderlessMessage.KeyHashesRequest(
-              id, new KeyQuery(buckets(entropy), bytes(entropy), size(entropy)));
+              id, new MerkleKeyQuery(buckets(entropy), bytes(entropy), size(entropy)));
       case 17 -> new LeaderlessMessage.KeyHashesResponse(id, page(entropy));
       default ->
           new LeaderlessMessage.Fetched(id, List.of(transferred(entropy), transferred(entropy)));
     };
   }
 
-  static LogRecord record(RandomSource entropy) {
+  static LeaderlessLogRecord record(RandomSource entropy) {
     return switch (entropy.below(9)) {
       case 0 ->
-          new LogRecord.CoordinatedWrite(
+          new LeaderlessLogRecord.CoordinatedWrite(
               bytes(entropy),
               sibling(entropy),
               entropy.chance(0.5) ? null : new Context(frontier(entropy), HybridTime.ZERO));
-      case 1 -> new LogRecord.ReplicatedWrite(write(entropy));
-      case 2 -> new LogRecord.Merge(List.of(transferred(entropy)));
-      case 4 -> new LogRecord.CaughtUp(frontier(entropy));
-      case 5 -> new LogRecord.KeepChanges(number(entropy) >>> 1, entropy.chance(0.5));
+      case 1 -> new LeaderlessLogRecord.ReplicatedWrite(write(entropy));
+      case 2 -> new LeaderlessLogRecord.Merge(List.of(transferred(entropy)));
+      case 4 -> new LeaderlessLogRecord.CaughtUp(frontier(entropy));
+      case 5 -> new LeaderlessLogRecord.KeepChanges(number(entropy) >>> 1, entropy.chance(0.5));
       case 6 ->
-          new LogRecord.PartialMerge(
+          new LeaderlessLogRecord.PartialMerge(
               List.of(transferred(entropy)),
               frontier(entropy),
-              entropy.chance(0.5) ? null : new SyncPosition(frontier(entropy), bytes(entropy)));
-      case 7 -> new LogRecord.AllListed();
-      case 3 -> new LogRecord.ClockFloor(new HybridTime(number(entropy)));
-      default -> new LogRecord.Collect(List.of(bytes(entropy), bytes(entropy)), frontier(entropy));
+              entropy.chance(0.5) ? null : new FullSyncPosition(frontier(entropy), bytes(entropy)));
+      case 7 -> new LeaderlessLogRecord.AllListed();
+      case 3 -> new LeaderlessLogRecord.ClockFloor(new HybridTime(number(entropy)));
+      default ->
+          new LeaderlessLogRecord.Collect(
+              List.of(bytes(entropy), bytes(entropy)), frontier(entropy));
     };
   }
 
@@ -195,7 +198,7 @@ final class LeaderlessCodecTest {
     new CodecCheck<>(
             LeaderlessCodecTest::record,
             (record, out) -> out.raw(record.encode()),
-            in -> LogRecord.decode(in.rest()))
+            in -> LeaderlessLogRecord.decode(in.rest()))
         .run(2);
   }
 
@@ -212,21 +215,23 @@ final class LeaderlessCodecTest {
     String fields = "016b" + "080706050403020109000000000000002c01000000000000" + "0506" + "000176";
     assertEquals("0107" + fields + "01090100aa02", out.take().toHex());
     assertEquals(
-        "0102" + fields + "01090100aa02", new LogRecord.ReplicatedWrite(write).encode().toHex());
-    LogRecord.CoordinatedWrite mint =
-        new LogRecord.CoordinatedWrite(Bytes.utf8("k"), sibling, null);
+        "0102" + fields + "01090100aa02",
+        new LeaderlessLogRecord.ReplicatedWrite(write).encode().toHex());
+    LeaderlessLogRecord.CoordinatedWrite mint =
+        new LeaderlessLogRecord.CoordinatedWrite(Bytes.utf8("k"), sibling, null);
     assertEquals("0101" + fields + "00", mint.encode().toHex());
   }
 
   @Test
   void comparisonsKeepTheirBytes() {
-    KeyQuery query = new KeyQuery(List.of(0, 1, 1_023), Bytes.utf8("k"), 512);
+    MerkleKeyQuery query = new MerkleKeyQuery(List.of(0, 1, 1_023), Bytes.utf8("k"), 512);
     assertBytes(
         "1007016b0002000003" + "0000fd07", new LeaderlessMessage.KeyHashesRequest(7, query));
     KeyHashes key =
         new KeyHashes(Bytes.utf8("k"), List.of(new KeyHashes.Live(new Dot(9, 300), 0x0102L)));
-    KeyPage page =
-        new KeyPage(Frontier.EMPTY, Frontier.ofRange(9, 1, 300), List.of(key), Bytes.utf8("l"));
+    MerkleKeyPage page =
+        new MerkleKeyPage(
+            Frontier.EMPTY, Frontier.ofRange(9, 1, 300), List.of(key), Bytes.utf8("l"));
     assertBytes(
         "1107" + "00" + "01090100ab02" + "01016b0109ac020201000000000000" + "01016c",
         new LeaderlessMessage.KeyHashesResponse(7, page));
@@ -243,11 +248,12 @@ final class LeaderlessCodecTest {
   @Test
   void fullSyncRequestsMatchTheirSamples() {
     Bytes key = Bytes.utf8("k");
-    SyncFilter filter =
-        new SyncFilter(Frontier.ofRange(9, 1, 300), new TreeSet<>(List.of(key)), Bytes.utf8("l"));
+    FullSyncFilter filter =
+        new FullSyncFilter(
+            Frontier.ofRange(9, 1, 300), new TreeSet<>(List.of(key)), Bytes.utf8("l"));
     assertBytes(
         "0c07016b00020000",
-        new LeaderlessMessage.FullSyncRequest(7, key, 512, SyncFilter.ALL.from(key)));
+        new LeaderlessMessage.FullSyncRequest(7, key, 512, FullSyncFilter.ALL.from(key)));
     assertBytes(
         "1707016b00020000" + "01090100ab02" + "01016b" + "01016c",
         new LeaderlessMessage.FullSyncRequest(7, key, 512, filter));

@@ -20,7 +20,7 @@ import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
 import dev.gamut.model.internal.Marker;
 import dev.gamut.model.internal.Markers;
-import dev.gamut.model.internal.NameDots;
+import dev.gamut.model.internal.OperationIdDots;
 import dev.gamut.model.internal.PackedDots;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,7 +50,9 @@ final class MarkerGrowthTest {
     Item.Sibling put = attempt(new Dot(1, ++lastDot), name);
     Write write =
         RULES.coordinate(
-            new LogRecord.CoordinatedWrite(Bytes.utf8("k"), put, Context.of(item), marking), item);
+            new LeaderlessLogRecord.CoordinatedWrite(
+                Bytes.utf8("k"), put, Context.of(item), marking),
+            item);
     item = write == null ? item : item.merge(write.item());
     return write != null;
   }
@@ -128,7 +130,8 @@ final class MarkerGrowthTest {
       Item.Sibling put = attempt(new Dot(1, number), new WriteName(7, number));
       Write write =
           rules.coordinate(
-              new LogRecord.CoordinatedWrite(Bytes.utf8("k"), put, null, Marking.PLAIN), item);
+              new LeaderlessLogRecord.CoordinatedWrite(Bytes.utf8("k"), put, null, Marking.PLAIN),
+              item);
       item = write == null ? item : item.merge(write.item());
       assertEquals(2, item.shown().siblings().size());
     }
@@ -155,7 +158,8 @@ final class MarkerGrowthTest {
               new WriteName(7, number));
       Write write =
           RULES.coordinate(
-              new LogRecord.CoordinatedWrite(Bytes.utf8("k"), put, null, Marking.PLAIN), item);
+              new LeaderlessLogRecord.CoordinatedWrite(Bytes.utf8("k"), put, null, Marking.PLAIN),
+              item);
       item = write == null ? item : item.merge(write.item());
       assertEquals(2, item.shown().siblings().size());
     }
@@ -241,7 +245,8 @@ final class MarkerGrowthTest {
     Item.Sibling carrier = marker.carriedBy(new Version(HybridTime.ZERO, new Dot(1, ++lastDot)));
     Write write =
         RULES.coordinate(
-            new LogRecord.CoordinatedWrite(Bytes.utf8("k"), carrier, null, Marking.PLAIN), item);
+            new LeaderlessLogRecord.CoordinatedWrite(Bytes.utf8("k"), carrier, null, Marking.PLAIN),
+            item);
     item = write == null ? item : item.merge(write.item());
 
     assertFalse(survives(name));
@@ -250,10 +255,10 @@ final class MarkerGrowthTest {
   private void addMarkers(int bytes) {
     Frontier names = Frontier.EMPTY;
     for (long i = 1; i <= 1_000; i++) {
-      names = names.join(NameDots.of(new WriteName(8, (i * i) << 35)));
+      names = names.join(OperationIdDots.of(new WriteName(8, (i * i) << 35)));
     }
     Marker large = new Marker.Archived(PackedDots.of(names));
-    Marker small = new Marker.Archived(PackedDots.of(NameDots.of(new WriteName(8, 1))));
+    Marker small = new Marker.Archived(PackedDots.of(OperationIdDots.of(new WriteName(8, 1))));
     List<Item.Sibling> markers = new ArrayList<>();
     while (Markers.sizeBytes(item) < bytes) {
       Marker marker = bytes - Markers.sizeBytes(item) > 8_000 ? large : small;

@@ -20,7 +20,7 @@ import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
 import dev.gamut.model.internal.Marker;
 import dev.gamut.model.internal.Markers;
-import dev.gamut.model.internal.NameDots;
+import dev.gamut.model.internal.OperationIdDots;
 import dev.gamut.model.internal.PackedDots;
 import dev.gamut.testing.Cases;
 import java.math.BigDecimal;
@@ -106,7 +106,7 @@ final class MarkerMergeTest {
       assigned = assigned.with(dot);
       Version version = new Version(HybridTime.ofMillis(1 + random.below(1_000)), dot);
       var record =
-          new LogRecord.CoordinatedWrite(
+          new LeaderlessLogRecord.CoordinatedWrite(
               KEY, new Item.Sibling(version, value, name), context, marking);
       Write write = requireNonNull(rules.coordinate(record, items.get(at)));
       writes.add(write);
@@ -195,10 +195,11 @@ final class MarkerMergeTest {
   private static Item anyMarker(RandomSource random, long origin) {
     Version version = new Version(HybridTime.ofMillis(random.below(3)), new Dot(origin, 1));
     WriteName name = new WriteName(7, 1L + random.below(2));
-    Frontier names = NameDots.of(name).join(NameDots.of(new WriteName(7, 1L + random.below(2))));
+    Frontier names =
+        OperationIdDots.of(name).join(OperationIdDots.of(new WriteName(7, 1L + random.below(2))));
     // These names make the marker large enough to be sealed.
     for (long i = random.below(2) * 70L; i > 0; i--) {
-      names = names.join(NameDots.of(new WriteName(8, i << 49)));
+      names = names.join(OperationIdDots.of(new WriteName(8, i << 49)));
     }
     Marker marker =
         switch (random.below(3)) {
@@ -232,16 +233,17 @@ final class MarkerMergeTest {
         String.join(stamp + "00ff", "0304" + delete, "06" + reset, "08" + past, "0706040508000000")
             + frontier,
         write.item().encode());
-    assertGolden("010e016b" + delete + frontier + list, new LogRecord.ReplicatedWrite(write));
+    assertGolden(
+        "010e016b" + delete + frontier + list, new LeaderlessLogRecord.ReplicatedWrite(write));
     assertGolden(
         "010d016b" + delete + "0001" + frontier + "00" + list,
-        new LogRecord.CoordinatedWrite(
+        new LeaderlessLogRecord.CoordinatedWrite(
             KEY, sibling, null, new Marking(true, dots, Frontier.EMPTY, markers)));
   }
 
   @Test
   void aMarkerOfReplacedPutsHasItsGoldenBytes() throws MalformedException {
-    Marker puts = new Marker.Replaced(NameDots.of(new WriteName(4, 5)));
+    Marker puts = new Marker.Replaced(OperationIdDots.of(new WriteName(4, 5)));
     Item.Sibling stored = puts.carriedBy(Version.NONE);
     assertGolden("0501848080808080808001010400", stored.value().bytes());
     assertEquals(puts, Marker.decode(stored));
@@ -251,13 +253,14 @@ final class MarkerMergeTest {
     assertEquals(hex, HexFormat.of().formatHex(bytes.toByteArray()));
   }
 
-  private static void assertGolden(String hex, LogRecord record) throws MalformedException {
+  private static void assertGolden(String hex, LeaderlessLogRecord record)
+      throws MalformedException {
     Bytes bytes = record.encode();
     assertGolden(hex, bytes);
-    assertEquals(record, LogRecord.decode(bytes));
+    assertEquals(record, LeaderlessLogRecord.decode(bytes));
     for (int length = 0; length < bytes.length(); length++) {
       Bytes truncated = bytes.slice(0, length);
-      assertThrows(MalformedException.class, () -> LogRecord.decode(truncated));
+      assertThrows(MalformedException.class, () -> LeaderlessLogRecord.decode(truncated));
     }
   }
 }

@@ -37,7 +37,8 @@ final class MergeRulesTest {
   }
 
   private @Nullable Write mint(Item held, int bytes) {
-    return rules.coordinate(new LogRecord.CoordinatedWrite(PLACE, sibling(9, bytes), null), held);
+    return rules.coordinate(
+        new LeaderlessLogRecord.CoordinatedWrite(PLACE, sibling(9, bytes), null), held);
   }
 
   @Test

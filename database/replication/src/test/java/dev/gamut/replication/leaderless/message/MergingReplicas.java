@@ -43,8 +43,8 @@ final class MergingReplicas {
     }
   }
 
-  private ApplyResult apply(Replica to, LogRecord record) {
-    ApplyResult applied = ApplyResult.of(record, _ -> to.item, to.seen, rules);
+  private LeaderlessApplyResult apply(Replica to, LeaderlessLogRecord record) {
+    LeaderlessApplyResult applied = LeaderlessApplyResult.of(record, _ -> to.item, to.seen, rules);
     to.item = applied.items().getOrDefault(KEY, to.item);
     to.seen = applied.seen();
     return applied;
@@ -61,7 +61,8 @@ final class MergingReplicas {
     Version version =
         new Version(HybridTime.ofMillis(++millis), new Dot(at + 1, ++replica.sequence));
     Item.Sibling sibling = new Item.Sibling(version, value, new WriteName(millis, 1));
-    ApplyResult applied = apply(replica, new LogRecord.CoordinatedWrite(KEY, sibling, context));
+    LeaderlessApplyResult applied =
+        apply(replica, new LeaderlessLogRecord.CoordinatedWrite(KEY, sibling, context));
     replicas.forEach(each -> each.inbox.add(requireNonNull(applied.coordinated())));
   }
 
@@ -74,7 +75,7 @@ final class MergingReplicas {
       Replica to = replicas.get(entropy.below(COUNT));
       if (!to.inbox.isEmpty()) {
         Write write = to.inbox.get(entropy.below(to.inbox.size()));
-        apply(to, new LogRecord.ReplicatedWrite(write));
+        apply(to, new LeaderlessLogRecord.ReplicatedWrite(write));
         if (entropy.chance(0.8)) {
           to.inbox.remove(write);
         }

@@ -27,11 +27,13 @@ final class TransferredItemTest {
   void whoHoldsAValueHasSeenIt() {
     // Asked for the first dot, another hands over the item as it is: the third write is in it.
     Item now = new Item(List.of(sibling(3)), Frontier.ofRange(1, 1, 3));
-    LogRecord.Merge merge =
-        new LogRecord.Merge(List.of(new TransferredItem(PLACE, now, Frontier.of(new Dot(1, 1)))));
+    LeaderlessLogRecord.Merge merge =
+        new LeaderlessLogRecord.Merge(
+            List.of(new TransferredItem(PLACE, now, Frontier.of(new Dot(1, 1)))));
     Item held = new Item(List.of(sibling(2)), Frontier.EMPTY);
     MergeRules rules = new MergeRules(ConflictPolicy.LAST_WRITER_WINS, 64, true);
-    ApplyResult applied = ApplyResult.of(merge, _ -> held, Frontier.of(new Dot(1, 2)), rules);
+    LeaderlessApplyResult applied =
+        LeaderlessApplyResult.of(merge, _ -> held, Frontier.of(new Dot(1, 2)), rules);
     assertEquals(List.of(sibling(3)), applied.items().values().iterator().next().siblings());
     assertTrue(
         applied.seen().covers(new Dot(1, 3)),

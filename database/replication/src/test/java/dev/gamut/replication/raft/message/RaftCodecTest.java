@@ -13,7 +13,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.RandomSource;
 import dev.gamut.replication.raft.RaftText;
 import dev.gamut.replication.raft.log.Entry;
-import dev.gamut.replication.raft.log.Joined;
+import dev.gamut.replication.raft.log.LogAdoptionPayload;
 import dev.gamut.replication.raft.log.SnapshotPoint;
 import dev.gamut.replication.raft.message.RaftMessage.Electorate;
 import dev.gamut.testing.Cases;
@@ -79,10 +79,10 @@ class RaftCodecTest {
               0,
               Bytes.utf8("state"),
               true,
-              new MemberLists.Listed(299, 6, MEMBERS),
+              new RaftMemberLists.Listed(299, 6, MEMBERS),
               0),
           new RaftMessage.RecoveryResponse(
-              7, -5, false, true, true, 302, new MemberLists.Listed(299, 6, MEMBERS)));
+              7, -5, false, true, true, 302, new RaftMemberLists.Listed(299, 6, MEMBERS)));
 
   private static final RaftMessage DEFERRED = new RaftMessage.SnapshotDeferred(7, 3, 300);
 
@@ -218,7 +218,7 @@ class RaftCodecTest {
   @Test
   void optionalFieldsFollowTheMessageOfEarlierReleases() throws MalformedException {
     SnapshotPoint point = new SnapshotPoint(300, 6, TIME);
-    MemberLists.Listed members = new MemberLists.Listed(299, 6, MEMBERS);
+    RaftMemberLists.Listed members = new RaftMemberLists.Listed(299, 6, MEMBERS);
     List<LongFunction<RaftMessage>> withField =
         List.of(
             value -> new RaftMessage.Heartbeat(7, 302, 13, TIME, value),
@@ -273,13 +273,14 @@ class RaftCodecTest {
 
   @Test
   void whoJoinedIsReadAsItWasWritten() throws MalformedException {
-    for (Joined joined :
+    for (LogAdoptionPayload joined :
         List.of(
-            new Joined(new NodeId(3), false, TIME, List.of(new NodeId(4))),
-            Joined.of(new NodeId(300), true))) {
-      assertEquals(joined, Joined.decode(joined.encode()));
+            new LogAdoptionPayload(new NodeId(3), false, TIME, List.of(new NodeId(4))),
+            LogAdoptionPayload.of(new NodeId(300), true))) {
+      assertEquals(joined, LogAdoptionPayload.decode(joined.encode()));
     }
-    assertThrows(MalformedException.class, () -> Joined.decode(Bytes.wrap(new byte[11])));
+    assertThrows(
+        MalformedException.class, () -> LogAdoptionPayload.decode(Bytes.wrap(new byte[11])));
   }
 
   private static Bytes write(RaftMessage message) {

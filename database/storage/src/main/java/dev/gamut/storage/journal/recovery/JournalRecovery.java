@@ -4,13 +4,13 @@ import dev.gamut.base.Bytes;
 import dev.gamut.io.Disk;
 import dev.gamut.storage.journal.recovery.SegmentImage.ImageBuffer;
 import dev.gamut.storage.journal.recovery.SegmentSearch.Found;
-import dev.gamut.storage.journal.segment.Format;
-import dev.gamut.storage.journal.segment.Format.SegmentHeader;
 import dev.gamut.storage.journal.segment.GroupLog;
+import dev.gamut.storage.journal.segment.JournalBatchWriter;
 import dev.gamut.storage.journal.segment.JournalConfig;
+import dev.gamut.storage.journal.segment.JournalFormat;
+import dev.gamut.storage.journal.segment.JournalFormat.SegmentHeader;
 import dev.gamut.storage.journal.segment.JournalIndex;
-import dev.gamut.storage.journal.segment.LogTail;
-import dev.gamut.storage.journal.segment.LogWriter;
+import dev.gamut.storage.journal.segment.JournalTail;
 import dev.gamut.storage.journal.segment.Segment;
 import dev.gamut.storage.journal.segment.SegmentFiles;
 import dev.gamut.storage.journal.segment.SegmentPool;
@@ -46,8 +46,8 @@ public final class JournalRecovery {
       SegmentSet segments,
       SegmentPool supply,
       SegmentFiles files,
-      LogTail tail,
-      LogWriter writer,
+      JournalTail tail,
+      JournalBatchWriter writer,
       List<Segment> leaving) {}
 
   /// The findings at the opening of the journal.
@@ -110,15 +110,15 @@ public final class JournalRecovery {
     SegmentSet segments = new SegmentSet();
     JournalIndex index = new JournalIndex(segments, journal);
     SegmentPool supply = new SegmentPool(config);
-    LogTail tail = new LogTail(segments, index, journal, config.blockBytes());
-    LogWriter writer = new LogWriter(config, index, supply, tail);
+    JournalTail tail = new JournalTail(segments, index, journal, config.blockBytes());
+    JournalBatchWriter writer = new JournalBatchWriter(config, index, supply, tail);
     List<Segment> leaving = new ArrayList<>();
     JournalParts opened =
         new JournalParts(journal, config, index, segments, supply, files, tail, writer, leaving);
     int oldest = search.nameSegments(journal);
     tail.setTurn(search.latestTurn());
-    Replay replay = new Replay(index, epochs);
-    LogScan scan = scan(opened, oldest, replay);
+    JournalReplay replay = new JournalReplay(index, epochs);
+    JournalScan scan = scan(opened, oldest, replay);
     freeTheRest(opened, oldest);
     makeReady(opened);
     List<GroupLog> newlyDamaged = replay.judge();
@@ -133,7 +133,8 @@ public final class JournalRecovery {
     return new Result(opened, newlyDamaged, report);
   }
 
-  private LogScan scan(JournalParts opened, int oldest, Replay replay) throws IOException {
+  private JournalScan scan(JournalParts opened, int oldest, JournalReplay replay)
+      throws IOException {
     SegmentSet segments = opened.segments();
     NavigableMap<Integer, Found> used = search.used();
     int count = used.isEmpty() ? 0 : used.lastKey() - oldest + 1;
@@ -144,14 +145,16 @@ public final class JournalRecovery {
       SegmentHeader header = file == null ? null : file.header();
       previousEnds[i] = header == null ? -1 : header.previousEnd();
     }
-    LogScan scan = new LogScan(segments.list(), previousEnds, opened.journal(), replay, images);
+    JournalScan scan =
+        new JournalScan(segments.list(), previousEnds, opened.journal(), replay, images);
     if (count > 0) {
       int counting = scan.run();
       while (segments.count() > counting || (segments.count() > 0 && isUnused(segments.active()))) {
         segments.removeActive();
       }
       // Numbers that headers speak of are never given again.
-      while (segments.count() > 0 && segments.active().number < Format.segmentOf(scan.mark())) {
+      while (segments.count() > 0
+          && segments.active().number < JournalFormat.segmentOf(scan.mark())) {
         segments.add(Segment.lost(segments.active().number + 1, config.segmentBytes()));
       }
       opened.tail().setOldest(oldest);
@@ -166,7 +169,7 @@ public final class JournalRecovery {
 
   /// The oldest segment as what counts of the log states it. What does not count may have stated a
   /// later one, rightly; but the next to read the log will not hear of it.
-  private int statedOldest(SegmentSet segments, LogScan scan) {
+  private int statedOldest(SegmentSet segments, JournalScan scan) {
     int stated = scan.statedOldest();
     for (Segment segment : segments.list()) {
       Found file = search.used().get(segment.number);
@@ -177,23 +180,26 @@ public final class JournalRecovery {
   }
 
   private static boolean isUnused(Segment segment) {
-    return !segment.isLost() && segment.end == Format.SEGMENT_HEADER_SIZE;
+    return !segment.isLost() && segment.end == JournalFormat.SEGMENT_HEADER_SIZE;
   }
 
   /// Makes the end of the log durable as it was read, and what is behind it zeros. What a process
   /// before this one wrote and could not sync may be in the kernel's cache only, and not even be
   /// written by another sync: so it is written again.
-  private void settle(JournalParts opened, LogScan scan) throws IOException {
+  private void settle(JournalParts opened, JournalScan scan) throws IOException {
     SegmentSet segments = opened.segments();
     for (Segment segment : segments.list()) {
       boolean isActive = segment == segments.active();
-      boolean isCovered = segment.number < Format.segmentOf(scan.mark());
+      boolean isCovered = segment.number < JournalFormat.segmentOf(scan.mark());
       if (segment.isLost() || (isCovered && !isActive)) {
         continue;
       }
       SegmentImage image = images.load(segment, opened.journal());
       int block = config.blockBytes();
-      int from = segment.number == Format.segmentOf(scan.mark()) ? Format.offsetOf(scan.mark()) : 0;
+      int from =
+          segment.number == JournalFormat.segmentOf(scan.mark())
+              ? JournalFormat.offsetOf(scan.mark())
+              : 0;
       from &= -block;
       int to = segment.end;
       if (isActive) {

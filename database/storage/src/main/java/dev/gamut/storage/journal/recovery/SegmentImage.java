@@ -1,12 +1,12 @@
 package dev.gamut.storage.journal.recovery;
 
-import static dev.gamut.storage.journal.segment.Format.ALIGNMENT;
-import static dev.gamut.storage.journal.segment.Format.BATCH_HEADER_SIZE;
-import static dev.gamut.storage.journal.segment.Format.SEGMENT_HEADER_SIZE;
+import static dev.gamut.storage.journal.segment.JournalFormat.ALIGNMENT;
+import static dev.gamut.storage.journal.segment.JournalFormat.BATCH_HEADER_SIZE;
+import static dev.gamut.storage.journal.segment.JournalFormat.SEGMENT_HEADER_SIZE;
 
 import dev.gamut.base.Buggify.Limit;
-import dev.gamut.storage.journal.segment.Format;
-import dev.gamut.storage.journal.segment.Format.BatchHeader;
+import dev.gamut.storage.journal.segment.JournalFormat;
+import dev.gamut.storage.journal.segment.JournalFormat.BatchHeader;
 import dev.gamut.storage.journal.segment.Segment;
 import dev.gamut.storage.journal.segment.SegmentFiles;
 import java.io.IOException;
@@ -104,19 +104,21 @@ final class SegmentImage {
     int at = header.offset() + BATCH_HEADER_SIZE;
     int count = 0;
     while (at < header.end() && isRecord(at, header.end())) {
-      at += Format.recordSize(Format.payloadLength(bytes, at));
+      at += JournalFormat.recordSize(JournalFormat.payloadLength(bytes, at));
       count++;
     }
     return at == header.end() && count == header.count();
   }
 
   boolean isRecord(int at, int limit) {
-    if (!Format.isRecord(bytes, at, limit, journal, Format.position(number, at), checksum)) {
+    if (!JournalFormat.isRecord(
+        bytes, at, limit, journal, JournalFormat.position(number, at), checksum)) {
       return false;
     }
     // The zeros that replace the missing bytes may match the checksum, but a later read of the
     // record would fail.
-    return !isTruncatedBefore(at + Format.recordSize(Format.payloadLength(bytes, at)));
+    return !isTruncatedBefore(
+        at + JournalFormat.recordSize(JournalFormat.payloadLength(bytes, at)));
   }
 
   /// The highest position that a header at or behind `from` says is durable.
@@ -169,7 +171,7 @@ final class SegmentImage {
   /// Whether there is something like a batch, of whatever journal.
   boolean looksUsed() {
     for (int at = 0; at <= size - BATCH_HEADER_SIZE; at += ALIGNMENT) {
-      if (Format.looksLikeBatch(bytes, at)) {
+      if (JournalFormat.looksLikeBatch(bytes, at)) {
         return true;
       }
     }
@@ -189,7 +191,7 @@ final class SegmentImage {
     if (offset < SEGMENT_HEADER_SIZE || offset > size - BATCH_HEADER_SIZE) {
       return null;
     }
-    BatchHeader header = Format.batchHeader(bytes, offset, journal, checksum);
+    BatchHeader header = JournalFormat.batchHeader(bytes, offset, journal, checksum);
     int room = size - offset - BATCH_HEADER_SIZE;
     boolean fits = header != null && header.length() >= 0 && header.length() <= room;
     return fits ? header : null;

@@ -3,8 +3,8 @@ package dev.gamut.storage.journal.recovery;
 import dev.gamut.base.Text;
 import dev.gamut.io.Disk;
 import dev.gamut.storage.journal.recovery.SegmentImage.ImageBuffer;
-import dev.gamut.storage.journal.segment.Format;
-import dev.gamut.storage.journal.segment.Format.SegmentHeader;
+import dev.gamut.storage.journal.segment.JournalFormat;
+import dev.gamut.storage.journal.segment.JournalFormat.SegmentHeader;
 import dev.gamut.storage.journal.segment.Segment;
 import dev.gamut.storage.journal.segment.SegmentFiles;
 import java.io.IOException;
@@ -82,19 +82,19 @@ final class SegmentSearch {
   }
 
   private static @Nullable SegmentHeader header(Disk.File file, int slot) throws IOException {
-    byte[] bytes = new byte[Format.SEGMENT_HEADER_SIZE];
+    byte[] bytes = new byte[JournalFormat.SEGMENT_HEADER_SIZE];
     int _ = SegmentFiles.read(file, slot, 0, bytes, 0, bytes.length);
-    char version = Format.otherVersion(bytes);
+    char version = JournalFormat.otherVersion(bytes);
     if (version != 0) {
       throw new IOException(
           Text.format(
                   "the journal has format %c (%s), but this version of Gamut reads only"
                       + " format %c:",
-                  version, SegmentFiles.name(slot), Format.VERSION)
+                  version, SegmentFiles.name(slot), JournalFormat.VERSION)
               + " nothing was changed; start the version that wrote it, or give this node an empty"
               + " directory");
     }
-    SegmentHeader header = Format.segmentHeader(bytes);
+    SegmentHeader header = JournalFormat.segmentHeader(bytes);
     return header != null && header.slot() == slot ? header : null;
   }
 

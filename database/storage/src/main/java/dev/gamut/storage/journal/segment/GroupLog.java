@@ -205,7 +205,7 @@ public final class GroupLog {
     for (long index = first; index < lowest; index++) {
       long place = ring[slot(index)];
       if (place != MISSING) {
-        releasedSegment = Math.min(releasedSegment, Format.segmentOf(place));
+        releasedSegment = Math.min(releasedSegment, JournalFormat.segmentOf(place));
       }
     }
     dropBelow(lowest);
@@ -283,13 +283,13 @@ public final class GroupLog {
     int slot = slot(index);
     ring[slot] = place;
     ring[slot + 1] = length;
-    segments.count(place, 1, Format.recordSize(length));
+    segments.count(place, 1, JournalFormat.recordSize(length));
   }
 
   private void take(long index) {
     long place = ring[slot(index)];
     if (place != MISSING) {
-      segments.count(place, -1, -Format.recordSize(length(index)));
+      segments.count(place, -1, -JournalFormat.recordSize(length(index)));
     }
   }
 

@@ -1,6 +1,6 @@
 package dev.gamut.storage.journal.segment;
 
-import static dev.gamut.storage.journal.segment.Format.RECORD_HEADER_SIZE;
+import static dev.gamut.storage.journal.segment.JournalFormat.RECORD_HEADER_SIZE;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Invariant;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// binds its checksum to its position. After the write, it applies the records to the index. If the
 /// write fails, the first step can be undone.
 public final class JournalIndex {
-  private final GroupTable groups = new GroupTable();
+  private final JournalGroupTable groups = new JournalGroupTable();
   private final SegmentSet segments;
   private final long journal;
   private @Nullable GroupLog[] touched = new @Nullable GroupLog[64];
@@ -23,7 +23,7 @@ public final class JournalIndex {
     this.journal = journal;
   }
 
-  public GroupTable groups() {
+  public JournalGroupTable groups() {
     return groups;
   }
 
@@ -38,37 +38,37 @@ public final class JournalIndex {
 
   /// Assigns sequence numbers to a batch's records, and binds their checksums to the position at
   /// which the batch will be written.
-  void stamp(BatchBuffer batch, int segment, int offset) {
+  void stamp(JournalBatchBuffer batch, int segment, int offset) {
     byte[] bytes = batch.array();
     if (touched.length < batch.count()) {
       touched = new @Nullable GroupLog[batch.count() * 2];
     }
-    int shift = offset + Format.BATCH_HEADER_SIZE - batch.recordsAt();
+    int shift = offset + JournalFormat.BATCH_HEADER_SIZE - batch.recordsAt();
     GroupLog log = null;
     int n = 0;
     for (int at = batch.recordsAt(); n < batch.count(); at = next(bytes, at)) {
       int stamp = 0;
-      RecordKind kind = kind(bytes, at);
-      if (kind == RecordKind.ROLL) {
+      JournalRecordKind kind = kind(bytes, at);
+      if (kind == JournalRecordKind.ROLL) {
         touched[n++] = null;
       } else {
-        long group = Format.group(bytes, at);
+        long group = JournalFormat.group(bytes, at);
         if (log == null || log.group != group) {
           log = groupOf(group);
         }
         touched[n++] = log;
         stamp = stamp(log, segment, at + shift);
-        plan(log, kind, Format.index(bytes, at));
+        plan(log, kind, JournalFormat.index(bytes, at));
       }
-      Format.INT.set(bytes, at + 4, stamp);
+      JournalFormat.INT.set(bytes, at + 4, stamp);
       toggleMask(bytes, at, segment, at + shift);
     }
   }
 
   /// Undoes [#stamp], so that a batch can be written at another position.
-  void unstamp(BatchBuffer batch, int segment, int offset) {
+  void unstamp(JournalBatchBuffer batch, int segment, int offset) {
     byte[] bytes = batch.array();
-    int shift = offset + Format.BATCH_HEADER_SIZE - batch.recordsAt();
+    int shift = offset + JournalFormat.BATCH_HEADER_SIZE - batch.recordsAt();
     int n = 0;
     for (int at = batch.recordsAt(); n < batch.count(); at = next(bytes, at)) {
       toggleMask(bytes, at, segment, at + shift);
@@ -80,14 +80,14 @@ public final class JournalIndex {
   }
 
   /// Updates the index with the records of a batch that was written at the given position.
-  void apply(BatchBuffer batch, int segment, int offset) {
+  void apply(JournalBatchBuffer batch, int segment, int offset) {
     byte[] bytes = batch.array();
-    int shift = offset + Format.BATCH_HEADER_SIZE - batch.recordsAt();
+    int shift = offset + JournalFormat.BATCH_HEADER_SIZE - batch.recordsAt();
     int n = 0;
     for (int at = batch.recordsAt(); n < batch.count(); at = next(bytes, at)) {
       GroupLog log = touched[n++];
       if (log != null) {
-        apply(log, bytes, at, Format.position(segment, at + shift));
+        apply(log, bytes, at, JournalFormat.position(segment, at + shift));
       }
     }
     for (int i = 0; i < n; i++) {
@@ -104,15 +104,17 @@ public final class JournalIndex {
 
   private static int stamp(GroupLog log, int segment, int offset) {
     int stamp =
-        log.nextExists ? Format.nextSequence(log.nextSequence) : Format.firstStamp(segment, offset);
+        log.nextExists
+            ? JournalFormat.nextSequence(log.nextSequence)
+            : JournalFormat.firstStamp(segment, offset);
     log.nextExists = true;
-    log.nextSequence = stamp & Format.SEQUENCE_MASK;
+    log.nextSequence = stamp & JournalFormat.SEQUENCE_MASK;
     return stamp;
   }
 
   /// Computes the range of indexes that a group's log will have after a record is written. Fails if
   /// an entry would leave a gap in the log.
-  private static void plan(GroupLog log, RecordKind kind, long index) {
+  private static void plan(GroupLog log, JournalRecordKind kind, long index) {
     switch (kind) {
       case ENTRY -> {
         Invariant.check(
@@ -138,16 +140,16 @@ public final class JournalIndex {
   }
 
   private void apply(GroupLog log, byte[] bytes, int at, long place) {
-    int segment = Format.segmentOf(place);
+    int segment = JournalFormat.segmentOf(place);
     if (!log.exists) {
       log.exists = true;
       log.startKnown = true;
       log.startSegment = segment;
       log.stateSegment = segment;
     }
-    log.sequence = Format.sequence(bytes, at);
-    long index = Format.index(bytes, at);
-    int length = Format.payloadLength(bytes, at);
+    log.sequence = JournalFormat.sequence(bytes, at);
+    long index = JournalFormat.index(bytes, at);
+    int length = JournalFormat.payloadLength(bytes, at);
     switch (kind(bytes, at)) {
       case ENTRY -> log.append(index, place, length);
       case COPY -> log.replace(index, place, length);
@@ -172,12 +174,12 @@ public final class JournalIndex {
   }
 
   private void toggleMask(byte[] bytes, int at, int segment, int offset) {
-    int mask = Format.mask(journal, segment, offset, Format.stamp(bytes, at));
-    Format.INT.set(bytes, at, (int) Format.INT.get(bytes, at) ^ mask);
+    int mask = JournalFormat.mask(journal, segment, offset, JournalFormat.stamp(bytes, at));
+    JournalFormat.INT.set(bytes, at, (int) JournalFormat.INT.get(bytes, at) ^ mask);
   }
 
-  private static RecordKind kind(byte[] bytes, int at) {
-    RecordKind kind = RecordKind.of(Format.kindCode(bytes, at));
+  private static JournalRecordKind kind(byte[] bytes, int at) {
+    JournalRecordKind kind = JournalRecordKind.of(JournalFormat.kindCode(bytes, at));
     if (kind == null) {
       throw Invariant.unreachable("a record of our own of no kind");
     }
@@ -185,6 +187,6 @@ public final class JournalIndex {
   }
 
   private static int next(byte[] bytes, int at) {
-    return at + Format.recordSize(Format.payloadLength(bytes, at));
+    return at + JournalFormat.recordSize(JournalFormat.payloadLength(bytes, at));
   }
 }

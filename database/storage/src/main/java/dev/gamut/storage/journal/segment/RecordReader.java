@@ -20,7 +20,7 @@ public final class RecordReader {
   /// Creates a reader.
   ///
   /// @param readAtOnce the bytes to fetch in one read, at most [#WINDOW_MAX]; a longer record is
-  /// still read completely
+  ///   still read completely
   public RecordReader(long journal, int readAtOnce) {
     this.journal = journal;
     this.readAtOnce = readAtOnce;
@@ -36,14 +36,20 @@ public final class RecordReader {
   /// been overwritten.
   public int find(Segment source, long group, long index, long place, int length)
       throws JournalReadException {
-    int size = Format.recordSize(length);
+    int size = JournalFormat.recordSize(length);
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-      int at = load(source, Format.segmentOf(place), Format.offsetOf(place), size, attempt > 0);
+      int at =
+          load(
+              source,
+              JournalFormat.segmentOf(place),
+              JournalFormat.offsetOf(place),
+              size,
+              attempt > 0);
       if (at >= 0
-          && Format.payloadLength(window, at) == length
-          && Format.group(window, at) == group
-          && Format.index(window, at) == index
-          && Format.isRecord(window, at, at + size, journal, place, checksum)) {
+          && JournalFormat.payloadLength(window, at) == length
+          && JournalFormat.group(window, at) == group
+          && JournalFormat.index(window, at) == index
+          && JournalFormat.isRecord(window, at, at + size, journal, place, checksum)) {
         return at;
       }
     }

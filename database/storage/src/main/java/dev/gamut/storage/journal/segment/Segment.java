@@ -17,7 +17,7 @@ public final class Segment {
   public int number;
 
   /// The offset after the segment's last batch.
-  public int end = Format.SEGMENT_HEADER_SIZE;
+  public int end = JournalFormat.SEGMENT_HEADER_SIZE;
 
   public int liveEntries;
   public long liveBytes;

@@ -103,7 +103,7 @@ public final class SegmentFiles {
     writeFreeHeader(segment.file(), segment.slot, segment.size);
     segment.file().sync();
     segment.number = 0;
-    segment.end = Format.SEGMENT_HEADER_SIZE;
+    segment.end = JournalFormat.SEGMENT_HEADER_SIZE;
   }
 
   /// Rewrites and syncs the header of a free segment. A process that crashed while it wiped the
@@ -128,8 +128,9 @@ public final class SegmentFiles {
   }
 
   private void writeFreeHeader(Disk.File file, int slot, int size) throws IOException {
-    byte[] header = new byte[Format.SEGMENT_HEADER_SIZE];
-    Format.putSegmentHeader(header, new Format.SegmentHeader(journal, slot, 0, size, 0, 0, 0));
+    byte[] header = new byte[JournalFormat.SEGMENT_HEADER_SIZE];
+    JournalFormat.putSegmentHeader(
+        header, new JournalFormat.SegmentHeader(journal, slot, 0, size, 0, 0, 0));
     file.write(0, header, 0, header.length);
   }
 

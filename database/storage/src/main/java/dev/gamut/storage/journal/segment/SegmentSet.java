@@ -64,7 +64,7 @@ public final class SegmentSet {
   /// Adjusts the number and size of the needed entries in the segment that contains the position
   /// `place`. Negative values subtract.
   public void count(long place, int entries, long entryBytes) {
-    Segment segment = get(Format.segmentOf(place));
+    Segment segment = get(JournalFormat.segmentOf(place));
     segment.liveEntries += entries;
     segment.liveBytes += entryBytes;
   }

@@ -11,9 +11,9 @@ import dev.gamut.base.RandomSource;
 import dev.gamut.base.Text;
 import dev.gamut.io.Disk;
 import dev.gamut.storage.disk.MemoryDisk;
-import dev.gamut.storage.journal.Appender;
-import dev.gamut.storage.journal.DiskSpace;
 import dev.gamut.storage.journal.Journal;
+import dev.gamut.storage.journal.JournalAppender;
+import dev.gamut.storage.journal.JournalDiskSpace;
 import dev.gamut.storage.journal.JournalListener;
 import dev.gamut.storage.journal.JournalListener.SegmentPin;
 import dev.gamut.storage.journal.RecoveredGroup;
@@ -60,7 +60,7 @@ final class JournalFormatTest {
   private MemoryDisk write() throws IOException {
     MemoryDisk disk = new MemoryDisk(RandomSource.seeded(1));
     Journal journal = open(disk).journal();
-    Appender appender = journal.appender(world.loop(), new Quiet());
+    JournalAppender appender = journal.appender(world.loop(), new Quiet());
     appender.state(KEPT, Bytes.utf8("vote"));
     appender.entry(KEPT, 1, Bytes.utf8("one"));
     appender.entry(KEPT, 2, Bytes.utf8("two"));
@@ -88,14 +88,14 @@ final class JournalFormatTest {
     return disk;
   }
 
-  private void commit(Appender appender) {
+  private void commit(JournalAppender appender) {
     appender.commit(() -> {});
     world.settle(100_000_000);
   }
 
   private static final class Quiet implements JournalListener {
     @Override
-    public void diskSpaceChanged(DiskSpace room) {}
+    public void diskSpaceChanged(JournalDiskSpace room) {}
 
     @Override
     public void failed(Exception cause) {
@@ -135,20 +135,22 @@ final class JournalFormatTest {
   @Test
   void theGoldenFileHoldsARecordOfEveryKind() throws IOException {
     Disk disk = load(Files.readString(GOLDEN));
-    EnumSet<RecordKind> kinds = EnumSet.noneOf(RecordKind.class);
+    EnumSet<JournalRecordKind> kinds = EnumSet.noneOf(JournalRecordKind.class);
     for (String name : disk.list()) {
       byte[] bytes = content(disk, name);
-      long journal = (long) Format.LONG.get(bytes, 8);
-      for (int at = 64; at < bytes.length - Format.BATCH_HEADER_SIZE; at += Format.ALIGNMENT) {
-        var header = Format.batchHeader(bytes, at, journal, new CRC32C());
-        int record = at + Format.BATCH_HEADER_SIZE;
+      long journal = (long) JournalFormat.LONG.get(bytes, 8);
+      for (int at = 64;
+          at < bytes.length - JournalFormat.BATCH_HEADER_SIZE;
+          at += JournalFormat.ALIGNMENT) {
+        var header = JournalFormat.batchHeader(bytes, at, journal, new CRC32C());
+        int record = at + JournalFormat.BATCH_HEADER_SIZE;
         for (int left = header == null ? 0 : header.count(); left > 0; left--) {
-          kinds.add(RecordKind.of(Format.kindCode(bytes, record)));
-          record += Format.recordSize(Format.payloadLength(bytes, record));
+          kinds.add(JournalRecordKind.of(JournalFormat.kindCode(bytes, record)));
+          record += JournalFormat.recordSize(JournalFormat.payloadLength(bytes, record));
         }
       }
     }
-    assertEquals(EnumSet.allOf(RecordKind.class), kinds);
+    assertEquals(EnumSet.allOf(JournalRecordKind.class), kinds);
   }
 
   @Test
@@ -158,7 +160,7 @@ final class JournalFormatTest {
       for (String name : disk.list()) {
         byte[] bytes = content(disk, name);
         bytes[7] = (byte) version;
-        Format.INT.set(bytes, 0, Format.crc(new CRC32C(), bytes, 4, 60));
+        JournalFormat.INT.set(bytes, 0, JournalFormat.crc(new CRC32C(), bytes, 4, 60));
         disk.open(name).write(0, bytes, 0, bytes.length);
       }
       String before = dump(disk);

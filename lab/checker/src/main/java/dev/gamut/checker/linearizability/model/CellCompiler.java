@@ -1,12 +1,12 @@
 package dev.gamut.checker.linearizability.model;
 
-import dev.gamut.checker.history.Completion.RecordedOutcome;
-import dev.gamut.checker.history.NotRecorded;
 import dev.gamut.checker.history.Operation;
+import dev.gamut.checker.history.OperationCompletion.RecordedOutcome;
+import dev.gamut.checker.history.UnrecordedValue;
 import dev.gamut.checker.linearizability.model.CellOperation.Transition;
 import dev.gamut.checker.linearizability.model.CellSpecification.Verb;
 import dev.gamut.checker.linearizability.problem.CheckOptions;
-import dev.gamut.checker.linearizability.problem.Problem;
+import dev.gamut.checker.linearizability.problem.LinearizationProblem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,8 +14,8 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Turns the operations on one cell into a [Problem]: numbers values and versions, leaves out what
-/// cannot matter, and hands the rest to [CellAnalysis] before the machine is built.
+/// Turns the operations on one cell into a [LinearizationProblem]: numbers values and versions,
+/// leaves out what cannot matter, and hands the rest to [CellAnalysis] before the machine is built.
 final class CellCompiler {
   private final Map<String, Verb> verbs;
   private final CheckOptions options;
@@ -27,7 +27,7 @@ final class CellCompiler {
     this.options = options;
   }
 
-  static Problem compile(
+  static LinearizationProblem compile(
       Map<String, Verb> verbs, List<Operation> operations, CheckOptions options) {
     CellCompiler compiler = new CellCompiler(verbs, options);
     for (int i = 0; i < operations.size(); i++) {
@@ -36,12 +36,12 @@ final class CellCompiler {
     return compiler.build();
   }
 
-  private Problem build() {
+  private LinearizationProblem build() {
     Set<Integer> doubtful = new CellVersions(cells, names).bind();
     VersionedWrites versioned = new VersionedWrites(cells, names);
     List<CellOperation> kept = new CellAnalysis(cells, names).run();
-    Numbering<Transition> transitions = new Numbering<>();
-    Problem.Builder problem = new Problem.Builder();
+    ValueInterner<Transition> transitions = new ValueInterner<>();
+    LinearizationProblem.Builder problem = new LinearizationProblem.Builder();
     for (CellOperation cell : kept) {
       problem.add(cell.from, cell.call, cell.deadline, transitions.of(cell.transition()));
     }
@@ -55,7 +55,7 @@ final class CellCompiler {
   private void read(int from, Operation operation) {
     Verb verb = Objects.requireNonNull(verbs.get(operation.function()));
     boolean failed = operation.outcome() == RecordedOutcome.FAIL;
-    if (failed && !(verb.conditional() && Failures.condition(operation, options))) {
+    if (failed && !(verb.conditional() && FailedConditionSemantics.condition(operation, options))) {
       return;
     }
     if (verb == Verb.READ && !seen(operation)) {
@@ -78,7 +78,7 @@ final class CellCompiler {
 
   private boolean seen(Operation operation) {
     if (operation.outcome() != RecordedOutcome.OK
-        || operation.completion().value() == NotRecorded.UNSAID) {
+        || operation.completion().value() == UnrecordedValue.UNSAID) {
       return false;
     }
     return operation.completion().value() != null
@@ -139,6 +139,6 @@ final class CellCompiler {
   }
 
   private int version(@Nullable Object version) {
-    return names.version(version == null ? NotRecorded.UNSAID : version);
+    return names.version(version == null ? UnrecordedValue.UNSAID : version);
   }
 }

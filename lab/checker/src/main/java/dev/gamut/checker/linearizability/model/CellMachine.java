@@ -2,7 +2,7 @@ package dev.gamut.checker.linearizability.model;
 
 import dev.gamut.checker.linearizability.model.CellOperation.Transition;
 import dev.gamut.checker.linearizability.problem.ModelMachine;
-import dev.gamut.checker.linearizability.problem.Span;
+import dev.gamut.checker.linearizability.problem.ModelMachineRange;
 import java.util.Arrays;
 import java.util.List;
 
@@ -15,7 +15,7 @@ final class CellMachine implements ModelMachine {
 
   private final CellNames names;
   private final int[] valueOf;
-  private final Span[] reach;
+  private final ModelMachineRange[] reach;
   private final int[] versionOf;
   private final int[] wantedValue;
   private final int[] wantedVersion;
@@ -32,7 +32,7 @@ final class CellMachine implements ModelMachine {
     wantedVersion = new int[count];
     negated = new boolean[count];
     effect = new int[count];
-    Numbering<Content> contents = new Numbering<>();
+    ValueInterner<Content> contents = new ValueInterner<>();
     contents.of(new Content(CellOperation.ABSENT, CellOperation.UNSEEN));
     for (int i = 0; i < count; i++) {
       Transition each = transitions.get(i);
@@ -43,7 +43,10 @@ final class CellMachine implements ModelMachine {
           each.writes() ? contents.of(new Content(each.value(), each.version())) : NO_EFFECT;
     }
     valueOf = contents.all.stream().mapToInt(Content::value).toArray();
-    reach = contents.all.stream().map(each -> Span.of(each.value())).toArray(Span[]::new);
+    reach =
+        contents.all.stream()
+            .map(each -> ModelMachineRange.of(each.value()))
+            .toArray(ModelMachineRange[]::new);
     versionOf = contents.all.stream().mapToInt(Content::version).toArray();
     valueOfVersion = new int[names.versionCount()];
     Arrays.fill(valueOfVersion, -1);
@@ -101,14 +104,16 @@ final class CellMachine implements ModelMachine {
   }
 
   @Override
-  public Span reach(int state) {
+  public ModelMachineRange reach(int state) {
     return reach[state];
   }
 
   /// What needs a value to bring the same one does not bring it back.
   @Override
-  public Span brought(int transition) {
-    return brings(transition) == needs(transition) ? Span.NONE : Span.of(brings(transition));
+  public ModelMachineRange brought(int transition) {
+    return brings(transition) == needs(transition)
+        ? ModelMachineRange.NONE
+        : ModelMachineRange.of(brings(transition));
   }
 
   @Override

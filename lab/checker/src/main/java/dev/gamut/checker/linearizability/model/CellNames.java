@@ -1,6 +1,6 @@
 package dev.gamut.checker.linearizability.model;
 
-import dev.gamut.checker.history.Values;
+import dev.gamut.checker.history.HistoryValueText;
 
 /// The numbers of the values and versions of a cell, and what they stand for. Absence is value 0, a
 /// version that nobody ever saw is version 0.
@@ -13,8 +13,8 @@ final class CellNames {
         }
       };
 
-  private final Numbering<Object> values = new Numbering<>();
-  private final Numbering<Object> versions = new Numbering<>();
+  private final ValueInterner<Object> values = new ValueInterner<>();
+  private final ValueInterner<Object> versions = new ValueInterner<>();
 
   CellNames() {
     values.add("nothing");
@@ -50,11 +50,11 @@ final class CellNames {
     if (value == CellOperation.ABSENT) {
       return "nothing";
     }
-    String held = Values.show(values.get(value));
+    String held = HistoryValueText.show(values.get(value));
     return switch (version) {
       case CellOperation.UNSEEN -> held;
       case CellOperation.OPEN -> held + " @?";
-      default -> held + " @" + Values.show(versions.get(version));
+      default -> held + " @" + HistoryValueText.show(versions.get(version));
     };
   }
 }

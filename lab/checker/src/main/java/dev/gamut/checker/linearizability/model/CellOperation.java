@@ -1,6 +1,6 @@
 package dev.gamut.checker.linearizability.model;
 
-import dev.gamut.checker.history.Completion;
+import dev.gamut.checker.history.OperationCompletion;
 
 /// One operation on a cell, in numbers: what it needs the cell to hold, and what it leaves there.
 /// Values and versions are numbered by [CellCompiler].
@@ -61,7 +61,7 @@ final class CellOperation {
   }
 
   boolean optional() {
-    return deadline == Completion.NEVER;
+    return deadline == OperationCompletion.NEVER;
   }
 
   boolean conditional() {

@@ -2,7 +2,7 @@ package dev.gamut.checker.linearizability.model;
 
 import dev.gamut.checker.history.Operation;
 import dev.gamut.checker.linearizability.problem.CheckOptions;
-import dev.gamut.checker.linearizability.problem.Problem;
+import dev.gamut.checker.linearizability.problem.LinearizationProblem;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// Registers, locks and keys of a store: objects that hold one value.
 ///
 /// @param verbs what each function does
-record CellSpecification(Map<String, Verb> verbs) implements Specification {
+record CellSpecification(Map<String, Verb> verbs) implements ModelSpecification {
   CellSpecification {
     verbs = Map.copyOf(verbs);
   }
@@ -27,7 +27,7 @@ record CellSpecification(Map<String, Verb> verbs) implements Specification {
   }
 
   @Override
-  public Problem compile(List<Operation> operations, CheckOptions options) {
+  public LinearizationProblem compile(List<Operation> operations, CheckOptions options) {
     return CellCompiler.compile(verbs, operations, options);
   }
 

@@ -5,16 +5,17 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Turns [Rules] over values into a machine over numbers: every state and every transition is
-/// numbered when it first comes up, and what a transition does to a state is computed once.
+/// Turns [ValueModelRules] over values into a machine over numbers: every state and every
+/// transition is numbered when it first comes up, and what a transition does to a state is computed
+/// once.
 final class InternedMachine<S, T> implements ModelMachine {
-  private final Rules<S, T> rules;
-  private final Numbering<S> states = new Numbering<>();
-  private final Numbering<T> transitions = new Numbering<>();
+  private final ValueModelRules<S, T> rules;
+  private final ValueInterner<S> states = new ValueInterner<>();
+  private final ValueInterner<T> transitions = new ValueInterner<>();
   private final Map<Long, Integer> steps = new HashMap<>();
   private final Map<Long, Boolean> ruledOut = new HashMap<>();
 
-  InternedMachine(Rules<S, T> rules) {
+  InternedMachine(ValueModelRules<S, T> rules) {
     this.rules = rules;
     states.of(rules.initial());
   }

@@ -3,7 +3,7 @@ package dev.gamut.checker.linearizability.model;
 import dev.gamut.checker.history.Operation;
 import dev.gamut.checker.linearizability.model.CellSpecification.Verb;
 import dev.gamut.checker.linearizability.problem.CheckOptions;
-import dev.gamut.checker.linearizability.problem.Problem;
+import dev.gamut.checker.linearizability.problem.LinearizationProblem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Append adds a string to a string, or an element to a list. On a key that is ever appended to,
 /// nothing, the empty string and the empty list are the same. A key that never is, is a cell.
-final class KvSpecification implements Specification {
+final class KvSpecification implements ModelSpecification {
   private static final CellSpecification CELL =
       new CellSpecification(
           Map.of(
@@ -43,8 +43,10 @@ final class KvSpecification implements Specification {
   }
 
   @Override
-  public Problem compile(List<Operation> operations, CheckOptions options) {
+  public LinearizationProblem compile(List<Operation> operations, CheckOptions options) {
     boolean appended = operations.stream().anyMatch(each -> each.function().equals(APPEND));
-    return appended ? TextCompiler.compile(operations, options) : CELL.compile(operations, options);
+    return appended
+        ? AppendKeyCompiler.compile(operations, options)
+        : CELL.compile(operations, options);
   }
 }

@@ -48,12 +48,12 @@ public enum Model {
   private final String word;
 
   @SuppressWarnings("ImmutableEnumChecker") // Specifications have no state.
-  private final Specification specification;
+  private final ModelSpecification specification;
 
   @SuppressWarnings("ImmutableEnumChecker") // Lists of functions are immutable.
   private final List<String> functions;
 
-  Model(String word, Specification specification) {
+  Model(String word, ModelSpecification specification) {
     this.word = word;
     this.specification = specification;
     this.functions = specification.functions();
@@ -105,7 +105,7 @@ public enum Model {
     return specification.objection(operation);
   }
 
-  public Specification specification() {
+  public ModelSpecification specification() {
     return specification;
   }
 }

@@ -1,14 +1,14 @@
 package dev.gamut.checker.linearizability.model;
 
-import dev.gamut.checker.history.Completion;
-import dev.gamut.checker.history.Completion.RecordedOutcome;
+import dev.gamut.checker.history.EdnKeyword;
 import dev.gamut.checker.history.History;
-import dev.gamut.checker.history.Keyword;
-import dev.gamut.checker.history.NotRecorded;
+import dev.gamut.checker.history.HistoryValueText;
 import dev.gamut.checker.history.Operation;
-import dev.gamut.checker.history.Values;
+import dev.gamut.checker.history.OperationCompletion;
+import dev.gamut.checker.history.OperationCompletion.RecordedOutcome;
+import dev.gamut.checker.history.UnrecordedValue;
 import dev.gamut.checker.linearizability.problem.CheckOptions;
-import dev.gamut.checker.linearizability.problem.Problem;
+import dev.gamut.checker.linearizability.problem.LinearizationProblem;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// Registers that transactions read and write together: `txn [[:r key value] [:w key value] …]`.
 ///
 /// Registers that no transaction touches together, directly or over others, are judged apart.
-final class MultiRegisterSpecification implements Specification {
+final class MultiRegisterSpecification implements ModelSpecification {
   /// One read or write within a transaction.
   ///
   /// @param unknown whether nobody knows what was read
@@ -42,7 +42,7 @@ final class MultiRegisterSpecification implements Specification {
       return form;
     }
     Object value = operation.completion().value();
-    if (operation.outcome() != RecordedOutcome.OK || value == NotRecorded.UNSAID) {
+    if (operation.outcome() != RecordedOutcome.OK || value == UnrecordedValue.UNSAID) {
       return null;
     }
     boolean fits =
@@ -68,7 +68,7 @@ final class MultiRegisterSpecification implements Specification {
   }
 
   private static String bare(@Nullable Object word) {
-    return word instanceof Keyword keyword ? keyword.name() : String.valueOf(word);
+    return word instanceof EdnKeyword keyword ? keyword.name() : String.valueOf(word);
   }
 
   @Override
@@ -111,15 +111,15 @@ final class MultiRegisterSpecification implements Specification {
   }
 
   @Override
-  public Problem compile(List<Operation> operations, CheckOptions options) {
+  public LinearizationProblem compile(List<Operation> operations, CheckOptions options) {
     InternedMachine<Map<Object, @Nullable Object>, Step> machine =
         new InternedMachine<>(new Registers());
-    Problem.Builder problem = new Problem.Builder();
+    LinearizationProblem.Builder problem = new LinearizationProblem.Builder();
     for (int i = 0; i < operations.size(); i++) {
       Operation operation = operations.get(i);
       Step step = step(operation, options);
       int deadline = operation.deadline();
-      boolean useless = deadline == Completion.NEVER && new Registers().observes(step);
+      boolean useless = deadline == OperationCompletion.NEVER && new Registers().observes(step);
       if (operation.outcome() != RecordedOutcome.FAIL && !useless) {
         problem.add(i, operation.invocation().event(), deadline, machine.transition(step));
       }
@@ -144,7 +144,8 @@ final class MultiRegisterSpecification implements Specification {
   }
 
   /// What is in no map is nil.
-  private static final class Registers implements Rules<Map<Object, @Nullable Object>, Step> {
+  private static final class Registers
+      implements ValueModelRules<Map<Object, @Nullable Object>, Step> {
     @Override
     public Map<Object, @Nullable Object> initial() {
       return Map.of();
@@ -181,14 +182,14 @@ final class MultiRegisterSpecification implements Specification {
     @Override
     public String show(Map<Object, @Nullable Object> state) {
       Map<String, @Nullable Object> sorted = new TreeMap<>();
-      state.forEach((key, value) -> sorted.put(Values.show(key), value));
+      state.forEach((key, value) -> sorted.put(HistoryValueText.show(key), value));
       StringBuilder text = new StringBuilder("{");
       sorted.forEach(
           (key, value) ->
               text.append(text.length() > 1 ? ", " : "")
                   .append(key)
                   .append(' ')
-                  .append(Values.show(value)));
+                  .append(HistoryValueText.show(value)));
       return text.append('}').toString();
     }
   }

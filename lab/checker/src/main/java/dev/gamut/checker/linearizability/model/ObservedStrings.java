@@ -1,16 +1,17 @@
 package dev.gamut.checker.linearizability.model;
 
-import dev.gamut.checker.linearizability.problem.Span;
+import dev.gamut.checker.linearizability.problem.ModelMachineRange;
 import java.util.Collection;
 
 /// The different strings that operations look for, in order. Those that begin alike stand together,
-/// so all that begin with some string are a [Span], and a string with which any of them begins is
-/// named by the first of them and a length: comparing and extending it copies nothing.
+/// so all that begin with some string are a [ModelMachineRange], and a string with which any of
+/// them begins is named by the first of them and a length: comparing and extending it copies
+/// nothing.
 final class ObservedStrings {
   /// A string with which all of a span begin, and no other.
   ///
   /// @param in those that begin with it; none when nothing does
-  record Prefix(Span in, int length) {
+  record Prefix(ModelMachineRange in, int length) {
     boolean isSeen() {
       return !in.isEmpty();
     }
@@ -25,7 +26,7 @@ final class ObservedStrings {
     }
   }
 
-  static final Prefix NOWHERE = new Prefix(Span.NONE, 0);
+  static final Prefix NOWHERE = new Prefix(ModelMachineRange.NONE, 0);
 
   private final String[] sorted;
   private final int[] common;
@@ -55,7 +56,7 @@ final class ObservedStrings {
   }
 
   Prefix empty() {
-    return new Prefix(new Span(0, sorted.length), 0);
+    return new Prefix(new ModelMachineRange(0, sorted.length), 0);
   }
 
   Prefix of(String text) {
@@ -77,13 +78,15 @@ final class ObservedStrings {
     while (to < sorted.length && common[to] >= length) {
       to++;
     }
-    return new Prefix(new Span(from, to), length);
+    return new Prefix(new ModelMachineRange(from, to), length);
   }
 
   Prefix extend(Prefix prefix, String by) {
     int from = bound(prefix, by, false);
     int to = bound(prefix, by, true);
-    return from < to ? new Prefix(new Span(from, to), prefix.length() + by.length()) : NOWHERE;
+    return from < to
+        ? new Prefix(new ModelMachineRange(from, to), prefix.length() + by.length())
+        : NOWHERE;
   }
 
   /// The first that goes on after the prefix with something not before `by`, or, past it, with

@@ -27,7 +27,7 @@ final class OpenVersionMachine implements ModelMachine {
   private final CellNames names;
   private final List<Transition> transitions;
   private final Set<Integer> doubtful;
-  private final Numbering<Held> states = new Numbering<>();
+  private final ValueInterner<Held> states = new ValueInterner<>();
   private final Map<Long, Integer> known = new HashMap<>();
 
   /// @param doubtful versions that were seen and that more than one write may have been given

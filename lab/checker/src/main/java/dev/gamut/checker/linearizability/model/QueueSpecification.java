@@ -1,18 +1,18 @@
 package dev.gamut.checker.linearizability.model;
 
-import dev.gamut.checker.history.Completion.RecordedOutcome;
-import dev.gamut.checker.history.NotRecorded;
+import dev.gamut.checker.history.HistoryValueText;
 import dev.gamut.checker.history.Operation;
-import dev.gamut.checker.history.Values;
+import dev.gamut.checker.history.OperationCompletion.RecordedOutcome;
+import dev.gamut.checker.history.UnrecordedValue;
 import dev.gamut.checker.linearizability.problem.CheckOptions;
-import dev.gamut.checker.linearizability.problem.Problem;
+import dev.gamut.checker.linearizability.problem.LinearizationProblem;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A queue, first in first out: `enqueue` and `dequeue`, which returns the oldest element, or nil
 /// from an empty queue. A failed dequeue says nothing.
-final class QueueSpecification implements Specification {
+final class QueueSpecification implements ModelSpecification {
   private enum Kind {
     ENQUEUE,
     DEQUEUE,
@@ -34,7 +34,7 @@ final class QueueSpecification implements Specification {
   }
 
   @Override
-  public Problem compile(List<Operation> operations, CheckOptions options) {
+  public LinearizationProblem compile(List<Operation> operations, CheckOptions options) {
     return new Compilation(operations).run();
   }
 
@@ -50,9 +50,9 @@ final class QueueSpecification implements Specification {
     }
   }
 
-  private static final class Compilation implements Rules<List<Integer>, Step> {
+  private static final class Compilation implements ValueModelRules<List<Integer>, Step> {
     private final List<Operation> operations;
-    private final Numbering<@Nullable Object> elements = new Numbering<>();
+    private final ValueInterner<@Nullable Object> elements = new ValueInterner<>();
     private final List<Leaving> leaving = new ArrayList<>();
 
     /// Whether an element may leave without anybody knowing.
@@ -62,10 +62,10 @@ final class QueueSpecification implements Specification {
       this.operations = operations;
     }
 
-    Problem run() {
+    LinearizationProblem run() {
       operations.forEach(this::note);
       InternedMachine<List<Integer>, Step> machine = new InternedMachine<>(this);
-      Problem.Builder problem = new Problem.Builder();
+      LinearizationProblem.Builder problem = new LinearizationProblem.Builder();
       for (int i = 0; i < operations.size(); i++) {
         Operation operation = operations.get(i);
         Step step = step(operation);
@@ -103,7 +103,7 @@ final class QueueSpecification implements Specification {
         return new Step(Kind.ENQUEUE, element(operation.argument()));
       }
       Object value = operation.completion().value();
-      if (operation.outcome() == RecordedOutcome.INFO || value == NotRecorded.UNSAID) {
+      if (operation.outcome() == RecordedOutcome.INFO || value == UnrecordedValue.UNSAID) {
         return new Step(Kind.DEQUEUE_ANY, 0);
       }
       return value == null ? new Step(Kind.SEE_EMPTY, 0) : new Step(Kind.DEQUEUE, element(value));
@@ -178,7 +178,7 @@ final class QueueSpecification implements Specification {
 
     @Override
     public String show(List<Integer> state) {
-      return Values.show(state.stream().map(elements::get).toList());
+      return HistoryValueText.show(state.stream().map(elements::get).toList());
     }
   }
 }

@@ -1,12 +1,12 @@
 package dev.gamut.checker.linearizability.model;
 
-import dev.gamut.checker.history.Completion;
-import dev.gamut.checker.history.Completion.RecordedOutcome;
-import dev.gamut.checker.history.NotRecorded;
+import dev.gamut.checker.history.HistoryValueText;
 import dev.gamut.checker.history.Operation;
-import dev.gamut.checker.history.Values;
+import dev.gamut.checker.history.OperationCompletion;
+import dev.gamut.checker.history.OperationCompletion.RecordedOutcome;
+import dev.gamut.checker.history.UnrecordedValue;
 import dev.gamut.checker.linearizability.problem.CheckOptions;
-import dev.gamut.checker.linearizability.problem.Problem;
+import dev.gamut.checker.linearizability.problem.LinearizationProblem;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -16,7 +16,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// A set: `add`, `remove`, and `read`, which sees all of it.
-final class SetSpecification implements Specification {
+final class SetSpecification implements ModelSpecification {
   private enum Kind {
     ADD,
     REMOVE,
@@ -38,20 +38,21 @@ final class SetSpecification implements Specification {
   public @Nullable String objection(Operation operation) {
     Object value = operation.completion().value();
     boolean read = operation.function().equals("read") && operation.outcome() == RecordedOutcome.OK;
-    boolean fits = value == NotRecorded.UNSAID || value == null || value instanceof Collection<?>;
+    boolean fits =
+        value == UnrecordedValue.UNSAID || value == null || value instanceof Collection<?>;
     return read && !fits ? "a read of a set must return all its elements, or nil" : null;
   }
 
   @Override
-  public Problem compile(List<Operation> operations, CheckOptions options) {
+  public LinearizationProblem compile(List<Operation> operations, CheckOptions options) {
     return new Compilation(operations, options).run();
   }
 
   /// The operations on one set.
-  private static final class Compilation implements Rules<BitSet, Step> {
+  private static final class Compilation implements ValueModelRules<BitSet, Step> {
     private final List<Operation> operations;
     private final CheckOptions options;
-    private final Numbering<@Nullable Object> elements = new Numbering<>();
+    private final ValueInterner<@Nullable Object> elements = new ValueInterner<>();
     private final List<Sight> sights = new ArrayList<>();
 
     /// How many add each element, and the first sight of it ends when.
@@ -72,13 +73,13 @@ final class SetSpecification implements Specification {
       this.options = options;
     }
 
-    Problem run() {
+    LinearizationProblem run() {
       for (Operation operation : operations) {
         note(operation);
       }
       noteMissed();
       InternedMachine<BitSet, Step> machine = new InternedMachine<>(this);
-      Problem.Builder problem = new Problem.Builder();
+      LinearizationProblem.Builder problem = new LinearizationProblem.Builder();
       for (int i = 0; i < operations.size(); i++) {
         Operation operation = operations.get(i);
         Step step = step(operation);
@@ -132,7 +133,7 @@ final class SetSpecification implements Specification {
     private @Nullable Step read(Operation operation) {
       Object value = operation.completion().value();
       boolean unknown = options.nilReads() == CheckOptions.NilReads.UNKNOWN && value == null;
-      if (operation.outcome() != RecordedOutcome.OK || value == NotRecorded.UNSAID || unknown) {
+      if (operation.outcome() != RecordedOutcome.OK || value == UnrecordedValue.UNSAID || unknown) {
         return null;
       }
       BitSet seen = new BitSet();
@@ -148,7 +149,7 @@ final class SetSpecification implements Specification {
       if (step.kind() != Kind.ADD || adders.getOrDefault(step.element(), 0) != 1) {
         return own;
       }
-      int seen = firstSeen.getOrDefault(step.element(), Completion.NEVER);
+      int seen = firstSeen.getOrDefault(step.element(), OperationCompletion.NEVER);
       return seen > operation.invocation().event() ? Math.min(own, seen) : own;
     }
 
@@ -157,7 +158,7 @@ final class SetSpecification implements Specification {
       return step.kind() == Kind.ADD
           && onlyGrows
           && operation.outcome() == RecordedOutcome.INFO
-          && deadline == Completion.NEVER
+          && deadline == OperationCompletion.NEVER
           && !firstSeen.containsKey(step.element());
     }
 
@@ -206,14 +207,14 @@ final class SetSpecification implements Specification {
     public int freeFrom(Step step) {
       return step.kind() == Kind.ADD && onlyGrows
           ? lastMissed.getOrDefault(step.element(), -1)
-          : Completion.NEVER;
+          : OperationCompletion.NEVER;
     }
 
     @Override
     public String show(BitSet state) {
       List<@Nullable Object> all = new ArrayList<>();
       state.stream().forEach(each -> all.add(elements.get(each)));
-      return "#" + Values.show(all).replace('[', '{').replace(']', '}');
+      return "#" + HistoryValueText.show(all).replace('[', '{').replace(']', '}');
     }
   }
 }

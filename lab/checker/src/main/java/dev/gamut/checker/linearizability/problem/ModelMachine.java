@@ -82,13 +82,13 @@ public interface ModelMachine {
 
   /// The things that can be found in this state, or after it before any transition that brings
   /// them.
-  default Span reach(int state) {
-    return Span.of(holds(state));
+  default ModelMachineRange reach(int state) {
+    return ModelMachineRange.of(holds(state));
   }
 
   /// The things that can be found after this transition and not, in general, before it. Nothing
   /// else makes a thing be found that is out of reach.
-  default Span brought(int transition) {
-    return Span.of(brings(transition));
+  default ModelMachineRange brought(int transition) {
+    return ModelMachineRange.of(brings(transition));
   }
 }

@@ -2,8 +2,8 @@ package dev.gamut.checker.linearizability.problem;
 
 import java.util.List;
 
-/// The writes of a [Problem] that must take effect and have a known version, in version order. This
-/// is only a hint: the model does not require versions to increase.
+/// The writes of a [LinearizationProblem] that must take effect and have a known version, in
+/// version order. This is only a hint: the model does not require versions to increase.
 public record VersionOrder(List<Write> writes) {
   public static final VersionOrder NONE = new VersionOrder(List.of());
 

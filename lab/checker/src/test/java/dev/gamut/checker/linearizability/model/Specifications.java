@@ -1,8 +1,8 @@
 package dev.gamut.checker.linearizability.model;
 
-import dev.gamut.checker.history.Completion.RecordedOutcome;
-import dev.gamut.checker.history.Keyword;
+import dev.gamut.checker.history.EdnKeyword;
 import dev.gamut.checker.history.Operation;
+import dev.gamut.checker.history.OperationCompletion.RecordedOutcome;
 import dev.gamut.checker.linearizability.BruteForce;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -270,7 +270,7 @@ public final class Specifications {
         for (Object each : (List<?>) Objects.requireNonNull(parts)) {
           List<?> part = (List<?>) each;
           Object key = Objects.requireNonNull(part.get(1));
-          if (part.get(0).equals(new Keyword("w"))) {
+          if (part.get(0).equals(new EdnKeyword("w"))) {
             next.put(key, Objects.requireNonNull(part.get(2)));
           } else if (told && !Objects.equals(next.get(key), part.get(2))) {
             return Set.of();

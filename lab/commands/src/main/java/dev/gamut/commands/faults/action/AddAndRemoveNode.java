@@ -1,15 +1,15 @@
 package dev.gamut.commands.faults.action;
 
 import dev.gamut.cli.local.LocalNode;
-import dev.gamut.commands.faults.Action;
-import dev.gamut.commands.faults.Cli;
+import dev.gamut.commands.faults.FaultTestAction;
+import dev.gamut.commands.faults.FaultTestCliRunner;
+import dev.gamut.commands.faults.FaultTestCluster;
 import dev.gamut.commands.faults.Round;
-import dev.gamut.commands.faults.TestCluster;
 import java.io.IOException;
 import java.util.random.RandomGenerator;
 
 /// Adds a node to a site, then drains and removes one of the two nodes of that site.
-public final class AddAndRemoveNode implements Action {
+public final class AddAndRemoveNode implements FaultTestAction {
   private static final int OVERLAP_MILLIS_MAX = 3_000;
 
   @Override
@@ -25,7 +25,7 @@ public final class AddAndRemoveNode implements Action {
   @Override
   public void perform(Round round, RandomGenerator random)
       throws IOException, InterruptedException {
-    TestCluster cluster = round.cluster();
+    FaultTestCluster cluster = round.cluster();
     round.report("adding a node");
     round.cli().succeed("up", "--nodes", Integer.toString(cluster.local().nodes().size() + 1));
     cluster.refresh();
@@ -43,7 +43,8 @@ public final class AddAndRemoveNode implements Action {
     cluster.refresh();
   }
 
-  private static void remove(Cli cli, String node) throws IOException, InterruptedException {
+  private static void remove(FaultTestCliRunner cli, String node)
+      throws IOException, InterruptedException {
     cli.succeed("node", "drain", node);
     cli.succeed("node", "remove", node);
   }

@@ -1,12 +1,12 @@
 package dev.gamut.commands.faults.action;
 
-import dev.gamut.commands.faults.Action;
+import dev.gamut.commands.faults.FaultTestAction;
 import dev.gamut.commands.faults.Round;
 import java.io.IOException;
 import java.util.random.RandomGenerator;
 
 /// Converts a leaderless table to consensus, to multi-leader, to consensus, and back to leaderless.
-public record MigrateStrategies(String name, String table) implements Action {
+public record MigrateStrategies(String name, String table) implements FaultTestAction {
   private static final String CONSENSUS = "--strategy consensus --replicas 3 --siblings latest";
   private static final int MULTI_LEADER_MILLIS_MAX = 3_000;
 

@@ -2,7 +2,7 @@ package dev.gamut.commands.faults.action;
 
 import dev.gamut.cli.local.LocalCluster;
 import dev.gamut.cli.local.LocalNode;
-import dev.gamut.commands.faults.Action;
+import dev.gamut.commands.faults.FaultTestAction;
 import dev.gamut.commands.faults.Round;
 import dev.gamut.server.config.SiteLinksFile;
 import java.io.IOException;
@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /// Takes a node out of service for a random time, and brings it back with its data.
-public final class NodeOutage implements Action {
+public final class NodeOutage implements FaultTestAction {
   private final String name;
   private final Step begin;
   private final Step end;

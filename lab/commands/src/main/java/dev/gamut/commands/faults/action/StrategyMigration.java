@@ -1,6 +1,6 @@
 package dev.gamut.commands.faults.action;
 
-import dev.gamut.commands.faults.Cli;
+import dev.gamut.commands.faults.FaultTestCliRunner;
 import dev.gamut.commands.faults.Round;
 import dev.gamut.commands.faults.workload.Workload;
 import dev.gamut.model.Table;
@@ -39,7 +39,7 @@ final class StrategyMigration {
     long deadline = System.nanoTime() + round.cli().taskTimeout().toNanos();
     boolean mayHaveStarted = false;
     while (true) {
-      Cli.Result result = round.cli().run(List.of(command.split(" ", -1)));
+      FaultTestCliRunner.Result result = round.cli().run(List.of(command.split(" ", -1)));
       mayHaveStarted |= result.isTransient();
       if (!result.isSuccess() && !mayHaveStarted) {
         throw result.failure();

@@ -1,13 +1,13 @@
 package dev.gamut.commands.faults.action;
 
 import dev.gamut.cli.local.LocalNode;
-import dev.gamut.commands.faults.Action;
+import dev.gamut.commands.faults.FaultTestAction;
 import dev.gamut.commands.faults.Round;
 import java.io.IOException;
 import java.util.random.RandomGenerator;
 
 /// Restarts a node with an empty data directory, as after a disk replacement.
-public final class WipeNode implements Action {
+public final class WipeNode implements FaultTestAction {
   @Override
   public String name() {
     return "wipe";

@@ -12,7 +12,7 @@ import dev.gamut.api.v1.TransactRequest;
 import dev.gamut.api.v1.UpdateRequest;
 import dev.gamut.api.v1.Value;
 import dev.gamut.base.Json;
-import dev.gamut.commands.faults.client.Response.Outcome;
+import dev.gamut.commands.faults.client.FaultTestResponse.Outcome;
 import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import java.util.function.Function;
@@ -20,16 +20,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// gRPC through the generated stubs, with the `operation_id` field.
-final class GrpcApi implements Api, AutoCloseable {
+final class GrpcApi implements FaultTestApi, AutoCloseable {
   private static final Metadata.Key<String> OUTCOME = GrpcStubs.metadata("gamut-outcome");
   private static final Metadata.Key<String> CODE = GrpcStubs.metadata("gamut-code");
 
-  private final Supplier<Endpoint> nodes;
-  private final @Nullable Login login;
+  private final Supplier<NodeClientPorts> nodes;
+  private final @Nullable FaultTestCredentials login;
   private final GrpcStubs stubs;
 
   /// @param nodes chooses the node for each attempt
-  GrpcApi(Supplier<Endpoint> nodes, @Nullable Login login) {
+  GrpcApi(Supplier<NodeClientPorts> nodes, @Nullable FaultTestCredentials login) {
     this.nodes = nodes;
     this.login = login;
     stubs = new GrpcStubs(login);
@@ -41,39 +41,39 @@ final class GrpcApi implements Api, AutoCloseable {
   }
 
   @Override
-  public Response write(Request request) throws InterruptedException {
+  public FaultTestResponse write(Request request) throws InterruptedException {
     OperationId.Builder id =
         OperationId.newBuilder().setClient(request.client()).setSequence(request.sequence());
-    Step.Put put = request.plainPut();
+    FaultTestWrite.Put put = request.plainPut();
     TransactRequest.Builder transaction = TransactRequest.newBuilder().setOperationId(id);
     request.steps().forEach(step -> transaction.addItems(part(step)));
     return call(
         stub ->
-            Response.found(
+            FaultTestResponse.found(
                 put == null
                     ? stub.transact(transaction.build()).getVersion()
                     : stub.put(put(put).setOperationId(id).build()).getVersion()));
   }
 
-  private static TransactRequest.Part.Builder part(Step step) {
+  private static TransactRequest.Part.Builder part(FaultTestWrite step) {
     TransactRequest.Part.Builder part = TransactRequest.Part.newBuilder();
     UpdateRequest.Builder update =
         UpdateRequest.newBuilder().setTable(step.table()).setKey(key(step.key()));
     return switch (step) {
-      case Step.Add add -> {
+      case FaultTestWrite.Add add -> {
         String amount = Long.toString(add.amount());
         update.addStepsBuilder().setAdd(Addition.newBuilder().setAmount(amount).setAtLeast("0"));
         yield part.setUpdate(update);
       }
-      case Step.Append append -> {
+      case FaultTestWrite.Append append -> {
         update.addStepsBuilder().setField("ids").setAppend(Json.write(append.element()));
         yield part.setUpdate(update.setInitial("{}"));
       }
-      case Step.Put put -> part.setPut(put(put));
+      case FaultTestWrite.Put put -> part.setPut(put(put));
     };
   }
 
-  private static PutRequest.Builder put(Step.Put put) {
+  private static PutRequest.Builder put(FaultTestWrite.Put put) {
     return PutRequest.newBuilder()
         .setTable(put.table())
         .setKey(key(put.key()))
@@ -90,23 +90,24 @@ final class GrpcApi implements Api, AutoCloseable {
   }
 
   @Override
-  public Response read(String table, String key) throws InterruptedException {
+  public FaultTestResponse read(String table, String key) throws InterruptedException {
     GetRequest request =
         GetRequest.newBuilder().setTable(table).setKey(key(key)).setLevel("linearizable").build();
     return call(stub -> found(stub.get(request)));
   }
 
-  private static Response found(GetResponse response) {
+  private static FaultTestResponse found(GetResponse response) {
     if (!response.hasItem()) {
-      return Response.found(null);
+      return FaultTestResponse.found(null);
     }
     Value value = response.getItem().getValue();
-    return Response.found(
+    return FaultTestResponse.found(
         value.hasDocument() ? value.getDocument() : value.getBytes().toStringUtf8());
   }
 
   /// Only the trailers prove that a call had no effect; the library creates statuses without them.
-  private Response call(Function<GamutBlockingStub, Response> call) throws InterruptedException {
+  private FaultTestResponse call(Function<GamutBlockingStub, FaultTestResponse> call)
+      throws InterruptedException {
     try {
       return call.apply(stubs.to(nodes.get().httpUrl(login), TIMEOUT));
     } catch (StatusRuntimeException e) {
@@ -116,10 +117,11 @@ final class GrpcApi implements Api, AutoCloseable {
       Metadata trailers = e.getTrailers();
       String code = trailers == null ? null : trailers.get(CODE);
       if (trailers == null || code == null) {
-        return Response.unknown(e.getMessage());
+        return FaultTestResponse.unknown(e.getMessage());
       }
       boolean isRejected = "refused".equals(trailers.get(OUTCOME));
-      return new Response(isRejected ? Outcome.REJECTED : Outcome.UNKNOWN, code, e.getMessage());
+      return new FaultTestResponse(
+          isRejected ? Outcome.REJECTED : Outcome.UNKNOWN, code, e.getMessage());
     }
   }
 

@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
 
 /// The gRPC connections of one user. Thread-safe.
 public final class GrpcStubs implements AutoCloseable {
-  private final @Nullable Login login;
+  private final @Nullable FaultTestCredentials login;
   private final ClientFactory connections;
   private final Map<String, GamutBlockingStub> stubs = new ConcurrentHashMap<>();
 
   /// @param login null for a cluster without TLS
-  public GrpcStubs(@Nullable Login login) {
+  public GrpcStubs(@Nullable FaultTestCredentials login) {
     this.login = login;
     ClientFactoryBuilder builder = ClientFactory.builder().workerGroup(1);
     if (login != null) {

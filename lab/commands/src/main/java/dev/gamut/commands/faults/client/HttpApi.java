@@ -2,7 +2,7 @@ package dev.gamut.commands.faults.client;
 
 import dev.gamut.base.Json;
 import dev.gamut.base.JsonFields;
-import dev.gamut.commands.faults.client.Response.Outcome;
+import dev.gamut.commands.faults.client.FaultTestResponse.Outcome;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
@@ -18,15 +18,15 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /// HTTP and JSON, with the `Gamut-Operation-Id` header.
-final class HttpApi implements Api, AutoCloseable {
+final class HttpApi implements FaultTestApi, AutoCloseable {
   private static final long CLIENT_LIFETIME_MILLIS = 3_600_000;
 
-  private final Supplier<Endpoint> nodes;
-  private final @Nullable Login login;
+  private final Supplier<NodeClientPorts> nodes;
+  private final @Nullable FaultTestCredentials login;
   private final HttpClient http;
 
   /// @param nodes chooses the node for each attempt
-  HttpApi(Supplier<Endpoint> nodes, @Nullable Login login) {
+  HttpApi(Supplier<NodeClientPorts> nodes, @Nullable FaultTestCredentials login) {
     this.nodes = nodes;
     this.login = login;
     HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
@@ -39,17 +39,18 @@ final class HttpApi implements Api, AutoCloseable {
   }
 
   /// Requests a client id, which is the text of a successful response.
-  Response grantClient() throws InterruptedException {
-    Response response =
+  FaultTestResponse grantClient() throws InterruptedException {
+    FaultTestResponse response =
         send(to("/clients?lifetimeMillis=" + CLIENT_LIFETIME_MILLIS).POST(BodyPublishers.noBody()));
     return response.isAcknowledged()
-        ? Response.found(JsonMapper.shared().readTree(response.text()).path("client").asString())
+        ? FaultTestResponse.found(
+            JsonMapper.shared().readTree(response.text()).path("client").asString())
         : response;
   }
 
   @Override
-  public Response write(Request request) throws InterruptedException {
-    Step.Put put = request.plainPut();
+  public FaultTestResponse write(Request request) throws InterruptedException {
+    FaultTestWrite.Put put = request.plainPut();
     List<Map<String, Object>> items = request.steps().stream().map(HttpApi::item).toList();
     HttpRequest.Builder builder =
         put == null
@@ -58,15 +59,16 @@ final class HttpApi implements Api, AutoCloseable {
     return send(builder.header("Gamut-Operation-Id", request.operationId()));
   }
 
-  private static Map<String, Object> item(Step step) {
+  private static Map<String, Object> item(FaultTestWrite step) {
     Map<String, Object> item = JsonFields.of("table", step.table(), "key", step.key());
     switch (step) {
-      case Step.Add add -> item.put("change", JsonFields.of("add", add.amount(), "atLeast", 0));
-      case Step.Append append -> {
+      case FaultTestWrite.Add add ->
+          item.put("change", JsonFields.of("add", add.amount(), "atLeast", 0));
+      case FaultTestWrite.Append append -> {
         Object change = JsonFields.of("append", "ids", "value", append.element());
         item.put("change", JsonFields.of("steps", List.of(change), "initial", Map.of()));
       }
-      case Step.Put put -> item.put("text", put.text());
+      case FaultTestWrite.Put put -> item.put("text", put.text());
     }
     return item;
   }
@@ -77,9 +79,9 @@ final class HttpApi implements Api, AutoCloseable {
   }
 
   @Override
-  public Response read(String table, String key) throws InterruptedException {
-    Response response = send(to(path(table, key) + "?level=linearizable"));
-    return response.code().equals("not_found") ? Response.found(null) : response;
+  public FaultTestResponse read(String table, String key) throws InterruptedException {
+    FaultTestResponse response = send(to(path(table, key) + "?level=linearizable"));
+    return response.code().equals("not_found") ? FaultTestResponse.found(null) : response;
   }
 
   private static String path(String table, String key) {
@@ -94,23 +96,24 @@ final class HttpApi implements Api, AutoCloseable {
     return login == null ? request : request.header("Authorization", "Bearer " + login.token());
   }
 
-  private Response send(HttpRequest.Builder request) throws InterruptedException {
+  private FaultTestResponse send(HttpRequest.Builder request) throws InterruptedException {
     HttpResponse<String> response;
     try {
       response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
     } catch (ConnectException e) {
-      return Response.rejected("unavailable", e.toString());
+      return FaultTestResponse.rejected("unavailable", e.toString());
     } catch (IOException e) {
-      return Response.unknown(e.toString());
+      return FaultTestResponse.unknown(e.toString());
     }
     if (response.statusCode() / 100 == 2) {
-      return Response.found(response.body());
+      return FaultTestResponse.found(response.body());
     }
     if (!response.body().startsWith("{")) {
-      return new Response(Outcome.UNKNOWN, "HTTP " + response.statusCode(), response.body());
+      return new FaultTestResponse(
+          Outcome.UNKNOWN, "HTTP " + response.statusCode(), response.body());
     }
     JsonNode error = JsonMapper.shared().readTree(response.body());
-    return new Response(
+    return new FaultTestResponse(
         error.path("outcome").asString().equals("refused") ? Outcome.REJECTED : Outcome.UNKNOWN,
         error.path("code").asString(),
         error.path("reason").asString());

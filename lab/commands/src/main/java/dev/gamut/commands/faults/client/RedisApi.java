@@ -3,7 +3,7 @@ package dev.gamut.commands.faults.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.gamut.base.Invariant;
-import dev.gamut.commands.faults.client.Response.Outcome;
+import dev.gamut.commands.faults.client.FaultTestResponse.Outcome;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -18,8 +18,8 @@ import javax.net.SocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /// The Redis protocol (RESP2), with a connection for each command. A transaction is a Lua script,
-/// and is limited to one table and to [Step.Add] and [Step.Put].
-final class RedisApi implements Api {
+/// and is limited to one table and to [FaultTestWrite.Add] and [FaultTestWrite.Put].
+final class RedisApi implements FaultTestApi {
   /// The protocol has no operation ids, so the script stores its result under `KEYS[1]` and returns
   /// that to a retry, as Redis applications do. Step `i` has `KEYS[i + 1]`, and its command and
   /// argument in `ARGV[2i - 1]` and `ARGV[2i]`.
@@ -41,15 +41,18 @@ final class RedisApi implements Api {
       return result
       """;
 
-  private final Supplier<Endpoint> nodes;
+  private final Supplier<NodeClientPorts> nodes;
   private final List<String> databases;
-  private final @Nullable Login login;
+  private final @Nullable FaultTestCredentials login;
   private final Duration timeout;
 
   /// @param nodes chooses the node for each attempt
   /// @param databases the tables that `SELECT` chooses from
   RedisApi(
-      Supplier<Endpoint> nodes, List<String> databases, @Nullable Login login, Duration timeout) {
+      Supplier<NodeClientPorts> nodes,
+      List<String> databases,
+      @Nullable FaultTestCredentials login,
+      Duration timeout) {
     this.timeout = timeout;
     this.nodes = nodes;
     this.login = login;
@@ -62,29 +65,30 @@ final class RedisApi implements Api {
   }
 
   @Override
-  public Response write(Request request) {
-    Step.Put put = request.plainPut();
+  public FaultTestResponse write(Request request) {
+    FaultTestWrite.Put put = request.plainPut();
     if (put != null) {
       return send(put.table(), List.of("SET", put.key(), put.text()));
     }
-    List<Step> steps = request.steps();
+    List<FaultTestWrite> steps = request.steps();
     String table = steps.getFirst().table();
     List<String> command = new ArrayList<>(List.of("EVAL", TRANSACTION));
     command.add(Integer.toString(steps.size() + 1));
     command.add("result-" + request.operationId());
     steps.forEach(step -> command.add(step.key()));
-    for (Step step : steps) {
+    for (FaultTestWrite step : steps) {
       Invariant.require(step.table().equals(table), "a script uses one table: %s", steps);
       command.addAll(
           switch (step) {
-            case Step.Add add -> List.of("INCRBY", Long.toString(add.amount()));
-            case Step.Put text -> List.of("SET", text.text());
-            case Step.Append _ -> throw new IllegalArgumentException("Redis cannot " + step);
+            case FaultTestWrite.Add add -> List.of("INCRBY", Long.toString(add.amount()));
+            case FaultTestWrite.Put text -> List.of("SET", text.text());
+            case FaultTestWrite.Append _ ->
+                throw new IllegalArgumentException("Redis cannot " + step);
           });
     }
-    Response response = send(table, command);
-    return response.equals(Response.found("rejected"))
-        ? Response.rejected("condition_not_met", "a number would be negative")
+    FaultTestResponse response = send(table, command);
+    return response.equals(FaultTestResponse.found("rejected"))
+        ? FaultTestResponse.rejected("condition_not_met", "a number would be negative")
         : response;
   }
 
@@ -94,33 +98,33 @@ final class RedisApi implements Api {
   }
 
   @Override
-  public Response read(String table, String key) {
+  public FaultTestResponse read(String table, String key) {
     return send(table, List.of("GET", key));
   }
 
-  Response send(String table, List<String> command) {
+  FaultTestResponse send(String table, List<String> command) {
     List<List<String>> commands = new ArrayList<>();
     if (login != null) {
       commands.add(List.of("AUTH", login.token()));
     }
     commands.add(List.of("SELECT", Integer.toString(databases.indexOf(table))));
     commands.add(command);
-    Endpoint node = nodes.get();
+    NodeClientPorts node = nodes.get();
     SocketFactory sockets =
         login == null ? SocketFactory.getDefault() : login.tls().getSocketFactory();
     try (Socket socket = sockets.createSocket(node.host(), node.redisPort())) {
       socket.setSoTimeout((int) timeout.toMillis());
       InputStream in = new BufferedInputStream(socket.getInputStream());
-      Response response = Response.OK;
+      FaultTestResponse response = FaultTestResponse.OK;
       for (int i = 0; i < commands.size() && response.isAcknowledged(); i++) {
         socket.getOutputStream().write(encode(commands.get(i)).getBytes(UTF_8));
         response = decode(in);
       }
       return response;
     } catch (ConnectException e) {
-      return Response.rejected("unavailable", e.toString());
+      return FaultTestResponse.rejected("unavailable", e.toString());
     } catch (IOException e) {
-      return Response.unknown(e.toString());
+      return FaultTestResponse.unknown(e.toString());
     }
   }
 
@@ -134,24 +138,26 @@ final class RedisApi implements Api {
   }
 
   /// The workloads store no line breaks, so a bulk string is a single line.
-  private static Response decode(InputStream in) throws IOException {
+  private static FaultTestResponse decode(InputStream in) throws IOException {
     String line = line(in);
     if (line.startsWith("-TRYAGAIN")) {
-      return Response.rejected("unavailable", line);
+      return FaultTestResponse.rejected("unavailable", line);
     }
     if (line.startsWith("-UNKNOWN")) {
-      return Response.unknown(line);
+      return FaultTestResponse.unknown(line);
     }
     if (line.equals("*-1")) {
-      return Response.found(null);
+      return FaultTestResponse.found(null);
     }
     if (line.startsWith(":")) {
-      return Response.found(line.substring(1));
+      return FaultTestResponse.found(line.substring(1));
     }
     if (line.startsWith("$")) {
-      return Response.found(line.equals("$-1") ? null : line(in));
+      return FaultTestResponse.found(line.equals("$-1") ? null : line(in));
     }
-    return line.startsWith("+") ? Response.OK : new Response(Outcome.UNKNOWN, "error", line);
+    return line.startsWith("+")
+        ? FaultTestResponse.OK
+        : new FaultTestResponse(Outcome.UNKNOWN, "error", line);
   }
 
   private static String line(InputStream in) throws IOException {

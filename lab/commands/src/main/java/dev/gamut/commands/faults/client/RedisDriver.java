@@ -1,10 +1,10 @@
 package dev.gamut.commands.faults.client;
 
+import dev.gamut.contract.driver.ContractResult;
+import dev.gamut.contract.driver.ContractStatus;
 import dev.gamut.contract.driver.Driver;
 import dev.gamut.contract.driver.Request;
-import dev.gamut.contract.driver.Result;
-import dev.gamut.contract.driver.Status;
-import dev.gamut.contract.history.Settings;
+import dev.gamut.contract.history.ContractTableSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +24,8 @@ public final class RedisDriver implements Driver {
   private final RedisApi redis;
 
   /// @param other a driver for the same node
-  public RedisDriver(Driver other, Endpoint node, @Nullable Login login, Duration deadline) {
+  public RedisDriver(
+      Driver other, NodeClientPorts node, @Nullable FaultTestCredentials login, Duration deadline) {
     this.other = other;
     redis = new RedisApi(() -> node, List.of(TABLE), login, deadline);
   }
@@ -40,15 +41,15 @@ public final class RedisDriver implements Driver {
   }
 
   @Override
-  public Result call(Request request) {
+  public ContractResult call(Request request) {
     return switch (request) {
       case Request.Read read
           when read.keys().isEmpty() && read.path() != Request.Path.LOST_VALUES ->
-          Result.UNSUPPORTED;
+          ContractResult.UNSUPPORTED;
       case Request.Read read when isPlainGet(read) -> get(read.keys().getFirst());
       case Request.Write write when isPlainPut(write) -> set(write.mutations().getFirst());
-      case Request.Command command when !new Settings(command.options()).isOrdered() ->
-          Result.UNSUPPORTED;
+      case Request.Command command when !new ContractTableSettings(command.options()).isOrdered() ->
+          ContractResult.UNSUPPORTED;
       default -> other.call(request);
     };
   }
@@ -68,30 +69,34 @@ public final class RedisDriver implements Driver {
         && first.guard() == Request.Guard.NONE;
   }
 
-  private Result get(String key) {
-    Response response = redis.read(TABLE, key);
+  private ContractResult get(String key) {
+    FaultTestResponse response = redis.read(TABLE, key);
     if (!response.isAcknowledged()) {
-      return Result.of(Status.UNAVAILABLE, "GET was " + response);
+      return ContractResult.of(ContractStatus.UNAVAILABLE, "GET was " + response);
     }
     return found(key, response.text());
   }
 
-  private Result set(Request.Mutation put) {
+  private ContractResult set(Request.Mutation put) {
     List<String> command = new ArrayList<>(List.of("SET", put.key(), put.value()));
     if (put.ttlMillis() > 0) {
       command.addAll(List.of("PX", Long.toString(put.ttlMillis())));
     }
-    Response response = redis.send(TABLE, command);
+    FaultTestResponse response = redis.send(TABLE, command);
     if (response.isAcknowledged()) {
       return found(put.key(), "");
     }
-    return Result.of(
-        response.outcome() == Response.Outcome.UNKNOWN ? Status.UNKNOWN : Status.UNAVAILABLE,
+    return ContractResult.of(
+        response.outcome() == FaultTestResponse.Outcome.UNKNOWN
+            ? ContractStatus.UNKNOWN
+            : ContractStatus.UNAVAILABLE,
         "SET was " + response);
   }
 
-  private static Result found(String key, @Nullable String text) {
-    List<Result.Value> values = text == null ? List.of() : List.of(new Result.Value(text, ""));
-    return Result.ok(List.of(new Result.Item(key, Status.OK, values, "", null)), "");
+  private static ContractResult found(String key, @Nullable String text) {
+    List<ContractResult.Value> values =
+        text == null ? List.of() : List.of(new ContractResult.Value(text, ""));
+    return ContractResult.ok(
+        List.of(new ContractResult.Item(key, ContractStatus.OK, values, "", null)), "");
   }
 }

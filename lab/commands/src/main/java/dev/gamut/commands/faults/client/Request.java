@@ -6,13 +6,13 @@ import org.jspecify.annotations.Nullable;
 /// A plain put or a transaction, with its operation id.
 ///
 /// @param client the client id that the cluster granted
-public record Request(String client, long sequence, List<Step> steps) {
+public record Request(String client, long sequence, List<FaultTestWrite> steps) {
   public Request {
     steps = List.copyOf(steps);
   }
 
   /// Returns a different request with the same operation id.
-  public Request reusedFor(List<Step> other) {
+  public Request reusedFor(List<FaultTestWrite> other) {
     return new Request(client, sequence, other);
   }
 
@@ -21,7 +21,7 @@ public record Request(String client, long sequence, List<Step> steps) {
   }
 
   /// Returns the only step of a plain put, or null for a transaction.
-  Step.@Nullable Put plainPut() {
-    return steps.size() == 1 && steps.getFirst() instanceof Step.Put put ? put : null;
+  FaultTestWrite.@Nullable Put plainPut() {
+    return steps.size() == 1 && steps.getFirst() instanceof FaultTestWrite.Put put ? put : null;
   }
 }

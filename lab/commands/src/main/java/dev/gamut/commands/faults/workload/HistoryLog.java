@@ -2,8 +2,8 @@ package dev.gamut.commands.faults.workload;
 
 import dev.gamut.base.Json;
 import dev.gamut.base.JsonFields;
-import dev.gamut.commands.faults.client.Response;
-import dev.gamut.commands.faults.client.Response.Outcome;
+import dev.gamut.commands.faults.client.FaultTestResponse;
+import dev.gamut.commands.faults.client.FaultTestResponse.Outcome;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +35,7 @@ final class HistoryLog {
   }
 
   /// A process whose operation may still be applied is not used again.
-  synchronized void complete(Call call, Response response, @Nullable Object value) {
+  synchronized void complete(Call call, FaultTestResponse response, @Nullable Object value) {
     String type =
         switch (response.outcome()) {
           case ACKNOWLEDGED -> "ok";

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /// An application that uses the cluster for one round, and knows what its tables must contain.
-/// Implementations are thread-safe, and report violations to [Findings].
+/// Implementations are thread-safe, and report violations to [FaultTestFindings].
 public interface Workload {
   /// A user of the application, which runs in a thread of its own.
   ///
@@ -46,7 +46,7 @@ public interface Workload {
   }
 
   /// Checks the tables at the end of a round, or a restored backup.
-  void verify(Contents contents);
+  void verify(FaultTestTableContents contents);
 
   /// Saves the history in a directory and runs the checker on it, after all users have stopped.
   void checkHistory(Path directory)

@@ -1,24 +1,24 @@
 package dev.gamut.commands.verify.driver;
 
+import dev.gamut.contract.driver.ContractResult;
+import dev.gamut.contract.driver.ContractStatus;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Request.Read;
-import dev.gamut.contract.driver.Result;
-import dev.gamut.contract.driver.Status;
 
 /// Ends a driver's call with a status other than success.
 final class CallFailure extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  private final Status status;
+  private final ContractStatus status;
 
-  CallFailure(Status status, String message) {
+  CallFailure(ContractStatus status, String message) {
     super(message, null, false, false);
     this.status = status;
   }
 
   /// Returns the failure of a request that the interface cannot express.
   static CallFailure unsupported() {
-    return new CallFailure(Status.UNSUPPORTED, "");
+    return new CallFailure(ContractStatus.UNSUPPORTED, "");
   }
 
   static void requireSupported(boolean isSupported) {
@@ -28,26 +28,27 @@ final class CallFailure extends RuntimeException {
   }
 
   /// Interprets an outcome and error code as `docs/reference/errors.md` specifies.
-  static Status statusOf(String outcome, String code) {
+  static ContractStatus statusOf(String outcome, String code) {
     if (!outcome.equals("refused")) {
-      return Status.UNKNOWN;
+      return ContractStatus.UNKNOWN;
     }
     return switch (code) {
-      case "condition_not_met", "lock_held", "claim_gone" -> Status.CONDITION_FAILED;
-      case "fenced" -> Status.FENCED;
-      case "no_such_table" -> Status.NO_TABLE;
-      case "unavailable", "read_only", "body_timeout" -> Status.UNAVAILABLE;
-      case "transaction_conflict" -> Status.CONFLICT;
-      case "overloaded" -> Status.OVERLOADED;
-      case "changes_gone" -> Status.GONE;
-      case "forbidden" -> Status.FORBIDDEN;
-      default -> Status.REJECTED;
+      case "condition_not_met", "lock_held", "claim_gone" -> ContractStatus.CONDITION_FAILED;
+      case "fenced" -> ContractStatus.FENCED;
+      case "no_such_table" -> ContractStatus.NO_TABLE;
+      case "unavailable", "read_only", "body_timeout" -> ContractStatus.UNAVAILABLE;
+      case "transaction_conflict" -> ContractStatus.CONFLICT;
+      case "overloaded" -> ContractStatus.OVERLOADED;
+      case "changes_gone" -> ContractStatus.GONE;
+      case "forbidden" -> ContractStatus.FORBIDDEN;
+      default -> ContractStatus.REJECTED;
     };
   }
 
   /// Returns the result of the request. A read has no unknown outcome.
-  Result resultOf(Request request) {
-    boolean isUnanswered = status == Status.UNKNOWN && request instanceof Read;
-    return Result.of(isUnanswered ? Status.UNAVAILABLE : status, String.valueOf(getMessage()));
+  ContractResult resultOf(Request request) {
+    boolean isUnanswered = status == ContractStatus.UNKNOWN && request instanceof Read;
+    return ContractResult.of(
+        isUnanswered ? ContractStatus.UNAVAILABLE : status, String.valueOf(getMessage()));
   }
 }

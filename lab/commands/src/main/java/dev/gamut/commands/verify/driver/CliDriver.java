@@ -2,6 +2,8 @@ package dev.gamut.commands.verify.driver;
 
 import static dev.gamut.commands.verify.driver.CallFailure.requireSupported;
 
+import dev.gamut.contract.driver.ContractResult;
+import dev.gamut.contract.driver.ContractStatus;
 import dev.gamut.contract.driver.Driver;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Request.Action;
@@ -9,8 +11,6 @@ import dev.gamut.contract.driver.Request.Form;
 import dev.gamut.contract.driver.Request.Mutation;
 import dev.gamut.contract.driver.Request.Read;
 import dev.gamut.contract.driver.Request.Write;
-import dev.gamut.contract.driver.Result;
-import dev.gamut.contract.driver.Status;
 import dev.gamut.model.TableOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -51,7 +51,7 @@ final class CliDriver implements Driver {
   }
 
   @Override
-  public Result call(Request request) {
+  public ContractResult call(Request request) {
     try {
       return switch (request) {
         case Read read when read.path() == Request.Path.SNAPSHOT -> snapshots().read(read);
@@ -61,7 +61,7 @@ final class CliDriver implements Driver {
         case Write write when write.form() == Form.TRANSACTION -> result(write, transact(write));
         case Write write -> result(write, run(write(write)));
         case Request.Command command -> result(command, run(command(command)));
-        default -> Result.UNSUPPORTED;
+        default -> ContractResult.UNSUPPORTED;
       };
     } catch (CallFailure failure) {
       return failure.resultOf(request);
@@ -80,43 +80,48 @@ final class CliDriver implements Driver {
   }
 
   /// `gamut watch` does not report that it has caught up, so Java continues from its position.
-  private Result watch(Read read) {
+  private ContractResult watch(Read read) {
     String from = read.argument().isEmpty() ? "start" : read.argument();
     CliRun run = run(List.of("watch", read.table(), "--from=" + from, "--wait=200ms"));
     String position = run.reported("position").orElseThrow(run::failure);
-    Result rest = java.call(new Read(read.table(), read.path(), List.of(), position, "", 0, null));
+    ContractResult rest =
+        java.call(new Read(read.table(), read.path(), List.of(), position, "", 0, null));
     return rest.isOk()
-        ? Result.ok(
-            Stream.concat(run.lines().stream().map(Items::row), rest.items().stream()).toList(),
+        ? ContractResult.ok(
+            Stream.concat(run.lines().stream().map(DriverItemConverter::row), rest.items().stream())
+                .toList(),
             rest.token())
         : rest;
   }
 
-  private Result lostValues(Read read) {
+  private ContractResult lostValues(Read read) {
     List<JsonNode> lines =
         run(List.of(read.argument(), read.table(), "--limit=1000")).requireSuccess();
     return lines.stream().allMatch(line -> line.has("key"))
-        ? Result.ok(lines.stream().map(Items::lost).toList(), "")
-        : Result.of(Status.UNAVAILABLE, "the list is incomplete");
+        ? ContractResult.ok(lines.stream().map(DriverItemConverter::lost).toList(), "")
+        : ContractResult.of(ContractStatus.UNAVAILABLE, "the list is incomplete");
   }
 
-  private static Result result(Request request, CliRun run) {
-    Result result =
-        run.status() == Status.OK ? success(request, run) : run.failure().resultOf(request);
+  private static ContractResult result(Request request, CliRun run) {
+    ContractResult result =
+        run.status() == ContractStatus.OK ? success(request, run) : run.failure().resultOf(request);
     return result.inSession(run.session());
   }
 
-  private static Result success(Request request, CliRun run) {
+  private static ContractResult success(Request request, CliRun run) {
     List<JsonNode> lines = run.lines();
     return switch (request) {
       case Request.Command _ -> run.confirmation();
       case Read read when read.path() == Request.Path.COUNT ->
-          Result.ok(List.of(), Items.text(lines.getFirst(), "items"));
-      case Read _ -> Result.ok(lines.stream().map(Items::row).toList(), "");
+          ContractResult.ok(List.of(), DriverItemConverter.text(lines.getFirst(), "items"));
+      case Read _ -> ContractResult.ok(lines.stream().map(DriverItemConverter::row).toList(), "");
       case Write write when write.form() == Form.SINGLE ->
-          Result.ok(
-              List.of(Items.written(write.mutations().getFirst().key(), lines.getFirst())), "");
-      default -> Result.ok(List.of(), "");
+          ContractResult.ok(
+              List.of(
+                  DriverItemConverter.written(
+                      write.mutations().getFirst().key(), lines.getFirst())),
+              "");
+      default -> ContractResult.ok(List.of(), "");
     };
   }
 
@@ -191,7 +196,10 @@ final class CliDriver implements Driver {
     try {
       Path file = Files.createTempFile("gamut-transaction-", ".json");
       try {
-        return run(List.of("transaction", Files.writeString(file, Items.body(write)).toString()));
+        return run(
+            List.of(
+                "transaction",
+                Files.writeString(file, DriverItemConverter.body(write)).toString()));
       } finally {
         Files.delete(file);
       }

@@ -3,8 +3,8 @@ package dev.gamut.commands.verify.driver;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.Main;
-import dev.gamut.contract.driver.Result;
-import dev.gamut.contract.driver.Status;
+import dev.gamut.contract.driver.ContractResult;
+import dev.gamut.contract.driver.ContractStatus;
 import dev.gamut.model.Refusal;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -63,7 +63,7 @@ record CliRun(int exit, String out, String err, @Nullable Refusal refusal) {
   Optional<String> reported(String field) {
     return err.lines()
         .filter(line -> line.startsWith("{\"" + field + "\""))
-        .map(line -> Items.text(JsonMapper.shared().readTree(line), field))
+        .map(line -> DriverItemConverter.text(JsonMapper.shared().readTree(line), field))
         .findFirst();
   }
 
@@ -73,15 +73,15 @@ record CliRun(int exit, String out, String err, @Nullable Refusal refusal) {
 
   /// Returns the output of a command that has succeeded.
   List<JsonNode> requireSuccess() {
-    if (status() != Status.OK) {
+    if (status() != ContractStatus.OK) {
       throw failure();
     }
     return lines();
   }
 
   /// Returns the result of an administrative command that has succeeded.
-  Result confirmation() {
-    return Result.confirmed(
+  ContractResult confirmation() {
+    return ContractResult.confirmed(
         lines().stream()
             .flatMap(line -> line.path("unreachableNodes").valueStream())
             .map(JsonNode::asString)
@@ -90,23 +90,27 @@ record CliRun(int exit, String out, String err, @Nullable Refusal refusal) {
   }
 
   /// Interprets the exit code. A `get` that found nothing has succeeded.
-  Status status() {
+  ContractStatus status() {
     String error = error();
     if (exit == ExitCode.DONE.code() || error.matches("item .* not found in table .*")) {
-      return Status.OK;
+      return ContractStatus.OK;
     }
     if (exit == ExitCode.UNKNOWN.code()) {
-      return Status.UNKNOWN;
+      return ContractStatus.UNKNOWN;
     }
     if (refusal != null) {
       return CallFailure.statusOf(refusal.outcome(), refusal.label());
     }
     if (exit == ExitCode.UNAVAILABLE.code()) {
-      return error.startsWith("transaction aborted") ? Status.CONFLICT : Status.UNAVAILABLE;
+      return error.startsWith("transaction aborted")
+          ? ContractStatus.CONFLICT
+          : ContractStatus.UNAVAILABLE;
     }
     if (error.startsWith("condition failed")) {
-      return Status.CONDITION_FAILED;
+      return ContractStatus.CONDITION_FAILED;
     }
-    return error.matches("table \\S+ does not exist.*") ? Status.NO_TABLE : Status.REJECTED;
+    return error.matches("table \\S+ does not exist.*")
+        ? ContractStatus.NO_TABLE
+        : ContractStatus.REJECTED;
   }
 }

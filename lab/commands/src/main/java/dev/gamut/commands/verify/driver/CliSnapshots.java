@@ -1,8 +1,8 @@
 package dev.gamut.commands.verify.driver;
 
+import dev.gamut.contract.driver.ContractResult;
+import dev.gamut.contract.driver.ContractStatus;
 import dev.gamut.contract.driver.Request;
-import dev.gamut.contract.driver.Result;
-import dev.gamut.contract.driver.Status;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +28,7 @@ final class CliSnapshots {
   }
 
   /// Alternates between a backup and a query, unless the result must be retained.
-  Result read(Request.Read read) {
+  ContractResult read(Request.Read read) {
     int number = reads.getAndIncrement();
     if (read.argument().isEmpty() && number % 2 == 1) {
       return query(read.table());
@@ -40,23 +40,27 @@ final class CliSnapshots {
     List<JsonNode> rows =
         CliRun.of(List.of("backup", "cat", location, read.table()), List.of()).requireSuccess();
     boolean isRetained = !read.argument().isEmpty();
-    return Result.ok(rows.stream().map(Items::row).toList(), isRetained ? location : "");
+    return ContractResult.ok(
+        rows.stream().map(DriverItemConverter::row).toList(), isRetained ? location : "");
   }
 
-  private Result query(String table) {
-    Map<String, List<Result.Value>> siblings = new TreeMap<>();
+  private ContractResult query(String table) {
+    Map<String, List<ContractResult.Value>> siblings = new TreeMap<>();
     for (JsonNode row :
         CliRun.of(List.of("sql", "from \"" + table + "\""), connection).requireSuccess()) {
-      String key = Items.text(row, "_key");
+      String key = DriverItemConverter.text(row, "_key");
       String text =
           row.hasNonNull("value")
-              ? Items.text(row, "value")
+              ? DriverItemConverter.text(row, "value")
               : ((ObjectNode) row).removeNulls().without("_key").toString();
-      siblings.computeIfAbsent(key, _ -> new ArrayList<>()).add(new Result.Value(text, ""));
+      siblings.computeIfAbsent(key, _ -> new ArrayList<>()).add(new ContractResult.Value(text, ""));
     }
-    return Result.ok(
+    return ContractResult.ok(
         siblings.entrySet().stream()
-            .map(each -> new Result.Item(each.getKey(), Status.OK, each.getValue(), "", null))
+            .map(
+                each ->
+                    new ContractResult.Item(
+                        each.getKey(), ContractStatus.OK, each.getValue(), "", null))
             .toList(),
         "");
   }

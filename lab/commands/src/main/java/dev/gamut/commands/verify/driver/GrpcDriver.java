@@ -32,16 +32,16 @@ import dev.gamut.api.v1.UpdateResponse;
 import dev.gamut.api.v1.WatchChangesRequest;
 import dev.gamut.api.v1.WatchChangesResponse;
 import dev.gamut.api.v1.WriteResult;
+import dev.gamut.contract.driver.ContractResult;
+import dev.gamut.contract.driver.ContractResult.Item;
+import dev.gamut.contract.driver.ContractStatus;
 import dev.gamut.contract.driver.Driver;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Request.Attempt;
 import dev.gamut.contract.driver.Request.Mutation;
 import dev.gamut.contract.driver.Request.Read;
 import dev.gamut.contract.driver.Request.Write;
-import dev.gamut.contract.driver.Result;
-import dev.gamut.contract.driver.Result.Item;
-import dev.gamut.contract.driver.Status;
-import dev.gamut.simulation.contract.SiteTokens;
+import dev.gamut.simulation.contract.SiteConfinedWriteIds;
 import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
@@ -56,11 +56,11 @@ import java.util.function.Supplier;
 /// The gRPC API of one node. It has no quorums for single requests, and no levels for scans.
 final class GrpcDriver implements Driver {
   private final String node;
-  private final SiteTokens tokens;
+  private final SiteConfinedWriteIds tokens;
   private final Supplier<GrpcExchange> exchanges;
   private final Map<Request.Release, String> claims = new ConcurrentHashMap<>();
 
-  GrpcDriver(String node, SiteTokens tokens, Supplier<GrpcExchange> exchanges) {
+  GrpcDriver(String node, SiteConfinedWriteIds tokens, Supplier<GrpcExchange> exchanges) {
     this.node = node;
     this.tokens = tokens;
     this.exchanges = exchanges;
@@ -77,29 +77,29 @@ final class GrpcDriver implements Driver {
   }
 
   @Override
-  public Result call(Request request) {
+  public ContractResult call(Request request) {
     return tokens.send(node, request, token -> send(request, token));
   }
 
-  private SiteTokens.Response send(Request request, String token) {
+  private SiteConfinedWriteIds.Response send(Request request, String token) {
     try (GrpcExchange grpc = exchanges.get()) {
       if (!token.isEmpty()) {
         grpc.header("gamut-site-token", token);
       }
-      Result result =
-          Items.withReceipt(call(grpc, request), grpc.received("gamut-receipt"))
+      ContractResult result =
+          DriverItemConverter.withReceipt(call(grpc, request), grpc.received("gamut-receipt"))
               .inSession(grpc.session());
-      return new SiteTokens.Response(result, grpc.received("gamut-site-token"));
+      return new SiteConfinedWriteIds.Response(result, grpc.received("gamut-site-token"));
     }
   }
 
-  private Result call(GrpcExchange grpc, Request request) {
+  private ContractResult call(GrpcExchange grpc, Request request) {
     try {
       return switch (request) {
         case Read read -> read(grpc, read);
-        case Write write -> Result.ok(write(grpc, write), "");
+        case Write write -> ContractResult.ok(write(grpc, write), "");
         case Request.NewClient _ ->
-            Result.ok(
+            ContractResult.ok(
                 List.of(),
                 grpc.stub().grantClient(GrantClientRequest.getDefaultInstance()).getClient());
         case Request.Command command -> command(grpc, command);
@@ -113,7 +113,7 @@ final class GrpcDriver implements Driver {
     }
   }
 
-  private static Result read(GrpcExchange grpc, Read read) {
+  private static ContractResult read(GrpcExchange grpc, Read read) {
     requireSupported(read.quorum() == 0);
     grpc.join(read.session());
     return switch (read.path()) {
@@ -125,17 +125,17 @@ final class GrpcDriver implements Driver {
                 .setKey(key)
                 .setLevel(read.level())
                 .build();
-        yield Result.ok(List.of(item(key, grpc.stub().get(get).getItem())), "");
+        yield ContractResult.ok(List.of(item(key, grpc.stub().get(get).getItem())), "");
       }
       case BATCH -> getMany(grpc, read);
       case SCAN -> scan(grpc, read);
       case QUERY -> query(grpc, read);
       case FEED -> feed(grpc, read);
-      default -> Result.UNSUPPORTED;
+      default -> ContractResult.UNSUPPORTED;
     };
   }
 
-  private static Result getMany(GrpcExchange grpc, Read read) {
+  private static ContractResult getMany(GrpcExchange grpc, Read read) {
     BatchGetRequest.Builder batch =
         BatchGetRequest.newBuilder().setTable(read.table()).setLevel(read.level());
     read.keys().forEach(key -> batch.addKeys(GrpcMessages.key(key)));
@@ -148,29 +148,30 @@ final class GrpcDriver implements Driver {
               ? failed(key, result.getError())
               : item(GrpcMessages.key(key), result.getItem()));
     }
-    return Result.ok(items, "");
+    return ContractResult.ok(items, "");
   }
 
   private static Item failed(String key, dev.gamut.api.v1.Error error) {
-    return Items.withoutValues(key, CallFailure.statusOf(error.getOutcome(), error.getCode()));
+    return DriverItemConverter.withoutValues(
+        key, CallFailure.statusOf(error.getOutcome(), error.getCode()));
   }
 
-  private static Result scan(GrpcExchange grpc, Read read) {
+  private static ContractResult scan(GrpcExchange grpc, Read read) {
     requireSupported(read.level().isEmpty());
     List<Item> items = new ArrayList<>();
     grpc.stub()
         .scan(ScanRequest.newBuilder().setTable(read.table()).build())
         .forEachRemaining(page -> items.addAll(rows(page.getRowsList())));
-    return Result.ok(items, "");
+    return ContractResult.ok(items, "");
   }
 
-  private static Result query(GrpcExchange grpc, Read read) {
+  private static ContractResult query(GrpcExchange grpc, Read read) {
     QueryRequest.Builder query =
         QueryRequest.newBuilder()
             .setTable(read.table())
             .setIndex(read.argument())
             .addEqual(FieldValue.newBuilder().setNumber(1))
-            .setLimit(Items.PAGE_SIZE)
+            .setLimit(DriverItemConverter.PAGE_SIZE)
             .setLevel(read.level());
     List<Item> items = new ArrayList<>();
     do {
@@ -178,14 +179,14 @@ final class GrpcDriver implements Driver {
       items.addAll(rows(page.getRowsList()));
       query.setResumeToken(page.getResumeToken());
     } while (!query.getResumeToken().isEmpty());
-    return Result.ok(items, "");
+    return ContractResult.ok(items, "");
   }
 
   private static List<Item> rows(List<ScanResponse.Row> rows) {
     return rows.stream().map(row -> item(row.getKey(), row.getItem())).toList();
   }
 
-  private static Result feed(GrpcExchange grpc, Read read) {
+  private static ContractResult feed(GrpcExchange grpc, Read read) {
     Context.CancellableContext context = Context.current().withCancellation();
     Context previous = context.attach();
     try {
@@ -195,7 +196,7 @@ final class GrpcDriver implements Driver {
     }
   }
 
-  private static Result feed(GrpcExchange grpc, Read read, PageDeadline deadline) {
+  private static ContractResult feed(GrpcExchange grpc, Read read, PageDeadline deadline) {
     WatchChangesRequest.Builder watch =
         WatchChangesRequest.newBuilder()
             .setTable(read.table())
@@ -208,17 +209,17 @@ final class GrpcDriver implements Driver {
       WatchChangesResponse page = stream.next();
       page.getChangesList().forEach(change -> items.add(item(change.getKey(), change.getAfter())));
       if (page.getCaughtUp()) {
-        return Result.ok(items, page.getPosition());
+        return ContractResult.ok(items, page.getPosition());
       }
       if (!page.getPosition().equals(position)) {
         position = page.getPosition();
         deadline.restart();
       }
-      if (page.getChangesCount() > 0 && ++pages == Items.FEED_PAGES_MAX) {
-        return Items.BUSY_FEED;
+      if (page.getChangesCount() > 0 && ++pages == DriverItemConverter.FEED_PAGES_MAX) {
+        return DriverItemConverter.BUSY_FEED;
       }
     }
-    return Result.of(Status.UNAVAILABLE, "the stream ended");
+    return ContractResult.of(ContractStatus.UNAVAILABLE, "the stream ended");
   }
 
   private static List<Item> write(GrpcExchange grpc, Write write) {
@@ -245,18 +246,20 @@ final class GrpcDriver implements Driver {
       case PUT -> {
         PutRequest.Builder put = GrpcMessages.put(write.table(), mutation);
         id.ifPresent(put::setOperationId);
-        yield Items.written(mutation.key(), "", stub.put(put.build()).getVersion());
+        yield DriverItemConverter.written(mutation.key(), "", stub.put(put.build()).getVersion());
       }
       case DELETE -> {
         DeleteRequest.Builder delete = GrpcMessages.delete(write.table(), mutation);
         id.ifPresent(delete::setOperationId);
-        yield Items.written(mutation.key(), "", stub.delete(delete.build()).getVersion());
+        yield DriverItemConverter.written(
+            mutation.key(), "", stub.delete(delete.build()).getVersion());
       }
       case INCREMENT -> {
         UpdateRequest.Builder update = GrpcMessages.increment(write.table(), mutation);
         id.ifPresent(update::setOperationId);
         UpdateResponse sum = stub.update(update.build());
-        yield Items.written(mutation.key(), sum.getNumbersOrThrow(""), sum.getVersion());
+        yield DriverItemConverter.written(
+            mutation.key(), sum.getNumbersOrThrow(""), sum.getVersion());
       }
       case CHANGE, CHECK, RESTORE -> throw CallFailure.unsupported();
     };
@@ -270,12 +273,12 @@ final class GrpcDriver implements Driver {
       items.add(
           result.hasError()
               ? failed(mutation.key(), result.getError())
-              : Items.written(mutation.key(), "", result.getVersion()));
+              : DriverItemConverter.written(mutation.key(), "", result.getVersion()));
     }
     return items;
   }
 
-  private static Result command(GrpcExchange grpc, Request.Command command) {
+  private static ContractResult command(GrpcExchange grpc, Request.Command command) {
     GamutBlockingStub stub = grpc.stub();
     String table = command.table();
     Map<String, String> options = command.options();
@@ -297,10 +300,10 @@ final class GrpcDriver implements Driver {
           }
           default -> throw CallFailure.unsupported();
         };
-    return Items.confirmed(grpc.received("gamut-unreachable-nodes"));
+    return DriverItemConverter.confirmed(grpc.received("gamut-unreachable-nodes"));
   }
 
-  private Result acquire(GrpcExchange grpc, Request.Acquire acquire) {
+  private ContractResult acquire(GrpcExchange grpc, Request.Acquire acquire) {
     grpc.extendTimeout(acquire.waitMillis());
     AcquireLockResponse grant =
         grpc.stub()
@@ -313,17 +316,17 @@ final class GrpcDriver implements Driver {
                     .build());
     String token = Long.toString(grant.getFencingToken());
     claims.put(new Request.Release(acquire.lock(), token), grant.getClaim());
-    return Result.ok(List.of(), token);
+    return ContractResult.ok(List.of(), token);
   }
 
   /// A release always succeeds, so a renewal first shows that the lock is still held.
-  private Result release(GrpcExchange grpc, Request.Release release) {
+  private ContractResult release(GrpcExchange grpc, Request.Release release) {
     String claim = Objects.requireNonNull(claims.remove(release));
     var _ =
         grpc.stub()
             .renewLock(
                 RenewLockRequest.newBuilder().setLock(release.lock()).setClaim(claim).build());
     var _ = grpc.stub().releaseLock(ReleaseLockRequest.newBuilder().setClaim(claim).build());
-    return Result.ok(List.of(), "");
+    return ContractResult.ok(List.of(), "");
   }
 }

@@ -50,7 +50,7 @@ final class GrpcExchange implements ClientInterceptor, AutoCloseable {
   /// Applies the timeout to each page of the streams in a context, instead of to the whole call.
   PageDeadline limitPages(Context.CancellableContext context) {
     PageDeadline deadline = new PageDeadline(timeout, context);
-    timeout = timeout.multipliedBy(Items.FEED_PAGES_MAX);
+    timeout = timeout.multipliedBy(DriverItemConverter.FEED_PAGES_MAX);
     return deadline;
   }
 

@@ -16,11 +16,11 @@ import dev.gamut.api.v1.Table;
 import dev.gamut.api.v1.TransactRequest;
 import dev.gamut.api.v1.UpdateRequest;
 import dev.gamut.api.v1.Value;
+import dev.gamut.contract.driver.ContractResult;
+import dev.gamut.contract.driver.ContractStatus;
 import dev.gamut.contract.driver.Request.Guard;
 import dev.gamut.contract.driver.Request.Mutation;
 import dev.gamut.contract.driver.Request.Write;
-import dev.gamut.contract.driver.Result;
-import dev.gamut.contract.driver.Status;
 import dev.gamut.model.TableOptions;
 import dev.gamut.model.TimeToLive;
 import java.util.List;
@@ -35,19 +35,19 @@ final class GrpcMessages {
     return Key.newBuilder().setPartitionKey(ByteString.copyFromUtf8(key)).build();
   }
 
-  static Result.Item item(Key key, Item item) {
-    List<Result.Value> values =
+  static ContractResult.Item item(Key key, Item item) {
+    List<ContractResult.Value> values =
         item.hasValue()
             ? List.of(value(item.getValue(), item.getVersion()))
             : item.getSiblingsList().stream()
                 .map(each -> value(each.getValue(), each.getVersion()))
                 .toList();
-    return new Result.Item(
-        key.getPartitionKey().toStringUtf8(), Status.OK, values, item.getContext(), null);
+    return new ContractResult.Item(
+        key.getPartitionKey().toStringUtf8(), ContractStatus.OK, values, item.getContext(), null);
   }
 
-  private static Result.Value value(Value value, String version) {
-    return new Result.Value(
+  private static ContractResult.Value value(Value value, String version) {
+    return new ContractResult.Value(
         value.hasDocument() ? value.getDocument() : value.getBytes().toStringUtf8(), version);
   }
 

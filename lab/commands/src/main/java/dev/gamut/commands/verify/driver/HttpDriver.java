@@ -1,11 +1,14 @@
 package dev.gamut.commands.verify.driver;
 
 import static dev.gamut.commands.verify.driver.CallFailure.requireSupported;
+import static dev.gamut.commands.verify.driver.DriverItemConverter.text;
 import static dev.gamut.commands.verify.driver.HttpExchange.query;
-import static dev.gamut.commands.verify.driver.Items.text;
 
 import dev.gamut.base.Json;
 import dev.gamut.base.JsonFields;
+import dev.gamut.contract.driver.ContractResult;
+import dev.gamut.contract.driver.ContractResult.Item;
+import dev.gamut.contract.driver.ContractStatus;
 import dev.gamut.contract.driver.Driver;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Request.Action;
@@ -14,10 +17,7 @@ import dev.gamut.contract.driver.Request.Guard;
 import dev.gamut.contract.driver.Request.Mutation;
 import dev.gamut.contract.driver.Request.Read;
 import dev.gamut.contract.driver.Request.Write;
-import dev.gamut.contract.driver.Result;
-import dev.gamut.contract.driver.Result.Item;
-import dev.gamut.contract.driver.Status;
-import dev.gamut.simulation.contract.SiteTokens;
+import dev.gamut.simulation.contract.SiteConfinedWriteIds;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -38,12 +38,12 @@ import tools.jackson.databind.JsonNode;
 /// The HTTP API of one node. It has no quorums for single requests.
 final class HttpDriver implements Driver {
   private final String node;
-  private final SiteTokens tokens;
+  private final SiteConfinedWriteIds tokens;
   private final Supplier<HttpExchange> exchanges;
   private final Map<Request.Release, String> claims = new ConcurrentHashMap<>();
   private final AtomicInteger polls = new AtomicInteger();
 
-  HttpDriver(String node, SiteTokens tokens, Supplier<HttpExchange> exchanges) {
+  HttpDriver(String node, SiteConfinedWriteIds tokens, Supplier<HttpExchange> exchanges) {
     this.node = node;
     this.tokens = tokens;
     this.exchanges = exchanges;
@@ -60,46 +60,49 @@ final class HttpDriver implements Driver {
   }
 
   @Override
-  public Result call(Request request) {
+  public ContractResult call(Request request) {
     return tokens.send(node, request, token -> send(request, token));
   }
 
-  private SiteTokens.Response send(Request request, String token) {
+  private SiteConfinedWriteIds.Response send(Request request, String token) {
     HttpExchange http = exchanges.get();
     if (!token.isEmpty()) {
       http.header("Gamut-Site-Token", token);
     }
-    return new SiteTokens.Response(call(http, request), http.received("Gamut-Site-Token"));
+    return new SiteConfinedWriteIds.Response(
+        call(http, request), http.received("Gamut-Site-Token"));
   }
 
-  private Result call(HttpExchange http, Request request) {
+  private ContractResult call(HttpExchange http, Request request) {
     try {
-      Result result =
+      ContractResult result =
           switch (request) {
             case Read read -> read(http, read);
-            case Write write -> Result.ok(write(http, write), "");
+            case Write write -> ContractResult.ok(write(http, write), "");
             case Request.NewClient _ ->
-                Result.ok(List.of(), text(http.json("POST", "/clients", ""), "client"));
+                ContractResult.ok(List.of(), text(http.json("POST", "/clients", ""), "client"));
             case Request.Command command -> command(http, command);
             case Request.Acquire acquire -> acquire(http, acquire);
             case Request.Release release -> release(http, release);
           };
-      return Items.withReceipt(result, http.received("Gamut-Receipt")).inSession(http.session());
+      return DriverItemConverter.withReceipt(result, http.received("Gamut-Receipt"))
+          .inSession(http.session());
     } catch (CallFailure failure) {
       return failure.resultOf(request).inSession(http.session());
     }
   }
 
-  private Result read(HttpExchange http, Read read) {
+  private ContractResult read(HttpExchange http, Read read) {
     requireSupported(read.quorum() == 0);
     http.join(read.session());
     String table = "/tables/" + read.table();
     return switch (read.path()) {
-      case GET -> Result.ok(List.of(get(http, table, read.keys().getFirst(), read.level())), "");
+      case GET ->
+          ContractResult.ok(List.of(get(http, table, read.keys().getFirst(), read.level())), "");
       case BATCH -> {
         String path = table + "/batch/get" + query("level", read.level());
         JsonNode batch = http.json("POST", path, Json.write(Map.of("keys", read.keys())));
-        yield Result.ok(results(read.keys(), batch, Items::read), "");
+        yield ContractResult.ok(results(read.keys(), batch, DriverItemConverter::read), "");
       }
       case SCAN -> pages(http, table + "/items", "", read.level());
       case QUERY ->
@@ -111,7 +114,7 @@ final class HttpDriver implements Driver {
             : stream(http, table, from);
       }
       case LOST_VALUES -> lostValues(http, table + "/" + read.argument());
-      default -> Result.UNSUPPORTED;
+      default -> ContractResult.UNSUPPORTED;
     };
   }
 
@@ -122,13 +125,17 @@ final class HttpDriver implements Driver {
     if (response.statusCode() == 200) {
       String version = response.headers().firstValue("ETag").orElse("").replace("\"", "");
       return new Item(
-          key, Status.OK, List.of(new Result.Value(response.body(), version)), context, null);
+          key,
+          ContractStatus.OK,
+          List.of(new ContractResult.Value(response.body(), version)),
+          context,
+          null);
     }
     if (response.statusCode() == 300) {
-      return Items.read(key, HttpExchange.json(response));
+      return DriverItemConverter.read(key, HttpExchange.json(response));
     }
     if (text(HttpExchange.json(response), "code").equals("not_found")) {
-      return new Item(key, Status.OK, List.of(), context, null);
+      return new Item(key, ContractStatus.OK, List.of(), context, null);
     }
     throw HttpExchange.failure(response);
   }
@@ -140,15 +147,15 @@ final class HttpDriver implements Driver {
       JsonNode result = batch.path("results").required(items.size());
       items.add(
           result.has("code")
-              ? Items.withoutValues(key, HttpExchange.status(result))
+              ? DriverItemConverter.withoutValues(key, HttpExchange.status(result))
               : parser.apply(key, result));
     }
     return items;
   }
 
-  private static Result pages(HttpExchange http, String path, String equal, String level) {
+  private static ContractResult pages(HttpExchange http, String path, String equal, String level) {
     List<Item> items = new ArrayList<>();
-    String limit = Integer.toString(Items.PAGE_SIZE);
+    String limit = Integer.toString(DriverItemConverter.PAGE_SIZE);
     String token = "";
     do {
       JsonNode page =
@@ -156,30 +163,32 @@ final class HttpDriver implements Driver {
               "GET",
               path + query("equal", equal, "level", level, "limit", limit, "token", token),
               "");
-      page.path("items").forEach(row -> items.add(Items.row(row)));
+      page.path("items").forEach(row -> items.add(DriverItemConverter.row(row)));
       token = text(page, "token");
     } while (!token.isEmpty());
-    return Result.ok(items, "");
+    return ContractResult.ok(items, "");
   }
 
-  private static Result feed(HttpExchange http, String table, String from) {
+  private static ContractResult feed(HttpExchange http, String table, String from) {
     List<Item> items = new ArrayList<>();
     String position = from;
-    for (int polls = 0; polls < Items.FEED_PAGES_MAX; polls++) {
+    for (int polls = 0; polls < DriverItemConverter.FEED_PAGES_MAX; polls++) {
       JsonNode page =
           http.json("GET", table + "/changes" + query("from", position, "waitMillis", "0"), "");
       position = text(page, "position");
       if (page.path("changes").isEmpty()) {
-        return Result.ok(items, position);
+        return ContractResult.ok(items, position);
       }
       page.path("changes")
-          .forEach(change -> items.add(Items.read(text(change, "key"), change.path("after"))));
+          .forEach(
+              change ->
+                  items.add(DriverItemConverter.read(text(change, "key"), change.path("after"))));
     }
-    return Items.BUSY_FEED;
+    return DriverItemConverter.BUSY_FEED;
   }
 
   /// Reads server-sent events up to an ID without data, which means that the feed has caught up.
-  private static Result stream(HttpExchange http, String table, String from) {
+  private static ContractResult stream(HttpExchange http, String table, String from) {
     List<Item> items = new ArrayList<>();
     try (InputStream body = http.events(table + "/changes" + query("from", from))) {
       PageDeadline deadline = http.limitPages(body);
@@ -188,7 +197,7 @@ final class HttpDriver implements Driver {
       String previous = "";
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
         if (line.isEmpty() && previous.startsWith("id: ")) {
-          return Result.ok(items, previous.substring("id: ".length()));
+          return ContractResult.ok(items, previous.substring("id: ".length()));
         }
         if (previous.equals("event: error")) {
           throw HttpExchange.failure(200, line.substring("data: ".length()));
@@ -196,24 +205,25 @@ final class HttpDriver implements Driver {
         if (previous.equals("event: change")) {
           deadline.restart();
           JsonNode change = HttpExchange.json(line.substring("data: ".length()));
-          items.add(Items.read(text(change, "key"), change.path("after")));
+          items.add(DriverItemConverter.read(text(change, "key"), change.path("after")));
         }
         previous = line;
       }
-      return Result.of(Status.UNAVAILABLE, "the stream ended");
+      return ContractResult.of(ContractStatus.UNAVAILABLE, "the stream ended");
     } catch (IOException e) {
-      return Result.of(Status.UNAVAILABLE, "the stream did not catch up: " + e);
+      return ContractResult.of(ContractStatus.UNAVAILABLE, "the stream did not catch up: " + e);
     }
   }
 
-  private static Result lostValues(HttpExchange http, String path) {
+  private static ContractResult lostValues(HttpExchange http, String path) {
     JsonNode list = http.json("GET", path + "?limit=1000", "");
     if (list.path("hasMore").asBoolean(false)
         || Stream.of("missing", "dropped", "mayBeLost")
             .anyMatch(gap -> !list.path(gap).isEmpty())) {
-      return Result.of(Status.UNAVAILABLE, "the list is incomplete");
+      return ContractResult.of(ContractStatus.UNAVAILABLE, "the list is incomplete");
     }
-    return Result.ok(list.path("values").valueStream().map(Items::lost).toList(), "");
+    return ContractResult.ok(
+        list.path("values").valueStream().map(DriverItemConverter::lost).toList(), "");
   }
 
   private static String ledger(HttpExchange http, String table) {
@@ -237,11 +247,15 @@ final class HttpDriver implements Driver {
     return switch (write.form()) {
       case SINGLE ->
           List.of(
-              Items.written(keys.getFirst(), mutate(http, table, write.mutations().getFirst())));
+              DriverItemConverter.written(
+                  keys.getFirst(), mutate(http, table, write.mutations().getFirst())));
       case BATCH ->
-          results(keys, http.json("POST", table + "/batch/put", Items.body(write)), Items::written);
+          results(
+              keys,
+              http.json("POST", table + "/batch/put", DriverItemConverter.body(write)),
+              DriverItemConverter::written);
       case TRANSACTION -> {
-        http.json("POST", "/transactions", Items.body(write));
+        http.json("POST", "/transactions", DriverItemConverter.body(write));
         yield List.of();
       }
     };
@@ -279,7 +293,7 @@ final class HttpDriver implements Driver {
     };
   }
 
-  private static Result command(HttpExchange http, Request.Command command) {
+  private static ContractResult command(HttpExchange http, Request.Command command) {
     String table = "/tables/" + command.table();
     Map<String, Object> body = new TreeMap<>();
     command.options().forEach((name, value) -> body.put(name, typed(name, value)));
@@ -296,7 +310,7 @@ final class HttpDriver implements Driver {
       }
       default -> throw CallFailure.unsupported();
     }
-    return Items.confirmed(http.received("Gamut-Unreachable-Nodes"));
+    return DriverItemConverter.confirmed(http.received("Gamut-Unreachable-Nodes"));
   }
 
   private static Object typed(String option, String value) {
@@ -306,7 +320,7 @@ final class HttpDriver implements Driver {
     return value.matches("[0-9]+|true|false") ? new Json.Raw(value) : value;
   }
 
-  private Result acquire(HttpExchange http, Request.Acquire acquire) {
+  private ContractResult acquire(HttpExchange http, Request.Acquire acquire) {
     http.extendTimeout(acquire.waitMillis());
     Object terms =
         Map.of(
@@ -319,14 +333,14 @@ final class HttpDriver implements Driver {
     JsonNode grant = http.json("POST", "/locks/" + acquire.lock(), Json.write(terms));
     String token = text(grant, "fencingToken");
     claims.put(new Request.Release(acquire.lock(), token), text(grant, "claim"));
-    return Result.ok(List.of(), token);
+    return ContractResult.ok(List.of(), token);
   }
 
   /// A release always succeeds, so a renewal first shows that the lock is still held.
-  private Result release(HttpExchange http, Request.Release release) {
+  private ContractResult release(HttpExchange http, Request.Release release) {
     String path = "/locks/" + release.lock() + "/" + claims.remove(release);
     http.json("PUT", path, "");
     http.json("DELETE", path, "");
-    return Result.ok(List.of(), "");
+    return ContractResult.ok(List.of(), "");
   }
 }

@@ -1,7 +1,7 @@
 package dev.gamut.commands.verify.driver;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import dev.gamut.contract.driver.Status;
+import dev.gamut.contract.driver.ContractStatus;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
@@ -105,11 +105,13 @@ final class HttpExchange {
 
   static CallFailure failure(int code, String body) {
     JsonNode error = json(body);
-    return new CallFailure(status(error), "HTTP " + code + ": " + Items.text(error, "reason"));
+    return new CallFailure(
+        status(error), "HTTP " + code + ": " + DriverItemConverter.text(error, "reason"));
   }
 
-  static Status status(JsonNode error) {
-    return CallFailure.statusOf(Items.text(error, "outcome"), Items.text(error, "code"));
+  static ContractStatus status(JsonNode error) {
+    return CallFailure.statusOf(
+        DriverItemConverter.text(error, "outcome"), DriverItemConverter.text(error, "code"));
   }
 
   /// Opens a stream of server-sent events.
@@ -150,12 +152,12 @@ final class HttpExchange {
       }
       return response;
     } catch (ConnectException _) {
-      throw new CallFailure(Status.UNAVAILABLE, "cannot connect to " + url);
+      throw new CallFailure(ContractStatus.UNAVAILABLE, "cannot connect to " + url);
     } catch (IOException e) {
-      throw new CallFailure(Status.UNKNOWN, e.toString());
+      throw new CallFailure(ContractStatus.UNKNOWN, e.toString());
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
-      throw new CallFailure(Status.UNKNOWN, "interrupted");
+      throw new CallFailure(ContractStatus.UNKNOWN, "interrupted");
     }
   }
 }

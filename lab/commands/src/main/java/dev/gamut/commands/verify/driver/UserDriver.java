@@ -1,9 +1,9 @@
 package dev.gamut.commands.verify.driver;
 
+import dev.gamut.contract.driver.ContractResult;
+import dev.gamut.contract.driver.ContractStatus;
 import dev.gamut.contract.driver.Driver;
 import dev.gamut.contract.driver.Request;
-import dev.gamut.contract.driver.Result;
-import dev.gamut.contract.driver.Status;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -29,12 +29,15 @@ final class UserDriver implements Driver {
   /// Falls back to the first interface, which can express every request. It also handles client
   /// IDs, whose format differs between interfaces.
   @Override
-  public Result call(Request request) {
+  public ContractResult call(Request request) {
     if (request instanceof Request.NewClient
         || (request instanceof Request.Write write && write.attempt() != null)) {
       return interfaces.getFirst().call(request);
     }
-    Result result = interfaces.get(turn.getAndIncrement() % interfaces.size()).call(request);
-    return result.status() == Status.UNSUPPORTED ? interfaces.getFirst().call(request) : result;
+    ContractResult result =
+        interfaces.get(turn.getAndIncrement() % interfaces.size()).call(request);
+    return result.status() == ContractStatus.UNSUPPORTED
+        ? interfaces.getFirst().call(request)
+        : result;
   }
 }

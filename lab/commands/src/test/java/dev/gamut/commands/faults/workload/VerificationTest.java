@@ -2,7 +2,7 @@ package dev.gamut.commands.faults.workload;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.gamut.commands.faults.client.Response;
+import dev.gamut.commands.faults.client.FaultTestResponse;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,13 +10,14 @@ import org.junit.jupiter.api.Test;
 
 /// The checks of the fault test can fail, and accept what is allowed.
 final class VerificationTest {
-  private static final Response ACKNOWLEDGED = Response.found(null);
+  private static final FaultTestResponse ACKNOWLEDGED = FaultTestResponse.found(null);
 
-  private final Findings findings = new Findings(_ -> {});
-  private final WriteLog log = new WriteLog("write", findings, this::tick);
+  private final FaultTestFindings findings = new FaultTestFindings(_ -> {});
+  private final WorkloadWriteOutcomes log =
+      new WorkloadWriteOutcomes("write", findings, this::tick);
   private long nowNanos;
 
-  private String write(Response response) {
+  private String write(FaultTestResponse response) {
     String id = log.begin("http");
     log.end(id, response);
     return id;
@@ -27,20 +28,20 @@ final class VerificationTest {
     return ++nowNanos;
   }
 
-  private Contents now() {
+  private FaultTestTableContents now() {
     long now = tick();
-    return new Contents("the cluster", Map.of(), now, now);
+    return new FaultTestTableContents("the cluster", Map.of(), now, now);
   }
 
   private List<String> kinds() {
-    return findings.violations().stream().map(Findings.Violation::kind).toList();
+    return findings.violations().stream().map(FaultTestFindings.Violation::kind).toList();
   }
 
   @Test
   void aWriteWithAnUnknownOutcomeMayBePresentOrAbsent() {
-    String present = write(Response.unknown("timed out"));
-    write(Response.unknown("timed out"));
-    write(Response.rejected("condition_not_met", "insufficient funds"));
+    String present = write(FaultTestResponse.unknown("timed out"));
+    write(FaultTestResponse.unknown("timed out"));
+    write(FaultTestResponse.rejected("condition_not_met", "insufficient funds"));
     log.verify(List.of(present, write(ACKNOWLEDGED)), now());
     assertEquals(List.of(), kinds());
   }
@@ -49,7 +50,7 @@ final class VerificationTest {
   void lostDuplicatedRejectedAndPhantomWritesAreViolations() {
     write(ACKNOWLEDGED);
     String twice = write(ACKNOWLEDGED);
-    String rejected = write(Response.rejected("unavailable", "no leader"));
+    String rejected = write(FaultTestResponse.rejected("unavailable", "no leader"));
     log.verify(List.of(twice, twice, rejected, "write-99"), now());
     assertEquals(
         List.of("duplicate-write", "rejected-write-applied", "phantom-write", "lost-write"),
@@ -58,7 +59,7 @@ final class VerificationTest {
 
   @Test
   void anErrorThatNoFaultExplainsIsAViolation() {
-    write(Response.rejected("level_not_offered", "atomic"));
+    write(FaultTestResponse.rejected("level_not_offered", "atomic"));
     assertEquals(List.of("unexpected-error"), kinds());
   }
 
@@ -67,7 +68,8 @@ final class VerificationTest {
     String before = write(ACKNOWLEDGED);
     long began = tick();
     String during = write(ACKNOWLEDGED);
-    Contents backup = new Contents("the backup", Map.of(), began, tick());
+    FaultTestTableContents backup =
+        new FaultTestTableContents("the backup", Map.of(), began, tick());
     String after = write(ACKNOWLEDGED);
     log.verify(List.of(before), backup);
     log.verify(List.of(before, during), backup);
@@ -78,7 +80,7 @@ final class VerificationTest {
 
   @Test
   void anOverwrittenValueMustNotComeBack() {
-    String unknown = write(Response.unknown("timed out"));
+    String unknown = write(FaultTestResponse.unknown("timed out"));
     String first = write(ACKNOWLEDGED);
     String second = write(ACKNOWLEDGED);
     log.verifyLatest(List.of(second), now());
@@ -95,14 +97,15 @@ final class VerificationTest {
       checking.put("account-" + i, List.of("1000"));
     }
     Map<String, List<String>> savings = new HashMap<>(checking);
-    Contents bank = new Contents("", Map.of("checking", checking, "savings", savings), 0, 0);
+    FaultTestTableContents bank =
+        new FaultTestTableContents("", Map.of("checking", checking, "savings", savings), 0, 0);
     savings.put("account-1", List.of("1050"));
     savings.put("bank-1", List.of("checking/account-0 savings/account-1 50"));
     checking.put("account-0", List.of("950"));
-    assertEquals(List.of("bank-1"), Bank.audit(bank, findings));
+    assertEquals(List.of("bank-1"), BankWorkload.audit(bank, findings));
     assertEquals(List.of(), kinds());
     checking.put("account-0", List.of("1000"));
-    Bank.audit(bank, findings);
+    BankWorkload.audit(bank, findings);
     assertEquals(List.of("unbalanced"), kinds());
   }
 }

@@ -1,6 +1,6 @@
 package dev.gamut.simulation.redis.model;
 
-import static dev.gamut.simulation.redis.model.Expected.NIL;
+import static dev.gamut.simulation.redis.model.RedisReplyMatcher.NIL;
 
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -43,14 +43,14 @@ final class BitModel {
         .collect(Collectors.joining());
   }
 
-  private static String range(Invocation c, long first, long last) {
+  private static String range(ModelCommandInvocation c, long first, long last) {
     String text = c.text(c.word(1));
     return c.has("bit")
         ? StringModel.substring(digits(text), first, last)
         : digits(StringModel.substring(text, first, last));
   }
 
-  private static BigInteger read(Invocation c, int at, int width) {
+  private static BigInteger read(ModelCommandInvocation c, int at, int width) {
     int length = (at + width + 7) / 8;
     return new BigInteger(
         digits(StringModel.pad(c.text(c.word(1)), length).substring(0, length))
@@ -58,7 +58,7 @@ final class BitModel {
         2);
   }
 
-  private static void write(Invocation c, int at, int width, BigInteger value) {
+  private static void write(ModelCommandInvocation c, int at, int width, BigInteger value) {
     char[] bytes = StringModel.pad(c.text(c.word(1)), (at + width + 7) / 8).toCharArray();
     for (int i = 0; i < width; i++) {
       int bit = at + width - 1 - i;
@@ -70,7 +70,7 @@ final class BitModel {
     }
   }
 
-  private static Object position(Invocation c) {
+  private static Object position(ModelCommandInvocation c) {
     if (!c.exists(c.word(1))) {
       return c.number(2) == 0 ? 0 : -1;
     }
@@ -82,7 +82,7 @@ final class BitModel {
     return found < 0 ? -1 : first * unit + found;
   }
 
-  private static Object combine(Invocation c) {
+  private static Object combine(ModelCommandInvocation c) {
     int length = c.from(3).stream().mapToInt(key -> c.text(key).length()).max().orElseThrow();
     char[] result = StringModel.pad(c.text(c.word(3)), length).toCharArray();
     for (String key : c.from(c.has("not") ? 3 : 4)) {
@@ -105,7 +105,7 @@ final class BitModel {
     return length;
   }
 
-  private static Object fields(Invocation c) {
+  private static Object fields(ModelCommandInvocation c) {
     List<Object> replies = new ArrayList<>();
     String overflow = "wrap";
     for (int at = 2; at < c.size(); at += c.word(at).equals("get") ? 3 : 4) {
@@ -118,7 +118,7 @@ final class BitModel {
     return replies;
   }
 
-  private static Object field(Invocation c, List<String> words, String overflow) {
+  private static Object field(ModelCommandInvocation c, List<String> words, String overflow) {
     int width = Integer.parseInt(words.get(1).substring(1));
     int at =
         Integer.parseInt(words.get(2).replace("#", ""))

@@ -1,7 +1,7 @@
 package dev.gamut.simulation.redis.model;
 
-import static dev.gamut.simulation.redis.model.Expected.OK;
-import static dev.gamut.simulation.redis.model.Expected.orNil;
+import static dev.gamut.simulation.redis.model.RedisReplyMatcher.OK;
+import static dev.gamut.simulation.redis.model.RedisReplyMatcher.orNil;
 
 import java.util.List;
 import java.util.Map;
@@ -34,29 +34,30 @@ final class HashModel {
     all.read("hlen HASH", c -> fields(c).size());
     all.read("hexists HASH MEMBER", c -> fields(c).containsKey(c.word(2)));
     all.read("hstrlen HASH MEMBER", c -> fields(c).getOrDefault(c.word(2), "").length());
-    all.read("hkeys HASH", c -> Expected.unordered(fields(c).keySet(), 1));
-    all.read("hvals HASH", c -> Expected.unordered(fields(c).values(), 1));
-    all.read("hgetall HASH", c -> Expected.unordered(pairs(c), 2));
+    all.read("hkeys HASH", c -> RedisReplyMatcher.unordered(fields(c).keySet(), 1));
+    all.read("hvals HASH", c -> RedisReplyMatcher.unordered(fields(c).values(), 1));
+    all.read("hgetall HASH", c -> RedisReplyMatcher.unordered(pairs(c), 2));
     all.read(
         "hrandfield HASH [INDEX [withvalues]]",
         c ->
             c.has("withvalues")
-                ? Expected.sample(pairs(c), 2, c.number(2))
+                ? RedisReplyMatcher.sample(pairs(c), 2, c.number(2))
                 : SetModel.sample(c, fields(c).keySet()));
-    all.read("hscan HASH 0 [match GLOB] [count POSITIVE]", c -> Expected.page(pairs(c), 2));
+    all.read(
+        "hscan HASH 0 [match GLOB] [count POSITIVE]", c -> RedisReplyMatcher.page(pairs(c), 2));
   }
 
-  private static Map<String, String> fields(Invocation c) {
+  private static Map<String, String> fields(ModelCommandInvocation c) {
     return c.open(c.word(1), "hash").fields;
   }
 
-  private static List<String> pairs(Invocation c) {
+  private static List<String> pairs(ModelCommandInvocation c) {
     return c.matching(fields(c).keySet()).stream()
         .flatMap(it -> Stream.of(it, fields(c).getOrDefault(it, "")))
         .toList();
   }
 
-  private static Object set(Invocation c) {
+  private static Object set(ModelCommandInvocation c) {
     int before = fields(c).size();
     for (int i = 2; i < c.size(); i += 2) {
       c.touch(c.word(1), "hash").fields.put(c.word(i), c.word(i + 1));

@@ -1,7 +1,7 @@
 package dev.gamut.simulation.redis.model;
 
-import static dev.gamut.simulation.redis.model.Expected.NIL;
-import static dev.gamut.simulation.redis.model.Expected.OK;
+import static dev.gamut.simulation.redis.model.RedisReplyMatcher.NIL;
+import static dev.gamut.simulation.redis.model.RedisReplyMatcher.OK;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -47,21 +47,21 @@ final class ListModel {
         ListModel::search);
   }
 
-  private static List<String> list(Invocation c) {
+  private static List<String> list(ModelCommandInvocation c) {
     return c.open(c.word(1), "list").list;
   }
 
-  private static int position(Invocation c) {
+  private static int position(ModelCommandInvocation c) {
     long index = c.index(2, list(c).size());
     return index < list(c).size() ? (int) index : -1;
   }
 
-  private static Object push(Invocation c) {
+  private static Object push(ModelCommandInvocation c) {
     c.from(2).forEach(c.nameHas("rpush") ? list(c)::addLast : list(c)::addFirst);
     return list(c).size();
   }
 
-  private static List<String> pop(Invocation c, String key, long count) {
+  private static List<String> pop(ModelCommandInvocation c, String key, long count) {
     List<String> list = c.open(key, "list").list;
     List<String> popped = new ArrayList<>();
     while (popped.size() < count && !list.isEmpty()) {
@@ -70,7 +70,7 @@ final class ListModel {
     return popped;
   }
 
-  private static Object popFirst(Invocation c, List<String> keys) {
+  private static Object popFirst(ModelCommandInvocation c, List<String> keys) {
     for (String key : keys) {
       List<String> popped = pop(c, key, c.option("count", 1));
       if (!popped.isEmpty()) {
@@ -80,7 +80,7 @@ final class ListModel {
     return NIL;
   }
 
-  private static Object move(Invocation c, String from, String to) {
+  private static Object move(ModelCommandInvocation c, String from, String to) {
     if (list(c).isEmpty()) {
       return NIL;
     }
@@ -90,7 +90,7 @@ final class ListModel {
     return element;
   }
 
-  private static Object insert(Invocation c) {
+  private static Object insert(ModelCommandInvocation c) {
     int pivot = list(c).indexOf(c.word(3));
     if (pivot >= 0) {
       list(c).add(pivot + (c.has("after") ? 1 : 0), c.word(4));
@@ -98,7 +98,7 @@ final class ListModel {
     return pivot >= 0 || list(c).isEmpty() ? list(c).size() : -1;
   }
 
-  private static Object remove(Invocation c) {
+  private static Object remove(ModelCommandInvocation c) {
     List<String> list = c.number(2) < 0 ? list(c).reversed() : list(c);
     int count = 0;
     while ((c.number(2) == 0 || count < Math.abs(c.number(2))) && list.remove(c.word(3))) {
@@ -107,7 +107,7 @@ final class ListModel {
     return count;
   }
 
-  private static Object trim(Invocation c) {
+  private static Object trim(ModelCommandInvocation c) {
     if (!list(c).isEmpty()) {
       List<String> kept = c.slice(list(c), 2);
       c.touch(c.word(1), "list").list.clear();
@@ -116,7 +116,7 @@ final class ListModel {
     return OK;
   }
 
-  private static Object search(Invocation c) {
+  private static Object search(ModelCommandInvocation c) {
     List<String> list = list(c);
     long rank = c.option("rank", 1);
     List<Integer> found =
@@ -128,6 +128,6 @@ final class ListModel {
             .limit(c.maximum("count"))
             .boxed()
             .toList();
-    return c.has("count") ? found : Expected.firstOrNil(found);
+    return c.has("count") ? found : RedisReplyMatcher.firstOrNil(found);
   }
 }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class ModelDatabase {
   final NavigableMap<String, ModelValue> values = new TreeMap<>();
 
-  /// The time does not advance, see [Expected#SLACK_MILLIS].
+  /// The time does not advance, see [RedisReplyMatcher#SLACK_MILLIS].
   final long nowMillis;
 
   /// The keys that were written since [#watch], and the streams whose groups may have been.
@@ -46,9 +46,9 @@ public final class ModelDatabase {
 
   /// Applies a command, and returns how its reply differs from the expected one, or null.
   public @Nullable String apply(List<String> words, Resp reply) {
-    Object actual = Expected.decode(reply);
+    Object actual = RedisReplyMatcher.decode(reply);
     Object expected = run(words, actual);
-    return Expected.matches(expected, actual)
+    return RedisReplyMatcher.matches(expected, actual)
         ? null
         : words
             + " returned "
@@ -70,9 +70,9 @@ public final class ModelDatabase {
   Object run(List<String> words, @Nullable Object actual) {
     Object expected;
     try {
-      expected = CommandModels.ALL.run(new Invocation(this, words, actual));
-    } catch (Invocation.Rejected e) {
-      expected = new Expected.ErrorCode(String.valueOf(e.getMessage()));
+      expected = CommandModels.ALL.run(new ModelCommandInvocation(this, words, actual));
+    } catch (ModelCommandInvocation.Rejected e) {
+      expected = new RedisReplyMatcher.ErrorCode(String.valueOf(e.getMessage()));
     }
     values.values().removeIf(ModelValue::isEmptyCollection);
     watched.keySet().stream().filter(this::differs).forEach(touched::add);

@@ -1,6 +1,6 @@
 package dev.gamut.simulation.redis.model;
 
-import static dev.gamut.simulation.redis.model.Expected.orNil;
+import static dev.gamut.simulation.redis.model.RedisReplyMatcher.orNil;
 
 import java.util.List;
 import java.util.NavigableMap;

@@ -1,6 +1,6 @@
 package dev.gamut.simulation.redis.model;
 
-import static dev.gamut.simulation.redis.model.Expected.OK;
+import static dev.gamut.simulation.redis.model.RedisReplyMatcher.OK;
 
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -53,7 +53,7 @@ final class ScriptModel {
     all.read("unwatch", _ -> OK);
   }
 
-  private static Object run(Invocation c) {
+  private static Object run(ModelCommandInvocation c) {
     List<Object> replies = new ArrayList<>();
     for (int at = 3 + c.counted(2).size(); at < c.size(); at += 1 + c.counted(at).size()) {
       String name = c.word(at + 1);
@@ -63,7 +63,8 @@ final class ScriptModel {
               : null;
       boolean isDenied =
           c.nameHas("_ro") && CommandModels.ALL.writes(name) && !name.endsWith("publish");
-      replies.add(isDenied ? new Expected.ErrorCode("ERR") : c.db().run(c.counted(at), actual));
+      replies.add(
+          isDenied ? new RedisReplyMatcher.ErrorCode("ERR") : c.db().run(c.counted(at), actual));
     }
     return replies;
   }

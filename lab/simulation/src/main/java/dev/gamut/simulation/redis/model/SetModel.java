@@ -33,7 +33,8 @@ final class SetModel {
     all.read("smismember SET {MEMBER}", c -> c.from(2).stream().map(members(c)::contains).toList());
     all.read("srandmember SET [INDEX]", c -> sample(c, members(c)));
     all.read(
-        "sscan SET 0 [match GLOB] [count POSITIVE]", c -> Expected.page(c.matching(members(c)), 1));
+        "sscan SET 0 [match GLOB] [count POSITIVE]",
+        c -> RedisReplyMatcher.page(c.matching(members(c)), 1));
     all.read("sinter/sunion/sdiff {SET}", c -> reply(combine(c, c.from(1))));
     all.read(
         "sintercard <SET> [limit COUNT]",
@@ -46,7 +47,7 @@ final class SetModel {
         });
   }
 
-  private static Set<String> members(Invocation c) {
+  private static Set<String> members(ModelCommandInvocation c) {
     return c.open(c.word(1), "set").scores.keySet();
   }
 
@@ -62,17 +63,19 @@ final class SetModel {
     return before - collection.size();
   }
 
-  static Object sample(Invocation c, Collection<String> members) {
-    return c.size() > 2 ? Expected.sample(members, 1, c.number(2)) : Expected.oneOf(members);
+  static Object sample(ModelCommandInvocation c, Collection<String> members) {
+    return c.size() > 2
+        ? RedisReplyMatcher.sample(members, 1, c.number(2))
+        : RedisReplyMatcher.oneOf(members);
   }
 
   private static Object reply(Set<String> members) {
     return members.stream().allMatch(StringModel::isInteger)
         ? members.stream().sorted(Comparator.comparingLong(Long::parseLong)).toList()
-        : Expected.unordered(members, 1);
+        : RedisReplyMatcher.unordered(members, 1);
   }
 
-  private static Object move(Invocation c) {
+  private static Object move(ModelCommandInvocation c) {
     if (members(c).isEmpty()) {
       return false;
     }
@@ -84,12 +87,12 @@ final class SetModel {
     return isMoved;
   }
 
-  private static Set<String> combine(Invocation c, List<String> keys) {
+  private static Set<String> combine(ModelCommandInvocation c, List<String> keys) {
     return combineMembers(c, keys.stream().map(key -> c.open(key, "set")).toList());
   }
 
   /// Returns the union, intersection or difference that the command's name selects.
-  static Set<String> combineMembers(Invocation c, List<ModelValue> sets) {
+  static Set<String> combineMembers(ModelCommandInvocation c, List<ModelValue> sets) {
     Set<String> result = new TreeSet<>(sets.getFirst().scores.keySet());
     for (ModelValue other : sets.subList(1, sets.size())) {
       if (c.nameHas("union")) {

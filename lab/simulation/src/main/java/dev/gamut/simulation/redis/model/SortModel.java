@@ -1,7 +1,7 @@
 package dev.gamut.simulation.redis.model;
 
-import static dev.gamut.simulation.redis.model.Expected.NIL;
-import static dev.gamut.simulation.redis.model.Expected.orNil;
+import static dev.gamut.simulation.redis.model.RedisReplyMatcher.NIL;
+import static dev.gamut.simulation.redis.model.RedisReplyMatcher.orNil;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -22,7 +22,7 @@ final class SortModel {
     all.write("sort" + SOURCE + " [store LIST]", SortModel::sort);
   }
 
-  private static Object sort(Invocation c) {
+  private static Object sort(ModelCommandInvocation c) {
     String type = c.typeOf(c.word(1));
     List<String> all =
         new ArrayList<>(
@@ -53,7 +53,7 @@ final class SortModel {
         : sorted.stream().flatMap(it -> patterns.stream().map(by -> lookUp(c, by, it))).toList();
   }
 
-  private static Object lookUp(Invocation c, String pattern, String element) {
+  private static Object lookUp(ModelCommandInvocation c, String pattern, String element) {
     String[] parts = pattern.split("->", 2);
     ModelValue value = c.find(parts[0].replace("*", element));
     if (value == null) {

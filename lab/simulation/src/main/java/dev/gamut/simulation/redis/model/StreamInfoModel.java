@@ -1,7 +1,7 @@
 package dev.gamut.simulation.redis.model;
 
-import static dev.gamut.simulation.redis.model.Expected.NIL;
 import static dev.gamut.simulation.redis.model.ModelStream.formatId;
+import static dev.gamut.simulation.redis.model.RedisReplyMatcher.NIL;
 
 import dev.gamut.simulation.redis.model.ModelStream.Delivery;
 import dev.gamut.simulation.redis.model.ModelStream.Group;
@@ -25,8 +25,8 @@ final class StreamInfoModel {
         StreamInfoModel::info);
   }
 
-  private static Object pending(Invocation c) {
-    Group group = GroupModel.group(c, c.word(1), c.word(2));
+  private static Object pending(ModelCommandInvocation c) {
+    Group group = StreamGroupModel.group(c, c.word(1), c.word(2));
     if (c.size() == 3) {
       return group.pending.isEmpty()
           ? List.of(0, NIL, NIL, NIL)
@@ -49,16 +49,16 @@ final class StreamInfoModel {
                 List.of(
                     formatId(it.id()),
                     it.consumer(),
-                    Expected.aboutMillis(it.idleMillis()),
+                    RedisReplyMatcher.aboutMillis(it.idleMillis()),
                     it.count()))
         .toList();
   }
 
-  private static Object info(Invocation c) {
+  private static Object info(ModelCommandInvocation c) {
     c.require(c.exists(c.word(2)));
     ModelStream stream = StreamModel.stream(c, c.word(2));
     if (c.has("consumers")) {
-      return consumers(c, GroupModel.group(c, c.word(2), c.word(3)));
+      return consumers(c, StreamGroupModel.group(c, c.word(2), c.word(3)));
     }
     List<Object> groups = new ArrayList<>();
     stream.groups.forEach((name, group) -> groups.add(group(c, stream, name, group)));
@@ -73,13 +73,14 @@ final class StreamInfoModel {
       Collections.addAll(info, "entries", limit(c, entries).toList(), "groups", groups);
     } else {
       Collections.addAll(
-          info, "groups", groups.size(), "first-entry", Expected.firstOrNil(entries));
-      Collections.addAll(info, "last-entry", Expected.firstOrNil(entries.reversed()));
+          info, "groups", groups.size(), "first-entry", RedisReplyMatcher.firstOrNil(entries));
+      Collections.addAll(info, "last-entry", RedisReplyMatcher.firstOrNil(entries.reversed()));
     }
     return c.has("groups") ? groups : info;
   }
 
-  private static Object group(Invocation c, ModelStream stream, String name, Group group) {
+  private static Object group(
+      ModelCommandInvocation c, ModelStream stream, String name, Group group) {
     List<Object> info = new ArrayList<>(List.of("name", name));
     if (!c.has("full")) {
       Collections.addAll(
@@ -103,11 +104,11 @@ final class StreamInfoModel {
     return info;
   }
 
-  private static Object consumers(Invocation c, Group group) {
+  private static Object consumers(ModelCommandInvocation c, Group group) {
     List<Object> all = new ArrayList<>();
     for (String name : group.consumers) {
       List<Delivery> owned = group.pendingOf(name);
-      Object now = Expected.aboutMillis(c.db().nowMillis);
+      Object now = RedisReplyMatcher.aboutMillis(c.db().nowMillis);
       Object pending =
           limit(c, owned)
               .map(it -> List.of(formatId(it.id()), deliveredAt(c, it), it.count()))
@@ -116,16 +117,17 @@ final class StreamInfoModel {
           c.has("full")
               ? List.of(
                   "name", name, "seen-time", now, "pel-count", owned.size(), "pending", pending)
-              : List.of("name", name, "pending", owned.size(), "idle", Expected.aboutMillis(0)));
+              : List.of(
+                  "name", name, "pending", owned.size(), "idle", RedisReplyMatcher.aboutMillis(0)));
     }
     return all;
   }
 
-  private static Object deliveredAt(Invocation c, Delivery delivery) {
-    return Expected.aboutMillis(c.db().nowMillis - delivery.idleMillis());
+  private static Object deliveredAt(ModelCommandInvocation c, Delivery delivery) {
+    return RedisReplyMatcher.aboutMillis(c.db().nowMillis - delivery.idleMillis());
   }
 
-  private static <T> Stream<T> limit(Invocation c, Collection<T> all) {
+  private static <T> Stream<T> limit(ModelCommandInvocation c, Collection<T> all) {
     return all.stream().limit(c.has("count") ? c.maximum("count") : 10);
   }
 }

@@ -1,9 +1,9 @@
 package dev.gamut.simulation.redis.model;
 
-import static dev.gamut.simulation.redis.model.Expected.NIL;
-import static dev.gamut.simulation.redis.model.Expected.OK;
 import static dev.gamut.simulation.redis.model.ModelStream.formatId;
 import static dev.gamut.simulation.redis.model.ModelStream.parseId;
+import static dev.gamut.simulation.redis.model.RedisReplyMatcher.NIL;
+import static dev.gamut.simulation.redis.model.RedisReplyMatcher.OK;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -46,12 +46,12 @@ final class StreamModel {
   }
 
   /// Returns a stream, or an empty one that belongs to no key.
-  static ModelStream stream(Invocation c, String key) {
+  static ModelStream stream(ModelCommandInvocation c, String key) {
     ModelValue value = c.find(key, "stream");
     return value == null ? new ModelStream() : value.stream;
   }
 
-  private static Object add(Invocation c) {
+  private static Object add(ModelCommandInvocation c) {
     long last = stream(c, c.word(1)).last;
     if (c.has("nomkstream") && !c.exists(c.word(1))) {
       return NIL;
@@ -64,7 +64,10 @@ final class StreamModel {
       id =
           Math.max(
               last + 1,
-              Math.clamp(millis, now - Expected.SLACK_MILLIS, now + Expected.SLACK_MILLIS)
+              Math.clamp(
+                      millis,
+                      now - RedisReplyMatcher.SLACK_MILLIS,
+                      now + RedisReplyMatcher.SLACK_MILLIS)
                   * ModelStream.SEQUENCES);
     } else if (given.endsWith("*") && id / ModelStream.SEQUENCES == last / ModelStream.SEQUENCES) {
       id = last + 1;
@@ -78,7 +81,7 @@ final class StreamModel {
     return formatId(id);
   }
 
-  private static int trim(Invocation c, ModelStream stream) {
+  private static int trim(ModelCommandInvocation c, ModelStream stream) {
     int skip = c.has("~") || c.has("=") ? 1 : 0;
     long length = c.has("maxlen") ? c.number(c.after("maxlen") + skip) : Long.MAX_VALUE;
     long min = c.has("minid") ? parseId(c.word(c.after("minid") + skip)) : 0;
@@ -91,7 +94,7 @@ final class StreamModel {
     return count;
   }
 
-  private static Object delete(Invocation c) {
+  private static Object delete(ModelCommandInvocation c) {
     ModelStream stream = stream(c, c.word(1));
     int before = stream.entries.size();
     for (String id : c.from(2)) {
@@ -102,7 +105,7 @@ final class StreamModel {
     return before - stream.entries.size();
   }
 
-  private static Object setId(Invocation c) {
+  private static Object setId(ModelCommandInvocation c) {
     long last = parseId(c.word(2));
     long deleted = c.has("maxdeletedid") ? parseId(c.words().getLast()) : 0;
     c.require(deleted <= last);
@@ -118,7 +121,7 @@ final class StreamModel {
     return OK;
   }
 
-  private static Object read(Invocation c) {
+  private static Object read(ModelCommandInvocation c) {
     List<String> words = c.from(c.after("streams"));
     List<Object> found = new ArrayList<>();
     for (int i = 0; i < words.size() / 2; i++) {

@@ -1,7 +1,7 @@
 package dev.gamut.simulation.redis.model;
 
-import static dev.gamut.simulation.redis.model.Expected.NIL;
-import static dev.gamut.simulation.redis.model.Expected.OK;
+import static dev.gamut.simulation.redis.model.RedisReplyMatcher.NIL;
+import static dev.gamut.simulation.redis.model.RedisReplyMatcher.OK;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -37,7 +37,7 @@ final class StringModel {
         "setex STRING SECONDS VALUE; psetex STRING MILLIS VALUE",
         c -> {
           c.replace(c.word(1), "string").text = c.word(3);
-          KeyModel.expire(c, c.name(), c.number(2));
+          RedisKeyModel.expire(c, c.name(), c.number(2));
           return OK;
         });
     all.write("setnx STRING VALUE; mset/msetnx {STRING VALUE}", StringModel::setMany);
@@ -60,11 +60,11 @@ final class StringModel {
     all.write("append STRING VALUE; setrange STRING OFFSET VALUE", StringModel::overwrite);
   }
 
-  private static Object get(Invocation c) {
+  private static Object get(ModelCommandInvocation c) {
     return c.exists(c.word(1)) ? c.text(c.word(1)) : NIL;
   }
 
-  private static Object set(Invocation c) {
+  private static Object set(ModelCommandInvocation c) {
     String key = c.word(1);
     boolean isSkipped = c.has(c.exists(key) ? "nx" : "xx");
     Object reply = c.has("get") || c.nameHas("get") ? get(c) : isSkipped ? NIL : OK;
@@ -81,13 +81,13 @@ final class StringModel {
     return reply;
   }
 
-  private static void applyExpiry(Invocation c) {
+  private static void applyExpiry(ModelCommandInvocation c) {
     Stream.of("ex", "px", "exat", "pxat")
         .filter(c::has)
-        .forEach(form -> KeyModel.expire(c, form, c.option(form, 0)));
+        .forEach(form -> RedisKeyModel.expire(c, form, c.option(form, 0)));
   }
 
-  private static Object setMany(Invocation c) {
+  private static Object setMany(ModelCommandInvocation c) {
     if (c.nameHas("nx") && c.from(1).stream().anyMatch(c::exists)) {
       return 0;
     }
@@ -97,12 +97,12 @@ final class StringModel {
     return c.nameHas("nx") ? 1 : OK;
   }
 
-  private static Object getAndChange(Invocation c) {
+  private static Object getAndChange(ModelCommandInvocation c) {
     Object old = get(c);
     if (c.nameHas("del")) {
       c.delete(c.word(1));
     } else if (c.has("persist")) {
-      var _ = KeyModel.persist(c);
+      var _ = RedisKeyModel.persist(c);
     } else if (c.exists(c.word(1))) {
       applyExpiry(c);
     }
@@ -113,7 +113,7 @@ final class StringModel {
     return INTEGER.matcher(text).matches() && new BigInteger(text).bitLength() < Long.SIZE;
   }
 
-  static long add(Invocation c, Object old, long amount) {
+  static long add(ModelCommandInvocation c, Object old, long amount) {
     String text = old instanceof String it ? it : "0";
     c.require(isInteger(text));
     BigInteger sum = new BigInteger(text).add(BigInteger.valueOf(amount));
@@ -122,7 +122,7 @@ final class StringModel {
   }
 
   /// Exponents, hexadecimal numbers and rounding are not modeled.
-  static String addDecimal(Invocation c, Object old) {
+  static String addDecimal(ModelCommandInvocation c, Object old) {
     String text = old instanceof String it ? it : "0";
     if (text.matches("-?\\d{1,10}(\\.\\d{1,5})?")) {
       return new BigDecimal(text)
@@ -134,7 +134,7 @@ final class StringModel {
     return (String) c.observe();
   }
 
-  private static Object overwrite(Invocation c) {
+  private static Object overwrite(ModelCommandInvocation c) {
     String old = c.text(c.word(1));
     String part = c.words().getLast();
     if (c.nameHas("append") || !part.isEmpty()) {
@@ -160,7 +160,7 @@ final class StringModel {
     return (int) Math.max(0, index < 0 ? index + length : index);
   }
 
-  private static Object lcs(Invocation c) {
+  private static Object lcs(ModelCommandInvocation c) {
     String a = c.text(c.word(1));
     String b = c.text(c.word(2));
     c.require((a.length() + 8L) * (b.length() + 8) <= 1 << 21);

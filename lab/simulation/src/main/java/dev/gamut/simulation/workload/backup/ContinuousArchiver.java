@@ -2,21 +2,21 @@ package dev.gamut.simulation.workload.backup;
 
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.archive.Archiver;
-import dev.gamut.backup.item.ItemLines;
-import dev.gamut.backup.read.Snapshots;
+import dev.gamut.backup.item.ExportLineWriter;
+import dev.gamut.backup.read.BackupSnapshotDescriber;
 import dev.gamut.backup.repository.Archive;
-import dev.gamut.backup.repository.Backups;
+import dev.gamut.backup.repository.BackupChangeTracking;
+import dev.gamut.backup.repository.BackupChunkReader;
+import dev.gamut.backup.repository.BackupItemReader;
+import dev.gamut.backup.repository.BackupManifestStore;
+import dev.gamut.backup.repository.BackupRegionSplitter;
 import dev.gamut.backup.repository.ChunkWriter;
-import dev.gamut.backup.repository.Chunks;
-import dev.gamut.backup.repository.Lineage;
+import dev.gamut.backup.repository.ClusterLineage;
 import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.repository.Manifest.TableBackup;
 import dev.gamut.backup.repository.ManifestCodec;
-import dev.gamut.backup.repository.RegionCutter;
 import dev.gamut.backup.repository.RestorePoint;
-import dev.gamut.backup.repository.SavedItems;
-import dev.gamut.backup.repository.Tracking;
-import dev.gamut.backup.storage.Layout;
+import dev.gamut.backup.storage.RepositoryLayout;
 import dev.gamut.base.RandomSource;
 import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Call;
@@ -53,10 +53,10 @@ public final class ContinuousArchiver extends LogicalProcess {
   private final Supplier<ClientCore> client;
   private final Map<String, Supplier<Consumer<Map<Key, Item>>>> checks;
   private final MemoryRepository storage;
-  private final List<Backups.Saved> bases = new ArrayList<>();
+  private final List<BackupManifestStore.Saved> bases = new ArrayList<>();
   private final ClusterClient calls = new SimulatedCalls(false);
   private final ClusterClient archiverCalls = new SimulatedCalls(true);
-  private final FullReads reads = new FullReads(calls);
+  private final FullBackupReads reads = new FullBackupReads(calls);
 
   /// The tables with ordered writes in the last snapshot of the archiver, if they could be read.
   private final Map<Integer, List<Reply.Row>> snapshotRows = new HashMap<>();
@@ -135,7 +135,7 @@ public final class ContinuousArchiver extends LogicalProcess {
     if (running != null && (isBackingUp || !entropy.chance(0.1))) {
       return running;
     }
-    Archive archive = archive(Lineage.of(calls.catalog()));
+    Archive archive = archive(ClusterLineage.of(calls.catalog()));
     List<String> ids = archive.ids(0, Long.MAX_VALUE);
     Archiver next =
         new Archiver(
@@ -150,8 +150,8 @@ public final class ContinuousArchiver extends LogicalProcess {
     return next;
   }
 
-  private Archive archive(Lineage lineage) {
-    return new Archive(new Backups(storage), lineage, bases);
+  private Archive archive(ClusterLineage lineage) {
+    return new Archive(new BackupManifestStore(storage), lineage, bases);
   }
 
   private void backUp() throws IOException, InterruptedException {
@@ -191,23 +191,27 @@ public final class ContinuousArchiver extends LogicalProcess {
       Reply _ = calls.ask(new BackupCall.CloseViews(views.views(), calls.timeoutNanos()));
     }
     Manifest manifest =
-        Snapshots.manifest(calls, views.catalog(), running::millis, false, tables, List.of())
+        BackupSnapshotDescriber.manifest(
+                calls, views.catalog(), running::millis, false, tables, List.of())
             .with(new Manifest.ArchiveLink(follows.id(), readUntil));
     byte[] encoded = ManifestCodec.encode(manifest);
     String id = ManifestCodec.id(manifest.timeMillis(), encoded);
-    storage.write(Layout.manifest(id), encoded);
-    bases.add(new Backups.Saved(id, manifest));
+    storage.write(RepositoryLayout.manifest(id), encoded);
+    bases.add(new BackupManifestStore.Saved(id, manifest));
     pending.removeIf(each -> replay(each) || each.point().millis() < follows.millis());
   }
 
   private static TableBackup save(Table table, List<Reply.Row> rows, ChunkWriter chunks)
       throws IOException {
-    RegionCutter cutter = new RegionCutter(chunks, table.name());
+    BackupRegionSplitter cutter = new BackupRegionSplitter(chunks, table.name());
     for (Reply.Row row : rows) {
-      cutter.add(row.key(), ItemLines.ofBackup(row, false));
+      cutter.add(row.key(), ExportLineWriter.ofBackup(row, false));
     }
-    return Snapshots.table(table, List.of(), FencingTokens.NONE)
-        .with(cutter.finish(), List.of(), new Tracking(table.id().value(), Map.of(), 0, List.of()));
+    return BackupSnapshotDescriber.table(table, List.of(), FencingTokens.NONE)
+        .with(
+            cutter.finish(),
+            List.of(),
+            new BackupChangeTracking(table.id().value(), Map.of(), 0, List.of()));
   }
 
   /// Restores and checks the tables of a point that have a base. Returns whether all have one.
@@ -222,7 +226,7 @@ public final class ContinuousArchiver extends LogicalProcess {
           restored.put(table.name(), restore(table));
         }
       }
-      RestoredPoint.check(point, restored, taken.expected(), taken.checks(), viewMillis);
+      RestorePointChecks.check(point, restored, taken.expected(), taken.checks(), viewMillis);
     } catch (IOException | BackupException e) {
       throw new IllegalStateException("restore point " + point.id() + " cannot be read", e);
     }
@@ -231,9 +235,10 @@ public final class ContinuousArchiver extends LogicalProcess {
 
   private List<Reply.Row> restore(TableBackup table) throws IOException {
     List<Reply.Row> rows = new ArrayList<>();
-    try (SavedItems items = SavedItems.open(new Chunks(storage), table, _ -> {})) {
-      for (SavedItems.Batch batch = items.next(); batch != null; batch = items.next()) {
-        batch.items().forEach(item -> rows.add(RestoredPoint.row(item)));
+    try (BackupItemReader items =
+        BackupItemReader.open(new BackupChunkReader(storage), table, _ -> {})) {
+      for (BackupItemReader.Batch batch = items.next(); batch != null; batch = items.next()) {
+        batch.items().forEach(item -> rows.add(RestorePointChecks.row(item)));
       }
     }
     return rows;

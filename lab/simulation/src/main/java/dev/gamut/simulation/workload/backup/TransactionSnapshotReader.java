@@ -14,8 +14,8 @@ import dev.gamut.model.DocumentChange;
 import dev.gamut.model.Key;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Value;
+import dev.gamut.simulation.workload.BasicWorkload;
 import dev.gamut.simulation.workload.KillableClient;
-import dev.gamut.simulation.workload.Load;
 import dev.gamut.simulation.workload.LogicalProcess;
 import dev.gamut.simulation.workload.transaction.TransactionUsers;
 import java.math.BigDecimal;
@@ -78,13 +78,14 @@ public final class TransactionSnapshotReader extends LogicalProcess {
   private boolean isPut(Key key, long number) {
     Condition always = new Condition.Always();
     Value value = Value.text("" + number);
-    return await(new Call.Put(TransactionUsers.BANK, key, value, always, Load.TIMEOUT_NANOS))
+    return await(
+            new Call.Put(TransactionUsers.BANK, key, value, always, BasicWorkload.TIMEOUT_NANOS))
         instanceof Reply.Written(Outcome.Applied _, _);
   }
 
   /// The first part selects the coordinator.
   private void commit() {
-    WriteTerms terms = WriteTerms.within(Load.TIMEOUT_NANOS);
+    WriteTerms terms = WriteTerms.within(BasicWorkload.TIMEOUT_NANOS);
     Condition always = new Condition.Always();
     Key home = Key.of("k" + entropy.below(8) + "-home");
     List<Call.Part> parts = new ArrayList<>();
@@ -116,7 +117,7 @@ public final class TransactionSnapshotReader extends LogicalProcess {
         && gaps.stream().noneMatch(gap -> gap.table().name().equals(TransactionUsers.BANK))) {
       check(core, views, committedBefore);
     }
-    await(core, new BackupCall.CloseViews(views, Load.TIMEOUT_NANOS));
+    await(core, new BackupCall.CloseViews(views, BasicWorkload.TIMEOUT_NANOS));
   }
 
   private void check(ClientCore core, List<Reply.PartitionView> views, long committedBefore) {
@@ -139,7 +140,8 @@ public final class TransactionSnapshotReader extends LogicalProcess {
     Bytes from = Bytes.EMPTY;
     for (int attempts = 0; attempts < 5; ) {
       Call read =
-          new BackupCall.ReadView(view, from, entropy.below(8) + 1, 4_000, Load.TIMEOUT_NANOS);
+          new BackupCall.ReadView(
+              view, from, entropy.below(8) + 1, 4_000, BasicWorkload.TIMEOUT_NANOS);
       if (!(await(core, read) instanceof Reply.Page page)) {
         attempts++;
         sleep(100 * MILLI);

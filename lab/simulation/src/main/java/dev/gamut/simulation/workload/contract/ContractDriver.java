@@ -1,10 +1,10 @@
 package dev.gamut.simulation.workload.contract;
 
 import dev.gamut.base.RandomSource;
+import dev.gamut.contract.driver.ContractResult;
 import dev.gamut.contract.driver.Driver;
 import dev.gamut.contract.driver.Request;
-import dev.gamut.contract.driver.Result;
-import dev.gamut.contract.history.TableHistory;
+import dev.gamut.contract.history.TableCallHistory;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -43,17 +43,17 @@ record ContractDriver(
   }
 
   @Override
-  public Result call(Request request) {
+  public ContractResult call(Request request) {
     return switch (request) {
       case Request.Read read -> read(read);
       case Request.Write write -> {
-        Result result = either().call(write);
+        ContractResult result = either().call(write);
         writes.merge(write.table(), result.isOk() ? 1 : 0, Integer::sum);
         yield result;
       }
       case Request.NewClient _ -> unpinned.call(request);
       case Request.Command command -> run(command);
-      default -> Result.UNSUPPORTED;
+      default -> ContractResult.UNSUPPORTED;
     };
   }
 
@@ -62,7 +62,7 @@ record ContractDriver(
   }
 
   /// Random limits can trim a feed, which reports this only to a reader that has a position.
-  private Result read(Request.Read read) {
+  private ContractResult read(Request.Read read) {
     return switch (read.path()) {
       case GET, BATCH -> either().call(read);
       case FEED ->
@@ -73,23 +73,24 @@ record ContractDriver(
     };
   }
 
-  private Result poll(String table, String position) {
+  private ContractResult poll(String table, String position) {
     return unpinned.call(
         new Request.Read(table, Request.Path.FEED, List.of(), position, "", 0, null));
   }
 
   /// The nodes have no workers for global indexes, and the table ends with the run.
-  private Result run(Request.Command command) {
+  private ContractResult run(Request.Command command) {
     if (!VERBS.contains(command.verb())
-        || command.options().containsValue(TableHistory.GLOBAL_INDEX)) {
-      return Result.UNSUPPORTED;
+        || command.options().containsValue(TableCallHistory.GLOBAL_INDEX)) {
+      return ContractResult.UNSUPPORTED;
     }
     if (command.verb() != Request.Verb.CREATE) {
       return unpinned.call(command);
     }
     Map<String, String> options = new TreeMap<>(command.options());
     options.putIfAbsent("replicas", "" + replicas);
-    Result result = unpinned.call(new Request.Command(command.table(), command.verb(), options));
+    ContractResult result =
+        unpinned.call(new Request.Command(command.table(), command.verb(), options));
     feedStarts.put(command.table(), poll(command.table(), "").token());
     return result;
   }

@@ -2,23 +2,23 @@ package dev.gamut.simulation.workload.contract;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
-import dev.gamut.contract.Plan;
+import dev.gamut.contract.ContractTestPlan;
 import dev.gamut.contract.check.ContractChecker;
 import dev.gamut.contract.check.Guarantee;
 import dev.gamut.contract.check.Violation;
+import dev.gamut.contract.driver.ContractFault;
+import dev.gamut.contract.driver.ContractResult;
+import dev.gamut.contract.driver.ContractStatus;
+import dev.gamut.contract.driver.ContractTarget;
 import dev.gamut.contract.driver.Driver;
-import dev.gamut.contract.driver.Fault;
 import dev.gamut.contract.driver.Request;
-import dev.gamut.contract.driver.Result;
-import dev.gamut.contract.driver.Status;
-import dev.gamut.contract.driver.Target;
-import dev.gamut.contract.generator.Generator;
-import dev.gamut.contract.history.Exchange;
-import dev.gamut.contract.history.TableHistory;
+import dev.gamut.contract.generator.ContractLoadGenerator;
+import dev.gamut.contract.history.ContractExchange;
+import dev.gamut.contract.history.TableCallHistory;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.node.statemachine.ReplicaLimits;
-import dev.gamut.simulation.contract.Keys;
+import dev.gamut.simulation.contract.ContractKeyConverter;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.workload.LogicalProcess;
 import dev.gamut.simulation.workload.RunParameters;
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The checker is not told which quorums the faults and operators leave connected, so calls must
 /// succeed only after healing. Every rejection must have a cause.
-final class ContractLoad implements Target {
+final class ContractLoad implements ContractTarget {
   private static final long SECOND = LogicalProcess.SECOND;
   private static final long PAUSE_NANOS = SECOND / 2;
   private static final int WORKERS = 20;
@@ -61,13 +61,13 @@ final class ContractLoad implements Target {
   private final SimulatedWorld world;
   private final RunParameters shape;
   private final LimitFailures failures;
-  private final Plan plan;
-  private final List<Exchange> restores = new ArrayList<>();
+  private final ContractTestPlan plan;
+  private final List<ContractExchange> restores = new ArrayList<>();
   private List<ContractDriver> drivers;
   private Phase phase = Phase.CREATING;
   private long originNanos;
   private long loadStartNanos;
-  private Generator.@Nullable Recording recording;
+  private ContractLoadGenerator.@Nullable Recording recording;
 
   ContractLoad(
       ContractTables process,
@@ -82,7 +82,7 @@ final class ContractLoad implements Target {
     this.drivers = drivers;
     world = process.seat.process().machine().world();
     plan =
-        new Plan(
+        new ContractTestPlan(
             process.entropy.nextLong(),
             "contract-" + options.getOrDefault("conflict", "ordered"),
             1,
@@ -112,7 +112,7 @@ final class ContractLoad implements Target {
 
   void start() {
     originNanos = world.nowNanos();
-    Generator generator = new Generator(plan, this);
+    ContractLoadGenerator generator = new ContractLoadGenerator(plan, this);
     process.script(
         () -> {
           while (shape.strategy().isOfSites() && !process.load.hasMainTable()) {
@@ -143,27 +143,28 @@ final class ContractLoad implements Target {
     long startMillis = world.wallMillis();
     Request read = new Request.Read(table(), Request.Path.SNAPSHOT, List.of(), "", "", 0, null);
     return restored -> {
-      List<Result.Item> rows = new ArrayList<>();
+      List<ContractResult.Item> rows = new ArrayList<>();
       restored.forEach((key, item) -> rows.add(row(key, item.at(startMillis))));
       restores.add(
-          new Exchange(
+          new ContractExchange(
               "restore point",
               sites().firstKey(),
               0,
               read,
-              Result.ok(rows, ""),
+              ContractResult.ok(rows, ""),
               start,
               nanoTime(),
               null));
     };
   }
 
-  private static Result.Item row(Key key, Item item) {
-    List<Result.Value> values =
+  private static ContractResult.Item row(Key key, Item item) {
+    List<ContractResult.Value> values =
         item.live().stream()
-            .map(each -> new Result.Value(each.value().bytes().toUtf8(), ""))
+            .map(each -> new ContractResult.Value(each.value().bytes().toUtf8(), ""))
             .toList();
-    return new Result.Item(Keys.text(key), Status.OK, values, "", null);
+    return new ContractResult.Item(
+        ContractKeyConverter.text(key), ContractStatus.OK, values, "", null);
   }
 
   /// Runs the final reads, and returns the violations or null. Replicas must have converged.
@@ -173,12 +174,12 @@ final class ContractLoad implements Target {
     if (recording == null) {
       return "liveness: the final reads of " + table() + " did not finish";
     }
-    TableHistory generated = recording.tables().getFirst();
-    SortedMap<Long, Exchange> calls = new TreeMap<>();
+    TableCallHistory generated = recording.tables().getFirst();
+    SortedMap<Long, ContractExchange> calls = new TreeMap<>();
     restores.forEach(call -> calls.put(call.start(), call));
     generated.calls().forEach(call -> calls.put(call.start(), failures.classify(call)));
     var history =
-        new TableHistory(generated.name(), generated.settings(), List.copyOf(calls.values()));
+        new TableCallHistory(generated.name(), generated.settings(), List.copyOf(calls.values()));
     return ContractChecker.check(history, recording.environment()).violations().stream()
         .map(ContractLoad::describe)
         .reduce(String::concat)
@@ -267,7 +268,7 @@ final class ContractLoad implements Target {
   }
 
   @Override
-  public List<Fault> endFaults() {
+  public List<ContractFault> endFaults() {
     // The last values with a TTL expire in simulated time.
     process.sleep(6 * SECOND);
     phase = Phase.CONVERGING;
@@ -277,9 +278,11 @@ final class ContractLoad implements Target {
     drivers = process.finalDrivers();
     List<String> damaged =
         sites().keySet().stream().limit(shape.damagedDisks(world.seed())).toList();
-    Fault any = Fault.other(0, nanoTime());
+    ContractFault any = ContractFault.other(0, nanoTime());
     return damaged.isEmpty()
         ? List.of(any)
-        : List.of(any, new Fault(Fault.Kind.DISK_LOSS, 0, nanoTime(), damaged, List.of()));
+        : List.of(
+            any,
+            new ContractFault(ContractFault.Kind.DISK_LOSS, 0, nanoTime(), damaged, List.of()));
   }
 }

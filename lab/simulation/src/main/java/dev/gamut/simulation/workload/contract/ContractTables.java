@@ -17,8 +17,8 @@ import dev.gamut.model.StrategyKind;
 import dev.gamut.node.statemachine.ReplicaLimits;
 import dev.gamut.simulation.contract.IteratingDriver;
 import dev.gamut.simulation.contract.JavaDriver;
-import dev.gamut.simulation.pairs.Feature;
-import dev.gamut.simulation.workload.Load;
+import dev.gamut.simulation.pairs.CoverageFeature;
+import dev.gamut.simulation.workload.BasicWorkload;
 import dev.gamut.simulation.workload.LogicalProcess;
 import dev.gamut.simulation.workload.RunParameters;
 import dev.gamut.simulation.workload.Workload;
@@ -116,7 +116,7 @@ public final class ContractTables extends LogicalProcess {
   }
 
   private List<ContractDriver> drivers(List<String> addresses) {
-    Connection.Dialer dialer = load.dialer(seat.process(), Feature.LIBRARY);
+    Connection.Dialer dialer = load.dialer(seat.process(), CoverageFeature.LIBRARY);
     Map<String, Driver> unpinned = new HashMap<>();
     List<ContractDriver> drivers = new ArrayList<>();
     for (String own : addresses) {
@@ -128,7 +128,8 @@ public final class ContractTables extends LogicalProcess {
           new ContractDriver(
               connect(node, List.of(own), restricted, SECOND),
               unpinned.computeIfAbsent(
-                  shape.siteName(node), _ -> connect(node, addresses, dialer, Load.TIMEOUT_NANOS)),
+                  shape.siteName(node),
+                  _ -> connect(node, addresses, dialer, BasicWorkload.TIMEOUT_NANOS)),
               shape.replicas(),
               feedStarts,
               new HashMap<>(),
@@ -139,7 +140,7 @@ public final class ContractTables extends LogicalProcess {
 
   /// Returns new clients for the calls that must succeed. A first node may have been removed.
   List<ContractDriver> finalDrivers() {
-    Connection.Dialer dialer = load.dialer(seat.process(), Feature.LIBRARY);
+    Connection.Dialer dialer = load.dialer(seat.process(), CoverageFeature.LIBRARY);
     List<ContractDriver> drivers = new ArrayList<>();
     for (int i = 1; i <= shape.nodes(); i++) {
       Driver client = connect(new NodeId(i), load.memberAddresses(), dialer, FINAL_TIMEOUT_NANOS);

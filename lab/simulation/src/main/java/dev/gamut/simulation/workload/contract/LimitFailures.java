@@ -1,8 +1,8 @@
 package dev.gamut.simulation.workload.contract;
 
+import dev.gamut.contract.driver.ContractStatus;
 import dev.gamut.contract.driver.Request;
-import dev.gamut.contract.driver.Status;
-import dev.gamut.contract.history.Exchange;
+import dev.gamut.contract.history.ContractExchange;
 import dev.gamut.node.statemachine.ReplicaLimits;
 
 /// Identifies the failures that the limits of a run explain. The contract checker assumes the
@@ -11,8 +11,8 @@ record LimitFailures(ReplicaLimits limits, boolean isOrdered) {
 
   /// Returns the call with `OVERLOADED` for an explained failure. Any other overload becomes
   /// `UNAVAILABLE`, which is a violation once the faults and the load have ended.
-  Exchange classify(Exchange call) {
-    return new Exchange(
+  ContractExchange classify(ContractExchange call) {
+    return new ContractExchange(
         call.driver(),
         call.node(),
         call.session(),
@@ -23,11 +23,11 @@ record LimitFailures(ReplicaLimits limits, boolean isOrdered) {
         call.basis());
   }
 
-  private Status status(Exchange call, Status reported) {
+  private ContractStatus status(ContractExchange call, ContractStatus reported) {
     return switch (reported) {
-      case OVERLOADED -> Status.UNAVAILABLE;
-      case GONE -> mayLoseChanges() ? Status.OVERLOADED : reported;
-      case REJECTED -> exceedsLoweredLimit(call) ? Status.OVERLOADED : reported;
+      case OVERLOADED -> ContractStatus.UNAVAILABLE;
+      case GONE -> mayLoseChanges() ? ContractStatus.OVERLOADED : reported;
+      case REJECTED -> exceedsLoweredLimit(call) ? ContractStatus.OVERLOADED : reported;
       default -> reported;
     };
   }
@@ -37,7 +37,7 @@ record LimitFailures(ReplicaLimits limits, boolean isOrdered) {
     return isOrdered || limits.changesBytes() < ReplicaLimits.DEFAULT.changesBytes();
   }
 
-  private boolean exceedsLoweredLimit(Exchange call) {
+  private boolean exceedsLoweredLimit(ContractExchange call) {
     ReplicaLimits usual = ReplicaLimits.DEFAULT;
     String message = call.result().message();
     boolean limitsBytes =

@@ -10,7 +10,7 @@ import dev.gamut.model.lock.ClaimId;
 import dev.gamut.model.lock.LockAnswer;
 import dev.gamut.model.lock.LocksTable;
 import dev.gamut.simulation.event.FaultKind;
-import dev.gamut.simulation.workload.Load;
+import dev.gamut.simulation.workload.BasicWorkload;
 import dev.gamut.simulation.workload.LogicalProcess;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.simulation.world.SimulatedMachine;
@@ -70,7 +70,7 @@ public final class LockScript extends LogicalProcess {
   }
 
   private void release(Claim claim) {
-    await(new LockCall.Release(claim.id(), Load.TIMEOUT_NANOS));
+    await(new LockCall.Release(claim.id(), BasicWorkload.TIMEOUT_NANOS));
   }
 
   /// A lock that was got.

@@ -8,7 +8,7 @@ import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.LockCall;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.call.ClientCore;
-import dev.gamut.client.core.call.LeaseKeeper;
+import dev.gamut.client.core.call.LockLeaseRenewer;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
 import dev.gamut.model.Outcome;
@@ -17,8 +17,8 @@ import dev.gamut.model.Value;
 import dev.gamut.model.lock.Claim;
 import dev.gamut.model.lock.ClaimId;
 import dev.gamut.model.lock.LockAnswer;
+import dev.gamut.simulation.workload.BasicWorkload;
 import dev.gamut.simulation.workload.KillableClient;
-import dev.gamut.simulation.workload.Load;
 import dev.gamut.simulation.workload.LogicalProcess;
 import java.util.function.Supplier;
 
@@ -65,7 +65,8 @@ public final class LockUser extends LogicalProcess {
     boolean waits = isLast || entropy.chance(0.9);
     // If this instance is killed, the claim is neither renewed nor released.
     ClientCore core = client.get();
-    Reply reply = await(core, new LockCall.Acquire(claim, waits ? wait : 0, Load.TIMEOUT_NANOS));
+    Reply reply =
+        await(core, new LockCall.Acquire(claim, waits ? wait : 0, BasicWorkload.TIMEOUT_NANOS));
     LockAnswer.State state =
         reply instanceof Reply.LockIs(LockAnswer answer, _) ? answer.state() : null;
     if (state == LockAnswer.State.GONE) {
@@ -80,12 +81,12 @@ public final class LockUser extends LogicalProcess {
     if (isHeld && reply instanceof Reply.LockIs(LockAnswer answer, long askedNanos)) {
       new Holding(core, claim, answer.token()).use(askedNanos);
     } else if (state == null) {
-      await(core, new LockCall.Release(id, Load.TIMEOUT_NANOS));
+      await(core, new LockCall.Release(id, BasicWorkload.TIMEOUT_NANOS));
     }
   }
 
   /// A lock that was got.
-  private final class Holding implements LeaseKeeper.Listener, LockUsers.Holder {
+  private final class Holding implements LockLeaseRenewer.Listener, LockUsers.Holder {
     private final ClientCore core;
     private final Claim claim;
     private final long token;
@@ -98,8 +99,8 @@ public final class LockUser extends LogicalProcess {
     }
 
     void use(long askedNanos) {
-      LeaseKeeper keeper =
-          new LeaseKeeper(
+      LockLeaseRenewer keeper =
+          new LockLeaseRenewer(
               core::submit, seat.process().loops().getFirst(), seat.process().clock(), claim, this);
       keeper.start(askedNanos);
       if (!isHolding()) {
@@ -125,7 +126,7 @@ public final class LockUser extends LogicalProcess {
       keeper.stop();
       untilNanos = 0;
       if (!dies) {
-        await(core, new LockCall.Release(claim.id(), Load.TIMEOUT_NANOS));
+        await(core, new LockCall.Release(claim.id(), BasicWorkload.TIMEOUT_NANOS));
       }
       if (isLast) {
         users.judge();
@@ -157,7 +158,8 @@ public final class LockUser extends LogicalProcess {
     private Reply put(String lock, Key key) {
       Condition fenced = new Condition.Fenced(lock, token, new Condition.Always());
       Value value = Value.text("by " + token);
-      Reply reply = await(core, new Call.Put(GUARDED, key, value, fenced, Load.TIMEOUT_NANOS));
+      Reply reply =
+          await(core, new Call.Put(GUARDED, key, value, fenced, BasicWorkload.TIMEOUT_NANOS));
       if (reply instanceof Reply.Failed(Failure why) && why.reason() == Failure.Reason.FENCED) {
         users.fenced(lock, token);
       }

@@ -1,7 +1,7 @@
 package dev.gamut.simulation.workload.lock;
 
 import dev.gamut.base.Invariant;
-import dev.gamut.checker.anomaly.Judgement;
+import dev.gamut.checker.anomaly.ConsistencyVerdict;
 import dev.gamut.checker.history.History;
 import dev.gamut.checker.history.HistoryFormatException;
 import dev.gamut.checker.lock.LockChecker;
@@ -85,7 +85,7 @@ public final class LockUsers {
 
   void judge() {
     try {
-      Judgement judgement = LockChecker.check(history.build());
+      ConsistencyVerdict judgement = LockChecker.check(history.build());
       Invariant.check(
           judgement.anomalies().isEmpty(), "the locks broke a promise: %s", judgement.sentence());
     } catch (HistoryFormatException e) {

@@ -20,8 +20,8 @@ import dev.gamut.model.TableRestore;
 import dev.gamut.model.internal.PlannedSplit;
 import dev.gamut.model.internal.TableState;
 import dev.gamut.simulation.workload.RunParameters;
-import dev.gamut.simulation.workload.RunRecords;
-import dev.gamut.simulation.workload.TableSpecs;
+import dev.gamut.simulation.workload.TableSpecGenerator;
+import dev.gamut.simulation.workload.WorkloadRecorders;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.RestoreStep;
 import java.util.Collection;
@@ -37,10 +37,10 @@ import org.jspecify.annotations.Nullable;
 /// nodes, partitions and tables that are in transition. Other operators send only valid commands,
 /// so a missing validation would go unnoticed.
 ///
-/// The cluster may accept or reject each command. [dev.gamut.simulation.invariant.CatalogRules]
-/// checks every resulting catalog, and [OperatorTables] and the other workloads check the data.
-/// Commands that are meant to discard data go only to the operator's own tables, or to internal
-/// tables for which they must be rejected.
+/// The cluster may accept or reject each command.
+/// [dev.gamut.simulation.invariant.CatalogInvariants] checks every resulting catalog, and
+/// [OperatorTables] and the other workloads check the data. Commands that are meant to discard data
+/// go only to the operator's own tables, or to internal tables for which they must be rejected.
 public final class HastyOperator extends Operator {
   /// No node has this address.
   public static final String NOWHERE = "elsewhere:1";
@@ -59,7 +59,7 @@ public final class HastyOperator extends Operator {
   public HastyOperator(
       Seat seat,
       RunParameters shape,
-      RunRecords records,
+      WorkloadRecorders records,
       boolean drainsNodes,
       RandomSource entropy) {
     super(seat, entropy, SECOND / 50, SECOND / 2);
@@ -69,7 +69,7 @@ public final class HastyOperator extends Operator {
     boolean mayBeLocal =
         drainsNodes
             && IntStream.rangeClosed(1, shape.nodes()).mapToObj(NodeId::new).noneMatch(mayLose);
-    own = new OperatorTables(seat, new TableSpecs(shape, entropy), mayBeLocal);
+    own = new OperatorTables(seat, new TableSpecGenerator(shape, entropy), mayBeLocal);
   }
 
   public void start() {

@@ -7,7 +7,7 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
 import dev.gamut.model.PartitionDescriptor;
-import dev.gamut.simulation.workload.RunRecords;
+import dev.gamut.simulation.workload.WorkloadRecorders;
 import dev.gamut.wire.CatalogChange;
 import java.util.List;
 
@@ -17,12 +17,12 @@ public final class NodeOperator extends Operator {
   private static final int NODES_MORE_MAX = 2;
   private static final int JOINED_MAX = 6;
 
-  private final RunRecords records;
+  private final WorkloadRecorders records;
   private final int nodes;
   private int joined;
 
   /// @param nodes that the cluster began with
-  public NodeOperator(Seat seat, RunRecords records, int nodes, RandomSource entropy) {
+  public NodeOperator(Seat seat, WorkloadRecorders records, int nodes, RandomSource entropy) {
     super(seat, entropy, SECOND / 10, SECOND);
     this.records = records;
     this.nodes = nodes;

@@ -14,7 +14,7 @@ import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
-import dev.gamut.simulation.workload.Load;
+import dev.gamut.simulation.workload.BasicWorkload;
 import dev.gamut.simulation.workload.LogicalProcess;
 import dev.gamut.wire.CatalogChange;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ public final class NumberedTransfers extends LogicalProcess {
   /// How many of the latest requests may be retried: several conversions' worth.
   private static final int UNFINISHED = 30;
 
-  private final TravellingTables travelling;
+  private final MigratedTableWorkload travelling;
   private final String name;
   private final List<Transfer> transfers = new ArrayList<>();
 
@@ -63,7 +63,7 @@ public final class NumberedTransfers extends LogicalProcess {
   }
 
   public NumberedTransfers(
-      Seat seat, TravellingTables travelling, String name, RandomSource entropy) {
+      Seat seat, MigratedTableWorkload travelling, String name, RandomSource entropy) {
     super(seat, entropy);
     this.travelling = travelling;
     this.name = name;
@@ -73,7 +73,7 @@ public final class NumberedTransfers extends LogicalProcess {
     script(
         () -> {
           TABLES.forEach(table -> create(travelling.drawn(table, entropy)));
-          if (await(new Call.GrantClient(LIFETIME_MILLIS, Load.TIMEOUT_NANOS))
+          if (await(new Call.GrantClient(LIFETIME_MILLIS, BasicWorkload.TIMEOUT_NANOS))
               instanceof Reply.Granted client) {
             travelling.cutovers.takeTurns(this, 150 * MILLI, () -> next(client));
             sleep(6 * SECOND);
@@ -119,14 +119,14 @@ public final class NumberedTransfers extends LogicalProcess {
         account.key(),
         Change.add(amount),
         new Condition.Always(),
-        WriteTerms.within(Load.TIMEOUT_NANOS));
+        WriteTerms.within(BasicWorkload.TIMEOUT_NANOS));
   }
 
   private Reply ask(Reply.Granted client, Transfer as, List<Account> accounts, long amount) {
     List<Call.Part> parts = accounts.stream().map(each -> Call.Part.of(add(each, amount))).toList();
     Call write =
         as.isTransaction
-            ? new Call.Transact(parts, WriteTerms.within(Load.TIMEOUT_NANOS))
+            ? new Call.Transact(parts, WriteTerms.within(BasicWorkload.TIMEOUT_NANOS))
             : add(accounts.getFirst(), amount);
     long lowest = Math.max(1, transfers.size() - UNFINISHED + 1);
     return await(
@@ -207,7 +207,7 @@ public final class NumberedTransfers extends LogicalProcess {
 
   /// Returns the value of a key, 0 if it has none, or null if the read fails.
   private @Nullable Long read(Account account) {
-    ReadTerms terms = new ReadTerms(Level.linearizable(), false, Load.TIMEOUT_NANOS);
+    ReadTerms terms = new ReadTerms(Level.linearizable(), false, BasicWorkload.TIMEOUT_NANOS);
     if (await(new Call.Get(account.table(), account.key(), terms))
         instanceof Reply.Read(Item item, _)) {
       return item == null ? 0 : Long.parseLong(item.single().value().asText());

@@ -14,7 +14,7 @@ import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableSpec;
-import dev.gamut.simulation.workload.Load;
+import dev.gamut.simulation.workload.BasicWorkload;
 import dev.gamut.simulation.workload.LogicalProcess;
 import dev.gamut.wire.CatalogChange;
 import java.util.ArrayList;
@@ -49,7 +49,8 @@ public abstract class Operator extends LogicalProcess {
   private void look() {
     sleep(entropy.between(fromNanos, toNanos));
     while (load.isRunning()) {
-      if (await(new Call.GetCatalog(Load.TIMEOUT_NANOS)) instanceof Reply.CatalogIs(Catalog catalog)
+      if (await(new Call.GetCatalog(BasicWorkload.TIMEOUT_NANOS))
+              instanceof Reply.CatalogIs(Catalog catalog)
           && load.created()
           && !load.areOperatorsPaused()
           && !catalog.partitions().isEmpty()) {
@@ -80,7 +81,7 @@ public abstract class Operator extends LogicalProcess {
       Table table = ordered.get(entropy.below(ordered.size()));
       PartitionDescriptor partition = table.partitions().getFirst();
       NodeId leader = partition.replicas().get(entropy.below(partition.replicas().size()));
-      await(new Call.ChooseLeader(table.name(), leader, Load.TIMEOUT_NANOS));
+      await(new Call.ChooseLeader(table.name(), leader, BasicWorkload.TIMEOUT_NANOS));
     }
   }
 
@@ -112,7 +113,7 @@ public abstract class Operator extends LogicalProcess {
       }
       boolean mayCancel = under != null && under.stage() != Move.Stage.WITHDRAWING;
       if (mayCancel && entropy.below(100) < CANCEL_PERCENT) {
-        await(new Call.CancelMove(partition.id(), partition.stage(), Load.TIMEOUT_NANOS));
+        await(new Call.CancelMove(partition.id(), partition.stage(), BasicWorkload.TIMEOUT_NANOS));
       } else if (under == null && !free.isEmpty()) {
         // Of a multi-leader table it is refused unless both are in one site.
         NodeId from = partition.replicas().get(entropy.below(partition.replicas().size()));
@@ -134,7 +135,7 @@ public abstract class Operator extends LogicalProcess {
     }
 
     private void move(PartitionDescriptor partition, NodeId from, NodeId to, boolean lost) {
-      await(new Call.MoveReplica(partition.id(), from, to, lost, Load.TIMEOUT_NANOS));
+      await(new Call.MoveReplica(partition.id(), from, to, lost, BasicWorkload.TIMEOUT_NANOS));
     }
   }
 
@@ -157,7 +158,9 @@ public abstract class Operator extends LogicalProcess {
       NodeId node = keepers.get(entropy.below(keepers.size()));
       if (mayLose.test(node)) {
         long origin = partition.originOf(node);
-        await(new Call.RebuildReplica(partition.id(), node, origin, false, Load.TIMEOUT_NANOS));
+        await(
+            new Call.RebuildReplica(
+                partition.id(), node, origin, false, BasicWorkload.TIMEOUT_NANOS));
       }
     }
   }

@@ -15,9 +15,9 @@ import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.simulation.workload.BackgroundWorkers;
-import dev.gamut.simulation.workload.Load;
+import dev.gamut.simulation.workload.BasicWorkload;
 import dev.gamut.simulation.workload.LogicalProcess;
-import dev.gamut.simulation.workload.TableSpecs;
+import dev.gamut.simulation.workload.TableSpecGenerator;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.RestoreStep;
 import java.time.Duration;
@@ -34,13 +34,13 @@ final class OperatorTables extends LogicalProcess {
 
   private static final int ITEMS_MAX = 30;
 
-  private final TableSpecs specs;
+  private final TableSpecGenerator specs;
   private final boolean mayBeLocal;
   private final List<Key> acknowledged = new ArrayList<>();
   private int keys;
 
   /// @param mayBeLocal whether a table may have a single replica that cannot move
-  OperatorTables(Seat seat, TableSpecs specs, boolean mayBeLocal) {
+  OperatorTables(Seat seat, TableSpecGenerator specs, boolean mayBeLocal) {
     super(seat, specs.entropy());
     this.specs = specs;
     this.mayBeLocal = mayBeLocal;
@@ -110,7 +110,7 @@ final class OperatorTables extends LogicalProcess {
   }
 
   private @Nullable String finalFault() {
-    if (!(await(new Call.GetCatalog(Load.TIMEOUT_NANOS))
+    if (!(await(new Call.GetCatalog(BasicWorkload.TIMEOUT_NANOS))
         instanceof Reply.CatalogIs(Catalog catalog))) {
       return "liveness: the catalog cannot be read after healing";
     }
@@ -137,7 +137,9 @@ final class OperatorTables extends LogicalProcess {
   }
 
   private boolean contains(Table table, Key key) {
-    return await(new Call.Get(table.name(), key, ReadTerms.allAcknowledged(Load.TIMEOUT_NANOS)))
+    return await(
+                new Call.Get(
+                    table.name(), key, ReadTerms.allAcknowledged(BasicWorkload.TIMEOUT_NANOS)))
             instanceof Reply.Read(Item item, _)
         && item != null;
   }

@@ -13,7 +13,7 @@ import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.internal.TableState;
 import dev.gamut.simulation.workload.BackgroundWorkers;
-import dev.gamut.simulation.workload.Load;
+import dev.gamut.simulation.workload.BasicWorkload;
 import dev.gamut.wire.CatalogChange;
 import java.util.List;
 
@@ -29,9 +29,9 @@ public final class TableMigrator extends Operator {
 
   private final BackgroundWorkers workers;
 
-  private final TravellingTables travelling;
+  private final MigratedTableWorkload travelling;
 
-  public TableMigrator(Seat seat, TravellingTables travelling, RandomSource entropy) {
+  public TableMigrator(Seat seat, MigratedTableWorkload travelling, RandomSource entropy) {
     super(seat, entropy, SECOND / 4, 3 * SECOND);
     this.travelling = travelling;
     String owner = seat.process().machine().name();
@@ -55,7 +55,8 @@ public final class TableMigrator extends Operator {
     List<Table> tables =
         catalog.userTables().stream()
             .filter(
-                table -> TravellingTables.isOne(table.name()) ? travels : !travels && isFor(table))
+                table ->
+                    MigratedTableWorkload.isOne(table.name()) ? travels : !travels && isFor(table))
             .toList();
     if (tables.isEmpty()) {
       return;
@@ -89,7 +90,7 @@ public final class TableMigrator extends Operator {
   void end() {
     sleep(3 * SECOND);
     for (boolean isAny = true; isAny; sleep(SECOND / 2)) {
-      if (await(new Call.GetCatalog(Load.TIMEOUT_NANOS))
+      if (await(new Call.GetCatalog(BasicWorkload.TIMEOUT_NANOS))
           instanceof Reply.CatalogIs(Catalog catalog)) {
         List<Table> copied =
             catalog.userTables().stream().filter(table -> catalog.copyOf(table) != null).toList();

@@ -17,11 +17,11 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.nemesis.DirectedFaults;
-import dev.gamut.simulation.workload.Focus;
-import dev.gamut.simulation.workload.Load;
+import dev.gamut.simulation.workload.BasicWorkload;
 import dev.gamut.simulation.workload.LogicalProcess;
 import dev.gamut.simulation.workload.RunParameters;
-import dev.gamut.simulation.workload.RunRecords;
+import dev.gamut.simulation.workload.SimulationFocus;
+import dev.gamut.simulation.workload.WorkloadRecorders;
 import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.wire.LossRange;
 import dev.gamut.wire.NodeStatus;
@@ -56,7 +56,7 @@ public final class DeposedLeaders extends LogicalProcess {
   private static final long CLOCK_TOLERANCE_MILLIS = 1_000;
 
   private final SimulatedWorld world;
-  private final RunRecords records;
+  private final WorkloadRecorders records;
   private final TableSpec table;
 
   /// Its own, so that its timeouts open no circuit breaker of other workloads.
@@ -68,7 +68,7 @@ public final class DeposedLeaders extends LogicalProcess {
   private record Acknowledged(Key key, Version version) {}
 
   public DeposedLeaders(
-      Seat seat, SimulatedWorld world, RunRecords records, List<String> addresses) {
+      Seat seat, SimulatedWorld world, WorkloadRecorders records, List<String> addresses) {
     super(seat, world.entropy("deposed leaders"));
     this.world = world;
     this.records = records;
@@ -78,7 +78,7 @@ public final class DeposedLeaders extends LogicalProcess {
 
   /// Returns whether a run has this workload.
   public static boolean isIn(SimulatedWorld world, RunParameters shape) {
-    return (shape.focus() == Focus.FAILOVER || shape.focus() == Focus.SNAPSHOTS)
+    return (shape.focus() == SimulationFocus.FAILOVER || shape.focus() == SimulationFocus.SNAPSHOTS)
         && world.entropy("has deposed leaders").chance(0.6);
   }
 
@@ -201,9 +201,9 @@ public final class DeposedLeaders extends LogicalProcess {
   /// Appends `count` entries to the log, and returns whether the last write succeeded.
   private boolean overwrite(int count) {
     for (int i = 1; i < count; i++) {
-      client.submit(put(Key.of("filler"), Load.TIMEOUT_NANOS), _ -> {});
+      client.submit(put(Key.of("filler"), BasicWorkload.TIMEOUT_NANOS), _ -> {});
     }
-    Reply last = await(client, put(Key.of("filler"), Load.TIMEOUT_NANOS));
+    Reply last = await(client, put(Key.of("filler"), BasicWorkload.TIMEOUT_NANOS));
     return last instanceof Reply.Written(Outcome.Applied _, _);
   }
 
@@ -234,7 +234,7 @@ public final class DeposedLeaders extends LogicalProcess {
 
   private List<LossRange> lossRanges() {
     PartitionDescriptor partition = partition();
-    return statuses(Load.TIMEOUT_NANOS).stream()
+    return statuses(BasicWorkload.TIMEOUT_NANOS).stream()
         .flatMap(status -> LossRange.of(status).stream())
         .filter(range -> partition != null && range.partition().equals(partition.id()))
         .toList();

@@ -22,7 +22,7 @@ import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.User;
 import dev.gamut.model.Value;
-import dev.gamut.simulation.workload.Load;
+import dev.gamut.simulation.workload.BasicWorkload;
 import dev.gamut.simulation.workload.LogicalProcess;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.CatalogChange.SetUser;
@@ -40,7 +40,7 @@ public final class Intruder extends LogicalProcess {
   private static final String NAME = "intruder";
   private static final String OWN = "notes";
   private static final long PAUSE_NANOS_MAX = 100 * MILLI;
-  private static final WriteTerms TERMS = WriteTerms.within(Load.TIMEOUT_NANOS);
+  private static final WriteTerms TERMS = WriteTerms.within(BasicWorkload.TIMEOUT_NANOS);
 
   private static final DocumentChange CHANGE =
       new DocumentChange(
@@ -128,7 +128,7 @@ public final class Intruder extends LogicalProcess {
                 case 1 -> new CatalogChange.CreateIndex(table, new IndexSpec("x", List.of("x")));
                 case 2 -> new CatalogChange.SetFlag(Flag.on(NAME));
                 case 3 -> new CatalogChange.RemoveUser(NAME);
-                case 4 -> new CatalogChange.CreateTable(Load.another("others", target));
+                case 4 -> new CatalogChange.CreateTable(BasicWorkload.another("others", target));
                 case 5 ->
                     new CatalogChange.AlterTable(
                         table, TableAlteration.parse(Map.of("ttl", "100ms")));
@@ -139,14 +139,14 @@ public final class Intruder extends LogicalProcess {
                 case 8 -> new CatalogChange.RenameTable(OWN, "taken");
                 case 9 ->
                     new CatalogChange.OfRestore(
-                        new RestoreStep.Stage(Load.another("others", target), null, NAME));
+                        new RestoreStep.Stage(BasicWorkload.another("others", target), null, NAME));
                 case 10 -> new CatalogChange.RenameTable(table, "taken");
                 default ->
                     new SetUser(
                         new User(NAME, digest, Map.of(User.ALL_TABLES, Right.ADMINISTER)),
                         SetUser.Part.TOKEN_AND_RIGHTS);
               },
-              Load.TIMEOUT_NANOS);
+              BasicWorkload.TIMEOUT_NANOS);
     };
   }
 

@@ -4,8 +4,8 @@ import dev.gamut.base.Invariant;
 import dev.gamut.base.RandomSource;
 import dev.gamut.channel.ChannelStatus;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.CallExceptionPolicy;
 import dev.gamut.client.core.ClientConfig;
-import dev.gamut.client.core.Defects;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.call.ClientCore;
@@ -51,7 +51,7 @@ public final class SiteAffinityProbe extends LogicalProcess {
             ClientConfig.of(addresses)
                 .withAttemptTimeoutNanos(ATTEMPT_TIMEOUT_NANOS)
                 .withSite("s" + site),
-            Defects.ESCAPE);
+            CallExceptionPolicy.ESCAPE);
   }
 
   public void begin() {

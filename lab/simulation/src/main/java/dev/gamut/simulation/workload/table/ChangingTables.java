@@ -24,7 +24,7 @@ import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.User;
 import dev.gamut.model.Value;
-import dev.gamut.simulation.workload.Load;
+import dev.gamut.simulation.workload.BasicWorkload;
 import dev.gamut.simulation.workload.LogicalProcess;
 import dev.gamut.wire.CatalogChange;
 import java.time.Duration;
@@ -86,7 +86,7 @@ public final class ChangingTables extends LogicalProcess {
         switch (entropy.below(6)) {
           case 0 -> ofAnotherStrategy(name, like);
           case 1 -> cutLater(name, like);
-          default -> Load.another(name, like);
+          default -> BasicWorkload.another(name, like);
         };
     for (String option : List.of("changes", "ttl", "maxValueSize")) {
       if (entropy.chance(0.5)) {
@@ -126,7 +126,7 @@ public final class ChangingTables extends LogicalProcess {
       case 6, 7, 8 -> await(new Call.Get(table, key(), reads()));
       case 9 -> await(new Call.GetMany(table, List.of(key(), Key.of("k")), reads()));
       case 10, 11, 12, 13, 14 -> transact();
-      case 15 -> await(new Call.GetConflicts(table, null, 10, Load.TIMEOUT_NANOS));
+      case 15 -> await(new Call.GetConflicts(table, null, 10, BasicWorkload.TIMEOUT_NANOS));
       default -> await(write(table, key()));
     }
   }
@@ -136,7 +136,7 @@ public final class ChangingTables extends LogicalProcess {
   private void changeTable(String table) {
     switch (entropy.below(8)) {
       case 0 -> {
-        await(new Call.DropTable(table, Load.TIMEOUT_NANOS));
+        await(new Call.DropTable(table, BasicWorkload.TIMEOUT_NANOS));
         create(drawn(table));
       }
       case 1, 2 -> change(new CatalogChange.CreateIndex(table, index()));
@@ -153,7 +153,7 @@ public final class ChangingTables extends LogicalProcess {
   private void administer(String table) {
     await(
         switch (entropy.below(6)) {
-          case 0, 1 -> new Call.GetStatus(Load.TIMEOUT_NANOS);
+          case 0, 1 -> new Call.GetStatus(BasicWorkload.TIMEOUT_NANOS);
           case 2 -> changed(new CatalogChange.SetFlag(Flag.on(NAME)));
           case 3 -> changed(new CatalogChange.RemoveFlag(NAME));
           case 4 -> {
@@ -166,7 +166,7 @@ public final class ChangingTables extends LogicalProcess {
   }
 
   private static Call changed(CatalogChange change) {
-    return new Call.Change(change, Load.TIMEOUT_NANOS);
+    return new Call.Change(change, BasicWorkload.TIMEOUT_NANOS);
   }
 
   /// Under one name now this index and now another one.
@@ -193,11 +193,11 @@ public final class ChangingTables extends LogicalProcess {
 
   private ReadTerms reads() {
     Level level = any(List.of(Level.ofTable(), Level.linearizable(), Level.eventual()));
-    return new ReadTerms(level, entropy.chance(0.5), Load.TIMEOUT_NANOS);
+    return new ReadTerms(level, entropy.chance(0.5), BasicWorkload.TIMEOUT_NANOS);
   }
 
   private Call.ItemWrite write(String table, Key key) {
-    WriteTerms terms = WriteTerms.within(Load.TIMEOUT_NANOS);
+    WriteTerms terms = WriteTerms.within(BasicWorkload.TIMEOUT_NANOS);
     Condition condition =
         any(List.of(new Condition.Always(), new Condition.Present(), new Condition.Absent()));
     return switch (entropy.below(5)) {
@@ -236,7 +236,7 @@ public final class ChangingTables extends LogicalProcess {
       parts.add(new Call.Part(table, key, read, isRead ? null : write(table, key)));
     }
     if (parts.stream().map(part -> part.table() + part.key()).distinct().count() == parts.size()) {
-      await(new Call.Transact(parts, WriteTerms.within(Load.TIMEOUT_NANOS)));
+      await(new Call.Transact(parts, WriteTerms.within(BasicWorkload.TIMEOUT_NANOS)));
     }
   }
 

@@ -20,7 +20,7 @@ import dev.gamut.model.SessionToken;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.simulation.workload.BackgroundWorkers;
-import dev.gamut.simulation.workload.Load;
+import dev.gamut.simulation.workload.BasicWorkload;
 import dev.gamut.simulation.workload.LogicalProcess;
 import dev.gamut.wire.CatalogChange;
 import java.time.Duration;
@@ -90,7 +90,7 @@ public final class GlobalIndexUser extends LogicalProcess {
   public GlobalIndexUser(Seat seat, TableSpec like, SharedIndex index, RandomSource entropy) {
     super(seat, entropy);
     this.index = index;
-    this.table = Load.another(TABLE, like).withChanges(Duration.ofHours(1));
+    this.table = BasicWorkload.another(TABLE, like).withChanges(Duration.ofHours(1));
     this.name = seat.process().machine().name();
     this.workers = new BackgroundWorkers(seat, entropy, name, LEASE_MILLIS, this::submitForWorker);
   }
@@ -192,7 +192,7 @@ public final class GlobalIndexUser extends LogicalProcess {
     int group = entropy.below(GROUPS);
     Value document =
         Value.document(Text.format("{\"group\":\"g%d\",\"twin\":\"g%d\"}", group, twin(group)));
-    WriteTerms terms = WriteTerms.within(Load.TIMEOUT_NANOS).in(session);
+    WriteTerms terms = WriteTerms.within(BasicWorkload.TIMEOUT_NANOS).in(session);
     if (await(new Call.Put(TABLE, Key.of(key), document, new Condition.Always(), terms))
         instanceof Reply.Written(Outcome.Applied _, _)) {
       groups.put(key, group);
@@ -216,7 +216,8 @@ public final class GlobalIndexUser extends LogicalProcess {
     if (asked == null) {
       return;
     }
-    ReadTerms terms = new ReadTerms(Level.session(), false, Load.TIMEOUT_NANOS).in(session);
+    ReadTerms terms =
+        new ReadTerms(Level.session(), false, BasicWorkload.TIMEOUT_NANOS).in(session);
     IndexRange range = IndexRange.equalTo(asked.name(), List.of("g" + group));
     if (await(new Call.Query(TABLE, range, PageRequest.first(1_000), terms))
             instanceof Reply.Queried found

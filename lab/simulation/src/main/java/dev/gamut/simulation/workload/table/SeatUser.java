@@ -10,7 +10,7 @@ import dev.gamut.model.Key;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
-import dev.gamut.simulation.workload.Load;
+import dev.gamut.simulation.workload.BasicWorkload;
 import dev.gamut.simulation.workload.LogicalProcess;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ public final class SeatUser extends LogicalProcess {
   /// @param like the load's table
   public SeatUser(Seat seat, TableSpec like, RandomSource entropy) {
     super(seat, entropy);
-    this.table = Load.another(TABLE, like).withChanges(Duration.ofHours(1));
+    this.table = BasicWorkload.another(TABLE, like).withChanges(Duration.ofHours(1));
     this.name = seat.process().machine().name();
   }
 
@@ -58,7 +58,7 @@ public final class SeatUser extends LogicalProcess {
   }
 
   private Call.Put take(Key key) {
-    WriteTerms terms = WriteTerms.within(Load.TIMEOUT_NANOS);
+    WriteTerms terms = WriteTerms.within(BasicWorkload.TIMEOUT_NANOS);
     return new Call.Put(TABLE, key, held(), new Condition.Absent(), terms);
   }
 
@@ -75,7 +75,7 @@ public final class SeatUser extends LogicalProcess {
 
   /// Just before the time is up, or just after.
   private void prolong(Key key) {
-    WriteTerms terms = WriteTerms.within(Load.TIMEOUT_NANOS);
+    WriteTerms terms = WriteTerms.within(BasicWorkload.TIMEOUT_NANOS);
     await(
         entropy.chance(0.5)
             ? new Call.Update(TABLE, key, Change.add("n", 1), new Condition.Present(), terms)
@@ -87,6 +87,6 @@ public final class SeatUser extends LogicalProcess {
     for (int i = 0; i < 2; i++) {
       parts.add(Call.Part.of(take(seat((first + i) % SEATS))));
     }
-    await(new Call.Transact(parts, WriteTerms.within(Load.TIMEOUT_NANOS)));
+    await(new Call.Transact(parts, WriteTerms.within(BasicWorkload.TIMEOUT_NANOS)));
   }
 }

@@ -14,7 +14,7 @@ import dev.gamut.model.Outcome;
 import dev.gamut.model.SessionToken;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
-import dev.gamut.simulation.workload.Load;
+import dev.gamut.simulation.workload.BasicWorkload;
 import dev.gamut.simulation.workload.LogicalProcess;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -43,8 +43,8 @@ public final class LoginUser extends LogicalProcess {
   public void begin(TableSpec like) {
     script(
         () -> {
-          create(Load.another(logins, like));
-          create(Load.another(orders, like));
+          create(BasicWorkload.another(logins, like));
+          create(BasicWorkload.another(orders, like));
           takeTurns(PAUSE_NANOS_MAX, this::visit);
         });
   }
@@ -67,7 +67,9 @@ public final class LoginUser extends LogicalProcess {
     void logIn() {
       Value value = Value.text("here").withTtl(entropy.between(1, TTL_MILLIS_MAX));
       if (outcome(
-              await(new Call.Put(logins, login, value, new Condition.Always(), Load.TIMEOUT_NANOS)))
+              await(
+                  new Call.Put(
+                      logins, login, value, new Condition.Always(), BasicWorkload.TIMEOUT_NANOS)))
           instanceof Outcome.Applied) {
         script(this::look);
         sleepUpTo(TTL_MILLIS_MAX * MILLI);
@@ -77,18 +79,20 @@ public final class LoginUser extends LogicalProcess {
 
     private void order() {
       Call.Put put =
-          new Call.Put(orders, order, Value.text("1"), new Condition.Always(), Load.TIMEOUT_NANOS);
+          new Call.Put(
+              orders, order, Value.text("1"), new Condition.Always(), BasicWorkload.TIMEOUT_NANOS);
       // Replaces something, whatever that is.
       Value text = Value.text("x".repeat(entropy.below(200)));
       Call.Put last =
-          new Call.Put(logins, Key.of("k5-last"), text, new Condition.Always(), Load.TIMEOUT_NANOS);
+          new Call.Put(
+              logins, Key.of("k5-last"), text, new Condition.Always(), BasicWorkload.TIMEOUT_NANOS);
       Call.Transact both =
           new Call.Transact(
               List.of(
                   Call.Part.of(put),
                   Call.Part.of(last),
                   new Call.Part(logins, login, new Condition.Present(), null)),
-              WriteTerms.within(Load.TIMEOUT_NANOS).in(session));
+              WriteTerms.within(BasicWorkload.TIMEOUT_NANOS).in(session));
       if (outcome(await(both)) instanceof Outcome.Applied) {
         Invariant.check(!wasTooLate, "%s was ordered after its login had expired", order);
         findOwn();
@@ -109,8 +113,8 @@ public final class LoginUser extends LogicalProcess {
 
     private void findOwn() {
       ReadTerms terms =
-          ReadTerms.within(Load.TIMEOUT_NANOS)
-              .with(Level.session(), Load.TIMEOUT_NANOS)
+          ReadTerms.within(BasicWorkload.TIMEOUT_NANOS)
+              .with(Level.session(), BasicWorkload.TIMEOUT_NANOS)
               .in(session);
       Invariant.check(
           !isGone(await(new Call.Get(orders, order, terms))),
@@ -121,7 +125,8 @@ public final class LoginUser extends LogicalProcess {
 
   private Reply read(String table, Key key) {
     ReadTerms terms =
-        ReadTerms.within(Load.TIMEOUT_NANOS).with(Level.LINEARIZABLE, Load.TIMEOUT_NANOS);
+        ReadTerms.within(BasicWorkload.TIMEOUT_NANOS)
+            .with(Level.LINEARIZABLE, BasicWorkload.TIMEOUT_NANOS);
     return await(new Call.Get(table, key, terms));
   }
 

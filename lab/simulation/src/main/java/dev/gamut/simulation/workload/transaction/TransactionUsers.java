@@ -3,7 +3,7 @@ package dev.gamut.simulation.workload.transaction;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.RandomSource;
 import dev.gamut.base.Version;
-import dev.gamut.checker.anomaly.Judgement;
+import dev.gamut.checker.anomaly.ConsistencyVerdict;
 import dev.gamut.checker.history.History;
 import dev.gamut.checker.history.HistoryFormatException;
 import dev.gamut.checker.transaction.Isolation;
@@ -24,8 +24,8 @@ import dev.gamut.model.Level;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
+import dev.gamut.simulation.workload.BasicWorkload;
 import dev.gamut.simulation.workload.KillableClient;
-import dev.gamut.simulation.workload.Load;
 import dev.gamut.simulation.workload.LogicalProcess;
 import dev.gamut.wire.CatalogChange;
 import java.util.ArrayList;
@@ -68,10 +68,10 @@ public final class TransactionUsers {
   /// What is wrong with all that was read and written; null for nothing.
   public @Nullable String fault() {
     try {
-      Judgement judgement =
+      ConsistencyVerdict judgement =
           TransactionChecker.check(
               history.build(), TransactionModel.LIST_APPEND, Isolation.STRICT_SERIALIZABLE);
-      return judgement.answer() == Judgement.Answer.KEPT ? null : judgement.text(100);
+      return judgement.answer() == ConsistencyVerdict.Answer.KEPT ? null : judgement.text(100);
     } catch (HistoryFormatException e) {
       throw new IllegalStateException(e);
     }
@@ -127,7 +127,7 @@ public final class TransactionUsers {
     public void begin() {
       script(
           () -> {
-            TABLES.forEach(table -> create(Load.another(table, like)));
+            TABLES.forEach(table -> create(BasicWorkload.another(table, like)));
             openAccounts();
             takeTurns(PAUSE_NANOS_MAX, this::next);
           });
@@ -141,7 +141,7 @@ public final class TransactionUsers {
         Condition absent = new Condition.Absent();
         Key key = account(number).key();
         Outcome outcome =
-            outcome(await(new Call.Put(BANK, key, money, absent, Load.TIMEOUT_NANOS)));
+            outcome(await(new Call.Put(BANK, key, money, absent, BasicWorkload.TIMEOUT_NANOS)));
         boolean isOpen = outcome != null && !(outcome instanceof Outcome.Unknown);
         number += isOpen ? 1 : 0;
         sleep(PAUSE_NANOS_MAX / 10);
@@ -201,8 +201,8 @@ public final class TransactionUsers {
 
     /// Drops a table whose transactions others may have yet to finish.
     private void renew() {
-      await(new Call.DropTable(PASSING, Load.TIMEOUT_NANOS));
-      create(Load.another(PASSING, like));
+      await(new Call.DropTable(PASSING, BasicWorkload.TIMEOUT_NANOS));
+      create(BasicWorkload.another(PASSING, like));
     }
 
     private void audit() {
@@ -343,7 +343,8 @@ public final class TransactionUsers {
     /// Reads one after the other, so that others write meanwhile; null if one was not answered.
     private @Nullable List<Item> readAll(List<Place> places) {
       ReadTerms terms =
-          ReadTerms.within(Load.TIMEOUT_NANOS).with(Level.LINEARIZABLE, Load.TIMEOUT_NANOS);
+          ReadTerms.within(BasicWorkload.TIMEOUT_NANOS)
+              .with(Level.LINEARIZABLE, BasicWorkload.TIMEOUT_NANOS);
       List<Item> found = new ArrayList<>();
       for (Place place : places) {
         if (!(await(new Call.Get(place.table(), place.key(), terms))
@@ -376,7 +377,7 @@ public final class TransactionUsers {
     }
 
     private static WriteTerms terms() {
-      return WriteTerms.within(Load.TIMEOUT_NANOS);
+      return WriteTerms.within(BasicWorkload.TIMEOUT_NANOS);
     }
   }
 

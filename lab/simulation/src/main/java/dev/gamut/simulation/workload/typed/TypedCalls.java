@@ -6,12 +6,12 @@ import dev.gamut.client.Documents;
 import dev.gamut.client.Gamut;
 import dev.gamut.client.core.ClientConfig;
 import dev.gamut.model.TableSpec;
-import dev.gamut.simulation.pairs.Feature;
-import dev.gamut.simulation.workload.Load;
+import dev.gamut.simulation.pairs.CoverageFeature;
+import dev.gamut.simulation.workload.BasicWorkload;
 import dev.gamut.simulation.workload.LogicalProcess;
 import dev.gamut.simulation.workload.LogicalProcess.Seat;
 import dev.gamut.simulation.workload.RunParameters;
-import dev.gamut.simulation.workload.TableSpecs;
+import dev.gamut.simulation.workload.TableSpecGenerator;
 import dev.gamut.simulation.workload.Workload;
 import dev.gamut.simulation.workload.operator.MigrationLoop;
 import dev.gamut.simulation.world.SimulatedProcess;
@@ -28,7 +28,7 @@ import java.util.List;
 public final class TypedCalls {
   private final SimulatedWorld world;
   private final RunParameters shape;
-  private final TableSpecs specs;
+  private final TableSpecGenerator specs;
   private final RandomSource entropy;
   private final TokenLists carts = new TokenLists("cart");
   private final TokenLists ledgers = new TokenLists("ledger");
@@ -48,7 +48,7 @@ public final class TypedCalls {
     this.world = world;
     this.shape = shape;
     entropy = world.entropy("typed calls");
-    specs = new TableSpecs(shape, entropy);
+    specs = new TableSpecGenerator(shape, entropy);
     isMerging = entropy.chance(shape.sites() > 1 ? 0.85 : 0.6);
     hasSmallQuorums = isMerging && shape.damagedDisks(world.seed()) == 0 && entropy.chance(0.4);
     if (shape.has(world, Workload.TYPED_CALLS)) {
@@ -128,12 +128,13 @@ public final class TypedCalls {
     ClientConfig config =
         ClientConfig.of(addresses).withAttemptTimeoutNanos(LogicalProcess.SECOND / 2);
     return Gamut.simulated(
-        ClientOptions.of(config, ClientApi.JAVA).withDeadline(Duration.ofNanos(Load.TIMEOUT_NANOS)),
+        ClientOptions.of(config, ClientApi.JAVA)
+            .withDeadline(Duration.ofNanos(BasicWorkload.TIMEOUT_NANOS)),
         new ClientWorld(
             process.loops().getFirst(),
             process.clock(),
             process.entropy(),
-            seat.load().dialer(process, Feature.LIBRARY),
+            seat.load().dialer(process, CoverageFeature.LIBRARY),
             _ -> {},
             () -> {}),
         process.steps());

@@ -12,7 +12,7 @@ import dev.gamut.client.TransactionTable;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
-import dev.gamut.simulation.workload.Load;
+import dev.gamut.simulation.workload.BasicWorkload;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -96,7 +96,7 @@ final class TypedFeed {
           entropy.chance(0.7)
               ? numbers.update(key, 0, old -> old + 1)
               : gamut.inTransaction(
-                  Duration.ofNanos(Load.TIMEOUT_NANOS),
+                  Duration.ofNanos(BasicWorkload.TIMEOUT_NANOS),
                   transaction -> {
                     increment(transaction.in(numbers), other);
                     return increment(transaction.in(numbers), key);

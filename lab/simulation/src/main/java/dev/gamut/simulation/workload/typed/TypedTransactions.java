@@ -4,7 +4,7 @@ import dev.gamut.base.Invariant;
 import dev.gamut.client.Documents;
 import dev.gamut.client.TransactionTable;
 import dev.gamut.model.Key;
-import dev.gamut.simulation.workload.Load;
+import dev.gamut.simulation.workload.BasicWorkload;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +29,8 @@ final class TypedTransactions extends TypedUser {
   void takeTurn() {
     TokenLists.Update update = model.start();
     boolean writes = entropy.chance(0.75);
-    long millis = entropy.chance(0.15) ? entropy.between(2, 300) : Load.TIMEOUT_NANOS / MILLI;
+    long millis =
+        entropy.chance(0.15) ? entropy.between(2, 300) : BasicWorkload.TIMEOUT_NANOS / MILLI;
     Status status =
         perform(
             () -> {
@@ -71,7 +72,8 @@ final class TypedTransactions extends TypedUser {
   @Nullable String finalFault() {
     for (Key key : model.keys()) {
       List<String> expected = model.acknowledged(key);
-      String loss = TokenLists.loss(key, expected, run(key, null, Load.TIMEOUT_NANOS / MILLI));
+      String loss =
+          TokenLists.loss(key, expected, run(key, null, BasicWorkload.TIMEOUT_NANOS / MILLI));
       if (loss != null) {
         return loss;
       }

@@ -14,6 +14,10 @@ public final class LeaderlessCodecs {
             LeaderlessCodecTest::message,
             (message, out) -> LeaderlessCodec.write(out, message),
             LeaderlessCodec::read),
-        new Codec<>('g', LeaderlessCodecTest::record, LogRecord::encode, LogRecord::decode));
+        new Codec<>(
+            'g',
+            LeaderlessCodecTest::record,
+            LeaderlessLogRecord::encode,
+            LeaderlessLogRecord::decode));
   }
 }

@@ -8,11 +8,11 @@ import dev.gamut.model.Item;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.model.internal.Markers;
-import dev.gamut.model.internal.NameDots;
+import dev.gamut.model.internal.OperationIdDots;
 import dev.gamut.model.internal.TableState;
 import dev.gamut.node.statemachine.ChangeFeed;
 import dev.gamut.node.statemachine.LogEntry;
-import dev.gamut.replication.leaderless.message.LogRecord;
+import dev.gamut.replication.leaderless.message.LeaderlessLogRecord;
 import dev.gamut.replication.leaderless.message.MergeRules;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.MigrationRequest;
@@ -47,7 +47,8 @@ public final class ChangeFeedWriter {
     listsNames = isSupported;
   }
 
-  void changed(LogEntry entry, LogRecord record, Bytes encodedKey, Item before, Item after) {
+  void changed(
+      LogEntry entry, LeaderlessLogRecord record, Bytes encodedKey, Item before, Item after) {
     if (!(feed.isTracked() || isBackfill(entry, before, after))
         || before.siblings().equals(after.siblings())) {
       return;
@@ -55,7 +56,9 @@ public final class ChangeFeedWriter {
     if (after.siblings().isEmpty()) {
       feed.collected(entry);
     }
-    boolean isCleaning = record instanceof LogRecord.Collect || record instanceof LogRecord.Expire;
+    boolean isCleaning =
+        record instanceof LeaderlessLogRecord.Collect
+            || record instanceof LeaderlessLogRecord.Expire;
     Item shownBefore = shown(before);
     Item shownAfter = shown(after);
     Item values = Markers.removeAll(after);
@@ -134,20 +137,21 @@ public final class ChangeFeedWriter {
   /// Completes the feed's record of an applied log entry, and applies a change of its retention.
   ///
   /// @param before the replica's frontier before the entry
-  void applied(LogEntry entry, LogRecord record, Frontier before, Store.Batch batch) {
+  void applied(LogEntry entry, LeaderlessLogRecord record, Frontier before, Store.Batch batch) {
     if (before.isEmpty()) {
       feed.startBackfill();
     }
-    if (record instanceof LogRecord.KeepChanges(long millis, boolean isKeysOnly)) {
+    if (record instanceof LeaderlessLogRecord.KeepChanges(long millis, boolean isKeysOnly)) {
       feed.setRetention(millis, isKeysOnly, before, entry, batch);
     }
-    feed.applied(record instanceof LogRecord.Expire of ? at(entry, of) : entry, before, batch);
+    feed.applied(
+        record instanceof LeaderlessLogRecord.Expire of ? at(entry, of) : entry, before, batch);
   }
 
   /// Returns a log entry that removes expired values, with its timestamp raised to the time of the
   /// expiration. The change feed would otherwise date the expiration at the last write, because the
   /// log's time advances only with writes.
-  private static LogEntry at(LogEntry entry, LogRecord.Expire expire) {
+  private static LogEntry at(LogEntry entry, LeaderlessLogRecord.Expire expire) {
     HybridTime then = HybridTime.ofMillis(expire.millis());
     return then.compareTo(entry.time()) > 0
         ? new LogEntry(entry.index(), entry.term(), then, entry.payload())
@@ -171,7 +175,7 @@ public final class ChangeFeedWriter {
     return new Item(
         siblings,
         hasNames && item.live().size() > 1
-            ? hidden.join(NameDots.of(item, Frontier.EMPTY))
+            ? hidden.join(OperationIdDots.of(item, Frontier.EMPTY))
             : hidden);
   }
 

@@ -14,11 +14,11 @@ import dev.gamut.model.OperationId;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.WriteName;
 import dev.gamut.model.internal.SequenceWindow;
-import dev.gamut.node.statemachine.InheritedWrites;
-import dev.gamut.node.statemachine.StateLoader;
+import dev.gamut.node.statemachine.MigratedWriteOutcomes;
+import dev.gamut.node.statemachine.StateMachineLoader;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.replication.leaderless.WriteNumbers;
-import dev.gamut.replication.leaderless.message.LogRecord;
+import dev.gamut.replication.leaderless.message.LeaderlessLogRecord;
 import dev.gamut.replication.leaderless.message.Write;
 import dev.gamut.storage.Store;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 /// its age.
 ///
 /// A client's numbers are stored in parts, each in a state record `client/ID/part`. The numbers
-/// that another node sends are logged as `4 u8 · numbers`; see [UsedNumbers#write].
+/// that another node sends are logged as `4 u8 · numbers`; see [UsedWriteNumbers#write].
 ///
 /// As in ordered tables, a client is retained until its ID has expired. Only coordinators see the
 /// expiry, so each node stores the lowest upper bound that it has learned.
@@ -61,7 +61,7 @@ public final class ClientSequences implements WriteNumbers {
   private static final Limit EVICTION_INTERVAL_MILLIS =
       new Limit("leaderless.client-eviction-millis", 60_000, 2_000, 5_000);
 
-  private static final long EXPIRED = InheritedWrites.EVICTED_IDS;
+  private static final long EXPIRED = MigratedWriteOutcomes.EVICTED_IDS;
 
   /// A reserved client ID. An entry for it in a page of write numbers tells the receiver that it
   /// now has all write numbers that the sending replica knows. The receiver stores the entry, but
@@ -86,7 +86,7 @@ public final class ClientSequences implements WriteNumbers {
   private final PartitionDescriptor descriptor;
 
   private final Map<Long, Numbers> clients = new LinkedHashMap<>();
-  private final ChangedParts parts = new ChangedParts();
+  private final ChangedSequenceParts parts = new ChangedSequenceParts();
   private final RetriedClients retried = new RetriedClients();
   private LongSupplier rememberedSinceMillis = () -> Long.MAX_VALUE;
   private long evictedMillis;
@@ -119,7 +119,7 @@ public final class ClientSequences implements WriteNumbers {
     long change;
 
     /// The time until which the client's write numbers must be retained: the expiration of its ID,
-    /// or a later time if that is unknown. See [UsedNumbers#millis].
+    /// or a later time if that is unknown. See [UsedWriteNumbers#millis].
     long millis = Long.MAX_VALUE;
   }
 
@@ -181,10 +181,11 @@ public final class ClientSequences implements WriteNumbers {
   /// Returns the entries to store in order to record that `nodes` have asked for earlier attempts
   /// at a write, and so may execute it. [#wasLookedUpBy] reads these entries, and so does
   /// [#wasLookedUp] if `isFromOtherSite` is true.
-  public static SortedMap<Long, UsedNumbers> lookup(
+  public static SortedMap<Long, UsedWriteNumbers> lookup(
       WriteName name, List<NodeId> nodes, boolean isFromOtherSite, long nowMillis) {
-    UsedNumbers used = UsedNumbers.grantedBy(SequenceWindow.of(name.sequence()), nowMillis);
-    SortedMap<Long, UsedNumbers> page = new TreeMap<>();
+    UsedWriteNumbers used =
+        UsedWriteNumbers.grantedBy(SequenceWindow.of(name.sequence()), nowMillis);
+    SortedMap<Long, UsedWriteNumbers> page = new TreeMap<>();
     nodes.forEach(node -> page.put(lookupsOf(node) + name.client(), used));
     if (isFromOtherSite) {
       page.put(LOOKED_UP + name.client(), used);
@@ -227,7 +228,7 @@ public final class ClientSequences implements WriteNumbers {
 
   /// Returns whether the numbers of a client may have been evicted.
   public boolean hasExpired(OperationId id) {
-    return mayBeUsed(InheritedWrites.evictionOf(id));
+    return mayBeUsed(MigratedWriteOutcomes.evictionOf(id));
   }
 
   /// Returns whether another node may have applied a write that this one has not received.
@@ -244,8 +245,8 @@ public final class ClientSequences implements WriteNumbers {
 
   /// Marks a page of write numbers as the last one that this replica has to send; see
   /// [#hasNumbersOfReplica].
-  public static void markComplete(Map<Long, UsedNumbers> page) {
-    page.put(COMPLETE, new UsedNumbers(SequenceWindow.of(1), Long.MAX_VALUE));
+  public static void markComplete(Map<Long, UsedWriteNumbers> page) {
+    page.put(COMPLETE, new UsedWriteNumbers(SequenceWindow.of(1), Long.MAX_VALUE));
   }
 
   /// Treats the writes whose operation IDs only other nodes knew as forgotten, because those nodes
@@ -304,8 +305,9 @@ public final class ClientSequences implements WriteNumbers {
 
   /// Records the write number of the write in a log record. Items alone would not show it, because
   /// a write can lose a conflict on arrival at every replica, and so enter no item.
-  void applied(LogRecord record, @Nullable Write coordinated) {
-    Write write = record instanceof LogRecord.ReplicatedWrite(Write sent) ? sent : coordinated;
+  void applied(LeaderlessLogRecord record, @Nullable Write coordinated) {
+    Write write =
+        record instanceof LeaderlessLogRecord.ReplicatedWrite(Write sent) ? sent : coordinated;
     Item.Sibling sibling = write == null ? null : write.sibling();
     if (sibling != null && sibling.name().isOfCaller() && !mayBeUsed(sibling.name())) {
       applied(sibling.name(), sibling.version().time().millis());
@@ -317,7 +319,7 @@ public final class ClientSequences implements WriteNumbers {
     OperationId request = requests.get(name.client());
     long expiry =
         Math.min(
-            UsedNumbers.grantedBy(used, millis).millis(),
+            UsedWriteNumbers.grantedBy(used, millis).millis(),
             request == null ? Long.MAX_VALUE : request.expires().millis());
     Numbers numbers = add(name.client(), used, expiry);
     retried.applied(name, lastChange());
@@ -379,11 +381,11 @@ public final class ClientSequences implements WriteNumbers {
   ///
   /// @param withLookups whether to include the numbers of [#wasLookedUp]
   public long changedAfter(
-      long change, boolean withLookups, int bytesMax, Map<Long, UsedNumbers> page) {
+      long change, boolean withLookups, int bytesMax, Map<Long, UsedWriteNumbers> page) {
     Map<Long, List<SequenceWindow>> selected = new TreeMap<>();
     long last = lastChange();
     int size = 0;
-    for (Map.Entry<ChangedParts.Part, Long> each : parts.after(change)) {
+    for (Map.Entry<ChangedSequenceParts.Part, Long> each : parts.after(change)) {
       long client = each.getKey().client();
       if (withLookups ? client != COMPLETE : isShared(client)) {
         SequenceWindow part = requireNonNull(clients.get(client)).all.part(each.getKey().index());
@@ -398,7 +400,7 @@ public final class ClientSequences implements WriteNumbers {
     selected.forEach(
         (client, windows) -> {
           long millis = requireNonNull(clients.get(client)).millis;
-          page.put(client, new UsedNumbers(SequenceWindow.unionOf(windows), millis));
+          page.put(client, new UsedWriteNumbers(SequenceWindow.unionOf(windows), millis));
         });
     return last;
   }
@@ -422,17 +424,17 @@ public final class ClientSequences implements WriteNumbers {
   }
 
   /// Returns the log record that adds another node's numbers, or null if none of them is new.
-  public @Nullable Bytes recordOf(Map<Long, UsedNumbers> page) {
-    SortedMap<Long, UsedNumbers> added = new TreeMap<>(page);
+  public @Nullable Bytes recordOf(Map<Long, UsedWriteNumbers> page) {
+    SortedMap<Long, UsedWriteNumbers> added = new TreeMap<>(page);
     added.entrySet().removeIf(each -> !isNew(each.getKey(), each.getValue()));
     ByteWriter out = new ByteWriter().u8(RECORD_FORMAT);
-    UsedNumbers.write(added, out);
+    UsedWriteNumbers.write(added, out);
     return added.isEmpty() ? null : out.take();
   }
 
   /// Returns whether another node's write numbers for a client add anything to this node's. An
   /// evicted client is not accepted again, or the nodes would evict and resend it endlessly.
-  private boolean isNew(long client, UsedNumbers used) {
+  private boolean isNew(long client, UsedWriteNumbers used) {
     Numbers known = clients.get(client);
     Numbers expired = clients.get(EXPIRED);
     return known == null
@@ -454,11 +456,11 @@ public final class ClientSequences implements WriteNumbers {
   }
 
   private void addRemote(Bytes windows) throws MalformedException {
-    UsedNumbers.read(new ByteReader(windows)).forEach(this::addRemote);
+    UsedWriteNumbers.read(new ByteReader(windows)).forEach(this::addRemote);
   }
 
   /// Adds write numbers of a client that another node has reported as used.
-  public void addRemote(long client, UsedNumbers used) {
+  public void addRemote(long client, UsedWriteNumbers used) {
     if (!isNew(client, used)) {
       return;
     }
@@ -470,13 +472,13 @@ public final class ClientSequences implements WriteNumbers {
     }
   }
 
-  private void put(long client, UsedNumbers used) {
+  private void put(long client, UsedWriteNumbers used) {
     Numbers numbers = add(client, used.window(), used.millis());
     numbers.remote = numbers.remote.union(used.window());
   }
 
   void save(Store.Batch batch) {
-    for (ChangedParts.Part part : parts.unsaved) {
+    for (ChangedSequenceParts.Part part : parts.unsaved) {
       Bytes key = StoreKeys.state(descriptor, PREFIX + part.client() + "/" + part.index());
       Numbers numbers = clients.getOrDefault(part.client(), NO_NUMBERS);
       SequenceWindow window = numbers.all.part(part.index());
@@ -484,7 +486,8 @@ public final class ClientSequences implements WriteNumbers {
         batch.delete(key);
       } else {
         ByteWriter out = new ByteWriter(32);
-        UsedNumbers.write(Map.of(part.client(), new UsedNumbers(window, numbers.millis)), out);
+        UsedWriteNumbers.write(
+            Map.of(part.client(), new UsedWriteNumbers(window, numbers.millis)), out);
         batch.put(key, out.take());
       }
     }
@@ -498,7 +501,7 @@ public final class ClientSequences implements WriteNumbers {
     Store.Range range =
         new Store.Range(from, StoreKeys.behind(from), PAGE_COUNT.getInt(), PAGE_BYTES);
     isLoaded = false;
-    StateLoader.page(
+    StateMachineLoader.page(
         store,
         range,
         this::loadPage,
@@ -509,7 +512,7 @@ public final class ClientSequences implements WriteNumbers {
   }
 
   private void loadPage(List<Store.Entry> records) throws MalformedException {
-    UsedNumbers.readAll(records).forEach(this::put);
+    UsedWriteNumbers.readAll(records).forEach(this::put);
     parts.unsaved.clear();
   }
 }

@@ -5,7 +5,7 @@ import dev.gamut.base.Defect;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
 import dev.gamut.model.Item;
-import dev.gamut.replication.leaderless.message.LogRecord;
+import dev.gamut.replication.leaderless.message.LeaderlessLogRecord;
 import dev.gamut.replication.leaderless.message.TransferredItem;
 import dev.gamut.replication.leaderless.message.Write;
 import java.util.HashSet;
@@ -22,33 +22,33 @@ final class DotLogWriter {
     this.isReplica = isReplica;
   }
 
-  void add(long index, LogRecord record, Frontier before, Map<Bytes, Item> items) {
+  void add(long index, LeaderlessLogRecord record, Frontier before, Map<Bytes, Item> items) {
     switch (record) {
-      case LogRecord.CoordinatedWrite coordinated ->
+      case LeaderlessLogRecord.CoordinatedWrite coordinated ->
           add(index, coordinated.dot(), coordinated.encodedKey(), items);
-      case LogRecord.ReplicatedWrite(Write write) -> {
+      case LeaderlessLogRecord.ReplicatedWrite(Write write) -> {
         if (!before.covers(write.dot())) {
           add(index, write.dot(), write.encodedKey(), items);
         }
       }
-      case LogRecord.Merge(List<TransferredItem> transferred) ->
+      case LeaderlessLogRecord.Merge(List<TransferredItem> transferred) ->
           transferred.forEach(
               each -> add(index, each.dots().minus(before), each.encodedKey(), items));
-      case LogRecord.PartialMerge(List<TransferredItem> merged, Frontier listed, _) -> {
+      case LeaderlessLogRecord.PartialMerge(List<TransferredItem> merged, Frontier listed, _) -> {
         Frontier added = listed.minus(before);
         if (!added.isEmpty()) {
           merged.forEach(each -> add(index, each.dots().meet(added), each.encodedKey(), items));
         }
       }
-      case LogRecord.Collect(List<Bytes> encodedKeys, Frontier collected) ->
+      case LeaderlessLogRecord.Collect(List<Bytes> encodedKeys, Frontier collected) ->
           dotLog.collected(new HashSet<>(encodedKeys), collected);
-      case LogRecord.Expire _,
-          LogRecord.CaughtUp _,
-          LogRecord.AllListed _,
-          LogRecord.Removals _,
-          LogRecord.ClockFloor _,
-          LogRecord.KeepChanges _,
-          LogRecord.Conflicts _ -> {}
+      case LeaderlessLogRecord.Expire _,
+          LeaderlessLogRecord.CaughtUp _,
+          LeaderlessLogRecord.AllListed _,
+          LeaderlessLogRecord.Removals _,
+          LeaderlessLogRecord.ClockFloor _,
+          LeaderlessLogRecord.KeepChanges _,
+          LeaderlessLogRecord.Conflicts _ -> {}
     }
   }
 

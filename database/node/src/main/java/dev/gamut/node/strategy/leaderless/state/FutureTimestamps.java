@@ -11,7 +11,7 @@ import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Item;
 import dev.gamut.model.internal.Marker;
 import dev.gamut.model.internal.Markers;
-import dev.gamut.replication.leaderless.message.LogRecord;
+import dev.gamut.replication.leaderless.message.LeaderlessLogRecord;
 import dev.gamut.replication.leaderless.message.Write;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +60,7 @@ public final class FutureTimestamps {
     }
   }
 
-  void coordinated(LogRecord record, Write write) {
+  void coordinated(LeaderlessLogRecord record, Write write) {
     if (isLastWriterWins && !record.time().equals(write.sibling().version().time())) {
       raised = later(raised, record.time());
     }

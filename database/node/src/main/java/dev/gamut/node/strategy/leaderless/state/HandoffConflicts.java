@@ -6,7 +6,7 @@ import dev.gamut.model.Item;
 import dev.gamut.model.LostValue;
 import dev.gamut.model.LostValue.Absence;
 import dev.gamut.model.internal.Markers;
-import dev.gamut.replication.leaderless.message.LogRecord;
+import dev.gamut.replication.leaderless.message.LeaderlessLogRecord;
 import java.util.List;
 import java.util.Map;
 
@@ -16,8 +16,8 @@ final class HandoffConflicts {
   private HandoffConflicts() {}
 
   /// Returns the keys whose items are needed to apply a record.
-  static List<Bytes> keysToRead(LogRecord record) {
-    return record instanceof LogRecord.Conflicts(List<LostValue> lost)
+  static List<Bytes> keysToRead(LeaderlessLogRecord record) {
+    return record instanceof LeaderlessLogRecord.Conflicts(List<LostValue> lost)
         ? lost.stream()
             .filter(HandoffConflicts::isIncomplete)
             .map(LostValue::encodedKey)

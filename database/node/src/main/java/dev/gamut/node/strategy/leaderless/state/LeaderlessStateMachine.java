@@ -18,16 +18,16 @@ import dev.gamut.node.statemachine.ConflictLedger;
 import dev.gamut.node.statemachine.ItemWriter;
 import dev.gamut.node.statemachine.LocalIndexes;
 import dev.gamut.node.statemachine.LogEntry;
-import dev.gamut.node.statemachine.MigrationWatch;
+import dev.gamut.node.statemachine.MigrationRemovalRecorder;
 import dev.gamut.node.statemachine.StateMachine;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.replication.leaderless.merkle.MerkleBuckets;
 import dev.gamut.replication.leaderless.merkle.MerkleTree;
-import dev.gamut.replication.leaderless.message.ApplyResult;
-import dev.gamut.replication.leaderless.message.LogRecord;
+import dev.gamut.replication.leaderless.message.CatchUpState;
+import dev.gamut.replication.leaderless.message.LeaderlessApplyResult;
+import dev.gamut.replication.leaderless.message.LeaderlessLogRecord;
 import dev.gamut.replication.leaderless.message.Marking;
 import dev.gamut.replication.leaderless.message.MergeRules;
-import dev.gamut.replication.leaderless.message.SyncState;
 import dev.gamut.replication.leaderless.message.Write;
 import dev.gamut.replication.paxos.PaxosMessage;
 import dev.gamut.storage.Store;
@@ -41,9 +41,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Applies the log of a leaderless replica or handoff node. Reads the items that a record affects,
-/// and writes those that [ApplyResult] computes. The frontier is updated in the same batch.
+/// and writes those that [LeaderlessApplyResult] computes. The frontier is updated in the same
+/// batch.
 ///
-/// The state record `sync` is a `SyncState`. The record `seen` is the frontier, which can be
+/// The state record `sync` is a `CatchUpState`. The record `seen` is the frontier, which can be
 /// followed by two timestamps (i64): the latest to which values can lose, and the latest that was
 /// raised.
 public final class LeaderlessStateMachine implements StateMachine {
@@ -68,7 +69,7 @@ public final class LeaderlessStateMachine implements StateMachine {
   private final ReplicaIdentity identity;
   private final LogRecordCache records;
   private final MigrationRecords migrationRecords;
-  private final MigrationWatch migration;
+  private final MigrationRemovalRecorder migration;
 
   /// The results of the applied writes that this replica coordinates, by log index. Each remains
   /// until the replica takes it to respond to the client.
@@ -80,8 +81,8 @@ public final class LeaderlessStateMachine implements StateMachine {
   private DotLogWriter dotLogWriter;
   private Frontier seen = Frontier.EMPTY;
   private Frontier written = Frontier.EMPTY;
-  private SyncState sync = SyncState.NONE;
-  private SyncState writtenSync = SyncState.NONE;
+  private CatchUpState sync = CatchUpState.NONE;
+  private CatchUpState writtenSync = CatchUpState.NONE;
   private boolean changed;
   private boolean hasStoredMarkers;
   private long crowdedWrites;
@@ -107,7 +108,7 @@ public final class LeaderlessStateMachine implements StateMachine {
         new MerkleTree(new MerkleBuckets(table.partitionBy(), descriptor.from(), descriptor.to()));
     this.seenKey = seenKey(descriptor);
     this.syncKey = StoreKeys.state(descriptor, SYNC);
-    this.migration = new MigrationWatch(store, descriptor);
+    this.migration = new MigrationRemovalRecorder(store, descriptor);
     ItemWriter writer = new ItemWriter(descriptor.table(), indexes, null, migration);
     this.stamps = new FutureTimestamps(rules.conflict());
     this.itemStore = new ItemStore(store, descriptor.table(), writer, stamps);
@@ -157,7 +158,7 @@ public final class LeaderlessStateMachine implements StateMachine {
     return ledger;
   }
 
-  public MigrationWatch migration() {
+  public MigrationRemovalRecorder migration() {
     return migration;
   }
 
@@ -193,7 +194,7 @@ public final class LeaderlessStateMachine implements StateMachine {
 
   /// Returns the progress of this replica's catch-up from its peers, as stored together with
   /// [#seen].
-  public SyncState sync() {
+  public CatchUpState sync() {
     return writtenSync;
   }
 
@@ -288,24 +289,28 @@ public final class LeaderlessStateMachine implements StateMachine {
     }
   }
 
-  private void apply(LogEntry entry, LogRecord record, Store.Batch batch, Done done) {
+  private void apply(LogEntry entry, LeaderlessLogRecord record, Store.Batch batch, Done done) {
     List<Bytes> keys = HandoffConflicts.keysToRead(record);
     Runnable then = () -> itemStore.read(keys, items -> apply(entry, record, items, batch, done));
     migrationRecords.adoptFences(entry, record, batch, then);
   }
 
   private void apply(
-      LogEntry entry, LogRecord record, Map<Bytes, Item> items, Store.Batch batch, Done done) {
-    if (record instanceof LogRecord.Removals(long untilMillis, var writes, _)) {
+      LogEntry entry,
+      LeaderlessLogRecord record,
+      Map<Bytes, Item> items,
+      Store.Batch batch,
+      Done done) {
+    if (record instanceof LeaderlessLogRecord.Removals(long untilMillis, var writes, _)) {
       migration.adopt(untilMillis, writes, batch);
     }
     migration.advance(entry.time(), batch);
     Frontier before = seen;
-    ApplyResult applied =
-        ApplyResult.of(
+    LeaderlessApplyResult applied =
+        LeaderlessApplyResult.of(
             record, encodedKey -> items.getOrDefault(encodedKey, Item.NOTHING), before, rules);
     var lost = HandoffConflicts.recordable(applied.lost(), items, before, rules.replica());
-    ledger.add(lost, !(record instanceof LogRecord.Conflicts), batch);
+    ledger.add(lost, !(record instanceof LeaderlessLogRecord.Conflicts), batch);
     applied
         .items()
         .forEach(
@@ -316,7 +321,7 @@ public final class LeaderlessStateMachine implements StateMachine {
             });
     changes.applied(entry, record, before.join(sync.unlisted()), batch);
 
-    SyncState.Step step = sync.apply(record, applied.seen());
+    CatchUpState.Step step = sync.apply(record, applied.seen());
     seen = step.seen();
     sync = step.sync();
     changed |= !seen.equals(before);
@@ -327,9 +332,9 @@ public final class LeaderlessStateMachine implements StateMachine {
       coordinated.put(entry.index(), new Coordinated(write, item));
       stamps.coordinated(record, write);
       watcher.accept(write);
-    } else if (record instanceof LogRecord.CoordinatedWrite rejected) {
+    } else if (record instanceof LeaderlessLogRecord.CoordinatedWrite rejected) {
       refused.add(rejected.dot());
-    } else if (!(record instanceof LogRecord.ReplicatedWrite) && !seen.equals(before)) {
+    } else if (!(record instanceof LeaderlessLogRecord.ReplicatedWrite) && !seen.equals(before)) {
       sequences.copiedItems();
     }
     dotLogWriter.add(entry.index(), record, before, applied.items());
@@ -419,7 +424,7 @@ public final class LeaderlessStateMachine implements StateMachine {
     }
     PaxosMessage request = records.paxosRequest(entry);
     if (request instanceof PaxosMessage.Commit commit) {
-      LogRecord decided = PaxosRecord.proposal(commit.proposal());
+      LeaderlessLogRecord decided = PaxosRecord.proposal(commit.proposal());
       dotLogWriter.add(entry.index(), decided, Frontier.EMPTY, Map.of());
     } else if (request == null) {
       dotLogWriter.add(entry.index(), records.record(entry), Frontier.EMPTY, Map.of());
@@ -447,7 +452,7 @@ public final class LeaderlessStateMachine implements StateMachine {
     if (sync.equals(writtenSync)) {
       return;
     }
-    if (sync.equals(SyncState.NONE)) {
+    if (sync.equals(CatchUpState.NONE)) {
       batch.delete(syncKey);
     } else {
       ByteWriter out = new ByteWriter(64);
@@ -487,7 +492,7 @@ public final class LeaderlessStateMachine implements StateMachine {
         syncKey,
         found -> {
           try {
-            sync = found == null ? SyncState.NONE : SyncState.read(new ByteReader(found));
+            sync = found == null ? CatchUpState.NONE : CatchUpState.read(new ByteReader(found));
           } catch (MalformedException e) {
             throw new IllegalStateException("the state of a full sync cannot be read", e);
           }

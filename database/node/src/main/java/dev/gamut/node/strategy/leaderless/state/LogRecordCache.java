@@ -3,26 +3,26 @@ package dev.gamut.node.strategy.leaderless.state;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.PartitionId;
 import dev.gamut.node.statemachine.LogEntry;
-import dev.gamut.replication.leaderless.message.LogRecord;
+import dev.gamut.replication.leaderless.message.LeaderlessLogRecord;
 import dev.gamut.replication.paxos.PaxosMessage;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Decodes the entries of a leaderless replica's log, each of which is a [LogRecord] or a Paxos
-/// request. Records that this process has appended are cached, so they need not be decoded.
+/// Decodes the entries of a leaderless replica's log, each of which is a [LeaderlessLogRecord] or a
+/// Paxos request. Records that this process has appended are cached, so they need not be decoded.
 public final class LogRecordCache {
   private final PartitionId partition;
 
   /// The records that are appended but not yet applied, by log index.
-  private final Map<Long, LogRecord> expected = new HashMap<>();
+  private final Map<Long, LeaderlessLogRecord> expected = new HashMap<>();
 
   LogRecordCache(PartitionId partition) {
     this.partition = partition;
   }
 
   /// Caches the record of an entry until it is applied.
-  public void expect(long index, LogRecord record) {
+  public void expect(long index, LeaderlessLogRecord record) {
     expected.put(index, record);
   }
 
@@ -36,20 +36,20 @@ public final class LogRecordCache {
   }
 
   /// Returns the record of an entry, and removes it from the cache.
-  LogRecord record(LogEntry entry) {
-    LogRecord cached = expected.remove(entry.index());
+  LeaderlessLogRecord record(LogEntry entry) {
+    LeaderlessLogRecord cached = expected.remove(entry.index());
     return cached != null ? cached : decode(entry);
   }
 
   /// Returns the record of an entry that will be applied later.
-  LogRecord peek(LogEntry entry) {
-    LogRecord cached = expected.get(entry.index());
+  LeaderlessLogRecord peek(LogEntry entry) {
+    LeaderlessLogRecord cached = expected.get(entry.index());
     return cached != null ? cached : decode(entry);
   }
 
-  private LogRecord decode(LogEntry entry) {
+  private LeaderlessLogRecord decode(LogEntry entry) {
     try {
-      return LogRecord.decode(entry.payload());
+      return LeaderlessLogRecord.decode(entry.payload());
     } catch (MalformedException e) {
       throw unreadable(entry, e);
     }

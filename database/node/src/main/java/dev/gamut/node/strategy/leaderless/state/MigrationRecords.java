@@ -13,16 +13,16 @@ import dev.gamut.model.Item;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Token;
 import dev.gamut.node.statemachine.DeduplicationTable;
-import dev.gamut.node.statemachine.Fences;
-import dev.gamut.node.statemachine.InheritedWrites;
-import dev.gamut.node.statemachine.InheritedWrites.Rule;
 import dev.gamut.node.statemachine.LogEntry;
-import dev.gamut.node.statemachine.MigrationMarks;
-import dev.gamut.node.statemachine.MigrationWatch;
-import dev.gamut.node.statemachine.StateLoader;
+import dev.gamut.node.statemachine.MigratedWriteOutcomes;
+import dev.gamut.node.statemachine.MigratedWriteOutcomes.Rule;
+import dev.gamut.node.statemachine.MigrationRemovalRecorder;
+import dev.gamut.node.statemachine.PartitionFencingTokens;
+import dev.gamut.node.statemachine.ReplicaMigrationProgress;
+import dev.gamut.node.statemachine.StateMachineLoader;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.replication.leaderless.merkle.MerkleTree;
-import dev.gamut.replication.leaderless.message.LogRecord;
+import dev.gamut.replication.leaderless.message.LeaderlessLogRecord;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.FencePage.Position;
 import dev.gamut.wire.MigrationRequest;
@@ -37,7 +37,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /// Applies the migration steps ([MigrationRequest]) in the log of a leaderless replica. Their
-/// records have format 3, whereas a [LogRecord] has format 1: `format u8 = 3 · request`.
+/// records have format 3, whereas a [LeaderlessLogRecord] has format 1: `format u8 = 3 · request`.
 ///
 /// Each replica of the target table receives every item independently. The items retain their dots,
 /// and the replica counts all dots of their origins as seen, up to the highest that it has
@@ -51,9 +51,9 @@ public final class MigrationRecords {
   private final ItemStore itemStore;
   private final MerkleTree tree;
   private final ChangeFeedWriter changes;
-  private final MigrationMarks marks;
-  private final MigrationWatch watch;
-  private final Fences fences;
+  private final ReplicaMigrationProgress marks;
+  private final MigrationRemovalRecorder watch;
+  private final PartitionFencingTokens fences;
 
   /// The outcomes of writes to the table that this one replaced.
   private final DeduplicationTable inherited;
@@ -64,15 +64,15 @@ public final class MigrationRecords {
       ItemStore itemStore,
       MerkleTree tree,
       ChangeFeedWriter changes,
-      MigrationWatch watch) {
+      MigrationRemovalRecorder watch) {
     this.watch = watch;
     this.changes = changes;
     this.store = store;
     this.descriptor = descriptor;
     this.itemStore = itemStore;
     this.tree = tree;
-    this.marks = new MigrationMarks(descriptor);
-    this.fences = new Fences(store, descriptor);
+    this.marks = new ReplicaMigrationProgress(descriptor);
+    this.fences = new PartitionFencingTokens(store, descriptor);
     this.inherited = new DeduplicationTable(StoreKeys.protocol(descriptor));
   }
 
@@ -94,13 +94,13 @@ public final class MigrationRecords {
     }
   }
 
-  public MigrationMarks marks() {
+  public ReplicaMigrationProgress marks() {
     return marks;
   }
 
   /// Returns the fencing tokens inherited from the ordered tables that this one replaced. They are
   /// kept so that a later migration to an ordered table can enforce them again.
-  public Fences fences() {
+  public PartitionFencingTokens fences() {
     return fences;
   }
 
@@ -145,7 +145,7 @@ public final class MigrationRecords {
         fences.retainAll(batch);
       }
       fences.fetch(
-          Fences.locksOf(new Operation.MigrationOperation(request)),
+          PartitionFencingTokens.locksOf(new Operation.MigrationOperation(request)),
           position(entry.index()),
           () ->
               done.accept(
@@ -161,12 +161,12 @@ public final class MigrationRecords {
 
   /// Stores the fencing tokens that a log record has copied from another replica, if any, and then
   /// runs `done`.
-  void adoptFences(LogEntry entry, LogRecord record, Store.Batch batch, Runnable done) {
-    if (!(record instanceof LogRecord.Removals page) || page.fences().isEmpty()) {
+  void adoptFences(LogEntry entry, LeaderlessLogRecord record, Store.Batch batch, Runnable done) {
+    if (!(record instanceof LeaderlessLogRecord.Removals page) || page.fences().isEmpty()) {
       done.run();
       return;
     }
-    FencingTokens tokens = Fences.decode(page.fences());
+    FencingTokens tokens = PartitionFencingTokens.decode(page.fences());
     fences.retainAll(batch);
     fences.fetch(
         List.copyOf(tokens.tokens().keySet()),
@@ -182,9 +182,11 @@ public final class MigrationRecords {
     switch (request) {
       case MigrationRequest.LockAll lock -> marks.lock(lock.attempt());
       case MigrationRequest.AdoptState(_, _, Bytes page) ->
-          InheritedWrites.adopt(page, Rule.OVERWRITE_WITHOUT_FINGERPRINTS, inherited, adoptFences);
+          MigratedWriteOutcomes.adopt(
+              page, Rule.OVERWRITE_WITHOUT_FINGERPRINTS, inherited, adoptFences);
       case MigrationRequest.MergeOutcomes(_, List<Bytes> pages) ->
-          pages.forEach(page -> InheritedWrites.adopt(page, Rule.MERGE, inherited, adoptFences));
+          pages.forEach(
+              page -> MigratedWriteOutcomes.adopt(page, Rule.MERGE, inherited, adoptFences));
       case MigrationRequest.MergeFences(FencingTokens tokens) -> adoptFences.accept(tokens);
       case MigrationRequest.NoteProgress progress -> {
         return marks.recordProgress(progress);
@@ -249,6 +251,6 @@ public final class MigrationRecords {
             fences.load(() -> watch.load(done));
           }
         };
-    StateLoader.load(store, inherited, descriptor, () -> marks.load(store, last));
+    StateMachineLoader.load(store, inherited, descriptor, () -> marks.load(store, last));
   }
 }

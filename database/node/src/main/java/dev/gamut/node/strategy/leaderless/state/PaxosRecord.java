@@ -4,7 +4,7 @@ import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
-import dev.gamut.replication.leaderless.message.LogRecord;
+import dev.gamut.replication.leaderless.message.LeaderlessLogRecord;
 import dev.gamut.replication.paxos.PaxosCodec;
 import dev.gamut.replication.paxos.PaxosMessage;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// Encodes the Paxos requests in the log of a leaderless replica. The acceptor responds to them in
 /// log order, once they are durable and applied.
 ///
-/// These records have format 2, whereas a [LogRecord] has format 1: `format u8 = 2 · message`.
+/// These records have format 2, whereas a [LeaderlessLogRecord] has format 1: `format u8 = 2 ·
+/// message`.
 public final class PaxosRecord {
   private static final int FORMAT = 2;
 
@@ -33,9 +34,9 @@ public final class PaxosRecord {
   }
 
   /// Decodes a proposal, which is the log record to apply if it is decided.
-  public static LogRecord proposal(Bytes proposal) {
+  public static LeaderlessLogRecord proposal(Bytes proposal) {
     try {
-      return LogRecord.decode(proposal);
+      return LeaderlessLogRecord.decode(proposal);
     } catch (MalformedException e) {
       throw new IllegalStateException("a proposal that cannot be read", e);
     }

@@ -9,9 +9,9 @@ import dev.gamut.base.Frontier;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.Version;
 import dev.gamut.model.PartitionDescriptor;
-import dev.gamut.model.internal.Origins;
+import dev.gamut.model.internal.ReplicaOrigins;
 import dev.gamut.node.statemachine.StoreKeys;
-import dev.gamut.replication.leaderless.message.LogRecord;
+import dev.gamut.replication.leaderless.message.LeaderlessLogRecord;
 import dev.gamut.replication.leaderless.message.Write;
 import dev.gamut.replication.paxos.PaxosMessage;
 import dev.gamut.storage.Store;
@@ -51,8 +51,9 @@ public final class ProposedDots {
   /// Records the dot of a Paxos proposal that the acceptor has applied, if this replica assigned
   /// that dot. If the frontier already has the dot, [#save] removes it again.
   public void proposed(PaxosMessage.Accept accept, Store.Batch batch) {
-    if (PaxosRecord.proposal(accept.proposal()) instanceof LogRecord.ReplicatedWrite(Write write)
-        && Origins.owner(write.dot().origin()) == origin) {
+    if (PaxosRecord.proposal(accept.proposal())
+            instanceof LeaderlessLogRecord.ReplicatedWrite(Write write)
+        && ReplicaOrigins.owner(write.dot().origin()) == origin) {
       Version version = write.sibling().version();
       given.put(write.dot(), new ProposedDot(write.encodedKey(), version));
       ByteWriter out = new ByteWriter(Version.SIZE + write.encodedKey().length());

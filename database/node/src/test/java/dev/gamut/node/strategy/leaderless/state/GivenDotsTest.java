@@ -14,8 +14,8 @@ import dev.gamut.model.Item;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableId;
 import dev.gamut.model.Value;
-import dev.gamut.model.internal.Origins;
-import dev.gamut.replication.leaderless.message.LogRecord;
+import dev.gamut.model.internal.ReplicaOrigins;
+import dev.gamut.replication.leaderless.message.LeaderlessLogRecord;
 import dev.gamut.replication.leaderless.message.Write;
 import dev.gamut.replication.paxos.Ballot;
 import dev.gamut.replication.paxos.PaxosMessage;
@@ -46,7 +46,7 @@ final class GivenDotsTest {
   private void propose(Version version, Frontier seen) {
     Value value = Value.bytes(Bytes.utf8("v"));
     Write write = new Write(A, new Item.Sibling(version, value), Frontier.EMPTY);
-    Bytes proposal = new LogRecord.ReplicatedWrite(write).encode();
+    Bytes proposal = new LeaderlessLogRecord.ReplicatedWrite(write).encode();
     Ballot ballot = new Ballot(1, 1);
     Store.Batch batch = new Store.Batch();
     dots.proposed(new PaxosMessage.Accept(1, A, ballot, ballot, proposal), batch);
@@ -91,7 +91,7 @@ final class GivenDotsTest {
   @Test
   void equalSequencesOfDifferentProcessesAreBothKept() {
     propose(version(OWN, 1), Frontier.EMPTY);
-    propose(version(Origins.derive(OWN, 7), 1), Frontier.EMPTY);
+    propose(version(ReplicaOrigins.derive(OWN, 7), 1), Frontier.EMPTY);
     assertEquals(2, afterRestart().dots().dotCount());
   }
 

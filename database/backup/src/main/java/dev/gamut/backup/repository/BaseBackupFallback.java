@@ -1,0 +1,144 @@
+package dev.gamut.backup.repository;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.gamut.backup.BackupException;
+import dev.gamut.backup.item.ExportedItem;
+import dev.gamut.backup.repository.BackupManifestStore.Saved;
+import dev.gamut.backup.repository.BackupSelector.Selection;
+import dev.gamut.backup.repository.Manifest.TableBackup;
+import dev.gamut.base.Bytes;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Reaches a restore point from an older base backup if a chunk of the newer one turns out to be
+/// missing or damaged. Every usable base gives the same items, see [Archive]. Used by one thread.
+public final class BaseBackupFallback {
+  private final BackupManifestStore backups;
+  private final Consumer<String> progress;
+  private final Set<String> damaged = new HashSet<>();
+
+  /// Receives the items of a table.
+  public interface Reader {
+    /// @param line the item as `gamut export` writes it
+    void take(ExportedItem item, Bytes line) throws IOException;
+  }
+
+  /// Work that reads a backup or restore point.
+  public interface Work<T> {
+    T run(Selection selection) throws IOException, InterruptedException;
+  }
+
+  /// @param progress is told of each fallback
+  public BaseBackupFallback(BackupManifestStore backups, Consumer<String> progress) {
+    this.backups = backups;
+    this.progress = progress;
+  }
+
+  /// Runs some work, and repeats it from an older base whenever it fails because of a chunk.
+  public <T> T run(Selection first, Work<T> work) throws IOException, InterruptedException {
+    for (Selection selection = first; ; ) {
+      try {
+        return work.run(selection);
+      } catch (BackupException failure) {
+        selection = after(failure, selection);
+      }
+    }
+  }
+
+  /// Reads each item of a selected table once, in key order.
+  public void read(Selection first, String name, Reader reader) throws IOException {
+    ExportedItem last = null;
+    for (Selection selection = first; ; ) {
+      TableBackup table = requireNonNull(selection.manifest().table(name), name);
+      Bytes read = last == null ? null : last.key().encodedKey(table.spec().partitionBy());
+      try (BackupItemReader items =
+          BackupItemReader.open(new BackupChunkReader(backups.storage()), table, _ -> {})) {
+        for (BackupItemReader.Batch batch = items.next(); batch != null; batch = items.next()) {
+          for (int i = 0; i < batch.items().size(); i++) {
+            ExportedItem item = batch.items().get(i);
+            if (read == null
+                || item.key().encodedKey(table.spec().partitionBy()).compareTo(read) > 0) {
+              reader.take(item, batch.lines().get(i));
+              last = item;
+            }
+          }
+        }
+        return;
+      } catch (BackupException failure) {
+        selection = after(failure, selection);
+      }
+    }
+  }
+
+  /// Returns the same restore point, built on backups that need none of the files that have failed.
+  ///
+  /// @throws BackupException the given failure, if there are no such backups
+  public Selection after(BackupException failure, Selection selection) throws IOException {
+    String file = failure.file();
+    if (file == null || !selection.isPoint()) {
+      throw failure;
+    }
+    ClusterLineage lineage = selection.manifest().lineage();
+    boolean isNew = damaged.add(file);
+    List<Saved> intact =
+        backups.inventory().readable().stream()
+            .filter(each -> each.manifest().lineage().archive().equals(lineage.archive()))
+            .map(this::withoutDamagedTables)
+            .toList();
+    Manifest other = isNew ? resolve(selection, intact) : null;
+    if (other == null) {
+      throw failure.adding(alternatives(selection, intact));
+    }
+    progress.accept(failure.text() + "; reaching the same restore point from an older backup");
+    return new Selection(
+        selection.id(),
+        other,
+        selection.missing(),
+        selection.skipped(),
+        selection.startedMillis(),
+        selection.isOutdated());
+  }
+
+  private Saved withoutDamagedTables(Saved backup) {
+    Manifest manifest = backup.manifest();
+    return new Saved(
+        backup.id(),
+        manifest.with(
+            manifest.tables().stream()
+                .filter(table -> !isDamaged(manifest.with(List.of(table))))
+                .toList()));
+  }
+
+  private boolean isDamaged(Manifest manifest) {
+    return manifest.chunks().stream().anyMatch(chunk -> damaged.contains(chunk.file()));
+  }
+
+  private @Nullable Manifest resolve(Selection selection, List<Saved> intact) throws IOException {
+    Manifest first = selection.manifest();
+    for (Archive archive : Archive.of(backups, intact)) {
+      try {
+        Manifest other = archive.resolve(archive.read(selection.id()), first.tableNames());
+        return other.missing().equals(first.missing()) && !isDamaged(other) ? other : null;
+      } catch (BackupException _) {
+        // The older base lacks some of the points that follow it.
+      }
+    }
+    return null;
+  }
+
+  private static String alternatives(Selection selection, List<Saved> intact) {
+    List<String> tables = selection.manifest().tableNames();
+    return "This restore point cannot be read without that file. To use another, add --at TIME."
+        + intact.reversed().stream()
+            .filter(each -> each.manifest().tableNames().containsAll(tables))
+            .filter(each -> each.manifest().missing(tables).isEmpty())
+            .findFirst()
+            .map(each -> " The last backup that does not need it has the id " + each.id())
+            .orElse("");
+  }
+}

@@ -1,0 +1,63 @@
+package dev.gamut.node.statemachine;
+
+import dev.gamut.base.ByteReader;
+import dev.gamut.base.ByteWriter;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.HybridTime;
+import dev.gamut.base.MalformedException;
+import dev.gamut.base.PartitionId;
+import dev.gamut.model.OperationId;
+import dev.gamut.node.apply.EvaluatedStep;
+import dev.gamut.wire.TransactionRequest.TransactionId;
+import java.util.List;
+
+/// A transaction that this partition has prepared, and that awaits its coordinator's decision.
+///
+/// `2 u8 · operation id · time i64 · home LEB128 · checksum u32 · replaced bytes LEB128 · count
+/// LEB128 · keys`, as [EvaluatedStep] writes them. Format 3 appends `attempt i64`.
+///
+/// @param time the time of the prepare entry
+/// @param home the coordinator's partition
+/// @param request the checksum of the commit request
+/// @param replacedBytes the size of the items that the transaction's writes replace
+/// @param steps the transaction's keys in this partition, with the values to write
+/// @param attempt the only commit attempt that relies on this prepare, and so may release it
+///   without a decision; 0 if no attempt may
+public record PreparedTransaction(
+    OperationId operation,
+    HybridTime time,
+    PartitionId home,
+    int request,
+    long replacedBytes,
+    List<EvaluatedStep> steps,
+    long attempt) {
+  static final int FORMAT = 2;
+  static final int FORMAT_RELEASABLE = 3;
+
+  public TransactionId id() {
+    return TransactionId.of(operation, request);
+  }
+
+  PreparedTransaction pinned() {
+    return new PreparedTransaction(operation, time, home, request, replacedBytes, steps, 0);
+  }
+
+  Bytes encode() {
+    ByteWriter out = new ByteWriter().u8(attempt == 0 ? FORMAT : FORMAT_RELEASABLE);
+    operation.write(out);
+    out.i64(time.value()).varint(home.value()).i32(request).varint(replacedBytes);
+    out.list(steps, step -> step.writeTo(out));
+    return (attempt == 0 ? out : out.i64(attempt)).take();
+  }
+
+  static PreparedTransaction read(int format, ByteReader in) throws MalformedException {
+    return new PreparedTransaction(
+        OperationId.read(in),
+        new HybridTime(in.i64()),
+        new PartitionId(in.varint()),
+        in.i32(),
+        in.varint(),
+        in.list(2, EvaluatedStep::read),
+        format == FORMAT ? 0 : in.i64());
+  }
+}

@@ -1,0 +1,76 @@
+package dev.gamut.node.strategy.leaderless;
+
+import dev.gamut.model.WriteName;
+import dev.gamut.node.strategy.replica.NodeCall;
+import dev.gamut.node.strategy.replica.ReplicaHost;
+import dev.gamut.wire.Envelope;
+
+/// Determines how long a replica looks for the other attempts of a write.
+///
+/// A lookup that is unlikely to complete ends early, and the attempt that caused it is rejected. A
+/// client whose attempts were all rejected can send the write as a new one, which needs no lookup.
+///
+/// The lookup ends after about 500 ms if its write is a first attempt that was delayed in transit,
+/// or if it needs an unreachable node. For any other unconditional write that this replica has no
+/// record of, it ends after about 2 seconds, because a damaged replica never responds although its
+/// node is reachable. A client that has sent the write as a new one does not retry it until that
+/// attempt has certainly ended.
+record RetryLookupTimeLimit(long untilNanos, Rejection rejection) {
+  /// The time limit for the lookup of a write that was delayed in transit. It is short because the
+  /// client knows whether it has sent another attempt, so rejecting the write is faster than
+  /// waiting for a slow replica or site.
+  private static final long DELAYED_LOOKUP_NANOS = 500_000_000;
+
+  /// The time limit of an ordinary lookup whose write can be rejected.
+  ///
+  /// If a delayed write has less than this left until its deadline, its lookup may use most of that
+  /// time, instead of only `DELAYED_LOOKUP_NANOS`. Otherwise a distant client might never succeed,
+  /// because all its attempts are delayed, and the replicas may never respond that quickly.
+  private static final long LONG_LOOKUP_NANOS = 2_000_000_000L;
+
+  /// The time before the deadline that a long lookup leaves for the client to send one more
+  /// attempt, which may arrive without delay.
+  private static final long LAST_ATTEMPT_NANOS = 300_000_000;
+
+  /// Specifies when a write is rejected if its lookup can neither find nor rule out an earlier
+  /// attempt. A rejection lets the client send the write again. Without one, the client is told
+  /// that the outcome is unknown.
+  enum Rejection {
+    NEVER,
+    ON_TIMEOUT,
+    ALWAYS
+  }
+
+  /// Returns the limit for the lookup of a write's other attempts.
+  ///
+  /// @param isBlocked whether only an unreachable node could rule out another attempt
+  /// @param isApplied whether this replica's record of the client's used write numbers includes
+  ///   this write. If all nodes have forgotten its outcome, sending it again cannot help
+  /// @param usual the rejection rule if the lookup is not blocked and the write was not delayed
+  static RetryLookupTimeLimit of(
+      NodeCall call, boolean isBlocked, boolean isApplied, Rejection usual, ReplicaHost host) {
+    Envelope envelope = call.request().envelope();
+    boolean isDelayed = envelope.attempts().isDelayed();
+    if (!isBlocked && !isDelayed) {
+      long untilNanos = host.monotonicNanos() + host.withRoundTrips(LONG_LOOKUP_NANOS, 2);
+      return usual != Rejection.NEVER && untilNanos < call.deadlineNanos()
+          ? new RetryLookupTimeLimit(untilNanos, usual)
+          : new RetryLookupTimeLimit(call.deadlineNanos(), Rejection.NEVER);
+    }
+
+    long now = host.monotonicNanos();
+    long remainingNanos = call.deadlineNanos() - now;
+    long longNanos = remainingNanos > LONG_LOOKUP_NANOS ? 0 : remainingNanos - LAST_ATTEMPT_NANOS;
+    long nanos = Math.max(host.withRoundTrips(DELAYED_LOOKUP_NANOS, 2), longNanos);
+    // Only the gateway can resend an application's write as a first attempt, so it needs time.
+    boolean isResent = isBlocked && isDelayed && WriteName.of(envelope.operation()).isOfCaller();
+    long nanosMax = isResent ? remainingNanos / 3 : remainingNanos;
+    boolean isFinal = isApplied && !isBlocked && usual != Rejection.ALWAYS;
+    return new RetryLookupTimeLimit(
+        now + Math.min(nanosMax, nanos), isFinal ? Rejection.ON_TIMEOUT : Rejection.ALWAYS);
+  }
+
+  boolean rejects(boolean hasTimedOut) {
+    return rejection == Rejection.ALWAYS || (hasTimedOut && rejection == Rejection.ON_TIMEOUT);
+  }
+}

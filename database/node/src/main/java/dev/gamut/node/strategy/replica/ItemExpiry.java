@@ -1,0 +1,126 @@
+package dev.gamut.node.strategy.replica;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Defect;
+import dev.gamut.base.HybridTime;
+import dev.gamut.base.LogClock;
+import dev.gamut.model.Item;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.wire.Result;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Time to live (TTL): determines which items of a replica have expired.
+///
+///     hide      a read omits an item whose deadline has passed ([#now])
+///     settle    if the log's time has not reached that deadline, a linearizable read first deletes
+///               the item with a log entry ([#delete])
+///     reclaim   a background scan finds expired items and frees their space ([ItemMaintenance])
+///
+/// Node clocks differ slightly. If a log orders the writes ([#byLog]), an item that a linearizable
+/// read found expired must not reappear under a new leader whose clock is behind. No later leader
+/// evaluates deadlines at a time before that of the last applied entry (the log's time). The read
+/// therefore returns only once the log's time has passed the item's deadline.
+///
+/// Leaderless and multi-leader replicas have no common log, and use only their own clock
+/// ([#byClock]).
+public final class ItemExpiry {
+  private final ReplicaHost host;
+  private final @Nullable PartitionDescriptor partition;
+  private final Supplier<HybridTime> logTime;
+  private final Consumer<NodeCall> writes;
+  private final LogClock clock = new LogClock();
+  private @Nullable HybridTime lastApplied;
+
+  private ItemExpiry(
+      ReplicaHost host,
+      @Nullable PartitionDescriptor partition,
+      Supplier<HybridTime> logTime,
+      Consumer<NodeCall> writes) {
+    this.host = host;
+    this.partition = partition;
+    this.logTime = logTime;
+    this.writes = writes;
+  }
+
+  /// Returns an instance that uses only this node's clock.
+  public static ItemExpiry byClock(ReplicaHost host) {
+    return new ItemExpiry(host, null, () -> HybridTime.ZERO, _ -> {});
+  }
+
+  /// Returns an instance that uses both the clock and the log's time.
+  ///
+  /// @param logTime returns the timestamp of the last applied entry
+  /// @param writes submits a write to the log
+  public static ItemExpiry byLog(
+      ReplicaHost host,
+      PartitionDescriptor partition,
+      Supplier<HybridTime> logTime,
+      Consumer<NodeCall> writes) {
+    return new ItemExpiry(host, partition, logTime, writes);
+  }
+
+  /// Returns the current time for deciding whether an item has expired: this node's wall-clock time
+  /// or, if it is later, an estimate of the log's current time.
+  public long now() {
+    HybridTime applied = logTime.get();
+    if (Defect.EXPIRE_BY_LOG_ALONE.isPlanted()) {
+      return applied.millis();
+    }
+    if (partition == null) {
+      return host.wallMillis();
+    }
+    // The log's time also advances between entries. The elapsed time is measured from after the
+    // last entry was applied, so the estimate cannot exceed the timestamp of the leader's next
+    // entry.
+    long nanos = host.monotonicNanos();
+    if (!applied.equals(lastApplied)) {
+      lastApplied = applied;
+      clock.reset(applied, nanos);
+    }
+    return Math.max(host.wallMillis(), clock.earliestMillis(nanos));
+  }
+
+  /// Returns whether every future leader will also consider an expired item expired, even if its
+  /// clock is behind. That is so once the timestamp of the last applied log entry has reached the
+  /// item's deadline. Always true for a replica without a common log.
+  boolean isSettled(Item expired) {
+    return partition == null || expired.deadlineMillis() <= logTime.get().millis();
+  }
+
+  /// Notifies the simulator that a linearizable read omits an item.
+  void reportOmitted(Bytes encodedKey, Item expired) {
+    ReplicaObserver probe = host.probe();
+    if (probe != null && partition != null) {
+      probe.steps().omitting(partition.id(), encodedKey, expired, logTime.get().millis());
+    }
+  }
+
+  /// Deletes an expired item with a log entry whose timestamp is past the item's deadline.
+  ///
+  /// @param done receives null on success, and otherwise the error
+  void delete(Bytes encodedKey, Item expired, Consumer<Result.@Nullable Refused> done) {
+    PartitionDescriptor descriptor = partition;
+    if (descriptor == null) {
+      throw new IllegalStateException("no log passes the time of " + encodedKey);
+    }
+    ReplicaObserver probe = host.probe();
+    if (probe != null) {
+      probe.steps().expiring(descriptor.id(), encodedKey, expired.single().version());
+    }
+    writes.accept(
+        InternalCall.delete(
+            host, descriptor, encodedKey, expired, result -> done.accept(refusal(result))));
+  }
+
+  private static Result.@Nullable Refused refusal(Result result) {
+    return switch (result) {
+      case Result.Refused refused -> refused;
+      case Result.Written(var outcome) when outcome instanceof dev.gamut.model.Outcome.Unknown ->
+          Result.Refused.forNow(
+              Result.Reason.NOT_LEADER, "the leader changed while an item was expiring");
+      default -> null;
+    };
+  }
+}

@@ -1,9 +1,0 @@
-package dev.gamut.redis.executor;
-
-import dev.gamut.base.NodeId;
-
-/// Identifies the process of a gateway. It numbers its jobs, so this and a number identify a job
-/// across executors.
-///
-/// @param incarnation random, and different after each restart
-public record SessionId(NodeId node, long incarnation) {}

@@ -1,0 +1,15 @@
+package dev.gamut.commands.scale;
+
+/// The steps of a scale test, in order.
+enum ScaleTestStep {
+  LOAD,
+  GET,
+  COUNT,
+  BACKUP,
+  RESTORE,
+  INDEX,
+  CONVERT,
+  ARCHIVE,
+  RECLAIM,
+  REBUILD
+}
