@@ -52,7 +52,7 @@ import java.util.function.Consumer;
 ///     ClientConnection   decodes the request on the loop that owns the connection
 ///     RequestChain       authorizes, validates and admits it, or rejects it
 ///     CausalRequests     passes a session's unconfirmed past from its writes to their readers
-///     Router             passes it to its partition's replica, forwards it, or rejects it;
+///     RequestRouter      passes it to its partition's replica, forwards it, or rejects it;
 ///                        delays a write while the replicas' stores are under pressure
 ///     Replica            executes it according to the table's replication strategy
 ///     Shard              at the end of the loop iteration, lets replicas propose, and then sends

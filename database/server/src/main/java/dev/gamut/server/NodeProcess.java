@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
 /// The lifecycle of a server process: its node, gateways and background jobs.
 ///
 ///     start     recover and start the node ([ServerNode]), open the Redis port if one is
-///               configured and then the HTTP port, and start the background jobs ([TableJobLauncher],
-///               [BackupScheduler])
+///               configured and then the HTTP port, and start the background jobs
+///               ([TableJobLauncher], [BackupScheduler])
 ///     restart   if the store fails, for example on a damaged block, stop everything and start
 ///               again in the same process, as after a crash; the store is salvaged when it opens
 ///     stop      fail the readiness check, transfer leadership, keep serving for the shutdown

@@ -22,8 +22,8 @@ import tools.jackson.databind.JsonNode;
 /// Runs read-only SQL statements in an embedded DuckDB, on the tables of a cluster or a backup.
 ///
 ///     parse     reject writes, and find the tables that the statement uses
-///     load      read those tables from the [SqlTableSource] into temporary files, and expose them as views
-///               ([DuckDbTableViews])
+///     load      read those tables from the [SqlTableSource] into temporary files, and expose
+///               them as views ([DuckDbTableViews])
 ///     rewrite   cast dates and fields of mixed types where needed ([ImplicitCasts]), and reject a
 ///               query in which DuckDB would silently round numbers ([RoundingCheck])
 ///     execute   run the statement, and remove the views and files

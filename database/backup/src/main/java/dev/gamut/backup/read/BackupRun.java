@@ -51,7 +51,8 @@ import org.jspecify.annotations.Nullable;
 ///                are merged from their replicas ([ClusterSnapshot])
 ///     save       read a few partitions at a time, and split their items into chunks at keys chosen
 ///                by hash, so that boundaries are stable between backups ([BackupRegionSplitter])
-///     track      for a large table whose changes are tracked, read only those ([IncrementalTableBackup])
+///     track      for a large table whose changes are tracked, read only those
+///                ([IncrementalTableBackup])
 ///     skip       reuse the chunks of a partition that has not changed ([BackedUpPartitions])
 ///     retry      read a table again if part of it was lost to a node restart, a replica move or an
 ///                online migration

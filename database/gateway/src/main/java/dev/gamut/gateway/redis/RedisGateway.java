@@ -41,12 +41,12 @@ import org.slf4j.LoggerFactory;
 /// cluster that runs inside a node, so every node serves all keys. It has as many event loops as
 /// the node. Each has its own connections and client; [RedisGatewayState] has the rest.
 ///
-///     RedisConnection   reads commands, and sends the replies in the same order
-///     Dispatcher        finds the implementation of a command, and handles MULTI and WATCH
-///     RedisJobRouter         passes a job to the [dev.gamut.redis.cluster.RedisService], whose executor
-///                       runs all jobs of a single-partition table in order
-///     RedisKeyQueues         for any other table, orders the jobs for each key on this node
-///     OptimisticRedisTransaction    reads their keys, runs them, and writes the result conditionally
+///     RedisConnection              reads commands, and sends the replies in the same order
+///     RedisCommandDispatcher       finds a command's implementation, and handles MULTI and WATCH
+///     RedisJobRouter               passes a job to the [dev.gamut.redis.cluster.RedisService],
+///                                  whose executor runs a single-partition table's jobs in order
+///     RedisKeyQueues               for any other table, orders the jobs for each key on this node
+///     OptimisticRedisTransaction   reads their keys, runs them, and writes conditionally
 ///
 /// A node without a Redis port still runs the service, because it can lead a database's partition.
 /// See `docs/internals/decisions/0053-redis-commands.md`.

@@ -29,10 +29,10 @@ import org.jspecify.annotations.Nullable;
 /// The part of a node's Redis interface that works across the cluster. It runs on one event loop,
 /// in a server and in the simulator alike.
 ///
-///     Forwarder   sends the jobs of this node's connections to the executor of their database
-///     Executor    runs them in order on the partition's leader, and commits them in groups
-///     Broker      delivers pub/sub messages
-///     Peers       connects the services of all nodes
+///     Forwarder      sends the jobs of this node's connections to the executor of their database
+///     Executor       runs them in order on the partition's leader, and commits them in groups
+///     PubSubBroker   delivers pub/sub messages
+///     Peers          connects the services of all nodes
 ///
 /// Every node runs one, because any node can lead a partition. Methods must be called on the loop
 /// unless stated otherwise. See `docs/internals/decisions/0053-redis-commands.md`.

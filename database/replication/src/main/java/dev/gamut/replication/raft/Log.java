@@ -12,7 +12,7 @@ import dev.gamut.replication.raft.log.TermRuns.TermRun;
 import dev.gamut.replication.raft.message.RaftInitialState;
 
 /// A replica's in-memory view of the log: the terms of all entries, and a cache of the newest
-/// entries. [Durability] tracks how much of the log is durable.
+/// entries. `RaftLogDurability` tracks how much of the log is durable.
 final class Log {
   private static final RarePath EVICTION = new RarePath("raft.entry-evicted");
 

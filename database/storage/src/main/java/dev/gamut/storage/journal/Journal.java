@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// segments.
 ///
 ///     open          read and verify the segments, and report damage for each group ([#open])
-///     append        each loop encodes its records into batches and submits them ([JournalAppender])
+///     append        each loop encodes its records into batches and submits them
+///                   ([JournalAppender])
 ///     commit        the writer thread assigns offsets, writes all waiting batches, and syncs once
 ///                   ([GroupCommit])
 ///     acknowledge   each loop learns up to which batch its records are durable

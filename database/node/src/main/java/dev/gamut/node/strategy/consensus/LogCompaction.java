@@ -24,7 +24,7 @@ import dev.gamut.replication.raft.message.RaftRole;
 ///     format u8 · term varint · vote varint, or 0 · commit varint
 ///     · index varint · term varint · time i64       the entry after which the log starts
 ///     · recovered varint                            from format 2
-///     · RaftMemberLists                                 in format 3, once the membership has changed
+///     · RaftMemberLists                             in format 3, once the members have changed
 ///
 /// `recovered` counts how often the replica has recovered lost data. All 64 bits are set if it has
 /// left its group.

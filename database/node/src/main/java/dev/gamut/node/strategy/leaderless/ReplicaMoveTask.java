@@ -339,7 +339,7 @@ final class ReplicaMoveTask {
       case RemovalTransfer.PAGE -> removals.receivePage(sender, in);
       case FeedTransfer.REQUEST -> changes.sendPage(sender, in.varint(), in.varint(), in.bytes());
       case FeedTransfer.PAGE -> changes.receivePage(sender, in);
-      default -> throw new MalformedException("nothing that one who moves says");
+      default -> throw new MalformedException("not a message of a replica move");
     }
   }
 
