@@ -186,7 +186,7 @@ final class TlsCredentialsDirectory {
       Path file = folder.resolve(Credentials.CERTIFICATE);
       LOG.warn(
           LogLine.of(
-              "certificate-ends", "file", file, "at", end, "help", ReloadingTrustManager.RENEW));
+              "certificate-ends", "file", file, "at", end, "help", ReloadingTrustCheck.RENEW));
     }
   }
 

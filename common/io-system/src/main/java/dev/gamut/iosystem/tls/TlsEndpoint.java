@@ -47,7 +47,7 @@ public final class TlsEndpoint {
   private final TlsCredentialsDirectory folder;
   private final String token;
   private final boolean acceptsPlain;
-  private final ReloadingTrustManager trust;
+  private final ReloadingTrustCheck trust;
   private final SslContext dialling;
   private final SslContext accepting;
 
@@ -57,7 +57,7 @@ public final class TlsEndpoint {
     this.folder = folder;
     this.token = token;
     this.acceptsPlain = acceptsPlain;
-    trust = new ReloadingTrustManager(folder);
+    trust = new ReloadingTrustCheck(folder);
     dialling =
         SslContextBuilder.forClient()
             .sslProvider(provider)
@@ -178,7 +178,7 @@ public final class TlsEndpoint {
 
   /// The own certificate, for a server that another library opens.
   public KeyManagerFactory keys() {
-    return new KeyManagerFactoryWrapper(new ReloadingKeyManager(folder));
+    return new KeyManagerFactoryWrapper(new ReloadingTlsKey(folder));
   }
 
   /// Sets up a server for such connections, also one that another library opens.
@@ -281,9 +281,9 @@ public final class TlsEndpoint {
   /// handshake proves only that it has the key of its certificate, and [TlsEndpoint#callerOf]
   /// checks the rest.
   private static final class HandshakeTrust extends X509ExtendedTrustManager {
-    private final ReloadingTrustManager trust;
+    private final ReloadingTrustCheck trust;
 
-    HandshakeTrust(ReloadingTrustManager trust) {
+    HandshakeTrust(ReloadingTrustCheck trust) {
       this.trust = trust;
     }
 

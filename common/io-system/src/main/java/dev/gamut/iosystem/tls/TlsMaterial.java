@@ -120,8 +120,8 @@ record TlsMaterial(
       return "identifies " + holder() + ", but this node is " + self;
     }
     try {
-      trust.checkServerTrusted(shown, ReloadingTrustManager.UNKNOWN);
-      trust.checkClientTrusted(shown, ReloadingTrustManager.UNKNOWN);
+      trust.checkServerTrusted(shown, ReloadingTrustCheck.UNKNOWN);
+      trust.checkClientTrusted(shown, ReloadingTrustCheck.UNKNOWN);
       return null;
     } catch (CertificateException e) {
       return "will be rejected by other nodes: " + e.getMessage();

@@ -11,7 +11,7 @@ import javax.net.ssl.SSLSession;
 
 /// Checks certificates against those authorities that the folder has at the time, and says in plain
 /// words what is wrong with one that is refused.
-final class ReloadingTrustManager {
+final class ReloadingTrustCheck {
   static final String RENEW = "renew it with gamut cert renew";
 
   /// The kind of key exchange, as Java calls all of TLS 1.3.
@@ -22,7 +22,7 @@ final class ReloadingTrustManager {
 
   private final TlsCredentialsDirectory folder;
 
-  ReloadingTrustManager(TlsCredentialsDirectory folder) {
+  ReloadingTrustCheck(TlsCredentialsDirectory folder) {
     this.folder = folder;
   }
 

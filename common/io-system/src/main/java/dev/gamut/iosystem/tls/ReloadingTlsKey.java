@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Shows the certificate that a folder has at the time, whatever kind is asked for: there is one.
 /// From any thread.
-final class ReloadingKeyManager extends X509ExtendedKeyManager {
+final class ReloadingTlsKey extends X509ExtendedKeyManager {
   private final TlsCredentialsDirectory folder;
 
   /// The one that was chosen last and the one before, which a handshake may still be about.
@@ -22,7 +22,7 @@ final class ReloadingKeyManager extends X509ExtendedKeyManager {
     }
   }
 
-  ReloadingKeyManager(TlsCredentialsDirectory folder) {
+  ReloadingTlsKey(TlsCredentialsDirectory folder) {
     this.folder = folder;
   }
 
