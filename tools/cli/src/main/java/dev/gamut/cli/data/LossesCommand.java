@@ -93,7 +93,7 @@ public final class LossesCommand extends DataCommand {
       names = "--assume-not-deleted",
       description =
           "With --restore or --restore-all, also restore absent keys that may have been deleted"
-              + " without a record, as after a migration by release 0.5.0.")
+              + " without a record, as after a migration by an older release.")
   private boolean isAssumingNotDeleted;
 
   @Override
