@@ -57,7 +57,7 @@ final class MembershipCheck implements PeerEvents {
   private volatile long instance;
   private long storedInstance;
 
-  MembershipCheck(NodeSetup setup, RealNodeIo world) throws IOException {
+  MembershipCheck(ServerNodeSetup setup, RealNodeIo world) throws IOException {
     config = setup.config();
     directory = setup.storage().directory();
     loop = world.loops().getFirst();

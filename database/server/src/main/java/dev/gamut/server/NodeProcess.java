@@ -119,7 +119,7 @@ final class NodeProcess {
         isSlow.thenApply(slow -> slow ? openProbeServer() : null);
     try {
       return ServerNode.start(
-          new NodeSetup(
+          new ServerNodeSetup(
               config,
               RaftConfig.defaults(),
               ConsistencyCheckConfig.defaults(),

@@ -29,7 +29,7 @@ final class NodeStores {
   /// @param journal has no appender yet
   /// @param onFailure receives, for each opened store, the task that closes it if the start fails
   static List<Store> open(
-      NodeSetup setup, RealNodeIo world, Journal journal, Consumer<Runnable> onFailure)
+      ServerNodeSetup setup, RealNodeIo world, Journal journal, Consumer<Runnable> onFailure)
       throws IOException {
     NodeStores conditions = new NodeStores(journal);
     List<Store> stores = new ArrayList<>();

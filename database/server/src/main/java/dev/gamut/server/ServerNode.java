@@ -94,7 +94,7 @@ public final class ServerNode implements GatewayHost, AutoCloseable {
   private final @Nullable TlsEndpoint tls;
 
   private ServerNode(
-      NodeSetup setup,
+      ServerNodeSetup setup,
       RealNodeIo world,
       List<Store> stores,
       RecoveredJournal recovered,
@@ -132,7 +132,7 @@ public final class ServerNode implements GatewayHost, AutoCloseable {
 
   /// Blocks until the node listens; it may still be recovering then. A failed start releases all
   /// threads, files and locks.
-  public static ServerNode start(NodeSetup setup) throws IOException {
+  public static ServerNode start(ServerNodeSetup setup) throws IOException {
     MachineResourceConfig configuration = realConfiguration(setup);
     RealNodeIo world = setup.storage().open(configuration, setup.fatal());
     Deque<Runnable> cleanup = new ArrayDeque<>();
@@ -146,7 +146,10 @@ public final class ServerNode implements GatewayHost, AutoCloseable {
   }
 
   private static ServerNode start(
-      NodeSetup setup, RealNodeIo world, @Nullable TlsEndpoint tls, Consumer<Runnable> onFailure)
+      ServerNodeSetup setup,
+      RealNodeIo world,
+      @Nullable TlsEndpoint tls,
+      Consumer<Runnable> onFailure)
       throws IOException {
     NodeConfig config = setup.config();
     RecoveredJournal recovered =
@@ -214,7 +217,7 @@ public final class ServerNode implements GatewayHost, AutoCloseable {
         });
   }
 
-  private static MachineResourceConfig realConfiguration(NodeSetup setup) throws IOException {
+  private static MachineResourceConfig realConfiguration(ServerNodeSetup setup) throws IOException {
     NodeConfig config = setup.config();
     FileDescriptorPlan files = FileDescriptorPlan.of(config, setup.storage().journal());
     MachineResourceConfig base =

@@ -51,7 +51,7 @@ final class AddressFileTest {
     NodeOptions options = NodeOptions.of(flags, Map.of());
     NodeConfig config = options.read();
     AddressFile.claim(options, config);
-    return new NodeSetup(
+    return new ServerNodeSetup(
             config,
             RaftConfig.defaults(),
             ConsistencyCheckConfig.defaults(),

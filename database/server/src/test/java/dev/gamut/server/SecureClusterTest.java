@@ -103,7 +103,7 @@ final class SecureClusterTest {
         new NodeConfig(7, self.id(), members, data, 1, 128, null, AllowedOrigins.NONE, tls);
     nodes[index] =
         ServerNode.start(
-            new NodeSetup(
+            new ServerNodeSetup(
                 config,
                 RaftConfig.defaults(),
                 ConsistencyCheckConfig.defaults(),

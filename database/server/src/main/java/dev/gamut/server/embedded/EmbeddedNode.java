@@ -9,10 +9,10 @@ import dev.gamut.iosystem.network.SiteLinkEmulation;
 import dev.gamut.replication.leaderless.merkle.ConsistencyCheckConfig;
 import dev.gamut.replication.raft.message.RaftConfig;
 import dev.gamut.server.DirectoryStorage;
-import dev.gamut.server.NodeSetup;
 import dev.gamut.server.NodeStorage;
 import dev.gamut.server.RequestDrain;
 import dev.gamut.server.ServerNode;
+import dev.gamut.server.ServerNodeSetup;
 import dev.gamut.server.config.MemberAddress;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.jobs.BackupScheduler;
@@ -86,7 +86,7 @@ final class EmbeddedNode {
     brokenBy = null;
     ServerNode started =
         ServerNode.start(
-            new NodeSetup(
+            new ServerNodeSetup(
                 config, raft(config.members().size()), COMPARING, storage, links, this::broken));
     node = started;
     try {

@@ -7,8 +7,8 @@ import dev.gamut.replication.leaderless.merkle.ConsistencyCheckConfig;
 import dev.gamut.replication.raft.message.RaftConfig;
 import dev.gamut.server.BootstrapFile;
 import dev.gamut.server.DirectoryStorage;
-import dev.gamut.server.NodeSetup;
 import dev.gamut.server.ServerNode;
+import dev.gamut.server.ServerNodeSetup;
 import dev.gamut.server.config.MemberAddress;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.config.TlsConfig;
@@ -59,7 +59,7 @@ record RealGateway(ServerNode node, HttpGateway http, String root, HttpClient cl
     BootstrapFile.allow(folder);
     ServerNode node =
         ServerNode.start(
-            new NodeSetup(
+            new ServerNodeSetup(
                 config,
                 RaftConfig.defaults(),
                 ConsistencyCheckConfig.defaults(),

@@ -47,7 +47,7 @@ public final class CatchUp {
   private final LeaderlessState state;
   private final ReplicaSet replicaSet;
   private final Map<NodeId, AntiEntropyPeerState> peers;
-  private final TransferRequests requests;
+  private final AntiEntropyRequests requests;
   private final UnlistedDotScan unlistedScan;
   private @Nullable FullSync sync;
 
@@ -72,7 +72,7 @@ public final class CatchUp {
     this.state = state;
     this.replicaSet = state.start().replicaSet();
     this.peers = peers;
-    this.requests = new TransferRequests(state);
+    this.requests = new AntiEntropyRequests(state);
     this.unlistedScan = new UnlistedDotScan(state, peers);
     this.pageBytesMax = state.start().config().fetchBytesMax();
     this.windowBytesMax = pageBytesMax;
@@ -328,7 +328,7 @@ public final class CatchUp {
     AntiEntropyPeerState peer = peers.get(from);
     if (fetched.items().isEmpty() && peer != null) {
       // The peer cannot find the keys. The next exchange fetches from another peer if possible.
-      TransferRequests.Request request = requests.remove(fetched.id());
+      AntiEntropyRequests.Request request = requests.remove(fetched.id());
       if (request != null && request.wanted().intersects(peer.missingThere())) {
         peer.forgot();
       }
@@ -348,7 +348,7 @@ public final class CatchUp {
   }
 
   public void merged(long id, Frontier seen) {
-    TransferRequests.Request answered = requests.remove(id);
+    AntiEntropyRequests.Request answered = requests.remove(id);
     AntiEntropyPeerState peer = answered == null ? null : peers.get(answered.peer());
     if (answered == null || peer == null) {
       return;
@@ -427,7 +427,7 @@ public final class CatchUp {
     }
     if (next != null && !Defect.END_WALK_EARLY.isPlanted()) {
       current.advance(next, state.nowNanos());
-      TransferRequests.Request answered = Objects.requireNonNull(requests.remove(id));
+      AntiEntropyRequests.Request answered = Objects.requireNonNull(requests.remove(id));
       int bytesMax = answered.isLatencyBound() ? windowBytesMax : pageBytesMax;
       if (!INTERRUPT.isTaken()) {
         requestPage(answered.peer(), current, bytesMax, seen);

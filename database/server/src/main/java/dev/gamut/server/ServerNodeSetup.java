@@ -20,7 +20,7 @@ import java.util.List;
 /// @param comparing how homes of leaderless tables are compared
 /// @param links what the ways to other sites are made to be like
 /// @param fatal hears that the node found itself or its disk wrong, and has stopped working
-public record NodeSetup(
+public record ServerNodeSetup(
     NodeConfig config,
     RaftConfig raft,
     ConsistencyCheckConfig comparing,

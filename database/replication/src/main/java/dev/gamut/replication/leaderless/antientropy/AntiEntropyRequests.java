@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The timeout starts at 2 seconds. Each late response doubles it, up to 64 seconds, and prompt
 /// responses lower it again.
-final class TransferRequests {
+final class AntiEntropyRequests {
   private static final int TIMEOUT_FACTOR_MAX = 32;
 
   /// The response time above which round trips, not the stores, limit a transfer.
@@ -42,7 +42,7 @@ final class TransferRequests {
     }
   }
 
-  TransferRequests(LeaderlessState state) {
+  AntiEntropyRequests(LeaderlessState state) {
     this.state = state;
   }
 
