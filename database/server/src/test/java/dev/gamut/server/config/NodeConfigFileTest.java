@@ -103,7 +103,7 @@ final class NodeConfigFileTest {
 
   @Test
   void everyMistakeIsNamedWithItsPlace() throws IOException {
-    List<Mistake> mistakes =
+    assertNamed(
         List.of(
             new Mistake("\"nodeId\"", "\"loops\"", "nodeId is missing"),
             new Mistake(
@@ -130,7 +130,13 @@ final class NodeConfigFileTest {
                 "\"allowedOrigins\": [\"https://a.example/\"], \"loops\"",
                 "allowedOrigins contains 'https://a.example/', which is not a valid origin such as"
                     + " https://app.example.com: specify a scheme, a lowercase host, and the"
-                    + " port unless it is the default"),
+                    + " port unless it is the default")));
+  }
+
+  @Test
+  void everyMistakeInTheNodesAndTheLogIsNamedWithItsPlace() throws IOException {
+    assertNamed(
+        List.of(
             new Mistake(
                 "\"framePort\": 7402",
                 "\"framePort\": 74020",
@@ -158,7 +164,10 @@ final class NodeConfigFileTest {
             new Mistake(
                 "00c0ffee00c0ffee",
                 "coffee",
-                "clusterId must be 16 hexadecimal digits, but is \"coffee\""));
+                "clusterId must be 16 hexadecimal digits, but is \"coffee\"")));
+  }
+
+  private void assertNamed(List<Mistake> mistakes) throws IOException {
     for (Mistake mistake : mistakes) {
       Files.writeString(file, GOOD.replace(mistake.good(), mistake.bad()));
       IOException refused = assertThrows(IOException.class, () -> NodeConfigFile.read(file));

@@ -87,6 +87,34 @@ final class BackupPruneCommand extends RepositoryCommand {
     PruneRun prune = new PruneRun(backups, policy, output::progress);
     PruneRun.Plan plan = isDryRun ? prune.dryRun() : prune.run(InstantSource.system());
     BackupRetentionPolicy.Decision decision = plan.decision();
+    ArchiveFileTotals archived = plan.archived();
+    output.sayDone(
+        describe(plan),
+        JsonFields.of(
+            "removed",
+            decision.removed(),
+            "removedPoints",
+            archived.points(),
+            "freedBytes",
+            plan.freedBytes(),
+            "left",
+            decision.kept().size(),
+            "dryRun",
+            isDryRun,
+            "retained",
+            decision.reasons(),
+            "damagedPieces",
+            decision.damaged()));
+    if (decision.damaged().isEmpty()) {
+      return ExitCode.DONE;
+    }
+    decision.damaged().forEach(file -> output.progress(file + " is missing or damaged"));
+    output.progress("Make a new backup, and run `gamut backup check " + location + " --all`.");
+    return ExitCode.UNAVAILABLE;
+  }
+
+  private String describe(PruneRun.Plan plan) {
+    BackupRetentionPolicy.Decision decision = plan.decision();
     String verb = isDryRun ? "would remove" : "removed";
     List<String> lines = new ArrayList<>();
     lines.add(
@@ -114,29 +142,7 @@ final class BackupPruneCommand extends RepositoryCommand {
               + " release those of a cluster that you have replaced, add --forget-cluster with its"
               + " instance. A retained scheduled backup also retains all later restore points.");
     }
-    output.sayDone(
-        String.join("\n", lines),
-        JsonFields.of(
-            "removed",
-            decision.removed(),
-            "removedPoints",
-            archived.points(),
-            "freedBytes",
-            plan.freedBytes(),
-            "left",
-            decision.kept().size(),
-            "dryRun",
-            isDryRun,
-            "retained",
-            decision.reasons(),
-            "damagedPieces",
-            decision.damaged()));
-    if (decision.damaged().isEmpty()) {
-      return ExitCode.DONE;
-    }
-    decision.damaged().forEach(file -> output.progress(file + " is missing or damaged"));
-    output.progress("Make a new backup, and run `gamut backup check " + location + " --all`.");
-    return ExitCode.UNAVAILABLE;
+    return String.join("\n", lines);
   }
 
   private static String time(String point) {

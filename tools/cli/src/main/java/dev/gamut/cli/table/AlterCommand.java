@@ -200,6 +200,11 @@ final class AlterCommand extends DataCommand.OfTable {
       output.sayDone(tableName + " would get " + change, change.fields(), warnings);
       return ExitCode.DONE;
     }
+    return alterInPlace(client, change, warnings);
+  }
+
+  private ExitCode alterInPlace(TcpClient client, TableAlteration change, List<String> warnings)
+      throws InterruptedException {
     client.forceNameChanges(force);
     client.change(
         new Call.Change(
