@@ -262,7 +262,7 @@ public record DocumentChange(List<Step> steps, @Nullable Value initial, long ttl
     return created == null ? this : new DocumentChange(steps, created.withTtl(millis), ttlMillis);
   }
 
-  private static Bytes ofValue(Object value) {
+  static Bytes ofValue(Object value) {
     return switch (Invariant.requireGiven(value, "value")) {
       case String text -> Bytes.utf8(JsonSyntax.quoted(text));
       case Boolean flag -> Bytes.utf8(flag.toString());

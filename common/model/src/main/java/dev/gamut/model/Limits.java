@@ -78,6 +78,12 @@ public final class Limits {
   /// The maximum number of steps in a document change.
   public static final int CHANGE_STEP_COUNT_MAX = 100;
 
+  /// The maximum number of comparisons in a filter.
+  public static final int FILTER_COMPARISON_COUNT_MAX = 32;
+
+  /// The maximum size of a filter, in JSON and as it is sent.
+  public static final int FILTER_SIZE_MAX = 8 << 10;
+
   /// The maximum number of keys that a transaction reads or writes.
   public static final int TRANSACTION_KEY_COUNT_MAX = 500;
 

@@ -1,0 +1,162 @@
+package dev.gamut.model;
+
+import dev.gamut.base.ByteReader;
+import dev.gamut.base.ByteWriter;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Invariant;
+import dev.gamut.base.MalformedException;
+import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// One comparison of a [Filter]. Replicas evaluate it when they apply a conditional write, so its
+/// results are part of the log format and must never change.
+final class FieldComparison {
+  /// The ordinals are part of the wire and log formats.
+  enum Operator {
+    EQ("eq"),
+    NE("ne"),
+    LT("lt"),
+    LTE("lte"),
+    GT("gt"),
+    GTE("gte"),
+    IN("in"),
+    NOT_IN("notIn"),
+    EXISTS("exists");
+
+    final String label;
+
+    Operator(String label) {
+      this.label = label;
+    }
+
+    boolean takesList() {
+      return this == IN || this == NOT_IN;
+    }
+
+    boolean isOrdering() {
+      return this == LT || this == LTE || this == GT || this == GTE;
+    }
+  }
+
+  private static final int TEXT = 0x30;
+
+  private final FieldPath field;
+  private final Operator operator;
+
+  /// The JSON text of each operand.
+  private final List<Bytes> operands;
+
+  /// The [#sortKey] of each operand other than null.
+  private final List<Bytes> keys;
+
+  private final boolean hasNull;
+
+  /// @throws IllegalArgumentException if the operator does not accept the operands
+  FieldComparison(FieldPath field, Operator operator, List<Bytes> operands) {
+    this.field = Invariant.requireGiven(field, "field");
+    this.operator = operator;
+    this.operands = List.copyOf(operands);
+    Invariant.require(
+        operator.takesList() || operands.size() == 1, "'%s' takes one value", operator.label);
+    operands.forEach(this::requireOperand);
+    this.keys =
+        operands.stream().filter(each -> each.get(0) != 'n').map(each -> sortKey(each)).toList();
+    this.hasNull = keys.size() < operands.size();
+  }
+
+  private void requireOperand(Bytes json) {
+    int first = JsonSyntax.fault(json) == null ? json.get(0) : '{';
+    boolean isBoolean = first == 't' || first == 'f';
+    boolean isNumber = first == '-' || (first >= '0' && first <= '9');
+    boolean isOrdered = first == '"' || isNumber;
+    String expected;
+    if (operator == Operator.EXISTS) {
+      expected = isBoolean ? null : "true or false";
+    } else if (operator.isOrdering()) {
+      expected = isOrdered ? null : "a string or number";
+    } else {
+      expected =
+          isOrdered || isBoolean || first == 'n' ? null : "a string, number, boolean or null";
+    }
+    Invariant.require(
+        expected == null,
+        "'%s' of field %s requires %s",
+        operator.label,
+        field,
+        String.valueOf(expected));
+    Invariant.require(
+        !isNumber || json.length() <= Limits.INDEX_TEXT_SIZE_MAX,
+        "a number in a filter has at most %d digits",
+        Limits.INDEX_TEXT_SIZE_MAX);
+  }
+
+  /// Returns whether a valid JSON document satisfies this comparison.
+  boolean matches(Bytes document) {
+    List<Bytes> found = FieldLocator.find(document, field);
+    return switch (operator) {
+      case EXISTS -> found.isEmpty() == (operands.getFirst().get(0) == 'f');
+      case EQ, IN -> found.isEmpty() ? hasNull : compares(found, order -> order == 0);
+      case NE, NOT_IN -> !found.isEmpty() && !compares(found, order -> order == 0);
+      case LT -> compares(found, order -> order < 0);
+      case LTE -> compares(found, order -> order <= 0);
+      case GT -> compares(found, order -> order > 0);
+      case GTE -> compares(found, order -> order >= 0);
+    };
+  }
+
+  /// Returns whether any value has the expected order relative to an operand of its own type.
+  private boolean compares(List<Bytes> found, IntPredicate isExpected) {
+    for (Bytes value : found) {
+      boolean isExpanded = field.isDotted() && value.get(0) == '[';
+      for (Bytes each : isExpanded ? FieldLocator.elements(value) : List.of(value)) {
+        Bytes key = isScalar(each) ? sortKey(each) : null;
+        if (keys.stream().anyMatch(operand -> isInOrder(key, operand, isExpected))) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  private static boolean isInOrder(@Nullable Bytes key, Bytes operand, IntPredicate isExpected) {
+    return key != null
+        && key.get(0) >> 4 == operand.get(0) >> 4
+        && isExpected.test(key.compareTo(operand));
+  }
+
+  private static boolean isScalar(Bytes json) {
+    return json.get(0) != '{' && json.get(0) != '[' && json.get(0) != 'n';
+  }
+
+  /// Returns bytes that sort like a string, number or boolean. The upper half of the first byte is
+  /// the type, as in [IndexValues], but a string is not truncated.
+  private static Bytes sortKey(Bytes json) {
+    JsonEquivalence reader = new JsonEquivalence(json);
+    return switch (json.get(0)) {
+      case '"' -> new ByteWriter(json.length()).u8(TEXT).raw(reader.readText()).take();
+      case 't', 'f' -> IndexValues.flag(json.get(0) == 't');
+      default -> reader.readNumber();
+    };
+  }
+
+  String toJson() {
+    String values = operands.stream().map(Bytes::toUtf8).collect(Collectors.joining(","));
+    String operand = operator.takesList() ? "[" + values + "]" : values;
+    return "{\"field\":" + field.toJson() + ",\"" + operator.label + "\":" + operand + "}";
+  }
+
+  void write(ByteWriter out) {
+    field.write(out);
+    out.u8(operator.ordinal()).varint(operands.size());
+    operands.forEach(out::bytes);
+  }
+
+  static FieldComparison read(ByteReader in) throws MalformedException {
+    FieldPath field = FieldPath.read(in);
+    Operator operator = in.constant("filter operator", Operator.values());
+    List<Bytes> operands = in.list(2, ByteReader::bytes);
+    return in.valid("filter", unused -> new FieldComparison(field, operator, operands));
+  }
+}
