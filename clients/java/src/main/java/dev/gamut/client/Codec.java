@@ -60,6 +60,14 @@ public interface Codec<T> {
     return withJackson(() -> JacksonCodec.of(type));
   }
 
+  /// Returns a codec like [#json] that stores each `Instant`, `OffsetDateTime` and `ZonedDateTime`
+  /// in UTC with nine fractional digits, as [dev.gamut.model.KeyEncoding] does. Use it for times
+  /// that indexes and filters compare: those that [#json] writes do not sort correctly, and do not
+  /// equal an `Instant` operand. Both codecs read both forms. The time zone is not stored.
+  static <T> Codec<T> sortableJson(Class<T> type) {
+    return withJackson(() -> JacksonCodec.sortable(type));
+  }
+
   /// Returns a codec that stores lists as JSON arrays. See [#json].
   static <E> Codec<List<E>> jsonList(Class<E> element) {
     return withJackson(() -> JacksonCodec.ofList(element));

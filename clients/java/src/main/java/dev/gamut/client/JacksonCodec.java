@@ -30,9 +30,13 @@ final class JacksonCodec<T> implements Codec<T> {
   private final ObjectReader reader;
 
   private JacksonCodec(JavaType type) {
+    this(type, MAPPER);
+  }
+
+  private JacksonCodec(JavaType type, JsonMapper mapper) {
     this.type = type;
-    writer = MAPPER.writerFor(type);
-    reader = MAPPER.readerFor(type);
+    writer = mapper.writerFor(type);
+    reader = mapper.readerFor(type);
   }
 
   private static TypeFactory types() {
@@ -41,6 +45,18 @@ final class JacksonCodec<T> implements Codec<T> {
 
   static <T> Codec<T> of(Class<T> type) {
     return new JacksonCodec<>(types().constructType(requireGiven(type, "type")));
+  }
+
+  static <T> Codec<T> sortable(Class<T> type) {
+    return new JacksonCodec<>(types().constructType(requireGiven(type, "type")), Sortable.TIMES);
+  }
+
+  /// Holds the mapper of [#sortable], so that it is built on first use.
+  private static final class Sortable {
+    static final JsonMapper TIMES =
+        MAPPER.rebuild().addModule(JacksonSortableTimes.module()).build();
+
+    private Sortable() {}
   }
 
   static <E> Codec<List<E>> ofList(Class<E> element) {

@@ -211,8 +211,8 @@ public record DocumentChange(List<Step> steps, @Nullable Value initial, long ttl
     return new DocumentChange(all, initial, ttlMillis);
   }
 
-  /// Appends a step that sets a field to a string, number or boolean. Use [#setJson] for other
-  /// values.
+  /// Appends a step that sets a field to a string, number or boolean. A date, instant or UUID is
+  /// stored as the string that [KeyEncoding] defines. Use [#setJson] for other values.
   public DocumentChange set(String field, Object value) {
     return with(new Set(field, ofValue(value)));
   }
@@ -263,7 +263,7 @@ public record DocumentChange(List<Step> steps, @Nullable Value initial, long ttl
   }
 
   static Bytes ofValue(Object value) {
-    return switch (Invariant.requireGiven(value, "value")) {
+    return switch (KeyEncoding.sortable(Invariant.requireGiven(value, "value"))) {
       case String text -> Bytes.utf8(JsonSyntax.quoted(text));
       case Boolean flag -> Bytes.utf8(flag.toString());
       case BigDecimal number -> Bytes.utf8(ExactNumbers.text(number));

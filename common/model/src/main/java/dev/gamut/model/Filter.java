@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///     Filter.eq("status", "open").and(Filter.gte("total", 10))
 ///
 /// A value is a string, number or boolean, and is compared only with fields of its own type.
+/// A date, instant or UUID is compared as the string that [KeyEncoding] defines for it.
 /// Numbers are compared exactly, and strings by code point. A field that is null counts as missing.
 /// A field that is given as a string is a dotted [FieldPath]: if it is an array, a comparison is
 /// satisfied by any element. A value that is not a JSON document matches no filter.

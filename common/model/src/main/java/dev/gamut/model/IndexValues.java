@@ -45,10 +45,10 @@ public final class IndexValues {
 
   /// What a caller looks for.
   ///
-  /// @param value a text, a number, or true or false
+  /// @param value a string, number or boolean, or a date, instant or UUID; see [KeyEncoding]
   /// @throws IllegalArgumentException for anything else, and for a text longer than 1,024 bytes
   public static Bytes of(Object value) {
-    return switch (Invariant.requireGiven(value, "value")) {
+    return switch (KeyEncoding.sortable(Invariant.requireGiven(value, "value"))) {
       case Boolean flag -> flag(flag);
       case String text -> {
         Bytes utf8 = Bytes.utf8(text);

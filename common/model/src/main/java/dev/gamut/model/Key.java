@@ -2,6 +2,7 @@ package dev.gamut.model;
 
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Invariant;
 import dev.gamut.base.MalformedException;
 
 /// The key of an item: a partition key and an optional sort key, which is empty if absent. Items
@@ -42,6 +43,21 @@ public record Key(Bytes partitionKey, Bytes sortKey) {
   /// Returns a key with the given binary partition key and no sort key.
   public static Key of(Bytes partitionKey) {
     return new Key(partitionKey, Bytes.EMPTY);
+  }
+
+  /// Returns a key whose partition key is an integer, date, instant, UUID or tuple, encoded as
+  /// [KeyEncoding] describes. Strings and bytes are used unchanged.
+  ///
+  /// @throws IllegalArgumentException if the value cannot be encoded
+  public static Key typed(Object partitionKey) {
+    return typed(partitionKey, Bytes.EMPTY);
+  }
+
+  /// Returns a key with the given partition key and sort key. See [#typed(Object)].
+  public static Key typed(Object partitionKey, Object sortKey) {
+    return new Key(
+        KeyEncoding.bytes(Invariant.requireGiven(partitionKey, "partitionKey")),
+        KeyEncoding.bytes(Invariant.requireGiven(sortKey, "sortKey")));
   }
 
   /// Returns the combined size of the partition key and the sort key in bytes. The limit is 4,096.
