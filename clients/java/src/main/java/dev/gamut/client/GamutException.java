@@ -1,10 +1,13 @@
 package dev.gamut.client;
 
 import dev.gamut.client.core.Failure;
+import dev.gamut.client.core.WriteFailure;
 import dev.gamut.model.ChangePosition;
+import dev.gamut.model.FailureReason;
 import dev.gamut.model.Key;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Refusal;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -187,12 +190,19 @@ public abstract sealed class GamutException extends RuntimeException {
     private static final long serialVersionUID = 1;
     private final String table;
     private final transient @Nullable Key key;
+    private final FailureReason reason;
 
-    /// @param table empty when it was no item alone
-    TransactionRefusedException(String message, String table, @Nullable Key key) {
-      super(Refusal.CONDITION_NOT_MET, message);
-      this.table = table;
-      this.key = key;
+    TransactionRefusedException(String why, WriteFailure failure) {
+      super(Refusal.CONDITION_NOT_MET, "transaction aborted: " + why + "; " + failure.advice());
+      this.table = Objects.requireNonNullElse(failure.table(), "");
+      this.key = failure.key();
+      this.reason = failure.reason();
+    }
+
+    /// Returns why the transaction was aborted, such as [FailureReason#BOUND] for an item that is
+    /// sold out.
+    public FailureReason reason() {
+      return reason;
     }
 
     /// Returns the table of the item that could not be written. Empty if no single item caused the

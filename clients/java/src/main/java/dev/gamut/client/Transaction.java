@@ -11,9 +11,11 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.DelegatingSessionView;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.SessionView;
+import dev.gamut.client.core.WriteFailure;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Condition;
 import dev.gamut.model.DocumentChange;
+import dev.gamut.model.FailureReason;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
@@ -67,6 +69,7 @@ public final class Transaction {
   private int writeCount;
   private boolean isEnded;
   private @Nullable GamutException retryCause;
+  private @Nullable WriteFailure conflict;
 
   private record ItemKey(String table, Key key) {}
 
@@ -207,7 +210,8 @@ public final class Transaction {
         item.write != null
             && (item.write.newValue() != null || item.write.documentChange() != null);
     if (condition instanceof Condition.Absent && hasWrittenValue) {
-      throw refused(table.name(), key, "the transaction has already written this key");
+      throw refused(
+          table.name(), key, "the transaction has already written this key", FailureReason.EXISTS);
     }
     item.write = new Call.Put(table.name(), key, value, item.condition, terms());
   }
@@ -252,17 +256,17 @@ public final class Transaction {
   }
 
   private static GamutException refused(String table, Key key, String why) {
+    return refused(table, key, why, WriteFailure.reason(why));
+  }
+
+  private static GamutException refused(String table, Key key, String why, FailureReason reason) {
     return new GamutException.TransactionRefusedException(
-        Text.format("transaction aborted: '%s' of table %s: %s", key, table, why), table, key);
+        Text.format("'%s' of table %s: %s", key, table, why), new WriteFailure(reason, table, key));
   }
 
   private static GamutException refused(Call.Transact transact, Outcome.Aborted aborted) {
-    boolean hasFailedPart = aborted.step() >= 0 && aborted.step() < transact.parts().size();
-    Call.Part part = hasFailedPart ? transact.parts().get(aborted.step()) : null;
     return new GamutException.TransactionRefusedException(
-        "transaction aborted: " + transact.why(aborted),
-        part == null ? "" : part.table(),
-        part == null ? null : part.key());
+        transact.why(aborted), WriteFailure.of(transact, aborted));
   }
 
   /// Checks whether the values that this transaction has read are consistent, by committing it
@@ -289,6 +293,15 @@ public final class Transaction {
   /// Returns the failure that requires a retry, or null if the cause was a conflict.
   @Nullable GamutException retryCause() {
     return retryCause;
+  }
+
+  /// Describes the items on which the commit conflicted with other writes, as far as they are
+  /// known.
+  String conflictingItems() {
+    WriteFailure last = conflict;
+    return last == null || last.key() == null
+        ? "the same items"
+        : Text.format("'%s' of table %s", last.key(), last.table());
   }
 
   /// Commits the transaction.
@@ -320,7 +333,10 @@ public final class Transaction {
     }
     return switch (outcome) {
       case Outcome.Applied unused2 -> true;
-      case Outcome.Aborted aborted when aborted.isCollision() -> false;
+      case Outcome.Aborted aborted when aborted.isCollision() -> {
+        conflict = WriteFailure.of(transact, aborted);
+        yield false;
+      }
       // A read-only transaction can be retried whatever its outcome was.
       case Outcome.Unknown unused2 when !isWritten -> false;
       case Outcome.Aborted aborted -> throw refused(transact, aborted);

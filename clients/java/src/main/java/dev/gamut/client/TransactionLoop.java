@@ -94,8 +94,9 @@ final class TransactionLoop {
         ? cause
         : new GamutException.TransactionConflictException(
             "not applied: every attempt of the transaction conflicted with"
-                + " concurrent writes; increase the deadline, or spread the writes over"
-                + " more keys");
+                + " concurrent writes, the last one with writes to "
+                + last.conflictingItems()
+                + "; increase the deadline, or spread the writes over more keys");
   }
 
   /// Returns whether an exception from the transaction's body is the failure of a database call.

@@ -2,8 +2,10 @@ package dev.gamut.gateway;
 
 import dev.gamut.base.Version;
 import dev.gamut.client.GamutException;
+import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.WriteFailure;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Refusal;
@@ -16,21 +18,42 @@ import org.slf4j.LoggerFactory;
 ///
 /// @param reason the error message
 /// @param current if a condition was not met, the item's version, or [Version#NONE] if the item
-/// does not exist; otherwise null
+///   does not exist; otherwise null
 ///
 /// @param item the index, from 0, of the item that caused a transaction to fail; -1 for none
 /// @param position the oldest retained position of a change feed, if the requested changes have
-/// expired; otherwise null
+///   expired; otherwise null
+/// @param failure why a write or transaction was not applied; null if unknown or not applicable
 public record ApiError(
     Refusal code,
     String reason,
     @Nullable Version current,
     int item,
-    @Nullable ChangePosition position) {
+    @Nullable ChangePosition position,
+    @Nullable WriteFailure failure) {
   private static final Logger LOG = LoggerFactory.getLogger(ApiError.class);
 
   private ApiError(Refusal code, String reason, @Nullable Version current) {
     this(code, reason, current, -1, null);
+  }
+
+  public ApiError(
+      Refusal code,
+      String reason,
+      @Nullable Version current,
+      int item,
+      @Nullable ChangePosition position) {
+    this(code, reason, current, item, position, null);
+  }
+
+  /// Returns a copy of this error with the reason why a write was not applied.
+  public ApiError with(@Nullable WriteFailure cause) {
+    return new ApiError(code, reason, current, item, position, cause);
+  }
+
+  /// Returns what the user can do about this error.
+  public String advice() {
+    return failure == null ? code.advice() : failure.advice();
   }
 
   public static ApiError of(Refusal code, String reason) {
@@ -60,6 +83,20 @@ public record ApiError(
 
   /// Returns the error that a reply represents, or null if the call succeeded.
   public static @Nullable ApiError of(Reply reply) {
+    return ofCall(null, reply);
+  }
+
+  /// Returns the error that the reply to a call represents, or null if the call succeeded.
+  ///
+  /// @param call null if it is not available, which makes the error less specific
+  public static @Nullable ApiError ofCall(@Nullable Call call, Reply reply) {
+    ApiError error = withoutFailure(reply);
+    return error == null || error.code() == Refusal.OPERATION_ID_REUSED
+        ? error
+        : error.with(WriteFailure.of(call, reply));
+  }
+
+  private static @Nullable ApiError withoutFailure(Reply reply) {
     return switch (reply) {
       case Reply.Failed(Failure failure) -> of(failure.reason().refusal(), failure.message());
       case Reply.ChangesGone(Failure failure, ChangePosition oldest) ->
@@ -87,8 +124,7 @@ public record ApiError(
 
   /// Returns the error for an aborted transaction.
   ///
-  /// @param aborted the outcome, whose reason identifies the item; see
-  /// [dev.gamut.client.core.Call.Transact#why]
+  /// @param aborted the outcome, whose reason identifies the item; see [Call.Transact#why]
   private static ApiError aborted(Outcome.Aborted aborted) {
     if (aborted.equals(Outcome.Aborted.REUSED)) {
       return of(Refusal.OPERATION_ID_REUSED, "this attempt was not applied: " + aborted.why());

@@ -14,6 +14,7 @@ import dev.gamut.api.v1.DeleteRequest;
 import dev.gamut.api.v1.GamutGrpc;
 import dev.gamut.api.v1.GetRequest;
 import dev.gamut.api.v1.PutRequest;
+import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.gateway.ApiError;
 import dev.gamut.gateway.FastResponse;
@@ -107,7 +108,11 @@ public final class FastGrpc {
     long startNanos = System.nanoTime();
     CompletableFuture<Reply> reply;
     try {
-      reply = client.ask(request, method.call().apply(message, timeoutNanos));
+      Call call = method.call().apply(message, timeoutNanos);
+      reply =
+          client
+              .ask(request, call)
+              .thenApply(result -> GamutGrpcService.requireApplied(call, result));
     } catch (RuntimeException e) {
       reply = CompletableFuture.failedFuture(e);
     }

@@ -139,7 +139,19 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
 
   private <R extends Reply, T> void unary(
       StreamObserver<T> observer, Supplier<Call> call, Class<R> kind, Function<R, T> done) {
-    answer(observer, () -> client.ask(call.get()), reply -> done.apply(kind.cast(reply)));
+    answer(observer, () -> ask(call.get()), reply -> done.apply(kind.cast(reply)));
+  }
+
+  private CompletableFuture<Reply> ask(Call call) {
+    return client.ask(call).thenApply(reply -> requireApplied(call, reply));
+  }
+
+  /// Throws the error of a write that was not applied, with the reason that its call implies.
+  static Reply requireApplied(Call call, Reply reply) {
+    if (reply instanceof Reply.Written && ApiError.ofCall(call, reply) instanceof ApiError error) {
+      throw new ApiException(error);
+    }
+    return reply;
   }
 
   /// Executes a unary call, and sends its response or error.
@@ -190,7 +202,7 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
   }
 
   private <Q, A> void item(GrpcItemMethod<Q, A> method, Q request, StreamObserver<A> observer) {
-    answer(observer, () -> client.ask(method.call().apply(request, timeout())), method.response());
+    answer(observer, () -> ask(method.call().apply(request, timeout())), method.response());
   }
 
   /// Executes a write and sends its response.

@@ -8,8 +8,10 @@ import com.linecorp.armeria.common.RequestContext;
 import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.common.ResponseHeadersBuilder;
 import dev.gamut.base.Version;
+import dev.gamut.client.core.WriteFailure;
 import dev.gamut.gateway.ApiError;
 import dev.gamut.gateway.ApiException;
+import dev.gamut.model.Key;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -25,6 +27,16 @@ public final class GrpcErrors {
   private static final Metadata.Key<String> CURRENT = key("gamut-current-version");
 
   private static final Metadata.Key<String> ITEM = key("gamut-item");
+  private static final Metadata.Key<String> CAUSE = key("gamut-cause");
+  private static final Metadata.Key<String> TABLE = key("gamut-table");
+  private static final Metadata.Key<byte[]> PARTITION_KEY =
+      Metadata.Key.of("gamut-key-bin", Metadata.BINARY_BYTE_MARSHALLER);
+  private static final Metadata.Key<byte[]> SORT_KEY =
+      Metadata.Key.of("gamut-sort-bin", Metadata.BINARY_BYTE_MARSHALLER);
+
+  /// The size of the largest key in a trailer. By default, clients reject more than 8 KiB of
+  /// trailers.
+  private static final int KEY_SIZE_MAX = 1_024;
 
   /// The trailer that specifies how long a client should wait before a retry. Clients with
   /// automatic retries honor it (gRFC A6).
@@ -42,7 +54,10 @@ public final class GrpcErrors {
   static Status status(ApiError error, Metadata trailers) {
     trailers.put(OUTCOME, error.code().outcome());
     trailers.put(CODE, error.code().label());
-    trailers.put(ADVICE, ascii(error.code().advice()));
+    trailers.put(ADVICE, ascii(error.advice()));
+    if (error.failure() instanceof WriteFailure failure) {
+      describe(failure, trailers);
+    }
     if (error.code().hasPause()) {
       trailers.put(PUSHBACK, PUSHBACK_MILLIS);
     }
@@ -55,6 +70,17 @@ public final class GrpcErrors {
     }
     return Status.fromCode(Status.Code.valueOf(error.code().grpc()))
         .withDescription(error.reason());
+  }
+
+  private static void describe(WriteFailure failure, Metadata trailers) {
+    trailers.put(CAUSE, failure.reason().label());
+    if (failure.table() instanceof String table) {
+      trailers.put(TABLE, table);
+    }
+    if (failure.key() instanceof Key key && key.size() <= KEY_SIZE_MAX) {
+      trailers.put(PARTITION_KEY, key.partitionKey().toByteArray());
+      trailers.put(SORT_KEY, key.sortKey().toByteArray());
+    }
   }
 
   static StatusRuntimeException exception(ApiError error) {
@@ -92,7 +118,8 @@ public final class GrpcErrors {
     return HttpResponse.of(trailersOnly(start, error));
   }
 
-  /// Returns a response that consists of the headers of `start` and the trailers of an error.
+  /// Returns a response that consists of the headers of `start` and the trailers of an error, which
+  /// must not be that of a transaction's item.
   static ResponseHeaders trailersOnly(ResponseHeaders start, ApiError error) {
     Metadata trailers = new Metadata();
     Status status = status(error, trailers);

@@ -37,6 +37,7 @@ import java.util.concurrent.Executors;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /// The processing that all HTTP routes share: reserving memory, reading the whole body, and
 /// reporting errors as JSON. Except for large bodies, it runs on the connection's event loop, and
@@ -228,7 +229,7 @@ final class HttpRoutePipeline {
   /// @param kind the type of a successful reply
   <R extends Reply> CompletableFuture<HttpResponse> answer(
       ReceivedHttpRequest exchange, Call call, Class<R> kind, Function<R, HttpResponse> done) {
-    return answer(exchange, ask(exchange, call), kind, done);
+    return answer(exchange, call, ask(exchange, call), kind, done);
   }
 
   /// Applies a catalog change, and responds with a plain confirmation.
@@ -247,12 +248,24 @@ final class HttpRoutePipeline {
       CompletableFuture<Reply> reply,
       Class<R> kind,
       Function<R, HttpResponse> done) {
+    return answer(exchange, null, reply, kind, done);
+  }
+
+  /// Converts a reply to a response.
+  ///
+  /// @param call the call whose conditions explain a failed write; null for none
+  <R extends Reply> CompletableFuture<HttpResponse> answer(
+      ReceivedHttpRequest exchange,
+      @Nullable Call call,
+      CompletableFuture<Reply> reply,
+      Class<R> kind,
+      Function<R, HttpResponse> done) {
     return answer(
         exchange,
         reply.thenApply(answered -> counted(exchange, answered)),
         CallPayloadSizes::of,
         answered -> {
-          ApiError error = ApiError.of(answered);
+          ApiError error = ApiError.ofCall(call, answered);
           return error != null
               ? JsonResponses.error(error)
               : kind.isInstance(answered) ? done.apply(kind.cast(answered)) : unexpected(answered);

@@ -307,6 +307,7 @@ final class ItemRoutes {
     long timeout = exchange.timeoutNanos();
     return routes.answer(
         exchange,
+        write.call(precondition.first(), timeout),
         attempt(exchange, precondition, precondition.first(), write, System.nanoTime() + timeout),
         Reply.class,
         answer);

@@ -9,8 +9,10 @@ import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.ResponseHeaders;
 import dev.gamut.backup.item.ItemJsonFormat;
 import dev.gamut.base.Version;
+import dev.gamut.client.core.WriteFailure;
 import dev.gamut.gateway.ApiError;
 import dev.gamut.gateway.grpc.GrpcErrors;
+import dev.gamut.model.FailureReason;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import java.io.ByteArrayOutputStream;
@@ -130,7 +132,14 @@ final class JsonResponses {
     json.writeStringProperty("outcome", error.code().outcome());
     json.writeStringProperty("code", error.code().label());
     json.writeStringProperty("reason", error.reason());
-    json.writeStringProperty("advice", error.code().advice());
+    json.writeStringProperty("advice", error.advice());
+    if (error.failure() instanceof WriteFailure(FailureReason cause, String table, Key key)) {
+      json.writeStringProperty("cause", cause.label());
+      if (key != null) {
+        json.writeStringProperty("table", table);
+        write(json, key);
+      }
+    }
     if (error.item() >= 0) {
       json.writeNumberProperty("item", error.item());
     }

@@ -1,10 +1,12 @@
 package dev.gamut.cli.data;
 
+import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.TcpClient;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.WriteFailure;
 import dev.gamut.gateway.ApiException;
 import dev.gamut.gateway.http.TransactionJson;
 import dev.gamut.importing.records.ImportInputFile;
@@ -63,11 +65,17 @@ public final class TransactionCommand extends DataCommand {
       return Replies.written(output, reply, "done");
     }
     String why = transact.why(aborted);
+    WriteFailure failure = WriteFailure.of(transact, aborted);
     throw why.isEmpty()
         ? CommandException.unavailable(
             "transaction aborted: other clients were writing the same items",
             "Nothing was changed. Run it again.")
-        : CommandException.of(Refusal.ofFailedChange(why), "transaction aborted: " + why, "");
+        : CommandException.of(
+            Refusal.ofFailedChange(why),
+            "transaction aborted: " + why,
+            Text.format(
+                "Nothing was changed (cause: %s); %s.",
+                failure.reason().label(), failure.advice()));
   }
 
   private Call.Transact read() throws IOException {
