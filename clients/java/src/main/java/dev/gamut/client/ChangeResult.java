@@ -4,7 +4,9 @@ import dev.gamut.base.Invariant;
 import dev.gamut.base.Version;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.DocumentChange;
+import dev.gamut.model.FieldPath;
 import dev.gamut.model.Outcome;
+import dev.gamut.model.internal.StepFields;
 import java.math.BigDecimal;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -18,7 +20,8 @@ import java.util.Map;
 /// @param reason the reason why the change was not applied, or an empty string if it was
 /// @param version the new version if the change was applied, otherwise the current version;
 ///   [Version#NONE] if the key does not exist
-/// @param numbers the new value of each incremented field, in the order of the steps
+/// @param numbers the new value of each incremented field, in the order of the steps. The key for a
+///   path of segments is a dot followed by its JSON form; see [#number(FieldPath)]
 public record ChangeResult(
     boolean isDone, String reason, Version version, Map<String, BigDecimal> numbers) {
   /// Creates a result with an unmodifiable copy of `numbers`.
@@ -37,6 +40,11 @@ public record ChangeResult(
     BigDecimal number = numbers.get(field);
     Invariant.require(number != null, "the change incremented %s, not %s", numbers.keySet(), field);
     return Invariant.requireGiven(number, "number");
+  }
+
+  /// Returns the new value at a path that the change incremented. See [#number(String)].
+  public BigDecimal number(FieldPath field) {
+    return number(StepFields.of(field));
   }
 
   /// @throws GamutException if nobody can say, or it was not carried out

@@ -10,6 +10,7 @@ import dev.gamut.client.core.ScanRange;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Degradation;
 import dev.gamut.model.DocumentChange;
+import dev.gamut.model.Filter;
 import dev.gamut.model.IndexRange;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Key;
@@ -21,6 +22,7 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.RequestIntent;
+import dev.gamut.wire.Returning;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -278,6 +280,25 @@ public final class Table {
   /// DocumentChange)].
   public ChangeResult change(Key key, DocumentChange change, WriteOptions options) {
     return ChangeResult.of(change, gamut.call(async.changeCall(key, change, options)));
+  }
+
+  /// Returns a view whose writes are applied only if the item's current document matches a filter.
+  ///
+  /// ```java
+  /// orders.ifFields(Filter.eq("status", "open")).change("o1", Change.set("status", "paid"));
+  /// ```
+  public ConditionalTable ifFields(Filter fields) {
+    return new ConditionalTable(this, requireGiven(fields, "fields"));
+  }
+
+  /// Returns a view whose writes also return the item as it was before the write.
+  public ReturningTable returningOld() {
+    return new ReturningTable(this, null, Returning.OLD);
+  }
+
+  /// Returns a view whose writes also return the item as it is after the write.
+  public ReturningTable returningNew() {
+    return new ReturningTable(this, null, Returning.NEW);
   }
 
   /// Returns a counter that is stored under the given key. Counters are available with every

@@ -26,6 +26,7 @@ import dev.gamut.model.Condition;
 import dev.gamut.model.Context;
 import dev.gamut.model.Degradation;
 import dev.gamut.model.DocumentChange;
+import dev.gamut.model.Filter;
 import dev.gamut.model.Flag;
 import dev.gamut.model.IndexRange;
 import dev.gamut.model.IndexSpec;
@@ -46,6 +47,7 @@ import dev.gamut.resilience.RetryBudget;
 import dev.gamut.wire.ClientApi;
 import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.RequestIntent;
+import dev.gamut.wire.Returning;
 import dev.gamut.world.ClientWorld;
 import dev.gamut.world.Steps;
 import java.lang.reflect.Constructor;
@@ -87,6 +89,8 @@ final class NullArgumentsTest {
           Gamut.class,
           Table.class,
           AsyncTable.class,
+          ConditionalTable.class,
+          ReturningTable.class,
           Documents.class,
           AsyncDocuments.class,
           SharedSet.class,
@@ -216,6 +220,10 @@ final class NullArgumentsTest {
         Map.entry(RequestIntent.class, RequestIntent.EXPLICIT),
         Map.entry(Gamut.class, gamut),
         Map.entry(Table.class, carts),
+        Map.entry(ConditionalTable.class, carts.ifFields(Filter.exists("n"))),
+        Map.entry(ReturningTable.class, carts.returningOld()),
+        Map.entry(Returning.class, Returning.OLD),
+        Map.entry(Filter.class, Filter.exists("n")),
         Map.entry(Flags.class, gamut.flags()),
         Map.entry(Session.class, gamut.session()),
         Map.entry(AsyncTable.class, carts.async()),

@@ -37,18 +37,43 @@ public final class Change {
     return DocumentChange.NOTHING.add(field, amount);
   }
 
+  /// Starts a change that adds to the number at a path.
+  public static DocumentChange add(FieldPath field, long amount) {
+    return DocumentChange.NOTHING.add(field, amount);
+  }
+
+  /// Starts a change that adds a decimal to the number at a path.
+  public static DocumentChange add(FieldPath field, BigDecimal amount) {
+    return DocumentChange.NOTHING.add(field, amount);
+  }
+
   /// Starts a change that sets a field. See [DocumentChange#set(String, Object)].
   public static DocumentChange set(String field, Object value) {
     return DocumentChange.NOTHING.set(field, value);
   }
 
-  /// Starts a change that removes a field. See [DocumentChange#remove].
+  /// Starts a change that sets the field or element at a path.
+  public static DocumentChange set(FieldPath field, Object value) {
+    return DocumentChange.NOTHING.set(field, value);
+  }
+
+  /// Starts a change that removes a field. See [DocumentChange#remove(String)].
   public static DocumentChange remove(String field) {
+    return DocumentChange.NOTHING.remove(field);
+  }
+
+  /// Starts a change that removes the field or element at a path.
+  public static DocumentChange remove(FieldPath field) {
     return DocumentChange.NOTHING.remove(field);
   }
 
   /// Starts a change that appends to an array. See [DocumentChange#append(String, Object)].
   public static DocumentChange append(String field, Object value) {
+    return DocumentChange.NOTHING.append(field, value);
+  }
+
+  /// Starts a change that appends to the array at a path.
+  public static DocumentChange append(FieldPath field, Object value) {
     return DocumentChange.NOTHING.append(field, value);
   }
 }

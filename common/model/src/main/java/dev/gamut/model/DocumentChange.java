@@ -5,6 +5,7 @@ import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.MalformedException;
+import dev.gamut.model.internal.StepFields;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,6 +18,11 @@ import org.jspecify.annotations.Nullable;
 /// Fields are identified by dotted paths, as in an index: `address.city`. Missing objects along a
 /// path are created. A document that is a number has no fields: its steps are [Add]s with an empty
 /// field name, and a missing item counts as 0.
+///
+/// A path of segments ([FieldPath#of]) also addresses array elements and names with dots. The
+/// change is rejected if such a path matches nothing: a parent is missing or has the wrong type, an
+/// index is beyond its array, or a field to remove does not exist. Only a missing last name of an
+/// existing object is created, and a null under that name counts as missing.
 ///
 /// Methods throw [IllegalArgumentException] for an invalid path, number or JSON value.
 ///
@@ -43,6 +49,8 @@ public record DocumentChange(List<Step> steps, @Nullable Value initial, long ttl
 
   /// An operation on one field.
   public sealed interface Step {
+    /// Returns the dotted path of the field, or a dot followed by the JSON form of a path of
+    /// segments, as in `.["lines",0]`.
     String field();
   }
 
@@ -124,14 +132,21 @@ public record DocumentChange(List<Step> steps, @Nullable Value initial, long ttl
   /// @param below how deep what is put there is
   /// @return how deep a value there may be
   private static int requirePath(String field, int below) {
-    IndexSpec.requireField(field);
-    int depthMax = Limits.DOCUMENT_DEPTH_MAX - DocumentFieldReader.names(field).size() - below;
+    int depthMax = Limits.DOCUMENT_DEPTH_MAX - depth(field) - below;
     Invariant.require(
         depthMax >= 0,
         "'%s' is nested too deeply: the limit is %d levels of objects and arrays",
         field,
         Limits.DOCUMENT_DEPTH_MAX);
     return depthMax;
+  }
+
+  private static int depth(String field) {
+    if (StepFields.isSegmented(Invariant.requireGiven(field, "field"))) {
+      return StepFields.path(field).segments().size();
+    }
+    IndexSpec.requireField(field);
+    return DocumentFieldReader.names(field).size();
   }
 
   private static void requireValue(String field, Bytes json, int below) {
@@ -166,7 +181,19 @@ public record DocumentChange(List<Step> steps, @Nullable Value initial, long ttl
   /// Appends a step that adds a decimal to a numeric field. The arithmetic is exact up to 38
   /// digits, and a negative amount subtracts.
   public DocumentChange add(String field, BigDecimal amount) {
-    return with(new Add(field, Invariant.requireGiven(amount, "amount"), null, null));
+    return with(
+        new Add(StepFields.dotted(field), Invariant.requireGiven(amount, "amount"), null, null));
+  }
+
+  /// Appends a step that adds to the number at a path. See [#add(String, long)].
+  public DocumentChange add(FieldPath field, long amount) {
+    return add(field, BigDecimal.valueOf(amount));
+  }
+
+  /// Appends a step that adds a decimal to the number at a path. See [#add(String, BigDecimal)].
+  public DocumentChange add(FieldPath field, BigDecimal amount) {
+    return with(
+        new Add(StepFields.of(field), Invariant.requireGiven(amount, "amount"), null, null));
   }
 
   /// Sets a lower bound on the preceding add step. The whole change is rejected if the sum would be
@@ -212,30 +239,58 @@ public record DocumentChange(List<Step> steps, @Nullable Value initial, long ttl
   }
 
   /// Appends a step that sets a field to a string, number or boolean. A date, instant or UUID is
-  /// stored as the string that [KeyEncoding] defines. Use [#setJson] for other values.
+  /// stored as the string that [KeyEncoding] defines. For other values, use [#setJson(String,
+  /// String)].
   public DocumentChange set(String field, Object value) {
-    return with(new Set(field, ofValue(value)));
+    return with(new Set(StepFields.dotted(field), ofValue(value)));
+  }
+
+  /// Appends a step that sets the field or element at a path to a string, number or boolean.
+  public DocumentChange set(FieldPath field, Object value) {
+    return with(new Set(StepFields.of(field), ofValue(value)));
   }
 
   /// Appends a step that sets a field to a JSON value.
   public DocumentChange setJson(String field, String json) {
-    return with(new Set(field, Bytes.utf8(Invariant.requireGiven(json, "json"))));
+    return with(
+        new Set(StepFields.dotted(field), Bytes.utf8(Invariant.requireGiven(json, "json"))));
+  }
+
+  /// Appends a step that sets the field or element at a path to a JSON value.
+  public DocumentChange setJson(FieldPath field, String json) {
+    return with(new Set(StepFields.of(field), Bytes.utf8(Invariant.requireGiven(json, "json"))));
   }
 
   /// Appends a step that removes a field if it exists.
   public DocumentChange remove(String field) {
-    return with(new Remove(field));
+    return with(new Remove(StepFields.dotted(field)));
   }
 
-  /// Appends a step that adds a string, number or boolean to the end of an array. Use [#appendJson]
-  /// for other values.
+  /// Appends a step that removes the field or element at a path. Later elements move up.
+  public DocumentChange remove(FieldPath field) {
+    return with(new Remove(StepFields.of(field)));
+  }
+
+  /// Appends a step that adds a string, number or boolean to the end of an array. For other values,
+  /// use [#appendJson(String, String)].
   public DocumentChange append(String field, Object value) {
-    return with(new Append(field, ofValue(value)));
+    return with(new Append(StepFields.dotted(field), ofValue(value)));
+  }
+
+  /// Appends a step that adds a string, number or boolean to the end of the array at a path.
+  public DocumentChange append(FieldPath field, Object value) {
+    return with(new Append(StepFields.of(field), ofValue(value)));
   }
 
   /// Appends a step that adds a JSON value to the end of an array.
   public DocumentChange appendJson(String field, String json) {
-    return with(new Append(field, Bytes.utf8(Invariant.requireGiven(json, "json"))));
+    return with(
+        new Append(StepFields.dotted(field), Bytes.utf8(Invariant.requireGiven(json, "json"))));
+  }
+
+  /// Appends a step that adds a JSON value to the end of the array at a path.
+  public DocumentChange appendJson(FieldPath field, String json) {
+    return with(new Append(StepFields.of(field), Bytes.utf8(Invariant.requireGiven(json, "json"))));
   }
 
   /// Returns a copy of this change that starts from the given JSON object if the item does not
@@ -347,6 +402,8 @@ public record DocumentChange(List<Step> steps, @Nullable Value initial, long ttl
   ///             2 set     · path text · JSON bytes
   ///             3 remove  · path text
   ///             4 append  · path text · JSON bytes
+  ///
+  /// A path is a [Step#field].
   public void write(ByteWriter out) {
     out.varint(steps.size());
     for (Step step : steps) {

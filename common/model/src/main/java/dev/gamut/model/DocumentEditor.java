@@ -1,8 +1,11 @@
 package dev.gamut.model;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
+import dev.gamut.model.internal.StepFields;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -53,12 +56,12 @@ final class DocumentEditor {
   DocumentChange.Result apply(List<DocumentChange.Step> steps, long ttlMillis) {
     List<String> numbers = new ArrayList<>();
     for (DocumentChange.Step step : steps) {
-      List<Bytes> path = DocumentFieldReader.names(step.field());
+      FieldPath path = step.field().isEmpty() ? null : StepFields.path(step.field());
       switch (step) {
         case DocumentChange.Add add -> add(path, add, numbers);
-        case DocumentChange.Set(var unused, Bytes json) -> set(path, json);
-        case DocumentChange.Remove unused -> remove(path);
-        case DocumentChange.Append append -> append(path, append);
+        case DocumentChange.Set(var unused, Bytes json) -> set(requireNonNull(path), json);
+        case DocumentChange.Remove unused -> remove(requireNonNull(path));
+        case DocumentChange.Append append -> append(requireNonNull(path), append);
       }
       if (fault == null && text.length() > sizeMax) {
         fault = Text.format("it would be %d bytes long; %d are allowed", text.length(), sizeMax);
@@ -70,15 +73,15 @@ final class DocumentEditor {
     return new DocumentChange.Changed(new Value(Value.Kind.DOCUMENT, text, ttlMillis), numbers);
   }
 
-  private void add(List<Bytes> path, DocumentChange.Add step, List<String> numbers) {
-    boolean isOfNumber = step.field().isEmpty();
-    Place place = isOfNumber ? new Place(0, 0, text.length(), true, 0, 0) : find(path);
+  /// @param path null to add to the document itself
+  private void add(@Nullable FieldPath path, DocumentChange.Add step, List<String> numbers) {
+    Place place = path == null ? new Place(0, 0, text.length(), true, 0, 0) : find(path);
     if (place == null) {
       return;
     }
-    String field = isOfNumber ? "it" : brief(step.field());
+    String field = path == null ? "it" : brief(path.toString());
     BigDecimal before = BigDecimal.ZERO;
-    if (place.missing() == 0) {
+    if (path == null || !isMissing(path, place)) {
       String held = text.slice(place.from(), place.to()).toUtf8().strip();
       BigDecimal number = ExactNumbers.of(held);
       if (number == null) {
@@ -103,28 +106,37 @@ final class DocumentEditor {
     }
   }
 
+  /// Returns whether a field counts as missing. For a path of segments that ends with a name, a
+  /// null does too.
+  private boolean isMissing(FieldPath path, Place place) {
+    return place.missing() > 0
+        || (!path.isDotted()
+            && path.segments().getLast() instanceof String
+            && text.get(place.from()) == 'n');
+  }
+
   private static String brief(String json) {
     return json.length() <= 40 ? json : json.substring(0, 40) + "…";
   }
 
-  private void set(List<Bytes> path, Bytes json) {
+  private void set(FieldPath path, Bytes json) {
     Place place = find(path);
     if (place != null) {
       put(path, place, json);
     }
   }
 
-  private void append(List<Bytes> path, DocumentChange.Append step) {
+  private void append(FieldPath path, DocumentChange.Append step) {
     Place place = find(path);
     if (place == null) {
       return;
     }
-    if (place.missing() > 0) {
+    if (isMissing(path, place)) {
       put(path, place, joined("[", step.json(), "]"));
       return;
     }
     if (text.get(place.from()) != '[') {
-      fault = Text.format("%s is no list", brief(step.field()));
+      fault = Text.format("%s is no list", brief(path.toString()));
       return;
     }
     JsonEquivalence list = new JsonEquivalence(text.slice(place.from(), place.to()));
@@ -139,25 +151,29 @@ final class DocumentEditor {
     splice(end, end, isFirst ? step.json() : joined(",", step.json(), ""));
   }
 
-  private void remove(List<Bytes> path) {
+  private void remove(FieldPath path) {
     Place place = find(path);
+    if (place != null && place.missing() > 0 && !path.isDotted()) {
+      fault = mismatch(path, path.segments().size(), "does not exist");
+    }
     while (place != null && place.missing() == 0) {
       splice(place.cutFrom(), place.cutTo(), Bytes.EMPTY);
-      // One of the same name may have been behind the one that counted.
-      place = find(path);
+      // An object can contain the name more than once.
+      place = path.segments().getLast() instanceof String ? find(path) : null;
     }
   }
 
-  private void put(List<Bytes> path, Place place, Bytes json) {
-    if (place.missing() == 0) {
+  private void put(@Nullable FieldPath path, Place place, Bytes json) {
+    if (path == null || place.missing() == 0) {
       splice(place.from(), place.to(), json);
       return;
     }
-    List<Bytes> names = path.subList(path.size() - place.missing(), path.size());
+    int depth = path.segments().size();
+    List<Object> names = path.segments().subList(depth - place.missing(), depth);
     ByteWriter out = new ByteWriter(json.length() + 64);
     for (int i = 0; i < names.size(); i++) {
       out.raw(Bytes.utf8(i > 0 ? "{" : place.isFirst() ? "" : ","));
-      out.raw(Bytes.utf8(JsonSyntax.quoted(names.get(i).toUtf8()))).u8(':');
+      out.raw(Bytes.utf8(JsonSyntax.quoted(Bytes.utf8((String) names.get(i)).toUtf8()))).u8(':');
     }
     out.raw(json).raw(Bytes.utf8("}".repeat(names.size() - 1)));
     splice(place.from(), place.from(), out.take());
@@ -175,13 +191,76 @@ final class DocumentEditor {
     text = out.raw(text.slice(0, from)).raw(with).raw(text.slice(to, text.length())).take();
   }
 
-  /// Where a field is; null, with a fault, if something on the way is no object.
-  private @Nullable Place find(List<Bytes> path) {
+  /// Locates a field. Returns null, and sets the fault, if the path cannot lead to it.
+  private @Nullable Place find(FieldPath path) {
     work += text.length();
     if (work > WORK_MAX) {
       fault = Text.format("it has too many steps for a document of %d bytes", text.length());
       return null;
     }
+    return path.isDotted()
+        ? findDotted(DocumentFieldReader.names(path.toString()))
+        : findExact(path);
+  }
+
+  /// Locates a path of segments, of which only a last name may be missing.
+  private @Nullable Place findExact(FieldPath path) {
+    int count = path.segments().size();
+    Place place = new Place(0, 0, text.length(), true, 0, 0);
+    for (int depth = 0; depth < count; depth++) {
+      Object segment = path.segments().get(depth);
+      JsonEquivalence json = new JsonEquivalence(text.slice(place.from(), place.to()));
+      boolean isName = segment instanceof String;
+      if (json.next() != (isName ? '{' : '[')) {
+        fault = mismatch(path, depth, isName ? "is not an object" : "is not an array");
+        return null;
+      }
+      place =
+          segment instanceof String name
+              ? findIn(json, place.from(), Bytes.utf8(name), 1)
+              : findElement(json, place.from(), (Integer) segment);
+      if (place.missing() > 0 && (!isName || depth < count - 1)) {
+        fault = mismatch(path, depth + 1, "does not exist");
+        return null;
+      }
+    }
+    return place;
+  }
+
+  /// Returns the reason why a path matches nothing.
+  ///
+  /// @param depth the number of segments that lead to the value that `problem` describes
+  private static String mismatch(FieldPath path, int depth, String problem) {
+    String subject = "the document";
+    if (depth > 0) {
+      Object segment = path.segments().get(depth - 1);
+      subject = segment instanceof String name ? "'" + brief(name) + "'" : "element " + segment;
+    }
+    return "the path " + brief(path.toJson()) + " matches nothing: " + subject + " " + problem;
+  }
+
+  /// @param start the offset of the array in the document
+  private static Place findElement(JsonEquivalence json, int start, int index) {
+    json.enter();
+    int end = start + json.position();
+    for (int i = 0; json.next() != ']'; i++) {
+      int from = start + json.position();
+      json.skip();
+      int to = start + json.position();
+      if (i == index && i > 0) {
+        return new Place(0, from, to, false, end, to);
+      }
+      if (i == index) {
+        // The first element is removed together with the comma that follows it.
+        json.next();
+        return new Place(0, from, to, true, from, start + json.position());
+      }
+      end = to;
+    }
+    return new Place(1, end, end, false, end, end);
+  }
+
+  private @Nullable Place findDotted(List<Bytes> path) {
     int from = 0;
     for (int depth = 0; depth < path.size(); depth++) {
       JsonEquivalence json = new JsonEquivalence(text.slice(from, text.length()));

@@ -78,6 +78,9 @@ public final class Limits {
   /// The maximum number of steps in a document change.
   public static final int CHANGE_STEP_COUNT_MAX = 100;
 
+  /// The maximum size of the old or new value that a write returns.
+  public static final int RETURNED_VALUE_SIZE_MAX = 64 << 10;
+
   /// The maximum number of comparisons in a filter.
   public static final int FILTER_COMPARISON_COUNT_MAX = 32;
 

@@ -139,6 +139,7 @@ public enum Refusal {
   private static final Pattern SIZE_LIMIT =
       Pattern.compile(
           "(it would be \\d+ bytes long; \\d+ are allowed"
+              + "|the value to return has \\d+ bytes; the limit is \\d+"
               + "|it has too many steps for a document of \\d+ bytes"
               + "|the transaction would (change documents of|replace) more than \\d+ bytes in one"
               + " partition( of a table that keeps its changes)?)$");

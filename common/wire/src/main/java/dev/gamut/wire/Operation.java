@@ -33,7 +33,7 @@ public sealed interface Operation
         Operation.MigrationOperation,
         Operation.KeepChanges {
   /// The highest operation number in the wire format of this release.
-  int LAST_NUMBER = 71;
+  int LAST_NUMBER = 72;
 
   /// The highest operation number in the wire format of release 0.5.0. Operations with higher
   /// numbers require a higher cluster version.
@@ -45,6 +45,7 @@ public sealed interface Operation
       case Put unused -> OperationKind.PUT;
       case Delete unused -> OperationKind.DELETE;
       case Update unused -> OperationKind.UPDATE;
+      case ExtendedWrite write -> write.plain().kind();
       case Scan unused -> OperationKind.SCAN;
       case ScanStored unused -> OperationKind.SCAN;
       case ScanReplica unused -> OperationKind.SCAN;
@@ -154,7 +155,7 @@ public sealed interface Operation
   ///
   /// The abstract methods describe the write to all code that routes, validates, measures or
   /// deduplicates it. Only the code that encodes or applies writes switches over their types.
-  sealed interface Write extends Operation {
+  sealed interface Write extends Operation permits Put, Delete, Update, ExtendedWrite {
     Bytes encodedKey();
 
     Condition condition();

@@ -121,6 +121,7 @@ import org.jspecify.annotations.Nullable;
 ///                                 · first attempt u8
 ///     70  report write numbers    departure · node · u8: 0 more, 1 last, 2 lost · SequenceWindow
 ///     71  find latest write       partition · key
+///     72  extended write          Returning u8 · Filter? · operation 2, 3, 29 or 58
 ///
 /// Only nodes send 53, 59 and 60, and only the catalog leader proposes 38, 45 and 66. Catalog
 /// changes above 64 require cluster version 1.
@@ -144,6 +145,7 @@ final class OperationCodec {
       case Operation.Put put -> writePut(put, out);
       case Operation.Delete of -> of.condition().write(out.u8(3).bytes(of.encodedKey()));
       case Operation.Update update -> writeUpdate(update, out.u8(29));
+      case ExtendedWrite write -> write.writeTo(out);
       case Operation.Scan scan -> writeScan(scan, out.u8(4));
       case Operation.Query query -> writeQuery(query, out.u8(20));
       case Operation.ReadChanges changes -> writeChanges(changes, out.u8(41));
@@ -472,6 +474,7 @@ final class OperationCodec {
       case Operation.SnapshotOperation.SCOPED_NUMBER -> readSnapshot(in, true);
       case Operation.ScanReplica.NUMBER -> readReplicaScan(in, false);
       case Operation.ScanReplica.KEYED_NUMBER -> readReplicaScan(in, true);
+      case ExtendedWrite.NUMBER -> ExtendedWrite.readFields(in);
       case FindFormerWrite.NUMBER -> FindFormerWrite.readFields(in);
       case FindLatestWrite.NUMBER -> new FindLatestWrite(readPartition(in), in.bytes());
       case ReadViewChanges.NUMBER -> ReadViewChanges.readFields(in);

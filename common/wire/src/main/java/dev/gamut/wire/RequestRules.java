@@ -30,6 +30,11 @@ public final class RequestRules {
   private static final String CONDITIONAL = "conditional writes";
   private static final String FENCED = "writes with a fencing token";
   private static final String UPDATES = "in-place document updates";
+  private static final Rejection EXTENDED_WRITES =
+      Rejection.of(
+          "writes with a field condition or a returned value",
+          "this table does not totally order its writes, so it supports neither field conditions"
+              + " nor returned values: use a consensus, single-leader or local table");
 
   private RequestRules() {}
 
@@ -90,6 +95,7 @@ public final class RequestRules {
       case BATCH -> onePartition(table);
       case PUT, DELETE, ADD, EXPIRING_NUMBER_UPDATE, NUMBER_UPDATE, FIELD_UPDATE ->
           isOrdered ? null : unorderedWrite(shape, table);
+      case EXTENDED_WRITE -> isOrdered ? null : EXTENDED_WRITES;
     };
   }
 

@@ -40,7 +40,9 @@ public record RequestShape(
     /// Changes fields of a document.
     FIELD_UPDATE,
     /// A transaction that is one log entry of a table with one partition.
-    BATCH;
+    BATCH,
+    /// A write of one item that has a condition on fields, or returns the item.
+    EXTENDED_WRITE;
 
     public boolean isUpdate() {
       return this == ADD
@@ -51,7 +53,7 @@ public record RequestShape(
 
     /// Returns whether requests of this kind write a single item.
     public boolean isWrite() {
-      return this == PUT || this == DELETE || isUpdate();
+      return this == PUT || this == DELETE || this == EXTENDED_WRITE || isUpdate();
     }
 
     public boolean isScan() {

@@ -77,8 +77,8 @@ public sealed interface TransactionRequest {
       Operation.@Nullable Write write) {
     /// Returns this step with the given document size limit, if it is an update.
     public Step within(int bytes) {
-      return write instanceof Operation.Update update && update.sizeMax() != bytes
-          ? new Step(number, table, encodedKey, read, update.within(bytes))
+      return write != null && write.derivesValue()
+          ? new Step(number, table, encodedKey, read, write.within(bytes))
           : this;
     }
 
@@ -92,8 +92,8 @@ public sealed interface TransactionRequest {
     }
 
     private Step asAsked() {
-      return write instanceof Operation.Update update
-          ? new Step(number, table, encodedKey, read, update.asAsked())
+      return write != null && write.derivesValue()
+          ? new Step(number, table, encodedKey, read, write.asAsked())
           : this;
     }
 

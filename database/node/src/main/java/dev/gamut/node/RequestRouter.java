@@ -34,6 +34,7 @@ import dev.gamut.node.strategy.replica.Replica;
 import dev.gamut.node.strategy.replica.ReplicaErrorResponses;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Envelope;
+import dev.gamut.wire.ExtendedWrite;
 import dev.gamut.wire.FeedEndRequest;
 import dev.gamut.wire.FindFormerWrite;
 import dev.gamut.wire.FindLatestWrite;
@@ -343,10 +344,14 @@ final class RequestRouter {
     if (isReplaced && !isForReplaced(call, descriptor)) {
       return ReplicaErrorResponses.REPLACED;
     }
-    if (!shard.clusterVersion().isAtLeast(ClusterVersion.V0_6)
-        && LongTtlCompatibility.areWrittenBy(call.request().operation())) {
-      return Result.Refused.forNow(
-          Result.Reason.RECOVERING, "a TTL above ten years requires that all nodes are upgraded");
+    if (!shard.clusterVersion().isAtLeast(ClusterVersion.V0_6)) {
+      if (LongTtlCompatibility.areWrittenBy(call.request().operation())) {
+        return Result.Refused.forNow(
+            Result.Reason.RECOVERING, "a TTL above ten years requires that all nodes are upgraded");
+      }
+      if (ExtendedWrite.isIn(call.request().operation())) {
+        return Result.Refused.forNow(Result.Reason.RECOVERING, ExtendedWrite.UPGRADE_REQUIRED);
+      }
     }
     boolean spansTables =
         call.request().operation()

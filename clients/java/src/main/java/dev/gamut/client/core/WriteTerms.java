@@ -1,9 +1,11 @@
 package dev.gamut.client.core;
 
 import dev.gamut.base.Invariant;
+import dev.gamut.model.Filter;
 import dev.gamut.model.Level;
 import dev.gamut.model.Quorums;
 import dev.gamut.wire.RequestIntent;
+import dev.gamut.wire.Returning;
 import org.jspecify.annotations.Nullable;
 
 /// The parameters of a write, such as its quorum and timeout.
@@ -50,6 +52,29 @@ public record WriteTerms(
   public WriteTerms withIntent(RequestIntent intent) {
     Invariant.requireGiven(intent, "intent");
     return with(CallAttributes.of(session).with(intent));
+  }
+
+  /// Returns the filter that the item must match for the write to be applied, or null for none. In
+  /// a transaction, the terms of each part's write specify it.
+  public @Nullable Filter fields() {
+    return CallAttributes.of(session).fields();
+  }
+
+  /// Returns a copy with the given [#fields].
+  public WriteTerms ifFields(@Nullable Filter fields) {
+    return with(CallAttributes.of(session).ifFields(fields));
+  }
+
+  /// Returns the state of its item that the write returns. Unless it is [Returning#NOTHING], decode
+  /// the outcome of an applied write with [dev.gamut.wire.ReturnedItem#of].
+  public Returning returning() {
+    return CallAttributes.of(session).returning();
+  }
+
+  /// Returns a copy with the given [#returning()].
+  public WriteTerms returning(Returning returning) {
+    Invariant.requireGiven(returning, "returning");
+    return with(CallAttributes.of(session).with(returning));
   }
 
   private WriteTerms with(CallAttributes attributes) {

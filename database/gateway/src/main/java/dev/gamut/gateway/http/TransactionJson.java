@@ -8,6 +8,7 @@ import dev.gamut.gateway.ApiException;
 import dev.gamut.gateway.GatewayCallRules;
 import dev.gamut.model.Condition;
 import dev.gamut.model.DocumentChange;
+import dev.gamut.model.Filter;
 import dev.gamut.model.Key;
 import dev.gamut.model.Limits;
 import java.util.List;
@@ -35,7 +36,8 @@ public final class TransactionJson {
           "delete",
           "ifAbsent",
           "ifPresent",
-          "ifVersion");
+          "ifVersion",
+          "ifFields");
 
   private TransactionJson() {}
 
@@ -43,7 +45,8 @@ public final class TransactionJson {
   /// item.
   public static Call.Transact read(byte[] json, long timeoutNanos) {
     JsonNode body =
-        JsonRequests.object(json, Limits.TRANSACTION_KEY_COUNT_MAX, "document", "change");
+        JsonRequests.object(
+            json, Limits.TRANSACTION_KEY_COUNT_MAX, "document", "change", "ifFields");
     JsonRequests.allow(body, List.of("items"));
     WriteTerms terms = WriteTerms.within(timeoutNanos);
     return GatewayCallRules.transaction(
@@ -61,7 +64,7 @@ public final class TransactionJson {
     }
   }
 
-  private static Call.Part part(JsonNode item, WriteTerms terms) {
+  private static Call.Part part(JsonNode item, WriteTerms common) {
     if (!item.isObject()) {
       throw ApiException.invalid("the item is " + item + ", not an object");
     }
@@ -69,6 +72,13 @@ public final class TransactionJson {
     String table = JsonRequests.text(item, "table");
     Key key = JsonRequests.key(item);
     Condition condition = JsonRequests.condition(item);
+    Bytes fields = JsonRequests.document(item, "ifFields");
+    WriteTerms terms =
+        fields == null
+            ? common
+            : common.ifFields(
+                ApiException.reading(
+                    "'ifFields' is invalid: ", () -> Filter.parse(fields.toUtf8())));
     boolean isDeleted = JsonRequests.flag(item, "delete");
     Bytes change = JsonRequests.document(item, "change");
     boolean isPut = item.has("document") || item.has("text") || item.has("base64");
@@ -88,6 +98,9 @@ public final class TransactionJson {
     }
     if (isDeleted) {
       return Call.Part.of(new Call.Delete(table, key, condition, terms));
+    }
+    if (fields != null) {
+      throw ApiException.invalid("'ifFields' requires a value, 'change' or \"delete\": true");
     }
     if (condition instanceof Condition.Always) {
       throw ApiException.invalid(

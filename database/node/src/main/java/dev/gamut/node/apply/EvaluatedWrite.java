@@ -4,9 +4,12 @@ import dev.gamut.base.Invariant;
 import dev.gamut.base.Version;
 import dev.gamut.model.Condition;
 import dev.gamut.model.DocumentChange;
+import dev.gamut.model.Filter;
 import dev.gamut.model.Item;
+import dev.gamut.model.Limits;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Value;
+import dev.gamut.wire.ExtendedWrite;
 import dev.gamut.wire.Operation;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +23,9 @@ public record EvaluatedWrite(Outcome outcome, boolean isStored, @Nullable Item n
   /// Returns whether a write's result depends on the current item. If not, the item need not be
   /// read.
   public static boolean dependsOnItem(Operation.Write write) {
-    return write.derivesValue() || !(write.condition().ofItem() instanceof Condition.Always);
+    return write.derivesValue()
+        || write instanceof ExtendedWrite
+        || !(write.condition().ofItem() instanceof Condition.Always);
   }
 
   /// Evaluates a write.
@@ -35,12 +40,24 @@ public record EvaluatedWrite(Outcome outcome, boolean isStored, @Nullable Item n
       long readMillis,
       Version version,
       boolean comparesJson) {
-    Item current = stored == null || stored.deadlineMillis() <= readMillis ? null : stored;
+    Item current = unexpired(stored, readMillis);
     boolean isExpired = stored != null && current == null;
     if (!isSatisfied(write.condition().ofItem(), current, comparesJson)) {
       return new EvaluatedWrite(new Outcome.Rejected(versionOf(current)), isExpired, null);
     }
     return switch (write) {
+      case ExtendedWrite extended -> {
+        Filter fields = extended.fields();
+        if (fields != null && (current == null || !fields.matches(current.single().value()))) {
+          yield impossible(ExtendedWrite.UNMET, current, isExpired);
+        }
+        EvaluatedWrite plain = of(extended.plain(), stored, readMillis, version, comparesJson);
+        String fault =
+            plain.outcome.written() == null
+                ? null
+                : sizeFault(plain.returnedBy(write, stored, readMillis));
+        yield fault == null ? plain : impossible(fault, current, isExpired);
+      }
       case Operation.Put put ->
           applied(version, Item.of(version, put.valueAt(version.time().millis())));
       case Operation.Delete _ -> applied(version, null);
@@ -50,12 +67,35 @@ public record EvaluatedWrite(Outcome outcome, boolean isStored, @Nullable Item n
           case DocumentChange.Changed(Value document, List<String> numbers) ->
               new EvaluatedWrite(
                   new Outcome.Changed(version, numbers), true, Item.of(version, document));
-          case DocumentChange.Impossible(String reason) ->
-              new EvaluatedWrite(
-                  new Outcome.Impossible(versionOf(current), reason), isExpired, null);
+          case DocumentChange.Impossible(String reason) -> impossible(reason, current, isExpired);
         };
       }
     };
+  }
+
+  /// Returns the item that the evaluated write returns if it is applied, or null for none.
+  public @Nullable Item returnedBy(Operation.Write write, @Nullable Item stored, long readMillis) {
+    return switch (ExtendedWrite.returningOf(write)) {
+      case NOTHING -> null;
+      case OLD -> unexpired(stored, readMillis);
+      case NEW -> next;
+    };
+  }
+
+  private static @Nullable Item unexpired(@Nullable Item stored, long readMillis) {
+    return stored == null || stored.deadlineMillis() <= readMillis ? null : stored;
+  }
+
+  private static @Nullable String sizeFault(@Nullable Item returned) {
+    int size = returned == null ? 0 : returned.single().value().bytes().length();
+    return size <= Limits.RETURNED_VALUE_SIZE_MAX
+        ? null
+        : ExtendedWrite.TOO_LARGE + size + " bytes; the limit is " + Limits.RETURNED_VALUE_SIZE_MAX;
+  }
+
+  private static EvaluatedWrite impossible(
+      String reason, @Nullable Item current, boolean isExpired) {
+    return new EvaluatedWrite(new Outcome.Impossible(versionOf(current), reason), isExpired, null);
   }
 
   /// Returns the item whose expiration time the written item must have, whenever it is stored.
@@ -66,6 +106,7 @@ public record EvaluatedWrite(Outcome outcome, boolean isStored, @Nullable Item n
   static @Nullable Item expirySource(
       Operation.Write write, @Nullable Item current, @Nullable Item next) {
     return switch (write) {
+      case ExtendedWrite extended -> expirySource(extended.plain(), current, next);
       case Operation.Put put -> put.expiresAtMillis() > 0 ? next : null;
       case Operation.Delete _ -> null;
       case Operation.Update update -> update.change().ttlMillis() == 0 ? current : null;

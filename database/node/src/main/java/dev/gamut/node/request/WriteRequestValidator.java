@@ -15,10 +15,12 @@ import dev.gamut.model.TableOptions;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.TransactionTables;
 import dev.gamut.model.Value;
+import dev.gamut.wire.ExtendedWrite;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.RedisItems;
 import dev.gamut.wire.RequestIntent;
 import dev.gamut.wire.Result;
+import dev.gamut.wire.Returning;
 import dev.gamut.wire.TableUse;
 import dev.gamut.wire.TransactionRequest;
 import dev.gamut.wire.TransactionRequest.Step;
@@ -60,6 +62,10 @@ public final class WriteRequestValidator {
       String fault = fault(steps.get(i).read());
       if (fault != null) {
         return fault;
+      }
+      if (steps.get(i).write() instanceof ExtendedWrite write
+          && write.returning() != Returning.NOTHING) {
+        return "a write in a transaction cannot return its item";
       }
       if (!keys.add(new ItemKey(steps.get(i).table(), steps.get(i).encodedKey()))) {
         return "a key occurs twice in a transaction";

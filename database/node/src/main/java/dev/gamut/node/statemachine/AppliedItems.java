@@ -31,12 +31,16 @@ final class AppliedItems {
 
   /// Passes the item of a key, or null, to `done`, either immediately or later.
   void read(Batch batch, Bytes encodedKey, Consumer<@Nullable Item> done) {
-    Bytes key = StoreKeys.item(table, encodedKey);
+    readRecord(batch, StoreKeys.item(table, encodedKey), found -> done.accept(decode(found)));
+  }
+
+  /// Passes the record with a store key, or null, to `done`, either immediately or later.
+  void readRecord(Batch batch, Bytes key, Consumer<@Nullable Bytes> done) {
     Batch.Change pending = find(batch, key);
     if (pending != null) {
-      done.accept(decode(pending.value()));
+      done.accept(pending.value());
     } else {
-      store.get(key, found -> done.accept(decode(found)));
+      store.get(key, done::accept);
     }
   }
 

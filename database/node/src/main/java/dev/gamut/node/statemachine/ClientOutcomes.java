@@ -273,6 +273,17 @@ final class ClientOutcomes {
     return out.take();
   }
 
+  /// Returns the number of wanted outcomes from the sequence number `first` up to but excluding
+  /// `end`.
+  int count(long first, long end, Predicate<Outcome> wanted) {
+    int index = indexOf(first);
+    int count = 0;
+    for (int i = index < 0 ? -(index + 1) : index; i < to && numbers[i] < end; i++) {
+      count += wanted.test(requireNonNull(outcomes[i])) ? 1 : 0;
+    }
+    return count;
+  }
+
   /// Encodes outcomes for another partition, as `expires i64 · lowest unfinished LEB128 · count
   /// LEB128 · (number · fingerprint i32 · outcome)…`.
   ///

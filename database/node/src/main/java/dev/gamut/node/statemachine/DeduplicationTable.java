@@ -16,6 +16,7 @@ import dev.gamut.model.WriteName;
 import dev.gamut.model.internal.SequenceWindow;
 import dev.gamut.node.statemachine.ClientOutcomes.Chunk;
 import dev.gamut.storage.Store;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
@@ -24,6 +25,7 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +48,8 @@ import org.jspecify.annotations.Nullable;
 /// batched, so all replicas store the same bytes.
 ///
 /// Each outcome has a fingerprint of its request ([RequestFingerprints]), so that a different write
-/// with a reused id is not mistaken for a retry.
+/// with a reused id is not mistaken for a retry. The items that writes have returned
+/// ([ReturnedValues]) are dropped together with their outcomes.
 public final class DeduplicationTable {
   /// The maximum number of outcomes that a partition retains for one client.
   public static final int PER_CLIENT_MAX = 65_536;
@@ -72,6 +75,7 @@ public final class DeduplicationTable {
 
   private final Bytes prefix;
   private final int perClientMax;
+  private final ReturnedValues returned;
   private final TreeMap<Long, ClientOutcomes> clients = new TreeMap<>();
 
   /// Caches the last client that was looked up, because the next write often has the same one.
@@ -111,6 +115,18 @@ public final class DeduplicationTable {
   DeduplicationTable(Bytes prefix, int perClientMax) {
     this.prefix = prefix;
     this.perClientMax = perClientMax;
+    this.returned = new ReturnedValues(prefix);
+  }
+
+  ReturnedValues returned() {
+    return returned;
+  }
+
+  /// Returns whether the stored outcome of a client's write is that it was applied.
+  boolean isApplied(long client, long number) {
+    ClientOutcomes known = clientOrNull(client);
+    Outcome outcome = known == null ? null : known.find(number);
+    return outcome != null && outcome.written() != null;
   }
 
   /// Returns the outcome to report instead of applying a write at a given log time, or null if the
@@ -247,7 +263,7 @@ public final class DeduplicationTable {
     changed(client);
     client.put(id.sequence(), outcome, number -> changedOlder(client, number));
     client.expiresAt(id.expires());
-    client.forgetBelow(id.lowestUnfinished(), number -> changedOlder(client, number));
+    forgetBelow(client, id.lowestUnfinished());
   }
 
   void forget(OperationId id) {
@@ -292,10 +308,28 @@ public final class DeduplicationTable {
   /// @param wanted selects the outcomes to write
   /// @return the start of the next page; [WriteName#NONE] after the last page
   WriteName writeFrom(WriteName first, int sizeMax, Predicate<Outcome> wanted, ByteWriter out) {
+    return writeFrom(first, sizeMax, wanted, out, new ArrayList<>());
+  }
+
+  /// Encodes a page of outcomes, and leaves space in it for the items that their writes returned.
+  ///
+  /// @param returning receives the writes in the page that have returned an item
+  WriteName writeFrom(
+      WriteName first,
+      int sizeMax,
+      Predicate<Outcome> wanted,
+      ByteWriter out,
+      List<ReturnedValues.Name> returning) {
+    int available = sizeMax;
     // Skips the negative ids, which store fingerprints. Those are written with their outcomes.
     for (ClientOutcomes client : clients.tailMap(Math.max(1, first.client()), true).values()) {
       long from = client.id == first.client() ? first.sequence() : 0;
-      int countMax = Math.max(1, (sizeMax - out.size()) / WRITTEN_SIZE);
+      int countMax = Math.max(1, (available - out.size()) / WRITTEN_SIZE);
+      LongPredicate isWanted = number -> client.count(number, number + 1, wanted) > 0;
+      long end = returned.endOfPage(client.id, from, isWanted, available - out.size());
+      if (end != Long.MAX_VALUE) {
+        countMax = Math.min(countMax, client.count(from, end, wanted));
+      }
       long next =
           client.write(
               out.varint(client.id),
@@ -303,7 +337,9 @@ public final class DeduplicationTable {
               countMax,
               wanted,
               number -> fingerprint(client.id, number));
-      if (next != 0 || out.size() >= sizeMax) {
+      available -=
+          returned.select(client.id, from, next == 0 ? Long.MAX_VALUE : next, isWanted, returning);
+      if (next != 0 || out.size() >= available) {
         out.varint(0);
         return next == 0 ? new WriteName(client.id + 1, 0) : new WriteName(client.id, next);
       }
@@ -402,6 +438,7 @@ public final class DeduplicationTable {
 
   private void forgetBelow(ClientOutcomes client, long lowest) {
     client.forgetBelow(lowest, number -> changedOlder(client, number));
+    returned.forgetBelow(client.id, lowest);
   }
 
   /// Sets the log time to that of the entry that is about to be applied. The first entry of each
@@ -430,6 +467,7 @@ public final class DeduplicationTable {
       if (client.id != NO_CLIENT && isExpired(client.expires(), now, grantedMillis)) {
         changed(client);
         client.eachOlder(number -> changedOlder(client, number));
+        returned.forgetBelow(client.id, Long.MAX_VALUE);
         all.remove();
         lastUsed = null;
       }
@@ -468,6 +506,7 @@ public final class DeduplicationTable {
       save(batch, chunk, client == null ? null : client.encodeOlder(first));
     }
     changedOlder = Set.of();
+    returned.save(batch);
   }
 
   private void save(Store.Batch batch, Chunk chunk, @Nullable Bytes record) {
@@ -488,6 +527,7 @@ public final class DeduplicationTable {
   /// Discards the state in memory, before [#load].
   public void clear() {
     clients.clear();
+    returned.clear();
     grantedMillis = 0;
     lastUsed = null;
     changed = null;

@@ -21,14 +21,16 @@ import org.jspecify.annotations.Nullable;
 /// Transfers the outcomes of earlier writes to the target table of a migration, so that no write is
 /// applied twice.
 ///
-/// A page is `fences bytes · outcomes`. Only the first page of a partition can contain fencing
-/// tokens. Outcomes are encoded by [DeduplicationTable#writeFrom].
+/// A page is `fences bytes · outcomes · returned items`. Only the first page of a partition can
+/// contain fencing tokens. Outcomes are encoded by [DeduplicationTable#writeFrom], and the items
+/// that their writes returned by [ReturningWrites#appendTo].
 ///
 /// After a migration, the outcome of a retry is *unknown* if:
 ///
 /// - The target table rejects such writes.
 /// - It precedes the latest 4,096 numbered writes of a leaderless or multi-leader partition.
 /// - It increments a leaderless counter whose replaced table was dropped.
+/// - It returns its item, and the table has been leaderless or multi-leader since it was applied.
 /// - Two merged partitions received different requests with its ID.
 public final class MigratedWriteOutcomes {
   /// How long a migration's target table retains the write outcomes of a leaderless source table.
@@ -105,13 +107,15 @@ public final class MigratedWriteOutcomes {
 
   /// Imports a page from a source table: adds its outcomes to those of the target table, and passes
   /// its fencing tokens to `fences`.
-  public static void adopt(
+  ///
+  /// @return the returned items in the page, which only a table with ordered writes imports
+  public static Bytes adopt(
       Bytes page, Rule rule, DeduplicationTable outcomes, Consumer<FencingTokens> fences) {
     try {
       ByteReader in = new ByteReader(page);
       fences.accept(PartitionFencingTokens.decode(in.bytes()));
       outcomes.adopt(in, rule);
-      in.finish();
+      return in.rest();
     } catch (MalformedException e) {
       throw new IllegalStateException("what another partition knows cannot be read", e);
     }

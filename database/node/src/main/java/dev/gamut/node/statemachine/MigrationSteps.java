@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Applies the steps of an online migration ([MigrationRequest]) in a partition with totally
@@ -50,6 +51,7 @@ public final class MigrationSteps {
   private final AppliedItems items;
   private final ItemWriter writer;
   private final DeduplicationTable outcomes;
+  private final ReturningWrites returning;
   private final PartitionFencingTokens fences;
   private final Transactions transactions;
   private final ReplicaMigrationProgress marks;
@@ -71,6 +73,7 @@ public final class MigrationSteps {
     this.items = items;
     this.writer = writer;
     this.outcomes = outcomes;
+    this.returning = new ReturningWrites(items, outcomes);
     this.fences = fences;
     this.transactions = transactions;
     this.marks = new ReplicaMigrationProgress(descriptor);
@@ -155,7 +158,7 @@ public final class MigrationSteps {
       MigrationRequest request, LogEntry entry, Store.Batch batch, StateMachine.Done done) {
     Version version = new Version(entry.time(), new Dot(descriptor.origin(), entry.index()));
     switch (request) {
-      case MigrationRequest.LockAll step -> done.result(lock(step, version));
+      case MigrationRequest.LockAll step -> lock(step, version, batch, done);
       case MigrationRequest.Converge _, MigrationRequest.Backfill _ ->
           done.result(new Result.Missing());
       case MigrationRequest.UnlockAll(long attempt) -> {
@@ -171,12 +174,12 @@ public final class MigrationSteps {
           adopt(adopted, entry, batch, () -> done.result(new Result.Missing()));
       case MigrationRequest.AdoptState(_, boolean isReordered, Bytes state) -> {
         Rule rule = isReordered ? Rule.OVERWRITE_WITHOUT_FINGERPRINTS : Rule.OVERWRITE;
-        MigratedWriteOutcomes.adopt(state, rule, outcomes, in -> fences.adopt(in, batch));
+        adoptOutcomes(state, rule, batch);
         done.result(new Result.Missing());
       }
       case MigrationRequest.MergeOutcomes(_, List<Bytes> pages) -> {
         for (Bytes page : pages) {
-          MigratedWriteOutcomes.adopt(page, Rule.MERGE, outcomes, in -> fences.adopt(in, batch));
+          adoptOutcomes(page, Rule.MERGE, batch);
         }
         done.result(new Result.Missing());
       }
@@ -186,7 +189,7 @@ public final class MigrationSteps {
               new ArrayList<@Nullable Bytes>(keys),
               (position, item) -> writer.announce(keys.get(position), item),
               () -> done.result(new Result.MigrationState(Bytes.EMPTY, version)));
-      case MigrationRequest.ReadOutcomes step -> done.result(read(step, version));
+      case MigrationRequest.ReadOutcomes step -> read(step, version, batch, done);
       case MigrationRequest.MergeFences merge -> {
         fences.adopt(merge.tokens(), batch);
         done.result(new Result.MigrationState(Bytes.EMPTY, version));
@@ -208,10 +211,17 @@ public final class MigrationSteps {
     }
   }
 
-  private Result lock(MigrationRequest.LockAll step, Version version) {
+  private void adoptOutcomes(Bytes page, Rule rule, Store.Batch batch) {
+    returning.adopt(
+        MigratedWriteOutcomes.adopt(page, rule, outcomes, in -> fences.adopt(in, batch)), batch);
+  }
+
+  private void lock(
+      MigrationRequest.LockAll step, Version version, Store.Batch batch, StateMachine.Done done) {
     long attempt = step.attempt();
     if (attempt <= marks.unlocked()) {
-      return CUTOVER_CANCELED;
+      done.result(CUTOVER_CANCELED);
+      return;
     }
     if (attempt > marks.lockedFor()) {
       marks.lock(attempt);
@@ -219,12 +229,15 @@ public final class MigrationSteps {
     }
     if (!transactions.prepared().isEmpty() && !Defect.SWITCH_WHILE_PREPARED.isPlanted()) {
       DefensiveBranch.CUTOVER_AWAITS_TRANSACTIONS.taken();
-      return UNFINISHED;
+      done.result(UNFINISHED);
+      return;
     }
     ByteWriter out = new ByteWriter().bytes(step.from().isNone() ? fences.toBytes() : Bytes.EMPTY);
     MigratedWriteOutcomes.writeEvictions(outcomes, version.time(), out);
-    WriteName next = outcomes.writeFrom(step.from(), step.sizeMax(), _ -> true, out);
-    return new Result.MigrationState(out.take(), next, version);
+    List<ReturnedValues.Name> names = new ArrayList<>();
+    WriteName next = outcomes.writeFrom(step.from(), step.sizeMax(), _ -> true, out, names);
+    returning.appendTo(
+        out, names, batch, () -> done.result(new Result.MigrationState(out.take(), next, version)));
   }
 
   /// Reads a page of write outcomes for the target table, before the cutover locks the keys.
@@ -233,7 +246,11 @@ public final class MigrationSteps {
   /// because the target table would retain such an outcome even after the release. The log index
   /// that it reports as read precedes those prepares. The final read, under the cutover's lock,
   /// continues from that index, and so copies the outcomes that still exist then.
-  private Result read(MigrationRequest.ReadOutcomes step, Version version) {
+  private void read(
+      MigrationRequest.ReadOutcomes step,
+      Version version,
+      Store.Batch batch,
+      StateMachine.Done done) {
     Set<Outcome> omitted = new HashSet<>();
     long index = version.dot().sequence();
     for (PreparedTransaction each : transactions.prepared()) {
@@ -245,14 +262,16 @@ public final class MigrationSteps {
     }
     ByteWriter out = new ByteWriter().bytes(Bytes.EMPTY);
     MigratedWriteOutcomes.writeEvictions(outcomes, version.time(), out);
-    WriteName next =
-        outcomes.writeFrom(
-            step.from(),
-            step.sizeMax(),
-            each -> mayBeAfter(step.afterIndex(), each) && !omitted.contains(each),
-            out);
+    Predicate<Outcome> wanted =
+        each -> mayBeAfter(step.afterIndex(), each) && !omitted.contains(each);
+    List<ReturnedValues.Name> names = new ArrayList<>();
+    WriteName next = outcomes.writeFrom(step.from(), step.sizeMax(), wanted, out, names);
     Version complete = new Version(version.time(), new Dot(descriptor.origin(), index));
-    return new Result.MigrationState(out.take(), next, complete);
+    returning.appendTo(
+        out,
+        names,
+        batch,
+        () -> done.result(new Result.MigrationState(out.take(), next, complete)));
   }
 
   /// Returns whether an outcome may have been stored after the entry at a log index, so that a

@@ -55,7 +55,8 @@ final class RetryTtlVariants {
   }
 
   private static boolean isPutIn(Step step, TableIdentity table) {
-    return step.write() instanceof Operation.Put && step.table().equals(table.table());
+    Operation.Write write = step.write();
+    return write != null && write.carriedValue() != null && step.table().equals(table.table());
   }
 
   private static Stream<List<Step>> forms(List<Step> steps, TableId table, List<Long> ttls) {

@@ -17,10 +17,12 @@ import dev.gamut.model.WriteName;
 import dev.gamut.model.internal.SequenceWindow;
 import dev.gamut.node.apply.EvaluatedWrite;
 import dev.gamut.storage.Store;
+import dev.gamut.wire.ExtendedWrite;
 import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.OperationKind;
 import dev.gamut.wire.Result;
+import dev.gamut.wire.Returning;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,6 +42,7 @@ public final class TableStateMachine implements StateMachine {
   private final PartitionDescriptor descriptor;
   private final ReplicaLimits limits;
   private final DeduplicationTable outcomes;
+  private final ReturningWrites returning;
   private final RetryMatcher retries;
   private final PartitionFencingTokens fences;
   private final ChangeFeed changes;
@@ -65,6 +68,7 @@ public final class TableStateMachine implements StateMachine {
     this.limits = limits;
     this.outcomes =
         new DeduplicationTable(StoreKeys.protocol(descriptor), limits.unfinishedWrites());
+    this.returning = new ReturningWrites(items, outcomes);
     this.fences = new PartitionFencingTokens(store, descriptor, limits.fencedLocks());
     this.transactions = new Transactions(descriptor, items, writer, outcomes, fences, limits);
     this.retries = transactions.retries();
@@ -116,6 +120,10 @@ public final class TableStateMachine implements StateMachine {
       return;
     }
     Result settled = resultWithoutExecuting(command, entry);
+    if (settled instanceof Result.Written(Outcome known) && returnsItem(command.operation())) {
+      returning.retried(command.id(), known, batch, sent -> done.result(new Result.Written(sent)));
+      return;
+    }
     if (settled != null) {
       done.result(settled);
       return;
@@ -230,7 +238,15 @@ public final class TableStateMachine implements StateMachine {
       }
     }
     outcomes.remember(command.id(), judged.outcome(), retries.fingerprint(command, entry));
-    done.result(new Result.Written(judged.outcome()));
+    Outcome sent = judged.outcome();
+    if (sent.written() != null && returnsItem(write)) {
+      sent = returning.applied(command.id(), sent, judged.returnedBy(write, old, millis), batch);
+    }
+    done.result(new Result.Written(sent));
+  }
+
+  private static boolean returnsItem(Operation operation) {
+    return ExtendedWrite.returningOf(operation) != Returning.NOTHING;
   }
 
   @Override
@@ -318,6 +334,11 @@ public final class TableStateMachine implements StateMachine {
   public void load(Runnable done) {
     outcomes.clear();
     items.written();
+    ReturnedValues returned = outcomes.returned();
+    StateMachineLoader.page(store, returned.range(), returned::load, () -> loadRemaining(done));
+  }
+
+  private void loadRemaining(Runnable done) {
     StateMachineLoader.load(
         store,
         outcomes,
@@ -369,6 +390,7 @@ public final class TableStateMachine implements StateMachine {
     ranges.add(fences.range());
     ranges.add(migration.marks().range());
     ranges.addAll(changes.ranges());
+    ranges.add(outcomes.returned().range());
     return ranges;
   }
 }

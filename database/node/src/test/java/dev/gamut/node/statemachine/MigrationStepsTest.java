@@ -54,7 +54,7 @@ final class MigrationStepsTest {
       new Partition(4, TableCopy.copyOf(new TableId(3), TABLE, "copy_4"));
 
   /// One partition with its log.
-  private static final class Partition {
+  static final class Partition {
     final PartitionDescriptor descriptor;
     final StepLoop loop = new StepLoop();
     final MemoryStore store =

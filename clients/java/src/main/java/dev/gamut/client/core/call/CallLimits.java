@@ -18,6 +18,7 @@ import dev.gamut.model.Key;
 import dev.gamut.model.Limit;
 import dev.gamut.model.Limits;
 import dev.gamut.model.Value;
+import dev.gamut.wire.ExtendedWrite;
 import dev.gamut.wire.RequestIntent;
 import dev.gamut.wire.TransactionRequest;
 import java.util.HashSet;
@@ -113,6 +114,7 @@ final class CallLimits {
       if (write != null) {
         DocumentChange change = write.documentChange();
         size += change == null ? write.valueBytes() : change.size();
+        size += ExtendedWrite.sizeOf(write.terms().fields());
       }
     }
     return check(Limit.TRANSACTION_SIZE, size);

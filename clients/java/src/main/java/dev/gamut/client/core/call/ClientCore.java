@@ -468,7 +468,10 @@ public final class ClientCore {
           table != null && TableLeaderTransfer.rejection(of, table) == null;
       case Call.Query query -> table != null && table.table().index(query.range().index()) != null;
       case Call.ReadChanges unused -> table != null && table.table().spec().changesMillis() != 0;
-      default -> (table != null || tableOf(call) == null) && !ItemCalls.isTooLarge(call, view);
+      default ->
+          (table != null || tableOf(call) == null)
+              && !ItemCalls.isTooLarge(call, view)
+              && !ExtendedWriteSupport.isMissingFor(call, view);
     };
   }
 

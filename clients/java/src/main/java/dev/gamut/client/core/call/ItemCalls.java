@@ -33,6 +33,7 @@ import dev.gamut.model.TableOptions;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.model.internal.TableState;
+import dev.gamut.wire.ExtendedWrite;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.RequestIntent;
 import dev.gamut.wire.RequestRules;
@@ -216,6 +217,10 @@ final class ItemCalls {
       context.reply(outdated);
       return;
     }
+    if (ExtendedWriteSupport.isMissingFor(write, requireNonNull(dispatcher.catalog().view()))) {
+      context.reply(ExtendedWriteSupport.UPGRADE_REQUIRED);
+      return;
+    }
     switch (write) {
       case Call.Transact transact ->
           transactions.start(context, transact, name == null ? null : name.operation());
@@ -250,7 +255,8 @@ final class ItemCalls {
 
   /// Returns the operation for a write of one item. The dispatcher adds the table's TTL.
   static Operation.Write operation(Call.SingleWrite write, TableView table) {
-    return write.operation(table.encodedKey(write.key()), table.table().spec());
+    Operation.Write plain = write.operation(table.encodedKey(write.key()), table.table().spec());
+    return ExtendedWrite.of(plain, write.terms().fields(), write.terms().returning());
   }
 
   /// Returns the error for a write that must not be sent, or null.

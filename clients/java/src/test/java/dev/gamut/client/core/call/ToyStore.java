@@ -10,6 +10,7 @@ import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Value;
+import dev.gamut.wire.ExtendedWrite;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
@@ -101,6 +102,7 @@ final class ToyStore {
         writeCounts.merge(value, 1, Integer::sum);
       }
       case Operation.Delete(Bytes encodedKey, var unused) -> items.remove(encodedKey);
+      case ExtendedWrite unused -> throw new AssertionError("only plain writes are applied here");
       case Operation.Update unused ->
           throw new AssertionError("only whole values are written here");
     }
