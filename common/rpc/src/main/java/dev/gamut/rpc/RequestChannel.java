@@ -446,9 +446,10 @@ public final class RequestChannel {
   /// timeout from that time. It can thus reject a request that was delayed in a buffer for too
   /// long, even the first on a connection.
   private static final class NodeClock {
-    /// The assumed bound on the drift between the node's clock and the client's, as a divisor of
-    /// the elapsed time. A sample that lowers the estimated offset by no more than that is
-    /// attributed to drift, and replaces the estimate. Real clock drift is far smaller.
+    /// The node's clock is assumed to drift from the client's by at most 1/n of the elapsed time,
+    /// where n is this value. Real drift is far smaller. A message that suggests a lower clock
+    /// offset replaces the estimated offset only if drift can explain the difference. Otherwise it
+    /// counts as delayed in transit.
     private static final int DRIFT_PARTS = 4;
 
     /// The offset of the node's clock from the client's.

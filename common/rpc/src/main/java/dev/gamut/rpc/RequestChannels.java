@@ -35,6 +35,8 @@ public final class RequestChannels {
   public record Dependencies(
       Loop loop, Clock clock, Connection.Dialer dialer, RandomSource random) {}
 
+  /// Creates an empty set of channels.
+  ///
   /// @param changes is notified when a circuit breaker opens, becomes half-open or closes
   public RequestChannels(
       Dependencies dependencies, ChannelConfig config, Consumer<ChannelStatus> changes) {

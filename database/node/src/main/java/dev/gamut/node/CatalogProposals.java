@@ -27,7 +27,8 @@ import java.util.function.Supplier;
 /// catalog has changed, and the catalog applies only the first of equal changes. Runs on the first
 /// loop.
 final class CatalogProposals {
-  /// The reserved partition id under which proposals are sent to the leader.
+  /// The reserved partition ID that marks a message between nodes as a catalog change that is
+  /// proposed to the catalog leader.
   static final PartitionId CHANNEL = new PartitionId(Long.MAX_VALUE);
 
   private static final long TIMEOUT_NANOS = 1_000_000_000L;
@@ -162,9 +163,9 @@ final class CatalogProposals {
             (result, _) -> first.run(() -> callback.accept(result))));
   }
 
-  /// Returns the catalog version in the leader's response, or empty if the response is malformed.
-  /// An empty response means that the leader has version `known`, which the request specified. The
-  /// leader always sends its catalog if `known` is 0.
+  /// Returns the version of the catalog that the catalog leader has sent (`encoded`), or empty if
+  /// it is malformed. The leader sends no bytes if it has the version that the request specified
+  /// (`known`), so that version is returned. It always sends its catalog if `known` is 0.
   private static OptionalLong versionOf(Bytes encoded, long known) {
     try {
       return OptionalLong.of(encoded.isEmpty() ? known : Catalog.decode(encoded).version());

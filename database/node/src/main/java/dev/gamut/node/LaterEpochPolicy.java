@@ -46,9 +46,9 @@ final class LaterEpochPolicy {
     };
   }
 
-  /// Returns whether this node reaches enough replicas to serve a request in the epoch that it
-  /// knows. If not, the request is rejected, so that the client tries the replicas that have the
-  /// new epoch.
+  /// Returns whether this node reaches enough of the partition's nodes, as listed in its own
+  /// catalog, to serve a request from a client that knows a later replica set (epoch). If not, the
+  /// request is rejected, so that the client tries the replicas that have the new epoch.
   private static boolean hasQuorum(
       Request request,
       TableSpec table,

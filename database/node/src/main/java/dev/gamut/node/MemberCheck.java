@@ -53,7 +53,8 @@ final class MemberCheck {
     this.fatal = fatal;
   }
 
-  /// @param listener receives whether this node was declared lost, whenever that changes
+  /// Notifies `listener` whether the cluster has declared this node lost, whenever that changes. It
+  /// is called immediately if the node is already lost.
   void addLostListener(Consumer<Boolean> listener) {
     listeners.add(listener);
     if (isLost) {

@@ -30,6 +30,8 @@ final class NodeMode {
   /// such as a full disk, override it only if it is `NORMAL`.
   private NodeOperatingMode requested = NodeOperatingMode.RECOVERING;
 
+  /// Creates the tracker of a node's operating mode, which starts as recovering.
+  ///
   /// @param changed receives each new mode
   NodeMode(
       Consumer<String> events,

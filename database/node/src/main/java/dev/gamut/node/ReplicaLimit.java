@@ -31,6 +31,8 @@ final class ReplicaLimit {
   /// catalog. They already count against the limit.
   private long underWay;
 
+  /// Creates the check of the cluster's total number of replicas.
+  ///
   /// @param replicasMax the limit on the average number of replicas per node
   ReplicaLimit(int replicasMax, Supplier<Catalog> catalog) {
     this.replicasMax = replicasMax;

@@ -109,6 +109,8 @@ final class ReplicaRegistry {
   private int starting;
   private boolean serving;
 
+  /// Creates the registry of a node's replicas.
+  ///
   /// @param whenServing called once all replicas have started
   ReplicaRegistry(
       NodeContext node, CatalogProposals proposals, MemberLiveness liveness, Runnable whenServing) {

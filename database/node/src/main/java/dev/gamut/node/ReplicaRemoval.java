@@ -30,7 +30,10 @@ final class ReplicaRemoval {
   private boolean sweptOrdered;
   private boolean sweptForeign;
 
-  /// @param probe notified of each removed replica, or null
+  /// Creates the component that removes this node's replicas.
+  ///
+  /// @param probe the simulator's observer, which is notified of each removed replica; null in a
+  ///   server
   ReplicaRemoval(
       NodeId self, Shards shards, RecoveredReplicas recovered, @Nullable ReplicaObserver probe) {
     this.probe = probe;
@@ -39,12 +42,15 @@ final class ReplicaRemoval {
     this.recovered = recovered;
   }
 
-  /// Deletes the leftover data of replicas that were removed before this process started.
+  /// Deletes the data that remains from replicas that were removed before this process started.
   ///
-  /// The first call deletes most of it. That call's catalog comes from the store, so no restart can
-  /// find an older catalog that still lists those replicas. Raft replicas are deleted only once
-  /// `isNewest` confirms that the catalog is the newest, because a later one may have added them
-  /// back.
+  /// The first call deletes most of it. That is safe because its catalog comes from the store, so
+  /// no restart can find an older catalog that still lists them. But a later catalog may have added
+  /// a Raft replica back, so one that has not recorded its removal is deleted only in a call with
+  /// `isNewest`.
+  ///
+  /// @param wanted the partitions that `catalog` assigns to this node
+  /// @param isNewest whether the catalog leader has confirmed that `catalog` is the newest
   void sweep(Catalog catalog, Set<PartitionId> wanted, boolean isNewest) {
     if (!swept) {
       swept = true;

@@ -73,6 +73,8 @@ final class RequestRouter {
   private final RebuildGate rebuilds;
   private final CatalogResponder catalogReads;
 
+  /// Creates the router of a node's requests.
+  ///
   /// @param metrics collects the node's metrics and passes them to a callback
   RequestRouter(
       NodeContext node,

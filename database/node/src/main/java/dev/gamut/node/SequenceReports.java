@@ -62,15 +62,17 @@ final class SequenceReports {
     /// a replica was read before it had reapplied its log after a restart.
     boolean isComplete;
 
-    /// The numbers of the writes that were in flight when the report was collected, by client. A
-    /// table that was not locked can still apply them, so its replicas are read once more before
-    /// the report's last page is sent. Writes that are still in flight then are reported as
-    /// applied.
+    /// By client, the numbers of the writes that were still in flight when this node collected its
+    /// report for a dropped, renamed or replaced table. Unless the table was locked, it can still
+    /// apply them, so its replicas are read a second time before the report's last page is sent.
+    /// Writes that are in flight even then are reported as applied.
     final SortedMap<Long, SequenceWindow> pending = new TreeMap<>();
 
     boolean isRepeated;
   }
 
+  /// Creates the component that reports this node's write numbers to the catalog.
+  ///
   /// @param replicas a live view of this node's replicas
   SequenceReports(
       NodeContext node,

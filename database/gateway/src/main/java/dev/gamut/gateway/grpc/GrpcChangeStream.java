@@ -19,8 +19,8 @@ import io.netty.channel.EventLoop;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// The changes of a table as a stream that goes on. The next page is read when the caller has room
-/// for it. Lives on the connection's event loop.
+/// Serves a table's change feed as a continuous gRPC stream. The next page is read when flow
+/// control allows it. Confined to the connection's event loop.
 final class GrpcChangeStream {
   private final ChangeStreamPollTimeout waits = new ChangeStreamPollTimeout();
 
@@ -30,7 +30,7 @@ final class GrpcChangeStream {
   private final ChangePages pages;
   private final RequestMemoryLimiter.Reservation place = RequestMemoryLimiter.placeOf(context);
 
-  /// What the page holds that is being sent.
+  /// The bytes of memory that are reserved for the page of changes that is being sent.
   private long held;
 
   /// The first page does not wait for a change: until it has a position, a client cannot resume.
@@ -39,7 +39,8 @@ final class GrpcChangeStream {
   private boolean isReading;
   private boolean isOver;
 
-  /// Fails with an [ApiException] for a position that is none.
+  /// Prepares a stream of the changes that `request` specifies. Throws an [ApiException] if its
+  /// start position or partition number is invalid.
   GrpcChangeStream(
       GatewayClient client,
       WatchChangesRequest request,

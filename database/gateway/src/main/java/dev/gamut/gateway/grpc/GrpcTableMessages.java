@@ -21,12 +21,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Tables in messages. A field has the name of its option, as JSON shows it: `ttl_millis` is
-/// `ttlMillis`.
+/// Converts table definitions to and from gRPC messages. Each field has the JSON name of its table
+/// option: the field `ttl_millis` is the option `ttlMillis`.
 final class GrpcTableMessages {
   private GrpcTableMessages() {}
 
-  /// A table that is to be made. What is 0, false or empty is not said.
+  /// Converts a gRPC message to the specification of a table to create. A field that is 0, false or
+  /// empty counts as unspecified.
   static TableSpec read(Table table) {
     Map<String, FieldDescriptor> fields = new HashMap<>();
     table.getAllFields().keySet().forEach(field -> fields.put(field.getJsonName(), field));

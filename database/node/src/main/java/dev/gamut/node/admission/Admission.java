@@ -327,6 +327,9 @@ public final class Admission {
     private double perSecond;
     private double workSeconds = FIRST_WORK_SECONDS;
 
+    /// Updates the estimates with one load sample, in which the loop served `served` requests in
+    /// `seconds`.
+    ///
     /// @param working the loop's utilization, from 0 to 1
     void add(double seconds, long served, double working) {
       double now = served / seconds;

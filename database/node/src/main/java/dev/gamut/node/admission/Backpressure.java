@@ -92,8 +92,11 @@ public final class Backpressure {
   /// @param stalls how often the loop's store has stalled, that is, stopped accepting writes
   public record Metrics(long delayedWrites, long stalls) {}
 
-  /// @param store returns the pressure of the loop's store
-  /// @param backlogBytesMax see [#addBacklog]
+  /// Creates the write throttling of one event loop.
+  ///
+  /// @param store returns how close the loop's store is to stalling writes (its pressure)
+  /// @param backlogBytesMax the limit on the bytes of log entries that wait to be applied; see
+  ///   [#addBacklog]
   public Backpressure(
       NodeId self,
       Loop loop,

@@ -12,8 +12,10 @@ public final class JournalLatencyMonitor {
   /// slow the disk usually is.
   private static final double TIMES_MAX = 10;
 
-  /// How the estimate of the disk's usual latency follows measurements. It falls quickly but takes
-  /// minutes to double, so that a long overload does not become the baseline.
+  /// The fraction by which the estimate of the disk's usual latency moves toward a lower
+  /// measurement. A higher measurement raises it by at most the factor `RISE`. The estimate thus
+  /// falls quickly but takes minutes to double, so that a long overload does not become the
+  /// baseline.
   private static final double FALL = 0.2;
 
   private static final double RISE = 1.0001;

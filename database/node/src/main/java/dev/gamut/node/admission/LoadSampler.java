@@ -61,6 +61,8 @@ public final class LoadSampler {
       Set<TableId> degraded,
       Backpressure.Metrics pacing) {}
 
+  /// Creates the load sampler of one event loop, with its admission control.
+  ///
   /// @param others passes this loop's load to the other loops
   public LoadSampler(
       Loop loop,

@@ -80,7 +80,8 @@ final class TableRateShares {
     return true;
   }
 
-  /// Releases the queued requests that the rate allows, and returns their number.
+  /// Runs as many of each table's queued requests as its rate limit allows for the elapsed
+  /// `seconds`, and returns their total number.
   int release(double seconds, double perSecondMax) {
     int released = 0;
     for (int i = 0; i < active.size(); i++) {

@@ -63,6 +63,8 @@ final class TableRequestLimiter {
     admitted = 0;
   }
 
+  /// Sets the limits on the table's requests until the next load sample.
+  ///
   /// @param perSecond the table's rate limit
   /// @param sampleCap the maximum number of requests admitted until the next sample
   void limit(double perSecond, double sampleCap) {

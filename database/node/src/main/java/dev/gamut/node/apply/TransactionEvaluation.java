@@ -46,6 +46,8 @@ public final class TransactionEvaluation {
     }
   }
 
+  /// Starts the evaluation of a transaction's steps in one partition.
+  ///
   /// @param readMillis an item that has expired by this time counts as absent
   /// @param version the version of the transaction's writes
   public TransactionEvaluation(List<Step> steps, long readMillis, Version version, Bounds bounds) {

@@ -62,6 +62,8 @@ public final class CatalogStateMachine implements StateMachine {
   private Catalog catalog;
   private boolean changed;
 
+  /// Creates the state machine of this node's catalog replica.
+  ///
   /// @param first the catalog before any log entry, which describes the cluster as it was created
   /// @param listener receives every catalog once it is in the store
   public CatalogStateMachine(

@@ -55,10 +55,11 @@ public final class ClientIdAllocator {
     return new Result.ClientGranted(client, OperationId.expiry(nowMillis, lifetime));
   }
 
-  /// Wraps a request for a client id, so that this node grants it if it knows no catalog leader.
-  /// Returns any other call unchanged.
+  /// Wraps a request for a client ID so that it succeeds even without a catalog leader. If the
+  /// request is rejected because this node knows no leader, the node responds with a random ID of
+  /// its own instead. Returns any other call unchanged.
   ///
-  /// @param wallMillis the time at which the request arrived
+  /// @param wallMillis the time at which the request arrived, from which that ID's lifetime counts
   public static NodeCall withFallback(NodeCall call, long wallMillis, RandomSource entropy) {
     if (!(call.request().operation() instanceof CatalogChange.GrantClient(long lifetimeMillis))) {
       return call;

@@ -237,9 +237,10 @@ public final class FormerWrites {
     }
   }
 
-  /// Returns the record of a dropped, renamed or replaced table, shrunk as far as possible toward
-  /// the space that `usedBytes` leaves of `bytesMax`. The clients with the most write numbers are
-  /// summarized first, so that one busy client does not displace the numbers of the others.
+  /// Shrinks the record of the write numbers that clients used in a dropped, renamed or replaced
+  /// table, and returns the result. If possible, it then fits into `bytesMax` together with the
+  /// `usedBytes` of other such records. The clients with the most write numbers are summarized
+  /// first, so that one busy client does not displace the numbers of the others.
   private NameDeparture fitted(NameDeparture departure, int usedBytes, long bytesMax) {
     long excessBytes = usedBytes + departure.sizeBytes() - bytesMax;
     if (excessBytes <= 0) {

@@ -45,15 +45,17 @@ public record NameDeparture(
     SortedMap<Long, SequenceWindow> clients) {
   private static final int FORMAT = 1;
 
-  /// Returns whether the nodes' reports show that the table may have received a write, whether it
-  /// applied or rejected it.
+  /// Returns whether a write may have reached the table before it was dropped, renamed or replaced,
+  /// according to the write numbers that the nodes have reported. A write that the table rejected
+  /// counts too.
   boolean mayHaveReceived(WriteName write) {
     return window(clients, write.client()).contains(write.sequence())
         || window(clients, MigratedWriteOutcomes.ATTEMPTED + write.client())
             .contains(write.sequence());
   }
 
-  /// Returns the highest write number that any node has reported for a client.
+  /// Returns the highest write number that a client used in the dropped, renamed or replaced table,
+  /// applied or not, as far as the nodes have reported.
   long highestOf(long client) {
     return Math.max(
         window(clients, client).highest(),
@@ -77,8 +79,8 @@ public record NameDeparture(
         || (follows(id) && (copies == 0 || isEvicted(id)));
   }
 
-  /// Returns whether the write numbers of the client of `id` may have been reduced to its highest
-  /// applied one.
+  /// Returns whether this record may have been shrunk to only the highest write number that the
+  /// table applied for the client of `id`, so that it cannot tell which lower ones were applied.
   boolean isSummarized(OperationId id) {
     return isLost && follows(id);
   }
@@ -108,8 +110,12 @@ public record NameDeparture(
     return clients.values().stream().mapToInt(SequenceWindow::sizeBytes).sum();
   }
 
-  /// Removes from a node's report the write numbers that this record already has or would discard,
-  /// so that they are not sent to the catalog.
+  /// Removes from `report`, a node's list of the write numbers that each client used in the former
+  /// table, those that this record already has or would discard. They then need not be sent to the
+  /// catalog.
+  ///
+  /// @param instance the cluster's random instance ID, which is part of the client IDs that it
+  ///   grants
   public void retainNew(SortedMap<Long, SequenceWindow> report, long instance) {
     long firstClient = isLost ? ClientIdAllocator.clientId(instance, 0, millis) : 0;
     report.keySet().removeIf(key -> isDiscarded(key, firstClient));
@@ -145,10 +151,10 @@ public record NameDeparture(
         number, version, millis, name, table, isLost, copies, pending, retained);
   }
 
-  /// Returns a smaller copy of this record. For each client ID that the catalog granted before the
-  /// table lost its name, it retains only the highest applied write number. Later IDs retain all
-  /// their numbers. So do the random IDs that nodes issue without the catalog, because they sort
-  /// after those.
+  /// Returns a smaller copy of this record that is marked as incomplete. For each client ID that
+  /// the catalog granted before the table was dropped, renamed or replaced, the copy retains only
+  /// the highest applied write number. Later IDs retain all their numbers. So do the random IDs
+  /// that nodes issue without the catalog, because they sort after the granted ones.
   NameDeparture lost(long instance) {
     long firstClient = ClientIdAllocator.clientId(instance, 0, millis);
     SortedMap<Long, SequenceWindow> retained = new TreeMap<>(clients);

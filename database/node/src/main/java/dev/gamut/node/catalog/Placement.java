@@ -38,7 +38,7 @@ final class Placement {
   private final Map<NodeId, Integer> replicas = new TreeMap<>();
   private final Map<NodeId, Integer> leaders = new TreeMap<>();
 
-  /// @param placing the table whose partitions are placed
+  /// Prepares to choose the nodes for the new partitions of the table `placing`.
   Placement(Catalog catalog, TableSpec placing) {
     List<Member> members = members(catalog, placing);
     nodes = members.stream().map(Member::id).sorted().toList();

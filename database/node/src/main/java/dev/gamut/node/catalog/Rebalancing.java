@@ -64,12 +64,13 @@ public final class Rebalancing {
 
   private final Silence silence;
 
-  /// The liveness information that the plan depends on, in addition to the catalog.
+  /// What the planner of replica moves needs to know besides the catalog: which nodes are
+  /// unresponsive, and which partitions an operator is moving.
   ///
-  /// @param silent the nodes that receive no replicas, because they may not be running: a partition
-  ///   that relied on one would tolerate one failure fewer
-  /// @param away the nodes whose incoming moves are canceled
-  /// @param pinned the partitions that an operator is moving, which the plan does not move to even
+  /// @param silent the nodes that must receive no replicas, because they may not be running: a
+  ///   partition that relied on one would tolerate one failure fewer
+  /// @param away the nodes that have been unresponsive for so long that moves to them are canceled
+  /// @param pinned the partitions that an operator is moving. Their replicas are not moved to even
   ///   out the sites
   public record Silence(Set<NodeId> silent, Set<NodeId> away, Set<PartitionId> pinned) {
     /// The liveness information for a cluster in which all nodes are running.

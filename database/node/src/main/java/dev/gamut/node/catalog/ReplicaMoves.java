@@ -25,9 +25,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Applies the catalog changes that move, add, remove and rebuild replicas. A partition moves one
-/// replica at a time, in stages, and can rebuild discarded replicas in place concurrently. The
-/// results depend only on the catalog, so every node computes the same.
+/// Computes the next catalog for each change that moves, adds, removes or rebuilds a replica. The
+/// result depends only on the catalog and the change, so every node computes the same.
+///
+/// A partition has at most one move in progress, which advances through several stages. A rebuild
+/// replaces a replica by an empty one on the same node, which then copies the data from the others.
+/// Rebuilds can run during a move.
 final class ReplicaMoves {
   private final Catalog catalog;
   private final long version;
@@ -171,8 +174,9 @@ final class ReplicaMoves {
     return with(new Move(from, to, origin, lost, Move.Stage.RETIRING));
   }
 
-  /// Starts to remove a handoff node, which first hands its writes to `replica`, like the
-  /// destination of a canceled move. A lost node is removed immediately.
+  /// Returns the catalog in which the handoff node `node` has started to leave the partition. It
+  /// must first pass the writes that it stores to `replica`, which is recorded as a move in the
+  /// stage `WITHDRAWING`. If the node is `lost`, it is removed immediately.
   private Catalog retire(NodeId node, NodeId replica, boolean lost) {
     int fallback = fallbacks.indexOf(node);
     fallbacks.remove(fallback);

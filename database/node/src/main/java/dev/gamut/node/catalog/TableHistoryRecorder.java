@@ -93,8 +93,10 @@ final class TableHistoryRecorder {
         .toList();
   }
 
-  /// Validates a drop, rename or restore without applying it, and locks the tables that would lose
-  /// their names.
+  /// Applies the preparatory step of a drop, rename or restore. It checks that the change would
+  /// succeed, without making it. If the step specifies a lock time, it also locks the tables that
+  /// the change would drop, rename or replace, if they can be locked, so that they temporarily
+  /// reject requests.
   static CatalogChangeResult prepare(
       Catalog catalog, LogEntry entry, CatalogChange.PrepareNameChange step) {
     CatalogChangeResult trial = CatalogChangeResult.of(catalog, entry, step.change());

@@ -125,9 +125,9 @@ final class TableRestores {
         catalog.with(version, table.with(indexes), catalog.counters()));
   }
 
-  /// Lets a leaderless table be restored without a node, by marking that node's replicas for a
-  /// rebuild. Rejects the step unless a majority of each partition's replicas in the site remains
-  /// to rebuild them from.
+  /// Lets the restore of a leaderless table proceed without loading data onto `node`. That node's
+  /// replicas are marked to be rebuilt from the others instead. Rejects the step unless, in each
+  /// partition, a majority of the replicas in that node's site remains to rebuild them from.
   private static CatalogChangeResult exclude(
       Catalog catalog, long version, @Nullable Table table, NodeId node) {
     if (table == null) {
@@ -230,8 +230,9 @@ final class TableRestores {
         String.join(", ", taken));
   }
 
-  /// Returns the number of the `restore --replace` step that published a table: -1 if the table is
-  /// still hidden, and 0 if it was published by an ordinary restore.
+  /// Returns a number that identifies how a restored table became visible to applications: -1 if it
+  /// is still hidden, 0 if an ordinary restore published it, and otherwise the number of the
+  /// `restore --replace` step that swapped it in.
   private static long swapNumber(Table table) {
     RestoredTableSwap swap = RestoredTableSwap.thatPublished(table);
     return TableRestore.isStaged(table.spec()) ? -1 : swap == null ? 0 : swap.number();

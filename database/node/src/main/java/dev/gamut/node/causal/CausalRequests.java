@@ -68,6 +68,8 @@ public final class CausalRequests {
 
   private record Waiting(NodeCall call, CausalPast sent, long sinceNanos) {}
 
+  /// Creates the component that tracks the causal dependencies of a node's requests.
+  ///
   /// @param checkCatalog finds out whether this node has the latest catalog
   public CausalRequests(
       NodeContext node,
@@ -157,9 +159,9 @@ public final class CausalRequests {
     return !registry.isEmpty();
   }
 
-  /// Attaches a transaction's causal dependencies to its prepare request, and routes the request.
-  /// Dependencies normally travel in the frames between nodes, but a transaction's requests to
-  /// other partitions, and their responses, can overtake those frames.
+  /// Attaches a transaction's causal dependencies to the prepare request for one of its
+  /// participants, and routes the request. Dependencies normally travel at the start of the frames
+  /// between nodes, but a transaction's requests and responses can overtake those frames.
   ///
   /// The request also carries the IDs of the transaction's attempts, so that the participant can
   /// cancel the dependencies if the transaction aborts. [CausalPast] has no field for these IDs, so
@@ -404,8 +406,9 @@ public final class CausalRequests {
     }
   }
 
-  /// A call whose receipt tells the client which writes its session depends on that may not have
-  /// reached a write quorum. They include the dependencies of the keys that the call observed.
+  /// Wraps a call so that its receipt also lists the writes that the client's session depends on,
+  /// and that may not have reached a write quorum yet. These include the causal dependencies of the
+  /// keys that the call has read.
   private final class Tracked implements DelegatingCall {
     private final NodeCall call;
     private final Request request;

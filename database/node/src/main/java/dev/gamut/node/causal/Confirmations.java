@@ -52,13 +52,15 @@ final class Confirmations {
   /// quorum.
   private final Map<Long, Long> confirmed = new HashMap<>();
 
-  /// The dots that count as confirmed although they never reach a write quorum, because every write
-  /// up to them either has reached one or is on no replica. Unlike an entry of `confirmed`, each
-  /// says nothing about the other dots of its origin, which may not even be assigned yet.
+  /// The dots that will never reach a write quorum, but that nothing needs to wait for: each write
+  /// of their origin up to that dot either has reached one, or is on no replica and so is lost.
+  /// They count as confirmed. Unlike an entry of `confirmed`, such a dot implies nothing about the
+  /// other dots of its origin, which may not even be assigned yet.
   private final SequencedSet<Dot> lost = new LinkedHashSet<>();
 
-  /// For each origin, the last query of its partition's replicas to which a quorum responded
-  /// without showing that the queried dot has reached a write quorum.
+  /// For each origin, the responses to the last query that failed to show that one of its writes
+  /// has reached a write quorum, although enough replicas responded. [#lacksOnly] uses them to find
+  /// out whether the missing writes matter to a session.
   private final Map<Long, Poll> inconclusive = new HashMap<>();
 
   private final Map<Long, Poll> polls = new LinkedHashMap<>();
@@ -74,10 +76,14 @@ final class Confirmations {
       long startNanos,
       Map<NodeId, StoredDots> responses) {}
 
-  /// A pass over all partitions, to establish that every write up to the time `seconds` has reached
-  /// a write quorum. That confirms the wildcards, dots that stand for all writes up to a time. The
-  /// pass reads which writes each partition has stored once that time has passed, and waits until
-  /// those are confirmed.
+  /// A check that every write up to a time, in all partitions, has reached a write quorum. That
+  /// confirms the wildcards, which are dots that stand for all writes up to a time. Once the time
+  /// has passed, the check reads which writes each partition has stored, and then waits until those
+  /// have reached a write quorum.
+  ///
+  /// @param seconds the time up to which writes are checked
+  /// @param firstPoll the ID of the first query of replicas whose responses count for this check
+  /// @param unread the partitions whose stored writes have yet to be read
   private record Sweep(long seconds, long firstPoll, Set<PartitionId> unread, List<Dot> dots) {}
 
   Confirmations(NodeContext node, Consumer<Consumer<Boolean>> checkCatalog, Runnable onProgress) {
@@ -116,8 +122,9 @@ final class Confirmations {
             && index().partitionOf(dot) == null);
   }
 
-  /// Returns whether a write quorum has every write up to a dot except `gaps`, which the session
-  /// has not seen and therefore does not depend on.
+  /// Returns whether a write quorum of replicas is known to have `dot` and all earlier writes of
+  /// its origin, except those in `gaps`. A session has not seen the writes in `gaps`, and so does
+  /// not depend on them.
   boolean lacksOnly(Frontier gaps, Dot dot) {
     Poll poll = inconclusive.get(dot.origin());
     return poll != null && hasQuorum(poll, upTo(dot).minus(gaps));

@@ -308,9 +308,9 @@ final class Dependencies {
     return dots;
   }
 
-  /// Removes the dependencies on writes that have reached a write quorum. To bound the work, it
-  /// examines only the runs of dots that start at one of the [#sampleDots], each up to its first
-  /// unconfirmed dot.
+  /// Removes the dependencies on writes that have reached a write quorum (`isConfirmed`). To bound
+  /// the work, it does not test all of them. It starts at each of the [#sampleDots], and removes
+  /// dependencies in dot order until it reaches one that is not confirmed.
   void removeConfirmed(Predicate<Dot> isConfirmed) {
     for (Dot dot : sampleDots()) {
       CausalDependency each = byDot.ceiling(bound(dot.origin(), dot.sequence()));

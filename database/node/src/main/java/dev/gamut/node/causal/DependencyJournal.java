@@ -50,7 +50,10 @@ final class DependencyJournal {
 
   private boolean isUnknown;
 
-  /// @param unknownPage the page that is reserved for [#UNKNOWN]
+  /// Creates the journal writer for the causal dependencies of one event loop.
+  ///
+  /// @param unknownPage the page number that is reserved for [#UNKNOWN], the substitute that is
+  ///   written if the disk stalls or is full
   DependencyJournal(Shard shard, int unknownPage) {
     this.shard = shard;
     this.unknownPage = unknownPage;
@@ -69,8 +72,11 @@ final class DependencyJournal {
     return (int) ((group.id().value() - FIRST_GROUP) / LOOPS);
   }
 
-  /// Replaces this loop's recovered groups by new pages. The first loop also removes the groups
-  /// that no loop owns.
+  /// At startup, writes the given pages of causal dependencies to the journal, and then deletes the
+  /// records (`groups`) in which this loop stored dependencies before the restart. The first loop
+  /// also deletes the records of loops that no longer exist.
+  ///
+  /// @param loops the current number of event loops
   void recover(List<RecoveredGroup> groups, int loops, Map<Integer, Bytes> pages) {
     pages.forEach(this::write);
     for (RecoveredGroup each : groups) {
@@ -124,8 +130,9 @@ final class DependencyJournal {
     shard.journal().appended();
   }
 
-  /// Updates which writes have pending dependencies. A removal takes effect only once it is
-  /// durable, so call this after saving the changes.
+  /// Updates the count, for each write, of its pending causal dependencies: those that readers of
+  /// the write do not inherit yet. The count falls only once the removal of such a dependency is
+  /// durable in the journal, so call this after saving the changes.
   void trackPending(Dependencies.Changes changes) {
     pendingIn(changes.added()).forEach(write -> pending.merge(write, 1, Integer::sum));
     List<WriteName> settled = pendingIn(changes.removed());

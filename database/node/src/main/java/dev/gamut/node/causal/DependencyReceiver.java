@@ -56,9 +56,13 @@ final class DependencyReceiver {
     /// it.
     long end;
 
-    /// The value of `position` when it last reached `end`. The peer's frames are delivered only up
-    /// to this position. A higher `position` is not enough, because the peer omits dependencies
-    /// that later ones have replaced, and those later ones may not have arrived.
+    /// The position in the peer's list of causal dependencies up to which this node is certain to
+    /// have them all. A frame is delivered only if the peer's list had not grown beyond this when
+    /// it sent the frame.
+    ///
+    /// It is set to `position` only when that reaches the end of the list. An earlier `position`
+    /// proves nothing, because the peer omits dependencies that later ones have replaced, and those
+    /// later ones may not have arrived.
     long complete;
 
     long fetchedPosition = -1;

@@ -17,6 +17,8 @@ public final class CachedClock {
   private volatile long roundTripNanos;
   private Now now = new Now(0, 0);
 
+  /// Creates the cached clock of one event loop.
+  ///
   /// @param requestTurnEnd requests a call of [#invalidate] at the end of the loop iteration
   public CachedClock(Clock clock, Loop loop, Runnable requestTurnEnd) {
     this.clock = clock;

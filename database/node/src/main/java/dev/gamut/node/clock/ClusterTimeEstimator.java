@@ -22,6 +22,8 @@ public final class ClusterTimeEstimator {
   private final Map<NodeId, ClockReading> readings = new TreeMap<>();
   private final Map<NodeId, RoundTripEstimate> roundTrips = new TreeMap<>();
 
+  /// Creates an estimator that has no clock readings yet.
+  ///
   /// @param startedNanos a monotonic time no later than this process's first request
   public ClusterTimeEstimator(NodeId self, long startedNanos) {
     this.self = self;

@@ -50,6 +50,8 @@ final class DeferredReads {
   private long requestBytes;
   private boolean isPolling;
 
+  /// Creates an empty queue for the reads of one client connection.
+  ///
   /// @param resumeBytesMax reads resume when the connection has at most this many unsent bytes
   /// @param resume executes a read, given the time of its arrival
   /// @param expire rejects a read whose deadline has passed

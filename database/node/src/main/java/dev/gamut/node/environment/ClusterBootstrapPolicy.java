@@ -7,8 +7,8 @@ package dev.gamut.node.environment;
 public enum ClusterBootstrapPolicy {
   /// The operator has specified that the cluster is new.
   NEW_CLUSTER,
-  /// There was no data directory, as on a new host. The cluster is new unless a node that joined
-  /// later makes contact.
+  /// The node started without a data directory, as on a new host. It assumes that the cluster is
+  /// new, unless it is contacted by a node that is not one of the cluster's initial nodes.
   NEW_HOST,
   /// The data directory existed but was empty, as after a disk replacement. The other nodes have
   /// the catalog.

@@ -49,8 +49,9 @@ public final class ForwardedCall implements NodeCall {
     GET_CATALOG,
     /// The client's request again, with its user (principal), so that the replica rechecks access.
     RECHECK,
-    /// The client's request without its user, which skips the replica's access check. Sent if this
-    /// node permits the request and its catalog is at least as new as the replica's.
+    /// The client's request is sent again without its user name, so that the replica skips its
+    /// access check. Used after the replica has denied access, if this node permits the request and
+    /// its catalog is at least as new as the replica's.
     AUTHORIZED
   }
 

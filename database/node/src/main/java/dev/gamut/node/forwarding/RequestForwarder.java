@@ -97,8 +97,8 @@ public final class RequestForwarder {
   /// The replica to try first for each partition, usually the last to respond. Never iterated.
   private final Map<PartitionId, NodeId> preferred = new HashMap<>();
 
-  /// For each partition, until when requests may also go to replicas whose channels are slow,
-  /// because another replica could not serve a request.
+  /// For each partition, the time until which requests may also be forwarded to replicas that are
+  /// normally avoided as slow. It is set when another replica could not serve a request.
   private final Map<PartitionId, Long> fallbackUntilNanos = new HashMap<>();
 
   private final Map<NodeId, KeepAlive> keepAlives = new HashMap<>();
@@ -122,6 +122,8 @@ public final class RequestForwarder {
       Supplier<Catalog> catalog,
       Consumer<ChannelStatus> changes) {}
 
+  /// Creates the component that forwards a node's requests to other nodes.
+  ///
   /// @param bytesMax the memory budget for forwarded requests in flight
   public RequestForwarder(Dependencies dependencies, long bytesMax, RequestCounters counts) {
     this.dependencies = dependencies;

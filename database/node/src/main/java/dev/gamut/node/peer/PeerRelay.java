@@ -69,13 +69,16 @@ public final class PeerRelay implements Network {
     long silentTicks;
     int detourTicksLeft;
 
-    /// The number of ticks until a peer that has reconnected takes part in relaying. When a network
-    /// partition ends, the other links return within that time. Relaying until then would
-    /// needlessly double the traffic of catching up.
+    /// After the direct link to a peer has recovered, the remaining timer ticks until this node
+    /// uses that link to relay frames between other nodes. When a network partition ends, their own
+    /// links also recover within that time. Relaying until then would needlessly double the traffic
+    /// of catching up.
     int settlingTicksLeft;
   }
 
-  /// @param onDetour called with a peer whose frames start to take a detour
+  /// Wraps a node's network so that its frames can be relayed around failed links.
+  ///
+  /// @param onDetour called with a peer when frames to it start to go through another node
   public PeerRelay(
       NodeId self, NodeEnvironment world, Supplier<Catalog> catalog, Consumer<NodeId> onDetour) {
     this.self = self;

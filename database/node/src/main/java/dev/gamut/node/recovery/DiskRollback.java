@@ -6,11 +6,12 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import java.util.List;
 
-/// Describes which peers a node with an outdated disk can recover from, as it found out before it
-/// started to recover. It determines whether the node's outdated replicas must be used anyway.
+/// What a node learned from its peers after it found that its disk is an outdated copy, and before
+/// it started to recover. If too many peers have outdated disks as well, the node cannot recover
+/// from them, and its outdated replicas must be used anyway.
 ///
 /// @param recovering the nodes that were already recovering from outdated disks
-/// @param witnesses the other nodes that knew of a later state of this node
+/// @param witnesses the other nodes that knew of a later state of this node's disk
 record DiskRollback(List<NodeId> recovering, List<NodeId> witnesses) {
   static final DiskRollback NONE = new DiskRollback(List.of(), List.of());
 

@@ -5,9 +5,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Finds out which peers of a node with an outdated disk have outdated disks too ([DiskRollback]),
-/// as after a whole cluster is reverted to snapshots. Concurrent surveys end in the order of their
-/// node IDs, so that each sees the earlier results.
+/// Collects, for a node whose disk is an outdated copy, which of its peers have outdated disks too
+/// ([DiskRollback]). That happens when a whole cluster is reverted to file system snapshots. If
+/// several nodes ask at the same time, each waits for those with lower node IDs to finish, so that
+/// it sees their results.
 final class DiskRollbackSurvey {
   /// The minimum time for which a node asks its peers whether their disks are outdated too, so that
   /// two nodes that start asking together notice each other.

@@ -85,8 +85,10 @@ public final class OlderCopyMonitor {
   /// The peers that have confirmed that they know of no later state of this node's disk.
   private final Set<NodeId> confirmed = new TreeSet<>();
 
-  /// The peers that were asked to confirm this node's disk because they sent a message. Each is
-  /// asked only once between two calls of [#queryPeers].
+  /// The peers that this node has asked, since the last call of [#queryPeers], whether they know a
+  /// later state of its disk, which would show that the disk is an outdated copy. A message from a
+  /// peer that has yet to answer triggers that question, and this set keeps further messages from
+  /// repeating it.
   private final Set<NodeId> prompted = new TreeSet<>();
 
   /// Where the journal ended when this node started.
@@ -112,8 +114,9 @@ public final class OlderCopyMonitor {
   private long reportedRecords = -1;
   private long reportedPosition;
 
-  /// Whether the journal position that was last reported may predate the sync of the latest
-  /// records, so that it must be read again.
+  /// Whether the journal position that this node reports to its peers must be read again. It is set
+  /// when new records were written, because they may not have been durable yet when the position
+  /// was read.
   private boolean isSyncPending;
 
   private @Nullable Runnable pendingStart;
@@ -290,10 +293,12 @@ public final class OlderCopyMonitor {
     }
   }
 
-  /// Records a peer's journal position, unless a later one is known. A peer that reports from a
-  /// superseded disk is told so.
+  /// Records how far a peer's journal has reached, unless a later position is already known. If the
+  /// report comes from a disk that a newer one has replaced, responds with the later position, so
+  /// that the peer learns that its disk is outdated.
   ///
-  /// @param ordersDisks false for release 0.5.0, whose empty disks all start at generation 0
+  /// @param ordersDisks whether the peer's generation numbers show which of two disks is newer.
+  ///   False for release 0.5.0, whose empty disks all start at generation 0
   private void handleReport(NodeId from, JournalPosition now, boolean ordersDisks) {
     JournalPosition last = reports.of(from);
     if (last == null || !now.isBefore(last) || (!ordersDisks && last.journal() != now.journal())) {
@@ -350,8 +355,9 @@ public final class OlderCopyMonitor {
     }
   }
 
-  /// Handles a peer's report that another copy of this node's disk has taken over as this node
-  /// while this process was running.
+  /// Handles a peer's report that, while this process was running, another process has started as
+  /// the same node from a different disk. This disk is then outdated, so the node starts to recover
+  /// from its peers.
   private void superseded(NodeId from, JournalPosition later) {
     reportedGeneration = Math.max(reportedGeneration, later.generation());
     recoverFromOlderCopy(new DiskRollback(List.of(), List.of(from)));

@@ -29,8 +29,10 @@ public final class PeerAdmission {
   private static final int VERSION_OFFSET = 4;
   private static final int BEFORE_0_5 = -1;
 
-  /// How long a peer that has not announced its release is excluded from a cluster at version 0.5.
-  /// Release 0.5.0 announces itself only to the members in its catalog, which may be outdated.
+  /// How long this node waits for a peer to announce its release, before it assumes release 0.5.0
+  /// and exchanges replica messages with it anyway. This applies only at cluster version 0.5. Such
+  /// a peer may never announce itself, because it does so only to the members in its own catalog,
+  /// which may be outdated.
   private static final long UNANNOUNCED_NANOS = 5_000_000_000L;
 
   private final NodeContext node;

@@ -50,6 +50,8 @@ public final class RecoveredReplicas {
   /// of the disk.
   private final Set<Long> outdatedOrigins = new HashSet<>();
 
+  /// Creates the record of the replicas' states (`groups`) that the journal contained at startup.
+  ///
   /// @param unexplained whether the journal has lost records that cannot be attributed to a replica
   public RecoveredReplicas(Map<PartitionId, RecoveredGroup> groups, boolean unexplained) {
     this.groups = new TreeMap<>(groups);
@@ -142,10 +144,12 @@ public final class RecoveredReplicas {
     return isDoubted ? RecoveredGroup.damaged(id, Bytes.EMPTY) : null;
   }
 
-  /// Returns whether a Raft replica from an older copy of the disk must vote although it is
-  /// outdated, because too many other voters are outdated too. Just enough of them vote to form one
-  /// majority with the intact replicas. Every leader then needs the votes of all intact replicas,
-  /// and so has all their log entries.
+  /// Returns whether a Raft replica must vote although it comes from an outdated copy of the disk.
+  /// Normally it would first recover from the other voters, but that is impossible if too many of
+  /// them are outdated too.
+  ///
+  /// Just enough outdated replicas vote to form one majority with the intact ones. A leader then
+  /// needs the votes of all intact replicas, and so has all their log entries.
   private boolean mustVote(
       PartitionDescriptor partition, @Nullable RecoveredGroup group, NodeId self) {
     if (rollback.recovering().isEmpty()) {
@@ -155,10 +159,11 @@ public final class RecoveredReplicas {
     return voters.contains(self) && rollback.needsThisNode(voters);
   }
 
-  /// Returns requests to forcibly rebuild those of this node's leaderless replicas that come from
-  /// an older copy of the disk and block the rebuild of another replica. A rebuild is requested
-  /// only if a remaining replica has seen a later state of this node. An outdated replica cannot
-  /// simply serve, because it would assign dots again.
+  /// Returns catalog changes that discard some of this node's leaderless replicas and rebuild them
+  /// from the others: those that come from an outdated copy of the disk, and that block the rebuild
+  /// of another replica. Such a replica cannot simply resume serving, because it would reuse the
+  /// dots that it assigned after the copy was made. A rebuild is requested only if one of the
+  /// remaining replicas has seen a later state of this node.
   public List<CatalogChange.RebuildReplica> forcedRebuilds(Catalog catalog, NodeId self) {
     if (outdatedOrigins.isEmpty()) {
       return List.of();
@@ -183,8 +188,9 @@ public final class RecoveredReplicas {
     return remaining.size() < partition.replicas().size() && rollback.hasWitnessIn(remaining);
   }
 
-  /// Returns the origin of a node's replica, or of its partition if one log orders the writes.
-  /// Origins are assigned in increasing order, so this shows when the replica was created.
+  /// Returns the origin (ID) of a node's replica of a partition. The replicas of an ordered
+  /// partition share one origin. Origins are assigned in increasing order, so the result shows when
+  /// the replica was created.
   public static long originOf(PartitionDescriptor partition, StrategyKind kind, NodeId node) {
     return kind.ordersWrites() ? partition.origin() : partition.originOf(node);
   }
@@ -201,11 +207,13 @@ public final class RecoveredReplicas {
     return replicas > 2 ? RecoveredGroup.damaged(id, Bytes.EMPTY) : null;
   }
 
-  /// Returns the replicas that are in the journal although this node has permanently left them.
-  /// Damaged replicas are omitted, because their epoch is unknown.
+  /// Returns the partitions whose replicas still have records in the journal although they were
+  /// permanently removed from this node. Damaged replicas are omitted, because their epoch is
+  /// unknown.
   ///
-  /// @param ordered true for the Raft replicas that have not recorded their removal, false for all
-  ///   others
+  /// @param wanted the partitions that `catalog` assigns to this node
+  /// @param ordered true to return the Raft replicas whose journal state does not record their
+  ///   removal yet, false to return all other removed replicas
   public List<PartitionId> departed(Catalog catalog, Set<PartitionId> wanted, boolean ordered) {
     List<PartitionId> left = new ArrayList<>();
     groups.forEach(
@@ -218,7 +226,8 @@ public final class RecoveredReplicas {
     return left;
   }
 
-  /// Returns the journal's state record of a replica that [#departed] returned.
+  /// Returns the protocol state, such as a Raft term and vote, that the journal still has for a
+  /// replica that has left this node ([#departed]).
   public Bytes stateOf(PartitionId id) {
     return requireNonNull(groups.get(id)).state();
   }

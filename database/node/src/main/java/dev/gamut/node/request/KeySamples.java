@@ -41,6 +41,8 @@ final class KeySamples {
     }
   }
 
+  /// Creates an empty set of key samples.
+  ///
   /// @param seconds the length of the sampling period, including the current second
   KeySamples(long seconds) {
     this.seconds = seconds;

@@ -14,8 +14,8 @@ public final class LoadSummary {
   /// clients poll the status every second.
   private static final int KEYS_MAX = 1_024;
 
-  /// The lower bound on each partition's share of the sampled keys in a node's status. It applies
-  /// even if the node has so many partitions that their total exceeds `KEYS_MAX`. See
+  /// The number of sampled keys that a node's status may report for each partition in any case. It
+  /// applies even if the node has so many partitions that their total exceeds `KEYS_MAX`. See
   /// [dev.gamut.wire.KeyLoad#GROUPED_PERCENT_MAX].
   private static final int KEYS_MIN = 16;
 

@@ -90,6 +90,8 @@ public final class RequestAuthorizer {
   private final Map<TableId, TableSpec> renamed = new HashMap<>();
   private final List<@Nullable TableId> partitionTables;
 
+  /// Creates the access rules of one catalog version.
+  ///
   /// @param isOpen whether unauthenticated callers have all privileges
   /// @param partitionTables the table of each partition, indexed by partition id
   public RequestAuthorizer(

@@ -85,6 +85,8 @@ public final class RequestChain {
     record Arrival(Caller caller, NodeOperatingMode mode, long sizeBytes) {}
   }
 
+  /// Creates the chain of checks for the requests of one event loop.
+  ///
   /// @param budgetBytes the limit for requests in flight; each priority may use a fraction of it
   /// @param admission rejects requests while the node is overloaded
   /// @param access the access rules that apply until the first catalog is applied

@@ -33,6 +33,8 @@ public final class AppliedCatalog implements Supplier<Catalog> {
 
   private @Nullable Map<TableId, Table> tables;
 
+  /// Creates the holder of a node's current catalog, which starts as `first`.
+  ///
   /// @param isOpen whether unauthenticated callers have all privileges
   public AppliedCatalog(Catalog first, boolean isOpen) {
     this.catalog = first;

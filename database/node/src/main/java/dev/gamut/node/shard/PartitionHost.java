@@ -65,6 +65,8 @@ public final class PartitionHost implements ReplicaHost {
       Runnable clusterIsNew,
       Consumer<Consumer<Boolean>> newest) {}
 
+  /// Creates the interface between one replica and its node.
+  ///
   /// @param lastState the replica's latest protocol state, which the journal stores alongside its
   ///   log
   public PartitionHost(

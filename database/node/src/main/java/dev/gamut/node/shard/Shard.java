@@ -444,6 +444,8 @@ public final class Shard implements ConnectionHost {
     /// Why the store is full; empty if it is not.
     private String storeFull = "";
 
+    /// Creates the monitor of a shard's free disk space.
+    ///
     /// @param changed receives which files are out of space, or an empty string if none are
     DiskSpaceMonitor(
         JournalAppender appender, Consumer<String> changed, Consumer<Throwable> fatal) {

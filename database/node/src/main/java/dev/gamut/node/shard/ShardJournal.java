@@ -33,6 +33,8 @@ public final class ShardJournal {
   private List<Runnable> beforeNextSync = new ArrayList<>();
   private boolean appended;
 
+  /// Creates the journal writer of one shard.
+  ///
   /// @param delay measures how long batches wait for the disk
   /// @param scheduleTurnEnd schedules a call of [#commit] at the end of the loop iteration
   ShardJournal(

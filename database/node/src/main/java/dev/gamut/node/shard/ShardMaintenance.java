@@ -19,6 +19,8 @@ public final class ShardMaintenance {
   /// The maintenance timer of each shard, which is used only on that shard's loop.
   private final List<ShardTimer> timers = new ArrayList<>();
 
+  /// Creates the periodic maintenance of a node's shards.
+  ///
   /// @param nodeMaintenance the maintenance of the whole node, which runs on the first loop
   public ShardMaintenance(
       NodeSettings settings, Journal journal, Shards shards, Runnable nodeMaintenance) {

@@ -29,9 +29,12 @@ final class BoundedRecordSet {
   /// not matter.
   private final Map<Bytes, Integer> values = new HashMap<>();
 
-  /// @param name the key prefix of the records. With the form `name/x`, the set uses only the keys
-  ///   under `name` whose first digit is `x`. A new set can thus share the name of an existing one,
-  ///   because the first releases reject a Raft snapshot that contains an unknown name
+  /// Creates an empty set that retains at most `countMax` records.
+  ///
+  /// @param name the prefix of the records' store keys. With the form `name/x`, the set uses only
+  ///   the keys under `name` whose first digit is `x`. A new set can thus share the name of an
+  ///   existing one. That is needed because the first releases reject a Raft snapshot that contains
+  ///   an unknown name
   BoundedRecordSet(PartitionDescriptor descriptor, String name, int countMax) {
     this.descriptor = descriptor;
     this.prefix = name.contains("/") ? name : name + "/";

@@ -79,8 +79,9 @@ public final class ChangeFeed {
 
   private long retentionMillis;
 
-  /// The log time at which this feed started, if other replicas may have older changes, or else
-  /// 0. During the backfill, the time at which a key first left the store ([#collected]).
+  /// The log time at which this feed started, if other replicas' feeds may have older changes;
+  /// otherwise 0. While a new replica is still copying its items, it is instead the time at which a
+  /// key was first removed from its store ([#collected]).
   private long sinceMillis;
 
   private boolean isKeysOnly;
@@ -89,9 +90,10 @@ public final class ChangeFeed {
   /// backfill); 0 to record none. Not stored.
   private long backfillMillis;
 
-  /// The writes that a consumer must have seen for this replica to have every key that has changed
-  /// since, either in its feed or among the items recorded while it was built (its backfill). Null
-  /// if the backfill has omitted or dropped a change.
+  /// Determines which consumers can switch from another replica to this one, whose feed started
+  /// later. A consumer that has seen these writes misses nothing: every key that has changed since
+  /// is in this feed, or among the items that were recorded while the replica copied its data. Null
+  /// if a change was omitted from those items or has been deleted.
   private @Nullable Frontier backfillSince;
 
   /// The log time at which the feed started to record only the changed keys, for incremental
@@ -113,6 +115,8 @@ public final class ChangeFeed {
   /// How long backups need the changed keys to be retained. Not stored.
   private long trackingMillis;
 
+  /// Creates the change feed of one replica.
+  ///
   /// @param bytesMax the total size of records above which the oldest are deleted early
   public ChangeFeed(Store store, PartitionDescriptor descriptor, long bytesMax) {
     this.store = store;
@@ -231,10 +235,10 @@ public final class ChangeFeed {
         && state.time().millis() < entry.time().millis() - backfillMillis;
   }
 
-  /// Records that a key was removed from the store while this new replica is copying its items.
-  /// From then on, every copied item is recorded as a change, however old. A later version of the
-  /// removed key would otherwise be omitted as an old, first version, although the feed may contain
-  /// the key's delete.
+  /// Called when a key is removed from the store, as when its tombstone is garbage-collected. If
+  /// this is a new replica that is still copying its items, it stops omitting old items from its
+  /// feed. The feed may contain the key's delete, and would otherwise miss a later value of the key
+  /// that arrives with an old timestamp.
   public void collected(LogEntry entry) {
     if (isBackfilling() && !hasShortHistory()) {
       sinceMillis = entry.time().millis();

@@ -49,13 +49,15 @@ public record Command(
   /// - A dropped table retains its partitions until their transactions finish.
   public static final int FORMAT_REVISED_RULES = 6;
 
-  /// Starts an online migration in which the target table records the
-  /// [dev.gamut.model.TableIdentity], and the source table records the cutover state.
+  /// The format of a catalog change that starts an online migration. In this format, the target
+  /// table records the source's [dev.gamut.model.TableIdentity], by which it recognizes retries of
+  /// the source's writes, and the source table records the state of the cutover.
   public static final int FORMAT_IDENTITY = 7;
 
-  /// Like format 6, but the stored outcome of a transaction's prepare step has timestamp 0. When a
-  /// migration merges partitions, the coordinator's outcome for the same operation ID therefore
-  /// takes precedence over it, see [MigratedWriteOutcome].
+  /// The format of a transaction's prepare step. It follows the rules of [#FORMAT_REVISED_RULES],
+  /// except that the outcome is stored with timestamp 0. If a migration merges a participant's and
+  /// the coordinator's partitions, both have an outcome for the same operation ID, and the
+  /// coordinator's then takes precedence. See [MigratedWriteOutcome].
   public static final int FORMAT_UNTIMED_PREPARE = 8;
 
   /// Like formats 6 and 7, for any catalog change. From the first such command on, the catalog
@@ -105,13 +107,15 @@ public record Command(
     return new Command(epoch, id, operation, FORMAT_RETRY);
   }
 
-  /// Returns whether this is a prepare whose outcome is stored without a timestamp.
+  /// Returns whether this is a transaction's prepare step whose outcome is stored with timestamp 0,
+  /// so that the coordinator's outcome takes precedence if a migration merges their partitions.
   public boolean isUntimedPrepare() {
     return format == FORMAT_UNTIMED_PREPARE;
   }
 
-  /// Returns this command in `FORMAT_REVISED_STEP` if it decides or finishes a two-phase commit,
-  /// and otherwise unchanged.
+  /// Returns this command in the newer format `FORMAT_REVISED_STEP` if it is the finish step of a
+  /// two-phase commit, or a decide step with other participants. Returns any other command
+  /// unchanged.
   public Command asRevisedStep() {
     return operation instanceof Operation.OfTransaction(var step)
             && (step instanceof TransactionRequest.Finish
@@ -129,9 +133,9 @@ public record Command(
         : new Command(epoch, id, operation, format, true);
   }
 
-  /// Returns whether this is a transaction step that stores no abort when it is rejected because
-  /// its table is dropped or locked for a cutover. The transaction can then start again with the
-  /// same operation ID.
+  /// Returns whether this is a step of a two-phase commit whose transaction can be retried with the
+  /// same operation ID if the step is rejected because its table is dropped or locked for a
+  /// cutover. For such a step, the partition does not store the rejection as an abort.
   boolean isRestartable() {
     return operation instanceof Operation.OfTransaction(var step)
         && ((step instanceof TransactionRequest.Prepare prepare && prepare.attempt() != 0)
@@ -156,7 +160,8 @@ public record Command(
     return new Command(epoch, id, operation, FORMAT_PENDING_REPLICAS);
   }
 
-  /// Returns whether this is a catalog change that was proposed when all nodes supported format 9.
+  /// Returns whether this is a catalog change in format 9, which shows that all nodes support
+  /// pending replicas: new replicas that start only after their node has accepted them.
   public boolean tracksPending() {
     return format == FORMAT_PENDING_REPLICAS;
   }
@@ -181,8 +186,9 @@ public record Command(
     return format == FORMAT_REVISED_RULES || format >= FORMAT_UNTIMED_PREPARE;
   }
 
-  /// Returns whether a migration that this entry starts records the `TableIdentity`, by which the
-  /// target table recognizes retries. The entry's format determines this.
+  /// Returns whether the command in a log entry has a format in which a migration gives its target
+  /// table the source's `TableIdentity`. The target needs that identity to recognize retries of
+  /// writes that were first sent to the source.
   public static boolean recordsIdentity(LogEntry entry) {
     int format = entry.payload().isEmpty() ? 0 : entry.payload().get(0);
     return format == FORMAT_IDENTITY || format == FORMAT_PENDING_REPLICAS;

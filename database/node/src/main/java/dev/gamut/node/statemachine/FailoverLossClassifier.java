@@ -302,8 +302,9 @@ final class FailoverLossClassifier {
     return List.of(terms, retries, reports);
   }
 
-  /// Returns the key range of the records that were evicted from memory to the store, and of the
-  /// state that describes them. It excludes the in-memory [#records].
+  /// Returns the store key range of the older records of leader terms, applied writes and reported
+  /// losses, which were evicted from memory, and of the state record that describes them. It
+  /// excludes the [#records] that are still in memory.
   Store.Range range() {
     return new Store.Range(stateKey, StoreKeys.behind(stateKey), Integer.MAX_VALUE, 1 << 20);
   }

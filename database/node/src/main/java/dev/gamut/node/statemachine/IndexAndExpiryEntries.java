@@ -141,9 +141,9 @@ public final class IndexAndExpiryEntries {
     return hasAddedMarker || generationWithoutMarkers != generation;
   }
 
-  /// Starts a search for the markers of documents that have too many index entries
-  /// (`IndexOverflow`). Returns an action to run if the search finds none, which lets later queries
-  /// skip it.
+  /// Call this before searching the index for overflow markers, which identify documents with too
+  /// many index entries (`IndexOverflow`). Returns an action to run if the search finds none, which
+  /// lets later queries skip the search.
   public Runnable searchMarkers() {
     long searched = generation;
     return () -> generationWithoutMarkers = searched;

@@ -15,6 +15,8 @@ public final class ItemWriter {
   private final @Nullable ChangeFeed changes;
   private final MigrationRemovalRecorder watch;
 
+  /// Creates the writer of one table's items on a replica.
+  ///
   /// @param changes null if this writer does not record changes
   public ItemWriter(
       TableId table,

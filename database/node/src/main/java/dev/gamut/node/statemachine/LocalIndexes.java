@@ -52,8 +52,11 @@ public final class LocalIndexes {
 
   private Runnable onWork = () -> {};
 
-  /// @param catalogVersion the version of the catalog that `specs` come from. Index ids are catalog
-  ///   versions, so that catalog reflects every index with an id up to this one
+  /// Creates the local indexes (`specs`) of one replica.
+  ///
+  /// @param catalogVersion the version of the catalog that `specs` come from. An index's ID is the
+  ///   catalog version that created it, so any other index with an ID up to this one has been
+  ///   dropped
   public LocalIndexes(PartitionDescriptor partition, List<IndexSpec> specs, long catalogVersion) {
     this.partition = partition;
     this.knownId = catalogVersion;
@@ -362,7 +365,8 @@ public final class LocalIndexes {
         IndexAndExpiryEntries.NOTHING_BUILT);
   }
 
-  /// Returns a builder that derives the current indexes from a snapshot while it is installed.
+  /// Returns the callback that computes the entries of the local indexes from the items of a Raft
+  /// snapshot while it is installed. A snapshot does not contain index entries.
   public SnapshotInstaller.Derived installing() {
     return new DerivedFromSnapshot(partition, indexes);
   }

@@ -25,13 +25,15 @@ public record LogEntry(long index, long term, HybridTime time, Bytes payload) {
 
   private static final int JOINED = 5;
 
-  /// A log payload which records that a single-leader replica has adopted the log of this term's
-  /// leader, and has given up any entries of its own that this log lacks.
+  /// A log payload which records that a replica of a single-leader partition follows this term's
+  /// leader: it has adopted the leader's log, and discarded any entries of its own that this log
+  /// lacks. A new leader also logs one for itself.
   ///
-  /// @param hasLostLog whether the replica can no longer report the entries that it gave up
+  /// @param hasLostLog whether the replica has lost its log, and so cannot report the entries that
+  ///   it had
   /// @param known for a new leader: the time before which it has every acknowledged write
-  /// @param voters for a new leader: the nodes that may have led before; empty for those in the
-  ///   catalog
+  /// @param voters for a new leader: the nodes that may have led before; empty to use the replicas
+  ///   in the catalog
   /// @param isUpgraded for a new leader: whether the cluster version is at least 0.6.0
   public record Joined(
       NodeId node, boolean hasLostLog, HybridTime known, List<NodeId> voters, boolean isUpgraded) {

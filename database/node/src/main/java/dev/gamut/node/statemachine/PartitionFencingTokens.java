@@ -130,8 +130,9 @@ public final class PartitionFencingTokens {
     }
   }
 
-  /// Returns whether a Redis executor has written to this partition. The fencing token of the
-  /// executor's lock is always cached, so this needs no read.
+  /// Returns whether Redis commands have written to this partition. The node that executes them
+  /// holds a lock, and its writes carry that lock's fencing token. That token is always cached, so
+  /// this needs no read.
   boolean knowsExecutor() {
     return locks.containsKey(RedisItems.EXECUTOR_LOCK);
   }

@@ -11,18 +11,20 @@ import dev.gamut.node.apply.EvaluatedStep;
 import dev.gamut.wire.TransactionRequest.TransactionId;
 import java.util.List;
 
-/// A transaction that this partition has prepared, and that awaits its coordinator's decision.
+/// A transaction that this partition has prepared: its keys are locked until its coordinator
+/// decides to commit or abort.
 ///
-/// `2 u8 · operation id · time i64 · home LEB128 · checksum u32 · replaced bytes LEB128 · count
-/// LEB128 · keys`, as [EvaluatedStep] writes them. Format 3 appends `attempt i64`.
+/// It is stored as `2 u8 · operation id · time i64 · home LEB128 · checksum u32 · replaced bytes
+/// LEB128 · count LEB128 · keys`, with the keys as [EvaluatedStep] writes them. Format 3 appends
+/// `attempt i64`.
 ///
 /// @param time the time of the prepare entry
 /// @param home the coordinator's partition
 /// @param request the checksum of the commit request
 /// @param replacedBytes the size of the items that the transaction's writes replace
 /// @param steps the transaction's keys in this partition, with the values to write
-/// @param attempt the only commit attempt that relies on this prepare, and so may release it
-///   without a decision; 0 if no attempt may
+/// @param attempt the ID of the coordinator's commit attempt, if that attempt alone relies on these
+///   locks and so may release them without a decision; otherwise 0
 public record PreparedTransaction(
     OperationId operation,
     HybridTime time,

@@ -28,7 +28,8 @@ public final class RecentRemovals {
   /// missing. It is an upper bound for the last write of each of them.
   private long[] buckets = NO_BUCKETS;
 
-  /// The log index after which every removal of a key has been recorded; -1 until it is known.
+  /// The log index at which this replica started to record which keys are deleted or expire; -1
+  /// until it is known. Any missing key may have been written as late as this index.
   private long floor = -1;
 
   RecentRemovals(long origin) {
@@ -55,10 +56,11 @@ public final class RecentRemovals {
     }
   }
 
-  /// Returns the last write of a missing key, or an upper bound without a timestamp.
+  /// Returns the version of the last write to a key that is now missing. If the key was not being
+  /// watched, the result is only an upper bound on that write's log index, without a timestamp.
   ///
   /// @param expired the version of the key's expired item if it is still stored, or [Version#NONE]
-  /// @param watches whether to record the key's later removals exactly
+  /// @param watches whether to watch the key, so that its later removals are recorded exactly
   public Version lastWrite(Bytes encodedKey, Version expired, boolean watches) {
     long hash = Token.of(encodedKey);
     long removed = buckets.length == 0 ? 0 : buckets[Math.floorMod(hash, BUCKET_COUNT)];

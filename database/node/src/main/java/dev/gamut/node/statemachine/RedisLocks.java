@@ -43,16 +43,19 @@ public final class RedisLocks {
     this.fences = fences;
   }
 
-  /// Returns whether a Redis lock could block a command. None can if the table has several
-  /// partitions, if no Redis executor has written to it, or if the command deletes an expired item.
+  /// Returns whether a command must be checked against the key locks of large Redis commits. It
+  /// need not be if the table has several partitions, if no Redis command has written to it, or if
+  /// the command deletes an expired item.
   boolean mayBlock(Command command) {
     return isOnlyPartition && fences.knowsExecutor() && command.id().client() != 0;
   }
 
-  /// A lock that a large Redis commit holds on a key that another operation accesses.
+  /// The lock that blocks an operation's key. It is held by a Redis commit that is too large for
+  /// one log entry, and has yet to write that key.
   ///
-  /// @param skips the encoded keys of the marker items to create if that operation overwrites the
-  ///   locked key. They make the commit skip the key, so that it does not undo the later write
+  /// @param skips the encoded keys of the marker items to create if the operation overwrites the
+  ///   locked key anyway. They make the commit skip the key, so that it does not undo that later
+  ///   write
   record Lock(List<Bytes> skips) {}
 
   /// Passes the first Redis lock on the keys of an operation to `done`, or null if none is locked.

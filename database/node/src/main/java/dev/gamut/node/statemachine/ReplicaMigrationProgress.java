@@ -41,8 +41,8 @@ public final class ReplicaMigrationProgress {
   /// attempt cannot lock them again.
   private long unlocked;
 
-  /// The last cutover attempt in which this replica of the target table was declared to have all
-  /// its items; 0 for none.
+  /// On a replica of a migration's target table, the number of the last cutover attempt that has
+  /// marked the replica as having all its items, so that it may serve reads; 0 for none.
   private long openedFor;
 
   private long writtenOpenedFor;

@@ -37,9 +37,10 @@ public final class RequestFingerprints {
   /// ID is then treated as its retry.
   static final int NONE = 0;
 
-  /// A fingerprint that matches any request. A migration that release 0.4.0 started stores it if
-  /// the target table orders its keys differently, because requests then have other fingerprints.
-  /// Later migrations store it only with an unknown outcome, see [MigratedWriteOutcome].
+  /// A special request fingerprint that matches any request, so that the operation ID alone
+  /// identifies a retry. A migration that release 0.4.0 started stores it if the target table
+  /// orders its keys differently, because the same request then has another fingerprint. Later
+  /// migrations store it only with an unknown outcome, see [MigratedWriteOutcome].
   static final int ANY = 2;
 
   private static final int GROUP = 6;

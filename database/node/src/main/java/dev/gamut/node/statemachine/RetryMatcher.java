@@ -63,11 +63,12 @@ public final class RetryMatcher {
     return outcomes.fingerprint(id) == fingerprint;
   }
 
-  /// Returns the request fingerprints that a participant sends when it asks the coordinator to
-  /// abort a prepared transaction. The coordinator stores them with the abort, so that it
-  /// recognizes retries. The result has the fingerprint that the participant has stored for the
-  /// transaction, if any. It is empty if that fingerprint is merely the checksum of the encoded
-  /// request, which would no longer match a retry after a migration.
+  /// Returns the fingerprint of a prepared transaction's request, as a list of at most one. A
+  /// participant sends it when it asks the coordinator to abort the transaction, and the
+  /// coordinator stores it with the abort, in order to recognize retries.
+  ///
+  /// The list is empty if no fingerprint is stored, or if it is merely the checksum of the encoded
+  /// request, which would not match a retry after a migration.
   public List<Integer> fingerprintsOf(PreparedTransaction prepared) {
     int stored = outcomes.fingerprint(prepared.operation());
     return stored == RequestFingerprints.NONE || stored == prepared.request()

@@ -70,6 +70,8 @@ public final class SingleLeaderStateMachine implements StateMachine {
 
   /// Receives each write that is recorded as lost.
   public interface LossListener {
+    /// Reports that the write with this version was recorded as lost in a failover.
+    ///
     /// @param term the term of the leader that recorded the loss
     /// @param wasExpected whether [#lossRanges] indicated that a write at that time might be lost
     void lost(Version version, long term, boolean wasExpected);

@@ -59,9 +59,9 @@ public interface StateMachine {
     return Map.of();
   }
 
-  /// Passes `each` the write numbers that each client has used, for applications that manage their
-  /// own operation IDs. The numbers of applied writes are listed under the client ID. Those of all
-  /// attempted writes are listed under the client ID plus [MigratedWriteOutcomes#ATTEMPTED].
+  /// Passes `each` every client that assigns its own operation IDs, with the write numbers that it
+  /// has used. A client is passed twice: under its ID with the numbers of its applied writes, and
+  /// under its ID plus [MigratedWriteOutcomes#ATTEMPTED] with those of all its attempted writes.
   default void listSequences(BiConsumer<Long, SequenceWindow> each) {}
 
   /// Returns the local indexes and expiry notes, or null if this state machine has no items.

@@ -45,9 +45,10 @@ public final class TransactionLocks {
   /// reader checks the locks first, and the expiration only when the store has responded.
   private static final long READ_MILLIS_MAX = 10_000;
 
-  /// How long before an item expires that a transaction's read lock on it starts to block other
-  /// transactions that read it, which must not see it expire before the first is decided. The
-  /// margin is needed because a log entry receives its timestamp after the locks are checked.
+  /// A transaction that has only read an item normally lets other transactions read it too. From
+  /// this long before the item expires, its lock blocks them, because they must not see the item
+  /// expire while the first transaction may still commit as if it existed. The margin is needed
+  /// because a log entry receives its timestamp after the locks are checked.
   private static final long ENTRY_MILLIS_MAX = 1_000;
 
   private final TreeMap<Bytes, List<Lock>> keys = new TreeMap<>();

@@ -119,7 +119,8 @@ final class TransactionSteps {
         tooMuchReplaced);
   }
 
-  /// Reads the item of each step in turn, and passes it to the evaluation.
+  /// Reads the current item for each step of a transaction in turn, and passes it to `judgement`,
+  /// which checks the step's condition and computes its new value.
   ///
   /// @param reads whether to read the item of a step; otherwise it is treated as missing
   private void visit(

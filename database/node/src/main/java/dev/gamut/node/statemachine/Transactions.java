@@ -120,8 +120,9 @@ public final class Transactions {
         : TransactionId.of(command.id(), 0);
   }
 
-  /// Returns whether the log has a command with [Command#hasRevisedRules], which implies that every
-  /// node supports format 6.
+  /// Returns whether this partition's log shows that every node supports command format 6, which
+  /// revised the rules for transactions. It does once it has a command that uses those rules
+  /// ([Command#hasRevisedRules]).
   public boolean isFormatKnown() {
     return isFormatKnown;
   }
@@ -135,9 +136,10 @@ public final class Transactions {
     }
   }
 
-  /// Prevents a prepared transaction from being released without a decision, if `command` is from
-  /// another commit attempt with the same operation ID. The second attempt reuses the stored result
-  /// of the prepare, so it relies on the locks that the first attempt could otherwise release.
+  /// Called before `command` is applied. If it is another commit attempt at a transaction that is
+  /// already prepared here, revokes the first attempt's right to release the locks without a
+  /// decision. The second attempt reuses the stored result of that prepare, so it relies on those
+  /// locks too.
   void pinPrepared(Command command, Store.Batch batch) {
     if (prepared.isEmpty() || !(command.operation() instanceof Operation.OfTransaction(var step))) {
       return;

@@ -40,6 +40,8 @@ public final class ReplicaStarter {
     return RaftTermReader.termOf(entry);
   }
 
+  /// Prepares to start one replica.
+  ///
   /// @param group the partition's state in the journal; null if there is none
   public ReplicaStarter(
       ReplicaHost host,
@@ -54,6 +56,8 @@ public final class ReplicaStarter {
     this.settings = settings;
   }
 
+  /// Starts the replica with the replication strategy `kind`.
+  ///
   /// @param done receives the replica, or null if this node cannot serve it
   public void start(StrategyKind kind, Consumer<@Nullable Replica> done) {
     ReplicaStrategy strategy = StrategyRegistry.of(kind);

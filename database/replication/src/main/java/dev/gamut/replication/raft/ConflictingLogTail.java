@@ -40,8 +40,10 @@ final class ConflictingLogTail {
     this.state = state;
   }
 
-  /// Returns whether the entries from an index on may be truncated. If not, reports them to the
-  /// leader, which must later resend the message that required the truncation.
+  /// Returns whether this follower may discard its log entries from index `from` on, which conflict
+  /// with the leader's. If they may be acknowledged writes, the leader must first have recorded
+  /// them as lost. Until then, this reports them to the leader and returns false, and the leader
+  /// must later resend the message that conflicted with them.
   boolean mayGo(long from) {
     long last = state.log.lastIndex();
     if (!state.config.reportsTails() || from > last || Defect.DROP_TAIL.isPlanted()) {

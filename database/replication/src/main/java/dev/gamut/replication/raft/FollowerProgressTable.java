@@ -108,9 +108,9 @@ final class FollowerProgressTable {
             });
   }
 
-  /// Returns whether a majority has stored the `Joined` entry that records that a follower has
-  /// adopted this term's log. That follower counts even while it is recovering, because it has the
-  /// entry when it votes again.
+  /// Returns whether a majority has stored the log entry which records that the follower `joiner`
+  /// has adopted this leader's log. That follower's own copy counts even while it is recovering
+  /// from data loss, because it will have the entry when it votes again.
   ///
   /// @param own the last durable index of this replica
   boolean haveJoinOf(FollowerProgress joiner, long own) {
@@ -127,13 +127,13 @@ final class FollowerProgressTable {
     return joiner.joined && copies >= joiner.joinedIndex;
   }
 
-  /// Returns the highest index that may be committed during a membership change that replaces a set
-  /// of one or two voters; unlimited at other times.
+  /// Returns the highest log index that may be committed while an uncommitted membership change
+  /// replaces a set of one or two voters; unlimited at other times.
   ///
-  /// All of the old voters must store an entry first. In so small a set, a replica that has lost
-  /// its log would vote for any candidate that still uses the old membership. A recovering follower
-  /// is exempt, because it learns the new membership before it votes again; see
-  /// [Leader#recoveryCommitIndex].
+  /// That is the index that all of the old voters have stored. In so small a set, a replica that
+  /// has lost its log votes for any candidate that still uses the old membership, so each such
+  /// candidate must have every committed entry. A recovering follower is exempt, because it learns
+  /// the new membership before it votes again; see [Leader#recoveryCommitIndex].
   long matchOfReplaced(long own) {
     Quorum members = members();
     if (!members.replacesAll()) {

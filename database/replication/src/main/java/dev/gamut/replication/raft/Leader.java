@@ -198,15 +198,17 @@ final class Leader {
     return follower.counted;
   }
 
-  /// Returns the commit index that a replica must reach, after losing its log, before it votes and
-  /// counts toward majorities again. Returns 0, so that the replica keeps waiting, until this
-  /// leader has committed an entry of its term, and while a pending change replaces a set of one or
-  /// two voters.
+  /// Returns the log index that a replica which has lost its log must reach before it votes and
+  /// counts toward majorities again. This is normally the commit index. The result is 0, which
+  /// makes the replica keep waiting, in these cases:
   ///
-  /// In a group that reports lost writes, the leader appends an entry that records the replica's
-  /// loss. The result is 0 until a majority has that entry, or a later leader might never learn of
-  /// the loss. The result also includes that entry, because the replica may have lost it again
-  /// since acknowledging it.
+  /// - This leader has not committed an entry of its term.
+  /// - An uncommitted membership change replaces a set of one or two voters.
+  /// - The group reports lost writes, and a majority has yet to store the entry that records the
+  ///   replica's loss. A later leader might otherwise never learn of it.
+  ///
+  /// The index also covers that entry, because the replica may have lost it again since
+  /// acknowledging it.
   long recoveryCommitIndex(NodeId recovering) {
     FollowerProgress follower = followers.of(recovering);
     long required = state.commit;

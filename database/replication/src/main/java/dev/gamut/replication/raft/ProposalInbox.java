@@ -69,9 +69,10 @@ final class ProposalInbox {
     return joined(LogAdoptionPayload.of(follower.node, follower.hasLostLog));
   }
 
-  /// Returns a `LogAdoptionPayload` entry on behalf of a member that is removed before it has
-  /// joined this term. The entry marks its log as lost, because it will never report its
-  /// conflicting entries. Returns no entries if none is needed.
+  /// Returns the log entry to append when a member is removed before it has reported the entries of
+  /// its log that conflict with this leader's. It will never report them, so the entry (a
+  /// `LogAdoptionPayload`) records that its log is lost. Returns no entries if it has already
+  /// reported, or if the group acknowledges only committed writes.
   RaftEntries removed(@Nullable FollowerProgress follower) {
     return follower == null || follower.joined || !state.config.reportsTails()
         ? RaftEntries.NONE

@@ -157,8 +157,9 @@ final class RaftState {
     Invariant.check(log.lastTerm() <= term, "log of term %d, state of %d", log.lastTerm(), term);
   }
 
-  /// Returns the initial membership. A pending list is valid only if its entry is in the log: after
-  /// a snapshot or a loss, that index may contain another entry.
+  /// Returns the membership with which the replica starts. A stored, uncommitted membership change
+  /// counts only if its entry is in the log. After a snapshot or a data loss, that index may
+  /// contain another entry.
   private RaftMemberLists membersAtStart(RaftInitialState start) {
     RaftMemberLists lists = start.hardState().members();
     if (lists == null) {

@@ -53,8 +53,9 @@ public final class RaftVoterRecovery {
 
   private long blanks;
 
-  /// The nonces of all requests of this process, the nodes that ever responded that they are empty,
-  /// and the nodes that were queried in return for their own request.
+  /// The random IDs (nonces) of all recovery requests that this process has sent, by which it
+  /// recognizes responses to them. `everBlank` has the nodes that have responded that they are
+  /// empty, and `askedBack` those that were queried in return for their own request.
   private final Set<Long> nonces = new HashSet<>();
 
   private final Set<NodeId> everBlank = new HashSet<>();
@@ -65,8 +66,9 @@ public final class RaftVoterRecovery {
 
   private long pauseNanos;
 
-  /// The sequence number of the journal write that records that the group is new; 0 unless the
-  /// group is known to be new.
+  /// If this replica started empty and all other voters are empty too, the Raft group is new and
+  /// nothing was lost. This is the sequence number of the journal write that records that finding,
+  /// or 0 until then. Recovery ends once that write is durable.
   private long newGroupSequence;
 
   RaftVoterRecovery(RaftState state, RoleTransitions roles, Leader leading) {

@@ -19,8 +19,11 @@ final class ReadIndex {
 
   /// A heartbeat round that confirms leadership for a number of reads.
   ///
+  /// @param commit the commit index when the round started, which must be applied before the reads
+  ///   are served
   /// @param closes a log index at or above every write that was acknowledged before the round
-  /// started
+  ///   started
+  /// @param start when the round started
   private record Round(long number, long commit, long closes, HybridTime start, int reads) {}
 
   /// Rounds that began and are not confirmed, oldest first.
@@ -45,8 +48,10 @@ final class ReadIndex {
     return latest;
   }
 
-  /// Returns a time such that all writes acknowledged before it are committed. It comes from a
-  /// confirmed round, and must not be sent with a commit index older than that round's.
+  /// Returns the time that the leader sends to its followers so that they can bound the staleness
+  /// of their reads: every write acknowledged before it is committed. It is the start of a
+  /// heartbeat round that a majority has confirmed, and must not be sent with a commit index older
+  /// than that round's.
   HybridTime closedTime() {
     closed.applied(state.commit);
     return closed.time();

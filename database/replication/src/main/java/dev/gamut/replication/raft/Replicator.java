@@ -85,12 +85,13 @@ final class Replicator {
     replicate(follower);
   }
 
-  /// Returns the last index that may be sent to a follower.
+  /// Returns the last log index that may be sent to a follower. That is the end of the log, unless
+  /// an uncommitted entry removes this follower as a voter. That entry is withheld until all
+  /// earlier ones are committed.
   ///
-  /// A departing voter receives its removal only after all earlier entries are committed. It cannot
-  /// campaign once it has the removal, so an earlier entry that only it had would make it reject
-  /// every candidate that needs its vote. A group of two is exempt: it commits nothing without that
-  /// voter, and [Voter] handles the case.
+  /// A voter that has the entry can no longer become leader. If it alone had an earlier entry, it
+  /// would also reject every candidate that needs its vote, and no leader could be elected. A group
+  /// of two is exempt: it commits nothing without that voter, and [Voter] handles the case.
   private long lastSendable(FollowerProgress follower) {
     RaftMemberLists.Listed pending = state.members.pending();
     if (pending == null) {
@@ -141,14 +142,17 @@ final class Replicator {
     }
   }
 
-  /// Returns whether an empty follower needs a snapshot instead of the log from its first entry. It
-  /// does once the membership has changed, because a state machine's initial state may depend on
-  /// the members. A leader that has applied nothing is exempt: it may need this follower to commit.
+  /// Returns whether a follower with an empty log must receive a snapshot, even if the leader still
+  /// has all entries. It must once the membership has changed, because a state machine's initial
+  /// state may depend on the members, so replaying the log could give another result. A leader that
+  /// has applied nothing sends the log anyway, because it may need this follower to commit.
   private boolean needsInitialSnapshot(long next) {
     return next == 1 && state.members.haveChanged() && applier.applied() > 0;
   }
 
-  /// Returns whether a learner must wait until a snapshot exists. No commit depends on a learner.
+  /// Returns whether to send nothing to a learner for now. After a membership change, a new replica
+  /// must start from a snapshot, and this leader has none until it has applied an entry. Waiting is
+  /// harmless, because no commit depends on a learner.
   private boolean mustWait(FollowerProgress follower) {
     return !follower.voter && state.members.haveChanged() && applier.applied() == 0;
   }

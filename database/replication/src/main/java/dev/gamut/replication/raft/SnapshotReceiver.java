@@ -37,7 +37,9 @@ final class SnapshotReceiver {
   private final CommittedEntries applier;
   private final ConflictingLogTail tail;
 
-  /// The ID by which the node knows the latest installation; not reused until the replica restarts.
+  /// The ID of the latest snapshot installation. It is passed to the node with each chunk, so that
+  /// confirmations for an earlier installation can be ignored. IDs are not reused until the replica
+  /// restarts.
   private long lastId;
 
   private boolean underWay;
@@ -56,8 +58,10 @@ final class SnapshotReceiver {
   private long startNanos;
   private long progressNanos;
 
-  /// When a later leader first sent entries since the last progress. The wait for the sender is
-  /// measured from then, so that a pause of this node does not count.
+  /// When this replica started to turn away a new leader's entries because it is waiting for the
+  /// rest of a former leader's snapshot; `NEVER` if a chunk has arrived or been installed since.
+  /// The wait is measured from here rather than from the last chunk, so that a pause of this node
+  /// does not count.
   private long waitingSinceNanos = NEVER;
 
   SnapshotReceiver(RaftState state, CommittedEntries applier, ConflictingLogTail tail) {

@@ -101,13 +101,16 @@ final class Voter {
     return end.isCoveredBy(lastIndex, lastTerm);
   }
 
-  /// Returns the last entry that a candidate must have to get this vote. That is the end of the
-  /// log, unless a pending membership entry removes this voter. The other voters commit that entry
-  /// and all later ones, so a candidate that lacks it can win only if too few of them have it. If
-  /// this voter required it, possibly no candidate could win.
+  /// Returns the log position that a candidate must have reached to get this replica's vote. That
+  /// is the end of this replica's log, with two exceptions if the log has an uncommitted entry that
+  /// removes this replica as a voter:
   ///
-  /// If the candidate is the only other voter, nothing was committed without it. Any earlier
-  /// entries that it lacks are then uncommitted too: it sent them before they were durable.
+  /// - That entry and all later ones are not required. The other voters commit them, so a candidate
+  ///   that lacks them can win only if too few of those have them. Requiring them could leave no
+  ///   candidate that can win.
+  /// - If the candidate is the only other voter, only the entries known to be committed are required.
+  ///   Nothing was committed without it, so any entry that it lacks is uncommitted: it sent that
+  ///   entry before it was durable.
   private SnapshotPoint endOfVoter(NodeId candidate) {
     RaftMemberLists.Listed next = state.members.pending();
     if (next == null
@@ -136,10 +139,12 @@ final class Voter {
     return !state.behind || needsAll(candidate, electorate);
   }
 
-  /// Returns whether a candidate needs the votes of all voters, as in a group of two. A candidate
-  /// with an intact log then has every committed entry, so even a replica that has lost its log may
-  /// vote for it. After a membership change, this relies on the candidate's `electorate`, because
-  /// the local member list may be outdated.
+  /// Returns whether a candidate needs the votes of all voters to be elected, as in a group of two.
+  /// No entry can then be committed without the candidate, so if its log is intact, even a replica
+  /// that has lost its own log may safely vote for it.
+  ///
+  /// After a membership change, the local member list may be outdated, so the result relies on what
+  /// the candidate's request states (`electorate`).
   private boolean needsAll(NodeId candidate, Electorate electorate) {
     return switch (electorate) {
       case ALL -> true;

@@ -59,7 +59,10 @@ final class ItemCalls {
   private final TransactionCalls transactions;
   private final CrossTableWriteRetry repeated;
 
-  /// @param client submits the calls of which a global query consists
+  /// Creates the executor of a client's item calls.
+  ///
+  /// @param client submits the individual calls that make up a query of a global index
+  /// @param restart starts a call again with the latest catalog
   ItemCalls(
       OperationDispatcher dispatcher,
       BiConsumer<Call, Consumer<Reply>> client,

@@ -71,7 +71,8 @@ public record ScanPlan(
             isFiltered ? FILTERED_WIDTH.getInt() : 1));
   }
 
-  /// Returns the part of this plan that lies in a slice.
+  /// Returns a copy of this plan that is restricted to a slice, one of the key ranges into which a
+  /// table is divided so that they can be scanned in parallel.
   ScanPlan within(SliceScan.Slice slice) {
     Bytes first = slice.from().compareTo(from) > 0 ? slice.from() : from;
     return new ScanPlan(table, range, first, earlier(to, slice.to()), filter, width);
@@ -91,7 +92,10 @@ public record ScanPlan(
 
   /// The position at which a scan resumes.
   ///
-  /// @param other the position in the original key order, see [ReorderedScanPage]; usually empty
+  /// @param next the encoded key at which reading continues
+  /// @param searched later key ranges that are known to have no matches, and are skipped
+  /// @param other if a migration has changed the table's key order during the scan, the position in
+  ///   the original order ([ReorderedScanPage]); otherwise empty
   record Position(Bytes next, EmptyScanRanges searched, Bytes other) {}
 
   /// Returns the resume token for a position, which remains valid across migrations. For a table
@@ -125,8 +129,9 @@ public record ScanPlan(
     return out.i64(Token.of(range.encode())).raw(encodedKey).take();
   }
 
-  /// Returns a token that resumes a scan at `encodedKey`. Returns `token` unchanged if it is from
-  /// another table or from before a change of key order, because one key cannot replace it then.
+  /// Returns a resume token that makes a scan continue at `encodedKey`, in place of `token`.
+  /// Returns `token` unchanged if another table issued it, or if a migration has changed the key
+  /// order during the scan, because a single key cannot express such a position.
   public static Bytes advance(Bytes token, Table table, ScanRange range, Bytes encodedKey) {
     try {
       PageToken wrapped = PageToken.readScan(token, table, "");

@@ -33,8 +33,9 @@ import org.jspecify.annotations.Nullable;
 /// catalog can change concurrently, so a step continues from the end of the partition that actually
 /// responded. A partition that was split or merged is thus read completely and only once.
 final class ScanRun {
-  /// The minimum number of rows per request after a migration has changed the key order. Rows that
-  /// earlier pages returned are then read again and skipped, so a page needs more than it returns.
+  /// The minimum number of rows that a scan requests at a time if a migration has changed the
+  /// table's key order during the scan. The scan then reads rows that earlier pages have returned,
+  /// and skips them, so it must read more rows than fit on a page.
   private static final int FILTERED_COUNT_MIN = 1_000;
 
   private static final Limit SLOW_PAGE_NANOS =
@@ -128,7 +129,7 @@ final class ScanRun {
     this.sizeLeft = scan.page().sizeMax();
   }
 
-  /// @param position the start of the page
+  /// Starts to read the page of the scan that begins at `position`.
   void start(ScanPlan.Position position) {
     pageFrom = position.next();
     searched = position.searched();

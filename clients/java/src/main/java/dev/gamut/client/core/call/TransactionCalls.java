@@ -49,6 +49,8 @@ final class TransactionCalls {
     this.restart = restart;
   }
 
+  /// Starts to execute a transaction call.
+  ///
   /// @param name the caller's operation ID; null if this client assigns one
   void start(CallContext context, Call.Transact transact, @Nullable OperationId name) {
     CatalogView view = requireNonNull(dispatcher.catalog().view());
@@ -168,12 +170,14 @@ final class TransactionCalls {
     session.sawTransaction(home.id(), decided.dot(), origins);
   }
 
-  /// Returns the index of the part whose partition coordinates the transaction. By default that is
-  /// the first write, which minimizes the cost of a contended key.
+  /// Chooses the partition that coordinates a transaction, and returns the index of the
+  /// transaction's part (its read or write of one key) that lies in it.
   ///
-  /// A write to a table with more replicas is preferred, so that the failure of one node does not
-  /// block the other partitions. A batch keeps the default, unless that is in a `local` table: it
-  /// is then coordinated by a replicated table whose keys it watches.
+  /// The default is the first write, which minimizes the cost of a contended key. A write to a
+  /// table with more replicas is preferred, so that the failure of one node does not block the
+  /// other partitions. A batch of writes keeps the default unless that is in a `local` table. In
+  /// that case, a replicated table in which the batch has keys coordinates it, even if it only
+  /// reads them.
   private static int selectCoordinator(Call.Transact transact, CatalogView view) {
     int home = transact.parts().indexOf(transact.home());
     boolean isLocal = spec(transact, view, home).strategy() == StrategyKind.LOCAL;
@@ -248,7 +252,9 @@ final class TransactionCalls {
       this.reply = reply;
     }
 
-    /// Schedules another attempt, unless it would probably time out with an unknown outcome.
+    /// Schedules another attempt at the transaction after a random delay. If that attempt would
+    /// probably run past the deadline, and so end with an unknown outcome, delivers the last
+    /// attempt's reply instead.
     void schedule(long lastBeganNanos) {
       long now = dispatcher.now();
       long taken = now - (context.deadlineNanos() - context.call().timeoutNanos());

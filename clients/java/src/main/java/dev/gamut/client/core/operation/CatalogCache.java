@@ -38,7 +38,8 @@ public final class CatalogCache extends TimedTask {
   private long versionWanted;
   private @Nullable RequestChannel preferredSource;
 
-  /// The time since which all nodes have refused connections.
+  /// The start of the current period in which connection attempts to all known nodes have been
+  /// refused. The client stops waiting for its first catalog if this lasts too long.
   private long refusedSinceNanos;
 
   private int failures;
@@ -270,7 +271,9 @@ public final class CatalogCache extends TimedTask {
     }
   }
 
-  /// Returns whether a client that has never reached a node should stop waiting.
+  /// Returns whether a client that has never reached a node should fail its calls before their
+  /// deadlines: all known nodes have refused connections for the configured time, or none of their
+  /// host names can be resolved.
   private boolean shouldStopWaiting(long nowNanos) {
     List<RequestChannel> sources = sources(nowNanos);
     if (!sources.stream().allMatch(peer -> peer.isRefusing())) {

@@ -82,7 +82,11 @@ public final class CatalogView {
     }
   }
 
+  /// Builds the routes for one version of the catalog.
+  ///
   /// @param site the client's site; empty if it has none
+  /// @param older the previous version's view, from which the routes inherit their preferred
+  ///   replicas; null if there is none
   CatalogView(Catalog catalog, RequestChannels peers, String site, @Nullable CatalogView older) {
     this.catalog = catalog;
     this.site = site;

@@ -23,6 +23,8 @@ final class ClientId {
   private long lowest = 1;
   private long next = 1;
 
+  /// Creates a client ID that no write has used yet.
+  ///
   /// @param expiresAtNanos when the ID expires on this process's clock. It is measured from before
   ///   the grant was requested, so that the ID does not expire earlier in the cluster
   ClientId(long client, HybridTime expires, long expiresAtNanos) {

@@ -33,10 +33,12 @@ public final class ConfinedBatches {
             .allMatch(route -> stays(dispatcher, scope, route, age));
   }
 
-  /// Returns whether a write to one partition is expected to go to a replica that `scope` permits.
+  /// Predicts whether a write to one partition will be routed to one of the replicas to which
+  /// `scope` restricts it.
   ///
-  /// If that is uncertain, returns false for a first attempt and true for a retry. A rejected write
-  /// is resent without a scope, and a retry then needs a response from every site.
+  /// If that is uncertain, returns false for a first attempt and true for a retry. False makes the
+  /// caller send the write again without the restriction. That is costly for a retry, because the
+  /// check for earlier attempts then needs a response from every site.
   private static boolean stays(
       OperationDispatcher dispatcher, SiteScope scope, PartitionRoute route, AttemptAge age) {
     SiteScope.Replicas site = scope.replicasOf(requireNonNull(route.descriptor()));

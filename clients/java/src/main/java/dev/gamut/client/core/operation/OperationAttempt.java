@@ -54,8 +54,9 @@ final class OperationAttempt extends ChannelRequest {
   /// Whether the node is asked to forward the request to a node that can execute it.
   final boolean isForwarded;
 
-  /// Whether this attempt is a retry that the client made on its own: the caller submitted the
-  /// write for the first time, but an earlier attempt may have been applied when this one was sent.
+  /// Whether this attempt is a retry of an attempt that this client itself sent, and that may have
+  /// been applied. False if the application has stated that it sent the write before, because
+  /// earlier attempts may then have come from elsewhere.
   boolean followsOwnAttempt;
 
   /// Whether the node rejected this attempt for a reason that may not apply to another replica.
@@ -64,8 +65,10 @@ final class OperationAttempt extends ChannelRequest {
   /// The operation ID with which this attempt was sent.
   WriteName name = WriteName.NONE;
 
-  /// Whether the request was sent without the session's mark of the partition, although the session
-  /// has one, so that only the leader serves it; see [#need].
+  /// Whether the request omits the session's mark (the log position that the session has seen in
+  /// this partition) although the session has one. Only the leader serves a `session` read without
+  /// a mark. [#need] omits it if a follower could reach that position and still lack writes that
+  /// the session has seen.
   private boolean omitsMark;
 
   private CausalPast sentPast = CausalPast.EMPTY;
@@ -125,10 +128,12 @@ final class OperationAttempt extends ChannelRequest {
     }
   }
 
-  /// Returns the encoded description of the call that nodes record in their table usage statistics.
-  /// A read adds the flag [LongTtlCompatibility#READABLE]. If the description is otherwise empty
-  /// and nodes of release 0.5.0 may exist, the flag is omitted, because they would count it as a
-  /// use of the table.
+  /// Returns the code that describes the kind of call, which nodes record in their statistics of
+  /// how each table is used.
+  ///
+  /// For a read, the code also has the flag [LongTtlCompatibility#READABLE], which declares that
+  /// this client can read TTLs above ten years. The flag is omitted if the code is otherwise 0 and
+  /// nodes of release 0.5.0 may exist, because they would count it as a use of the table.
   private long use() {
     long code = pending.use().code();
     if (!(pending.operation instanceof Operation.Read
@@ -307,9 +312,12 @@ final class OperationAttempt extends ChannelRequest {
     return false;
   }
 
-  /// Returns the receipt for the session to record, with the right mark of what the session has
-  /// seen. A node returns no mark if the request had none and fell back to a weaker consistency
-  /// level. The mark is then derived from the receipt's log position.
+  /// Returns a copy of a response's receipt whose mark (what the request has seen in the partition)
+  /// is the one that the session must record.
+  ///
+  /// The mark is emptied if the session no longer tracks this partition ([#staysUntracked]). It is
+  /// derived from the receipt's log position if the node returned none, which happens when a
+  /// request without a mark falls back to a weaker consistency level.
   private Receipt forSession(Receipt receipt) {
     if (staysUntracked()) {
       return receipt.seeing(SessionMark.NONE);

@@ -44,7 +44,7 @@ public final class OutcomeTracker {
     this.changes = operation.changes();
   }
 
-  /// Returns whether the operation modifies any state.
+  /// Returns whether the tracked operation modifies data, as opposed to only reading it.
   boolean changes() {
     return changes;
   }

@@ -38,7 +38,8 @@ public final class PartitionRoute {
   /// are being rebuilt.
   private final List<RequestChannel> completeReplicas;
 
-  /// The replicas in the client's site, or all replicas if it has none. `far` has the others.
+  /// The partition's replicas in the client's site, or all of its replicas if none is in that site.
+  /// `far` has the others.
   private final List<RequestChannel> near;
 
   private final List<RequestChannel> far;
@@ -75,13 +76,15 @@ public final class PartitionRoute {
   private List<PendingOperation> searching = new ArrayList<>();
   private int searchingMax = SEARCHING_MAX.getInt();
 
-  /// The client's site, as it affects routing.
+  /// Which nodes count as near the client when it chooses a replica.
   ///
   /// @param nodes the nodes in the client's site
-  /// @param isOfSites whether replicas serve only their own site, so that another site is used only
-  ///   while no local replica is reachable
+  /// @param isOfSites whether the table has a separate set of replicas in each site (multi-leader).
+  ///   The client then uses another site only while no local replica is reachable
   record Nearness(Set<RequestChannel> nodes, boolean isOfSites) {}
 
+  /// Creates the route to one partition.
+  ///
   /// @param descriptor null for the catalog's Raft group, which has no descriptor
   PartitionRoute(
       @Nullable PartitionDescriptor descriptor,
@@ -106,6 +109,9 @@ public final class PartitionRoute {
     this.relay = (int) (partition().value() % members.size());
   }
 
+  /// Returns the channels of the replicas that store the whole partition, which excludes handoff
+  /// nodes and replicas that are being rebuilt.
+  ///
   /// @param participants the channels in the order of the descriptor, replicas first
   private static List<RequestChannel> completeReplicas(
       PartitionDescriptor descriptor, List<RequestChannel> participants) {
@@ -189,7 +195,8 @@ public final class PartitionRoute {
     }
   }
 
-  /// Records that a node has executed an operation, or forwarded it successfully.
+  /// Records that a node has executed or successfully forwarded an operation. If it is a replica of
+  /// a partition that has a leader, later operations go to it first.
   void served(RequestChannel peer) {
     if (!isLeaderless() && replicas.contains(peer)) {
       preferred = peer;
@@ -327,7 +334,8 @@ public final class PartitionRoute {
     return isOfSites && !far.isEmpty() && near.contains(peer);
   }
 
-  /// Returns whether requests must not fail over to another site.
+  /// Returns whether requests must stay in the client's site. They must if the table has a separate
+  /// set of replicas in each site, and one of the local ones is reachable.
   private boolean staysInSite(long nowNanos) {
     return isOfSites
         && near.stream().anyMatch(peer -> peer.isReachable(nowNanos))

@@ -105,7 +105,8 @@ public final class PendingOperation extends CatalogWaiter {
   /// When the latest attempt was made, or last timed out.
   long attemptAtNanos;
 
-  /// When the operation was submitted, or last waited for a cancellation.
+  /// When the operation was submitted, or last paused before a retry so that the event loop could
+  /// process a cancellation by its caller. The next such pause is timed from here.
   long cancellationCheckNanos;
 
   int backoffs;
@@ -184,13 +185,16 @@ public final class PendingOperation extends CatalogWaiter {
     this.outcome = new OutcomeTracker(operation);
   }
 
-  /// The properties of an operation that are fixed from the start.
+  /// The properties of an operation that are fixed when it is submitted.
   ///
+  /// @param where the table and key; null if the operation does not address an item
   /// @param name the caller's operation ID; null if this client assigns one
-  /// @param age the age of the write to send to the replicas; null if they do not need it
+  /// @param age how long ago the write was first sent, by which replicas detect a retry; null if
+  ///   they do not need it
   /// @param replica the only replica that may receive the operation; null for any
   /// @param cancellation cancels the operation before its deadline; null if it cannot be canceled
-  /// @param stated the call as its caller stated it; null if the operation and terms imply that
+  /// @param stated the kind, condition, consistency level and quorum of the application's original
+  ///   call; null if `operation` and `terms` imply them
   public record Spec(
       Operation operation,
       ReadTerms terms,
@@ -226,18 +230,24 @@ public final class PendingOperation extends CatalogWaiter {
     }
   }
 
-  /// An encoded key in a table. The ID distinguishes the table from a later one with its name.
+  /// The table and encoded key that an operation addresses. The table's ID distinguishes it from a
+  /// later table with the same name.
   public record Where(String table, TableId id, PartitionBy order, Bytes encodedKey) {}
 
-  /// Returns this operation's properties with another operation and location.
+  /// Returns the specification of a replacement for this operation. It has the same deadline,
+  /// operation ID and options, but executes `other` on the table and key `location`, on any
+  /// replica.
   Spec spec(Operation other, Where location) {
     return new Spec(other, terms, deadlineNanos, location, name, age, null, cancellation, shape);
   }
 
-  /// Selects the catalog whose default TTLs apply to the next attempt of a write. If an earlier
-  /// attempt may have been applied, the write switches to `view` only if the catalog's history of
-  /// table changes differs. A retry may have to return to the earlier TTLs, and [#revertTtls] can
-  /// undo only the changes that the history records.
+  /// Makes the next attempt of a write take its default TTLs from the catalog `view`, if that is
+  /// safe.
+  ///
+  /// Nodes recognize a retry only if it has the same TTLs as the earlier attempt. If such an
+  /// attempt may have been applied, the write therefore switches to `view` only if that catalog's
+  /// history of table changes differs, because [#revertTtls] can undo only the changes that the
+  /// history records.
   void adoptTtls(CatalogView view) {
     TableTtls known = ttls;
     if (where == null || !operation.changes() || (known != null && known.view() == view)) {

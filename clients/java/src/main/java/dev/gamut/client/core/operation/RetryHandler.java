@@ -398,7 +398,8 @@ final class RetryHandler {
     };
   }
 
-  /// Finds the puts in a response whose operation IDs its session must record.
+  /// Records in a session the operation IDs of the puts that it has written or read in a leaderless
+  /// table. The session's later writes can then also replace delayed retries of those puts.
   private static final class SessionPuts {
     private SessionPuts() {}
 
@@ -436,9 +437,9 @@ final class RetryHandler {
           each -> session.sawPut(pending.table(), each.encodedKey(), each.value().name()));
     }
 
-    /// Adds to `found` those values of an item that a delayed retry of their put could write again.
-    /// These are the values whose operation IDs the item's causal context lists; it omits an ID
-    /// once every node has the value.
+    /// Adds to `found` those values of an item whose puts could still be executed again by a
+    /// delayed retry. The item's causal context lists the operation IDs of such puts, until every
+    /// node has the value.
     private static void collect(Bytes encodedKey, Item item, List<Found> found) {
       for (Item.Sibling value : item.siblings()) {
         if (OperationIdDots.covers(item.context(), value.name())) {

@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// replicas that it permits. For any write, it also determines whether all attempts have stayed in
 /// one site.
 final class SiteConfinement {
-  /// Caps the timeout from which [#stays] computes how long a retry remains in its own site, so
-  /// that a call with a long timeout still fails over to another site soon.
+  /// The longest call timeout that [#stays] takes into account. A retry remains in its own site for
+  /// a fraction of its call's timeout. Without this cap, a call with a long timeout would be slow
+  /// to fail over to another site.
   private static final long BUDGET_NANOS_MAX = 2_000_000_000L;
 
   private SiteConfinement() {}

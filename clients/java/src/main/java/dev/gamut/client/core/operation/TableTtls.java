@@ -32,8 +32,9 @@ record TableTtls(CatalogView view, int undone) {
     };
   }
 
-  /// Returns the default TTLs from before the most recent remaining alteration that affects the
-  /// operation's TTLs, or null if the catalog's history has no such alteration.
+  /// Returns the default TTLs as they were one alteration earlier: before the latest alteration
+  /// that changed the TTLs of this operation, among those that this instance has not already
+  /// undone. Returns null if the catalog's history has no such alteration.
   @Nullable TableTtls earlier(Operation operation, TableId table) {
     List<Long> current = defaults(operation, table);
     for (int count = undone + 1; count <= view.catalog().history().events().size(); count++) {

@@ -23,8 +23,8 @@ final class TimeoutPolicy {
   /// The maximum number of concurrent attempts of one operation.
   private static final int OUTSTANDING_MAX = 3;
 
-  /// How long a retry is postponed if it could leave a write's outcome unknown, as a multiple of
-  /// the attempt timeout.
+  /// A multiple of the attempt timeout. The client waits this long for a response before it retries
+  /// a write whose outcome a retry could leave unknown.
   private static final int PATIENT_TIMEOUTS = 2;
 
   private static final RarePath EARLY_HEDGE = new RarePath("client.early-hedge");
@@ -90,12 +90,12 @@ final class TimeoutPolicy {
     }
   }
 
-  /// Records that an attempt has determined its operation's result, and refunds the retry budget
-  /// that a write with an uncertain outcome has used.
+  /// Records that an attempt has determined its operation's result. If the operation is a write
+  /// that was charged to the retry budget while its outcome was uncertain, the charge is refunded.
   ///
-  /// A write with an uncertain outcome waits for the retry budget instead of failing. A caller that
-  /// waits for such writes starts no others, and so earns no budget. The refund lets each of them
-  /// that succeeds pay for the next.
+  /// The budget normally refills as new operations start. But such a write waits for budget instead
+  /// of failing, and a caller that waits for it starts no others. The refund lets each of these
+  /// writes that completes pay for the retry of the next.
   void settled(OperationAttempt attempt, long nowNanos) {
     if (attempt.pending.isRefundable) {
       budget.refund();

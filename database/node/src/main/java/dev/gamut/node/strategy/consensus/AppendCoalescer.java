@@ -91,6 +91,8 @@ final class AppendCoalescer {
     }
   }
 
+  /// Creates the component that batches the entries that one follower receives.
+  ///
   /// @param deliver passes a message to Raft
   AppendCoalescer(ReplicaHost host, RaftConfig config, BiConsumer<NodeId, RaftMessage> deliver) {
     this.host = host;

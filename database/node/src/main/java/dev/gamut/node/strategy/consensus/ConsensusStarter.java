@@ -251,10 +251,10 @@ public final class ConsensusStarter {
     }
   }
 
-  /// Returns whether this Raft group may have lost its latest journal records without a trace,
-  /// because the journal is known to have lost records of other groups. Such a replica catches up
-  /// before it votes. Returns false in a group of at most two voters, which could elect no leader
-  /// without this replica.
+  /// Returns whether this replica may have lost its latest journal records without a trace, because
+  /// the journal is known to have lost records of other partitions. Such a replica must catch up
+  /// before it votes. Always false if its Raft group has at most two voters, because that group
+  /// could elect no leader without it.
   private boolean isSuspect() {
     return group != null && group.suspect() && membership().voters().size() > 2;
   }

@@ -222,7 +222,8 @@ final class LinearizableReads {
     call.refuse(Result.Reason.DRAINING, "the replica is stopping");
   }
 
-  /// Determines which replicas a receipt lists: the leader, and the followers that responded.
+  /// Determines which replicas the receipt of a request lists as having taken part: this leader,
+  /// and the followers that have responded to it or stored the entry.
   record AnsweredBy(NodeId self, Supplier<List<FollowerStatus>> followers) {
     /// Returns the replicas that have responded since the given time.
     List<NodeId> since(long nanos) {

@@ -32,7 +32,9 @@ final class LogTrimmer {
 
   private boolean isClosed;
 
-  /// @param pageBytes how much is moved to the archive at a time
+  /// Creates the component that truncates one replica's Raft log.
+  ///
+  /// @param pageBytes how many bytes of entries are moved from the journal to the archive at a time
   LogTrimmer(
       ReplicaHost host,
       PartitionDescriptor descriptor,

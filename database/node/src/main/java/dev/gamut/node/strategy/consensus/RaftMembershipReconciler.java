@@ -79,8 +79,9 @@ final class RaftMembershipReconciler {
   private long suggestedNanos = Long.MIN_VALUE;
   private long notBeforeNanos = Long.MIN_VALUE;
 
-  /// The node that is leaving the cluster and was last passed to [#release]. It must not be a voter
-  /// until `releasedUntilNanos`.
+  /// The node that is about to leave the cluster, and was therefore last demoted to a learner
+  /// ([#release]); null if there is none. It is kept from becoming a voter again until
+  /// `releasedUntilNanos`, because no quorum may depend on it when it stops.
   private @Nullable NodeId released;
 
   private long releasedUntilNanos;

@@ -58,10 +58,13 @@ final class AddWinsRetryContext {
     return new Context(Frontier.EMPTY, new HybridTime(before));
   }
 
-  /// Returns the causal context for an add-wins put that does not state whether it is a retry. The
-  /// put replaces the values up to its session's timestamp. Returns null while a node is
-  /// unreachable, because one of those values may itself be a retry that has replaced an earlier
-  /// attempt at this put.
+  /// Returns the causal context for a put to an add-wins table whose sender does not state whether
+  /// it is a retry. The context makes the put replace the values that are no later than its
+  /// session's timestamp.
+  ///
+  /// Returns null for any other write, and if the put has no session or the table has sloppy
+  /// quorums. Also returns null while a node is unreachable, because one of those values may itself
+  /// come from a retry that has already replaced an earlier attempt at this put.
   private static @Nullable Context ofUndated(
       NodeCall call, LeaderlessCapabilities terms, ReplicaHost host) {
     SessionNeed session = call.sessionNeed();

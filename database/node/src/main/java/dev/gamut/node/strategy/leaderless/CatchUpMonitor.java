@@ -25,6 +25,9 @@ final class CatchUpMonitor {
     this.catchUp = catchUp;
   }
 
+  /// Checks how far the replica is behind its peers, and starts, updates or ends the report of its
+  /// catch-up.
+  ///
   /// @param isNew whether the replica is joining the partition or being rebuilt
   void runMaintenance(boolean isNew) {
     boolean isBehind = catchUp.isBehindBy(MISSING_WRITES_MIN.get());

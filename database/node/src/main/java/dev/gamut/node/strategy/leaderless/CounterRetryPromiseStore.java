@@ -26,8 +26,9 @@ final class CounterRetryPromiseStore {
   private final ReplicaMoveTask.Shared replica;
   private final ClientSequences sequences;
 
-  /// Whether this replica's log has every promise not to execute a write that the replica has made.
-  /// That is so if the cluster version already allowed logging them when it started.
+  /// Whether this replica has logged all its promises. It promises not to execute a write when it
+  /// tells another node that it knows no earlier attempt at that write. True if the cluster version
+  /// already allowed logging such promises when the replica started.
   private final boolean areComplete;
 
   CounterRetryPromiseStore(ReplicaHost host, ReplicaMoveTask.Shared replica) {

@@ -48,7 +48,8 @@ final class CutoverGate {
   private boolean isBeingFilled;
   private boolean isReplaced;
 
-  /// The latest cutover attempt for which a lock was requested. The lock may not be logged yet.
+  /// The number of the latest cutover attempt that has asked this replica to stop serving requests.
+  /// It takes effect before that lock is in the log.
   private long requestedLockAttempt;
 
   private List<Held> held = new ArrayList<>();
@@ -59,7 +60,9 @@ final class CutoverGate {
   ///   not executed
   private record Held(NodeCall call, long untilNanos) {}
 
-  /// @param redispatch receives the held calls when the table changes
+  /// Creates the gate for the requests to one replica.
+  ///
+  /// @param redispatch receives the calls that were waiting, when the table's definition changes
   CutoverGate(
       ReplicaHost host,
       PartitionDescriptor descriptor,

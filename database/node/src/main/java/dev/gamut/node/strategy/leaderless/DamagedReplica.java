@@ -26,6 +26,8 @@ public final class DamagedReplica extends UnresponsiveReplicaStub {
   private final boolean lost;
   private @Nullable String loggedRisk;
 
+  /// Creates the placeholder for a damaged replica, and logs `reason`.
+  ///
   /// @param lost whether the data is permanently lost, so that waiting for a restart cannot help
   public DamagedReplica(
       ReplicaHost host,

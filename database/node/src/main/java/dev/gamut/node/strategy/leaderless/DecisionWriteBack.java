@@ -62,7 +62,8 @@ final class DecisionWriteBack {
     proposals.values().forEach(operation -> operation.holders.retainAll(List.of(self)));
   }
 
-  /// Responds to an operation whose proposal was decided, and is applied on this replica.
+  /// Responds to a Paxos operation once enough replicas have stored the item that it proposed. Call
+  /// it after that proposal was decided and applied on this replica.
   void respondAfterCommit(PaxosOperation operation, Result result, List<NodeId> answered) {
     await(operation, operation.proposed, result, answered);
   }

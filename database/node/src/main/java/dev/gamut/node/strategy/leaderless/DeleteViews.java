@@ -57,7 +57,8 @@ record DeleteViews(
     /// attempt was sent.
     LATER_VALUE,
 
-    /// A replica has reported that it received another attempt at this delete.
+    /// Another replica has reported that it also received an attempt at this delete, so that
+    /// attempt may already have been executed.
     RETRIED
   }
 
@@ -81,10 +82,11 @@ record DeleteViews(
       return new ViewedDelete(call, view, hasAll, Doubt.NONE);
     }
 
-    /// Returns the causal context with which the delete replaces the values that it has read. Their
-    /// timestamp is omitted if it is too far in the future, because the delete would have to wait
-    /// for it. That is safe, because only last-writer-wins orders deletes by time, and its deletes
-    /// read no values.
+    /// Returns the causal context that makes the delete replace the values that it has read. It
+    /// normally includes their highest timestamp. That is omitted if it is too far in the future,
+    /// because the delete would have to wait for that time. Omitting it is safe: only
+    /// last-writer-wins tables order deletes by timestamp, and their deletes do not read values
+    /// first.
     Context context(long wallMillis) {
       boolean isAhead = view.time().millis() - wallMillis >= AHEAD_MILLIS_MAX;
       return new Context(view.seen(), isAhead ? HybridTime.ZERO : view.time());

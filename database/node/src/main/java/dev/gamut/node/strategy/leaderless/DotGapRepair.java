@@ -41,7 +41,9 @@ final class DotGapRepair {
 
   private Frontier closing = Frontier.EMPTY;
 
-  /// @param scan reads the states of all acceptors, including the local one
+  /// Creates the component that closes the gaps in one replica's frontier.
+  ///
+  /// @param scan reads the states of all Paxos acceptors, including the local one
   DotGapRepair(
       ReplicaHost host,
       PartitionDescriptor descriptor,

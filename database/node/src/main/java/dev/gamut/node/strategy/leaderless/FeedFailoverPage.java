@@ -69,13 +69,15 @@ final class FeedFailoverPage {
   /// switched to it.
   private final BitSet ownLaterRecords = new BitSet();
 
-  /// The keys whose items already have a write or marker that makes the feed deliver them again, so
-  /// that they need no new marker.
+  /// The keys that the feed will deliver again in any case, because their items have a later write
+  /// or redelivery marker. They need no new marker, even if this page has an outdated state for
+  /// them.
   private final SortedSet<Bytes> repeated = new TreeSet<>();
 
-  /// The keys that need no new redelivery marker if their change is in [#ownLaterRecords]. It
-  /// includes `repeated`, and also the keys with a marker of this replica whose timestamp is in the
-  /// future.
+  /// Like `repeated`, the keys that the feed will deliver again without a new redelivery marker,
+  /// but only for the changes that this replica coordinated after the reader switched to it
+  /// ([#ownLaterRecords]). For those, a marker of this replica whose timestamp is in the future
+  /// counts too.
   private final SortedSet<Bytes> repeatedIfOwn = new TreeSet<>();
 
   private final SortedSet<Bytes> suspect = new TreeSet<>();
@@ -83,6 +85,8 @@ final class FeedFailoverPage {
   private final SortedSet<Bytes> redelivered = new TreeSet<>();
   private final boolean hasFloor;
 
+  /// Prepares to correct one page of the change feed.
+  ///
   /// @param page a page with at least one record
   FeedFailoverPage(
       FeedMarkers markers,

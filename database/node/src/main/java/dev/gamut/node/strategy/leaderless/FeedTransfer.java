@@ -24,21 +24,27 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Completes the change feed of a new replica, so that readers can continue on it after all older
-/// replicas have left. The feed starts with a *backfill*: the recently written values among the
-/// items that the replica copies. This class adds the other keys in the feeds of the source
-/// replicas, mainly deleted keys whose tombstones have been collected.
+/// Fills the change feed of a new replica with recent changes, so that consumers can continue on it
+/// after all older replicas have left. The steps are:
 ///
-/// A write with an old timestamp can arrive late, and must not be missed. The backfill therefore
-/// first stops omitting old values. The source replicas' feeds are read only once those replicas
-/// have every write that it may have omitted until then.
+///     copy   while it copies the items, the replica adds the recently written ones to its feed,
+///            and omits the older ones
+///     stop   once it has caught up, it stops omitting items, because a write can arrive late
+///            with an old timestamp
+///     wait   until every source replica has all writes that the new one had at that point, so
+///            that their feeds cover whatever it has omitted
+///     read   it requests the other keys in the sources' feeds, page by page, and adds them to
+///            its own. These are mainly deleted keys whose tombstones have been collected
 ///
-///     request    9 · id varint · start of the backfill ms varint · position bytes
-///     page       10 · id varint · optional next position bytes · time i64 · backfill record
+/// This class performs the last three steps, and serves the pages on a source replica. The messages
+/// are:
+///
+///     request    9 · id varint · oldest time recorded by the copy, ms varint · position bytes
+///     page       10 · id varint · optional next position bytes · time i64 · keys
 ///     position   last index varint · next store key; empty at first
 ///
-/// A page includes the frontier at which the source's feed starts, if it begins with the oldest
-/// retained change.
+/// The keys are encoded as a `MigrationRequest.Backfill`. A page that begins with the source's
+/// oldest retained change also has the writes that precede that change.
 final class FeedTransfer {
   static final int REQUEST = 9;
   static final int PAGE = 10;
@@ -51,8 +57,9 @@ final class FeedTransfer {
   private final ChangeFeed feed;
   private final ReplicaStatePager scan;
 
-  /// The writes that precede the first change in a source replica's feed: for the feed that is
-  /// being read, and for the one that reaches back furthest so far.
+  /// How far back the source replicas' feeds reach, each as the set of writes that precede its
+  /// first change. `current` is for the feed that is being read, and `oldest` for the one that
+  /// reaches back furthest so far. Null until known.
   private @Nullable Frontier current;
 
   private @Nullable Frontier oldest;
@@ -180,8 +187,9 @@ final class FeedTransfer {
     private HybridTime time = HybridTime.ZERO;
     private @Nullable Frontier since;
 
-    /// Whether the next record is the first of the feed. The writes that precede that record are
-    /// reported as [#since].
+    /// Whether the next record to read is the oldest one in the feed. If so, the writes that the
+    /// replica had seen before that record become [#since], which tells the receiver how far back
+    /// this feed reaches.
     private boolean isAtStart;
 
     private long bytes;

@@ -61,10 +61,12 @@ final class FirstAttemptCheck {
   }
 
   /// Returns whether another attempt at a write may have been applied although this replica does
-  /// not remember the outcome, for example because only the client's write number is still recorded
-  /// as used. On a counter table, a number is also recorded when another node merely asks about the
-  /// write ([CounterRetryPromiseStore]). A used number is therefore ignored there if the write
-  /// states the age of its first attempt.
+  /// not remember its outcome, for example because all that remains is a record that the client has
+  /// used this write number.
+  ///
+  /// On a counter table, a write number is also recorded as used when another node merely asks
+  /// about the write ([CounterRetryPromiseStore]). That record is therefore ignored there if the
+  /// write states how long ago its first attempt was sent.
   static boolean isLate(NodeCall call, LeaderlessStateMachine machine, Leaderless core) {
     WriteName name = WriteName.of(call.request().envelope().operation());
     if (isUndated(call)) {
@@ -80,9 +82,13 @@ final class FirstAttemptCheck {
         && !mayBeApplied(call, core);
   }
 
-  /// Returns whether other replicas must be asked for other attempts at a write before it runs.
-  /// That applies to a retry. It can also apply to a first attempt, if this replica has summarized
-  /// the client's write numbers into ranges, and so cannot tell whether a retry was executed first.
+  /// Returns whether this replica must ask the others, before it executes a write, whether they
+  /// have executed another attempt at it. It must for a retry.
+  ///
+  /// It must also for the first attempt of an unconditional write, which a retry may have
+  /// overtaken, if it cannot tell whether the client has already used the write's number. That
+  /// happens once it has compressed the client's numbers into ranges, which can include unused
+  /// ones.
   static boolean needsLookup(NodeCall call, LeaderlessStateMachine machine) {
     Envelope envelope = call.request().envelope();
     return envelope.attempts().ageNanos() > 0
@@ -92,10 +98,10 @@ final class FirstAttemptCheck {
             && !machine.rules().counts());
   }
 
-  /// Returns whether an attempt was sent so long ago that a retry of it may have been executed in
-  /// the meantime, and this replica would no longer remember that. Applies to first attempts, and
-  /// to retries that state that all attempts went to this site, because neither is checked with all
-  /// other nodes.
+  /// Returns whether an attempt at a write was sent so long ago that this replica would no longer
+  /// remember a retry that overtook it. The check applies only to first attempts, and to retries
+  /// which state that all attempts went to this site. Other retries are checked for duplicates with
+  /// all nodes.
   static boolean isForgotten(NodeCall call, Leaderless core) {
     Envelope envelope = call.request().envelope();
     return call.request().operation() instanceof Operation.Write
@@ -122,10 +128,12 @@ final class FirstAttemptCheck {
     return remaining;
   }
 
-  /// Returns whether a write should be rejected immediately if no write quorum is reachable,
-  /// because storing it on this replica alone could block its retry. The retry's lookup can need
-  /// all replicas: on a counter table, or after the write quorum was lowered, which an isolated
-  /// node cannot rule out.
+  /// Returns whether a write should be rejected immediately, instead of being stored on this
+  /// replica alone, when no write quorum is reachable.
+  ///
+  /// A stored attempt could block the write's retry on another replica, which searches for earlier
+  /// attempts and may need a response from all replicas. It needs them on a counter table, and
+  /// after the write quorum was lowered, which an isolated node cannot rule out.
   static boolean blocksRetries(NodeCall call, LeaderlessCapabilities terms) {
     return call.request().operation() instanceof Operation.Write write
         && (write.derivesValue() || terms.writeQuorum(call) > 1);

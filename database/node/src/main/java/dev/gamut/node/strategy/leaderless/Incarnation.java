@@ -46,11 +46,15 @@ final class Incarnation {
   private boolean isReleased;
   private Frontier converged;
 
-  /// Whether this replica's log has every dot that was assigned under [#dotOrigin], provided that
-  /// the disk has not been reverted or lost synced writes.
+  /// Whether this replica's log is known to contain every dot that was ever assigned under
+  /// [#dotOrigin], so that the replica can continue that numbering without reusing a dot. This
+  /// assumes that the disk has not been reverted or lost synced writes.
   private boolean isComplete;
 
-  /// @param recovered the marker of the previous process; null if there was none
+  /// Restores what a leaderless replica recorded about its previous run.
+  ///
+  /// @param recovered the encoded `ReplicaMarker` that the previous process left in the journal;
+  ///   null if there is none
   Incarnation(
       ReplicaHost host,
       PartitionDescriptor partition,
@@ -99,9 +103,10 @@ final class Incarnation {
     return isReleased;
   }
 
-  /// Logs which writes every replica is known to have, on an add-wins table. A retried put replaces
-  /// exactly those writes. Without the record, a node that restarts while it reaches no other
-  /// replica could not determine them.
+  /// On an add-wins table, logs a set of writes that every replica is known to have, and then
+  /// passes it to `onDurable`. The retry of a put replaces exactly the values of such writes.
+  /// Without the record, a node that restarts while it reaches no other replica could not determine
+  /// them.
   void recordConverged(Frontier writes, Consumer<Frontier> onDurable) {
     if (machine.rules().conflict() == ConflictPolicy.ADD_WINS
         && !converged.coversAll(writes)
@@ -112,8 +117,9 @@ final class Incarnation {
     }
   }
 
-  /// Returns the writes that every replica is known to have, as recovered from the log. A retried
-  /// put on an add-wins table replaces exactly these writes. Call it once the log is applied.
+  /// Returns, from the recovered log, the writes that every replica is known to have. On an
+  /// add-wins table, the retry of a put replaces exactly the values of these writes. Call it once
+  /// the log is applied.
   ///
   /// Release 0.5.0 does not log this set, and its retries replace every value. After an upgrade,
   /// the set is therefore initialized with the writes that this replica has, and logged.

@@ -106,10 +106,12 @@ final class ItemTransferReader {
         .run();
   }
 
-  /// Removes from a handoff node's response the dots of writes that the node has already discarded,
-  /// which its dot log can still list after a restart or a concurrent collection. The receiver
-  /// would wrongly treat those writes as superseded. The dots that remain are those that the items
-  /// contain or supersede, and those that the node rejected.
+  /// Filters the items that a handoff node sends to a peer, so that they list only the dots of
+  /// writes that the node still has: those that an item contains or supersedes, and those that the
+  /// node rejected. Items without any `wanted` dot are dropped.
+  ///
+  /// After a restart or a concurrent garbage collection, the dot log can list writes that the node
+  /// has already discarded. The receiver would wrongly treat those as superseded.
   private List<TransferredItem> stillHeld(List<TransferredItem> items, Frontier wanted) {
     List<TransferredItem> held = new ArrayList<>(items.size());
     for (TransferredItem each : items) {
@@ -233,7 +235,9 @@ final class ItemTransferReader {
     private boolean isReadInFlight;
     private boolean running;
 
-    /// @param scanned the items that need not be read from the store
+    /// Prepares to read the items of `keys`, up to `bytesMax`.
+    ///
+    /// @param scanned items that a scan has already returned, which need not be read from the store
     ItemListRead(
         Map<Bytes, Frontier> keys,
         Map<Bytes, Item> scanned,

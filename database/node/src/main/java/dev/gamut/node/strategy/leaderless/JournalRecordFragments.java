@@ -29,6 +29,8 @@ final class JournalRecordFragments implements Consumer<LogEntry> {
   private final Consumer<LogEntry> sink;
   private final ByteWriter assembled = new ByteWriter();
 
+  /// Prepares to reassemble the fragmented records of a log that is read during recovery.
+  ///
   /// @param lastIndex the end of the log
   /// @param sink receives the entries, with reassembled records instead of fragments
   JournalRecordFragments(long lastIndex, Consumer<LogEntry> sink) {

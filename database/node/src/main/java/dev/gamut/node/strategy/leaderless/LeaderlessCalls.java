@@ -85,6 +85,8 @@ final class LeaderlessCalls {
       int copies,
       @Nullable RetryLookupTimeLimit lookup) {}
 
+  /// Creates the translator between one replica's client requests and its protocol.
+  ///
   /// @param execute continues a retry whose lookup found no earlier attempt, or a delete that has
   ///   read the values that it replaces
   LeaderlessCalls(
@@ -279,8 +281,9 @@ final class LeaderlessCalls {
     };
   }
 
-  /// Returns a call that converts its page of stored items if the client cannot read markers, as
-  /// backup clients of release 0.5.0 cannot.
+  /// Wraps a scan of this replica's stored items if its client cannot read the markers that items
+  /// may contain, as backup clients of release 0.5.0 cannot. The wrapper converts the resulting
+  /// items to a form without markers. Returns any other call unchanged.
   private NodeCall withReadablePage(NodeCall call) {
     if (!(call.request().operation() instanceof Operation.ScanReplica scan) || scan.withMarkers()) {
       return call;

@@ -86,8 +86,8 @@ record LeaderlessCapabilities(
     return replicaCount() / 2 + 1;
   }
 
-  /// Returns how many replicas a read must query so that at least one of them has every
-  /// acknowledged write.
+  /// Returns how many replicas a read must query in order to see every acknowledged write. Each
+  /// such write is on at least `copies` of the N replicas, so this is N + 1 − `copies`.
   private int regularReaders() {
     return replicaCount() + 1 - copies;
   }
@@ -156,11 +156,14 @@ record LeaderlessCapabilities(
             regularReaders(), replicaCount()));
   }
 
-  /// Returns the consistency level that the receipt of a write reports, if this replica runs no
-  /// Paxos round for it. That applies to an unconditional write, and to the retry of a conditional
-  /// write that an earlier attempt has applied. The earlier attempt may have reached only a
-  /// majority of the replicas, so it is reported as `eventual` if the table's quorums need more
-  /// than a majority for `linearizable`.
+  /// Returns the consistency level to report in the receipt of a write for which this replica runs
+  /// no Paxos round. There are two such cases:
+  ///
+  /// - An unconditional write is `eventual`, except for a delete that has read enough replicas to
+  ///   find all acknowledged values, which is `regular`.
+  /// - The retry of a conditional write that an earlier attempt has applied is `linearizable`, unless
+  ///   the table's quorums need more than a majority for that. It is then `eventual`, because the
+  ///   earlier attempt may have reached only a majority.
   Level.Kind writeLevel(NodeCall call) {
     if (needsPaxos(call)) {
       int needed = Math.max(decisionReaders(false).wanted(), decisionCopies(true).wanted());

@@ -71,6 +71,8 @@ final class LeaderlessLog {
   /// @param unapplied the entries after that position
   record Start(AppliedPosition applied, List<LogEntry> unapplied, long firstIndex) {}
 
+  /// Creates the log of a leaderless replica from its recovered state.
+  ///
   /// @param recovered called once all entries of the previous process are applied, and never before
   ///   [#replay]
   LeaderlessLog(

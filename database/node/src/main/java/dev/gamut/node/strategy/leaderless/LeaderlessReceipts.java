@@ -35,6 +35,8 @@ record LeaderlessReceipts(
     LeaderlessStateMachine machine,
     ItemExpiry expiry,
     Supplier<Frontier> implicit) {
+  /// Returns the receipt of a call, or null if the client has not asked for one.
+  ///
   /// @param answered the nodes whose responses counted toward the quorum
   @Nullable Receipt of(
       NodeCall call, Level.Kind level, List<NodeId> asked, List<NodeId> answered, Version version) {

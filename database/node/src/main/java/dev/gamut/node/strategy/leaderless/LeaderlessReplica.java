@@ -53,7 +53,8 @@ import org.jspecify.annotations.Nullable;
 /// loop iteration become durable as one batch.
 public final class LeaderlessReplica extends ProtocolEventProcessor<LeaderlessEvent>
     implements Replica {
-  /// The channels of messages between replicas. The first byte of a message identifies its channel.
+  /// The first byte of a message between replicas, which identifies the component that receives it
+  /// (its channel). `PLAIN` is the leaderless replication protocol itself.
   public static final int PLAIN = 0;
 
   public static final int PAXOS = 1;

@@ -45,9 +45,11 @@ final class LeaderlessRequestGate {
   private @Nullable NodeCall prepared;
   private @Nullable NodeCall released;
 
+  /// Creates the gate for the client requests to one replica.
+  ///
   /// @param dispatch runs a deferred call again from the start
-  /// @param execute continues a write that `holdsWrite` has held, once its other attempts are
-  ///   checked
+  /// @param execute continues a write that has waited while other nodes were asked about its other
+  ///   attempts
   LeaderlessRequestGate(
       ReplicaHost host,
       ReplicaMoveTask.Shared shared,

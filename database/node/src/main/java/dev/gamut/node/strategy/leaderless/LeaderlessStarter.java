@@ -61,6 +61,8 @@ public final class LeaderlessStarter {
   private Frontier assigned;
   private HybridTime lastTime;
 
+  /// Prepares to start one leaderless replica.
+  ///
   /// @param applied the position that the state machine has loaded
   /// @param tuning the transfer page size, and the settings of consistency checks and acceptor
   ///   garbage collection
@@ -85,6 +87,8 @@ public final class LeaderlessStarter {
         forgetsSequence ? machine.seen() : machine.seen().join(machine.proposedDots().dots());
   }
 
+  /// Starts the replica from its state in the journal and the store.
+  ///
   /// @param done receives the replica, or null if it must wait for a newer catalog
   public void start(Consumer<@Nullable Replica> done) {
     ReplicaIdentity identity = machine.identity();
@@ -184,8 +188,9 @@ public final class LeaderlessStarter {
     }
   }
 
-  /// Retains the IDs of the latest writes that this replica coordinated, because their clients may
-  /// have retried on another replica.
+  /// While the log is read at startup, remembers the operation ID of a write that this replica
+  /// coordinated, because its client may have retried it on another replica. Only the latest ones
+  /// are retained.
   private void addRecentWrite(LeaderlessLogRecord.CoordinatedWrite coordinated) {
     if (coordinated.sibling().name().isNone()) {
       return;
@@ -236,9 +241,10 @@ public final class LeaderlessStarter {
     replica.start();
   }
 
-  /// Returns the time since which this replica remembers every lookup that it has answered, and
-  /// thus every write that it has promised not to execute. Earlier lookups went to a previous
-  /// process or, on a counter table, to the replica that this one replaces.
+  /// Returns the time since which this replica remembers every query for a write's earlier attempts
+  /// (lookup) that it has answered. Each answer is a promise not to execute that write, which a
+  /// replica cannot keep if it has forgotten it. Earlier queries went to a previous process or, on
+  /// a counter table, to the replica that this one replaces.
   private long lookupsKnownSinceNanos() {
     if (group != null) {
       return host.startedNanos();

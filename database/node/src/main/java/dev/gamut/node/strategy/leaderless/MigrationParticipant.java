@@ -171,9 +171,10 @@ final class MigrationParticipant {
             });
   }
 
-  /// Copies the record of which expired clients the replaced table had evicted into this replica's
-  /// `ClientSequences`. From there it reaches the partition's other nodes, so that they do not take
-  /// a retry from such a client for a new write. A restart repeats this.
+  /// After a migration, copies into this replica's `ClientSequences` the record of the expired
+  /// clients whose write outcomes the source table had discarded. From there it reaches the
+  /// partition's other nodes, so that they do not take a retry from such a client for a new write.
+  /// A restart repeats this.
   private void inheritEvictions() {
     LeaderlessStateMachine machine = replica.machine();
     machine

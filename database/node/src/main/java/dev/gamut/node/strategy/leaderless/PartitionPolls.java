@@ -36,8 +36,9 @@ final class PartitionPolls {
   /// Limits the wait for a replica that does not respond although its node is reachable.
   private static final long OPTIONAL_WAIT_NANOS_MAX = 3_000_000_000L;
 
-  /// The time limit of the first poll on behalf of a put with a sloppy quorum. It leaves the client
-  /// time for further attempts. The lookup of such a put has the same limit.
+  /// How long a put with a sloppy quorum waits for other nodes to answer a query (poll), unless an
+  /// earlier query for it has timed out. The limit leaves the client time for further attempts. The
+  /// search for earlier attempts at such a put has the same limit.
   private static final Limit FIRST_WAIT_NANOS =
       new Limit(
           "leaderless.poll-first-wait",
@@ -45,8 +46,9 @@ final class PartitionPolls {
           Duration.ofMillis(200),
           Duration.ofMillis(800));
 
-  /// The time limit of the polls for a put with a sloppy quorum, once an earlier poll for it has
-  /// timed out. Two such polls end before the put has waited long enough to be rejected as delayed.
+  /// How long a put with a sloppy quorum waits for other nodes to answer a query (poll), once an
+  /// earlier query for it has timed out. A put that waits too long is rejected, because its client
+  /// may have retried it elsewhere. Two waits of this length stay below that limit.
   private static final long REPEATED_WAIT_NANOS = Request.SENT_AGAIN_NANOS / 3;
 
   private final ReplicaHost host;
@@ -80,8 +82,10 @@ final class PartitionPolls {
   private record RunningPoll(
       long id, NodeCall call, Poll poll, List<NodeId> missing, long untilNanos) {}
 
-  /// @param mustBePrompt selects the calls that a long wait could cause to be rejected as delayed;
-  ///   their polls have shorter time limits
+  /// Creates the component that runs one replica's queries to the other nodes of its partition.
+  ///
+  /// @param mustBePrompt selects the calls that would be rejected as delayed after a long wait;
+  ///   their queries have shorter time limits
   PartitionPolls(ReplicaHost host, Predicate<NodeCall> mustBePrompt) {
     this.mustBePrompt = mustBePrompt;
     this.host = host;

@@ -61,6 +61,8 @@ final class PaxosCoordinator extends ProtocolEventProcessor<PaxosEvent> {
   private long lastId;
   private boolean closed;
 
+  /// Creates the Paxos proposer of one replica.
+  ///
   /// @param origin the origin of this replica's dots and ballots
   PaxosCoordinator(
       ReplicaHost host, Acceptors acceptors, long origin, MergeRules rules, PaxosHost replica) {

@@ -20,8 +20,9 @@ interface PaxosHost {
 
   QuorumRounds rounds();
 
-  /// Returns the markers that a write must carry when it replaces all values of an item, so that
-  /// late retries of the replaced puts do not restore them.
+  /// Returns the markers to attach to a write that replaces all values of an item. They record the
+  /// operation IDs of the replaced puts, so that a late retry of one is recognized and does not
+  /// restore its value.
   List<Marker> markersReplacing(Item item);
 
   /// Returns whether every replica is known to have all writes of an item.

@@ -30,8 +30,9 @@ final class PaxosOperation {
   /// dot. After a restart, this may be the version of any proposal with that dot.
   @Nullable Version version;
 
-  /// The version with which another attempt at the same write was applied, or null. It is reported
-  /// to the client once the outcome of the dot that this operation has itself proposed is known.
+  /// The version with which another attempt at the same write was applied; null if none is known.
+  /// The client receives this version, but only once it is known whether this operation's own Paxos
+  /// proposal was decided.
   @Nullable Version earlier;
 
   /// The merge of the key's items that the operation has read from replicas, including values that

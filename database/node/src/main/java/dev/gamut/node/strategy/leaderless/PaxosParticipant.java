@@ -329,10 +329,11 @@ final class PaxosParticipant implements PaxosHost {
     }
   }
 
-  /// Passes a request of this replica's proposer to its own acceptor. The first proposal of a dot
-  /// is logged even if the disk is full, like any admitted write. Otherwise the log would have
-  /// later dots but not this one, and after a crash no replica would know that its write had
-  /// failed.
+  /// Passes a request of this replica's Paxos proposer to its own acceptor.
+  ///
+  /// Requests are normally dropped if the disk is full, but the first proposal of a new write is
+  /// logged anyway, like any admitted write. Otherwise the log would skip that write's dot, and
+  /// after a crash no replica would know that the write had failed.
   @Override
   public void sendToLocalAcceptor(PaxosMessage request) {
     if (introducesDot(request)) {

@@ -21,12 +21,13 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
-/// Sends a request to the other replicas of the site, and repeats it until enough have responded.
+/// Runs *rounds*: a round sends a request to the other replicas of the site, and repeats it until
+/// enough have responded.
 ///
-/// Deletes and Paxos operations use these rounds to reach enough replicas to intersect the table's
-/// read or write quorums. That can take more replicas than the operation itself needs, so a round
-/// has two thresholds ([Goal]). It ends at the lower one only if the remaining replicas are
-/// unreachable or have not responded for long.
+/// Deletes and Paxos operations use rounds to reach enough replicas to overlap the table's read or
+/// write quorums. That can be more than the operation needs in order to proceed, so a round has
+/// both a wanted and a required number of responses ([Goal]). It settles for the required number
+/// only if the remaining replicas are unreachable or have not responded for long.
 final class QuorumRounds {
   /// The lowest request ID of a round. Rounds use the message types of the leaderless protocol, so
   /// their IDs must not overlap with its IDs.

@@ -57,8 +57,9 @@ final class QuorumSync {
   private GuaranteedCopies state;
   private Loop.@Nullable Timer timer;
 
-  /// The lowest number of copies per write that the partition has guaranteed in the past, and when
-  /// the guarantee was last raised.
+  /// The lowest number of replicas on which an acknowledged write was guaranteed to be, before that
+  /// guarantee was last raised at `raisedNanos`. The search for an earlier attempt from before then
+  /// must assume this few copies.
   private int formerCopies = Integer.MAX_VALUE;
 
   private long raisedNanos = Long.MIN_VALUE;
@@ -73,6 +74,8 @@ final class QuorumSync {
   private long intervalNanos;
   private long nextSuggestionNanos = Long.MIN_VALUE;
 
+  /// Creates the component that follows the changes of a table's quorums for one replica.
+  ///
   /// @param openRequests a live view of the ids of the requests that wait for a quorum
   QuorumSync(
       ReplicaHost host,

@@ -14,19 +14,24 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// Durably records that another node has looked up a write with an application-assigned ID. That
-/// node may go on to execute the write, so this one must check before it runs a delayed attempt
-/// ([StaleAttemptFilter]). After a lookup from another site, a retry's claim that all attempts went
-/// to this site is no longer trusted. Counter tables use [CounterRetryPromiseStore] instead.
+/// Records which other nodes have asked this one about earlier attempts at a write (a lookup), for
+/// writes with an application-assigned operation ID. Such a node may go on to execute a retry of
+/// the write, so this one must check with it before it runs a delayed attempt
+/// ([StaleAttemptFilter]).
+///
+/// A retry can state that all its attempts went to this site, which spares it a query of the other
+/// sites. That statement is no longer trusted once another site has asked about the write. Counter
+/// tables use [CounterRetryPromiseStore] instead.
 record RemoteRetryLookups(ReplicaHost host, ReplicaMoveTask.Shared replica) {
   /// How long the response to a lookup waits for its log record, if the record need not be durable.
   private static final long LOG_WAIT_NANOS = 400_000_000;
 
-  /// Logs that another node has looked up a write, if that must be recorded before the response.
-  /// Returns true if so, and runs `redeliver` afterward.
+  /// Records that the node `from` has asked about earlier attempts at a write, and so may execute a
+  /// retry of it. Returns true if the answer must wait until that is logged; `redeliver` then
+  /// passes the query to the replica again.
   ///
-  /// If the disk hangs or has no space left, a lookup whose record [#mustBeDurable] receives no
-  /// response. Any other is then recorded only in memory, and answered.
+  /// If the disk hangs or is full, a query whose record [#mustBeDurable] receives no answer. Any
+  /// other is recorded only in memory, and answered.
   boolean defers(NodeId from, RetryLookupRequest request, Runnable redeliver) {
     WriteName name = request.name();
     recordRetry(name);
@@ -55,9 +60,10 @@ record RemoteRetryLookups(ReplicaHost host, ReplicaMoveTask.Shared replica) {
     return false;
   }
 
-  /// Returns whether a lookup by `from` must be recorded on disk before it is answered. That is so
-  /// if this node could otherwise forget it, and later execute a delayed attempt together with a
-  /// write quorum of nodes that all missed the retry.
+  /// Returns whether this node must durably record that `from` has asked about a write's earlier
+  /// attempts, before it answers. `from` may go on to execute a retry of that write. The record
+  /// must be durable if this node could otherwise forget that, and then execute a delayed attempt
+  /// with a write quorum of nodes that all missed the retry.
   private boolean mustBeDurable(NodeId from) {
     LeaderlessCapabilities terms = replica.paxos().terms();
     return endsConfinement(from)
@@ -65,8 +71,9 @@ record RemoteRetryLookups(ReplicaHost host, ReplicaMoveTask.Shared replica) {
         || terms.table().quorums().write() < terms.majority();
   }
 
-  /// Stops waiting for the log record of a lookup, if it is still not applied: records the lookup
-  /// in memory, and lets it be answered.
+  /// Called when another node's query for a write's earlier attempts has waited too long for its
+  /// log record. Unless that record has been applied meanwhile, records the query in memory
+  /// instead, and runs `redeliver` so that it is answered.
   private void stopWaiting(Map<Long, UsedWriteNumbers> page, Runnable redeliver) {
     ClientSequences sequences = replica.machine().sequences();
     if (sequences.recordOf(page) != null) {
@@ -102,8 +109,9 @@ record RemoteRetryLookups(ReplicaHost host, ReplicaMoveTask.Shared replica) {
         : nodes;
   }
 
-  /// Tells `nodes` which nodes have looked up a write, and so may execute it. The recipients are in
-  /// this site, and may have missed the lookup. This is sent before the response to the lookup.
+  /// Sends `nodes` the list of nodes that have asked this one about earlier attempts at a write,
+  /// and so may execute a retry of it. The recipients are in this site, and may have missed those
+  /// queries. This message is sent before the query is answered.
   private void share(WriteName name, List<NodeId> nodes) {
     var page = ClientSequences.lookup(name, requesters(name), true, host.wallMillis());
     for (NodeId node : nodes) {

@@ -69,7 +69,9 @@ final class ReplicaChangeFeed implements FeedProgress, ChangeRetention.Log {
     retention.setRetentionMillis(table.changesMillis());
   }
 
-  /// Enters a new epoch, which may complete the move or rebuild that the feed waits for.
+  /// Switches to a new descriptor of the partition, and checks whether the feed's retention period
+  /// must be logged. A new replica starts its feed only once the descriptor shows that its move or
+  /// rebuild is complete.
   void reconfigure(PartitionDescriptor next) {
     descriptor = next;
     retention.check();

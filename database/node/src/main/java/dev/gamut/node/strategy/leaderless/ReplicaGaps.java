@@ -12,10 +12,11 @@ import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 
-/// Reports in a receipt which earlier writes this replica lacks ([SessionGaps]). A session token
-/// normally implies all writes up to the last one that it lists. The session cannot have seen
-/// these, so it need not wait for them later. This is done only while a node is unreachable,
-/// because anti-entropy otherwise soon delivers them.
+/// Lists in a receipt the writes that this replica has missed although it has later ones from the
+/// same origin ([SessionGaps]). A session token normally stands for all writes up to the last one
+/// that it lists, so the session's later reads would wait for the missed writes, which it has never
+/// seen. The list is added only while a node is unreachable, because anti-entropy otherwise soon
+/// delivers them.
 record ReplicaGaps(
     ReplicaHost host, PartitionDescriptor partition, LeaderlessStateMachine machine) {
   /// Returns whether the receipt of a call can list the earlier writes that this replica lacks, so
@@ -27,8 +28,9 @@ record ReplicaGaps(
         && SessionNeed.causalPast(session) != null;
   }
 
-  /// Returns a session mark with its gaps attached: the writes below the mark that neither this
-  /// replica nor the item that was read has.
+  /// Adds to the session mark of a read the earlier writes that the session cannot have seen here:
+  /// those below the mark that neither this replica nor the item `read` has. The session then need
+  /// not wait for them later.
   SessionMark addTo(SessionMark mark, Item read) {
     if (machine.hasUnlistedDots()) {
       return mark;

@@ -70,8 +70,9 @@ final class ReplicaMoveTask {
 
   private static final int REQUEST = 0;
 
-  /// The message type of a page of acceptor states. Type 1 is reserved: it denotes such a page
-  /// without the acceptor's floor.
+  /// The message type of a page of Paxos acceptor states that is sent to a joining or rebuilding
+  /// replica. Type 1 must not be reused: it denotes such a page without the acceptor's floor, its
+  /// promise for all keys at once.
   private static final int PAGE = 4;
 
   private final ReplicaHost host;
@@ -125,9 +126,11 @@ final class ReplicaMoveTask {
     replica.core().antiEntropy().limitFloor(this::reportableFloor);
   }
 
-  /// Returns the clock floor (a lower bound of its future timestamps) that a handoff node may
-  /// report to the replicas. It lags behind `floor` until the node's conflict log has reached a
-  /// replica. This call also advances that transfer.
+  /// Returns the lower bound on its future timestamps that a handoff node may report to the
+  /// replicas, given the actual bound `floor`. Replicas use that report to decide which tombstones
+  /// to discard. The result therefore lags behind `floor` until the node's log of conflicts has
+  /// reached a replica, which needs those tombstones to interpret it. This call also advances that
+  /// transfer.
   private HybridTime reportableFloor(HybridTime floor) {
     boolean isExempt = ownMove() != null || !host.clusterVersion().isAtLeast(ClusterVersion.V0_6);
     return isExempt
@@ -300,11 +303,12 @@ final class ReplicaMoveTask {
     }
   }
 
-  /// Reads a page of acceptor states, after applying all current log entries.
+  /// Reads a page of Paxos acceptor states for another replica, after applying all current log
+  /// entries.
   ///
-  /// The requester relies on the page's frontier to list every write that this replica has. While
-  /// the replica is catching up, it can store writes that its frontier does not list yet. It then
-  /// does not respond, and the requester retries.
+  /// The page includes this replica's frontier, which the requester takes as the list of all writes
+  /// that this replica has. While this replica is catching up, it can have writes that its frontier
+  /// does not list yet. `answer` is then not called, and the requester retries.
   private void readPage(long id, Bytes from, Consumer<AcceptorStateReader.Page> answer) {
     replica
         .log()

@@ -18,8 +18,9 @@ import java.util.List;
 /// retried write.
 record RetryLookupQuorums(
     ReplicaHost host, LeaderlessCapabilities terms, MergeRules rules, QuorumRounds rounds) {
-  /// Returns how many replicas must store a conditional write that an earlier attempt has applied,
-  /// before its retry is acknowledged.
+  /// Returns how many replicas must have a conditional write before its retry is acknowledged, if
+  /// an earlier attempt has applied it. That is at least a majority, and more if the table's
+  /// quorums require it and that many replicas are reachable.
   ///
   /// @param isReplaced whether a migration has replaced the table, in which case one replica
   ///   suffices
@@ -28,10 +29,11 @@ record RetryLookupQuorums(
     return isReplaced ? 1 : rounds.reaches(copies) ? copies : terms.majority();
   }
 
-  /// Returns the rule for rejecting a write that this replica has no record of, if its lookup is
-  /// inconclusive.
+  /// Returns what to do with a retried write that this replica has no record of, if the other nodes
+  /// can neither find nor rule out an earlier attempt. The write is always rejected while a node is
+  /// unreachable. Otherwise it is rejected if the search times out, unless it needs Paxos.
   ///
-  /// Any lookup can turn out to need an unreachable node, when another replica does not remember as
+  /// Any search can turn out to need an unreachable node, if another replica does not remember as
   /// far back as the first attempt, as after a restart or move. It can also time out although all
   /// nodes are reachable, because a damaged replica does not respond.
   RetryLookupTimeLimit.Rejection rejection(NodeCall call) {

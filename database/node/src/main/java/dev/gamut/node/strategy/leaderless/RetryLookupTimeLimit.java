@@ -5,31 +5,36 @@ import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.wire.Envelope;
 
-/// Determines how long a replica looks for the other attempts of a write.
+/// The time limit for a lookup, in which a replica asks other nodes whether they have executed
+/// another attempt at a write, and what happens when it is reached.
 ///
-/// A lookup that is unlikely to complete ends early, and the attempt that caused it is rejected. A
-/// client whose attempts were all rejected can send the write as a new one, which needs no lookup.
+/// A lookup that is unlikely to complete ends early, and its attempt is rejected. A client whose
+/// attempts were all rejected can send the write as a new one, which needs no lookup. It then sends
+/// no retry until that new attempt has certainly ended.
 ///
-/// The lookup ends after about 500 ms if its write is a first attempt that was delayed in transit,
-/// or if it needs an unreachable node. For any other unconditional write that this replica has no
-/// record of, it ends after about 2 seconds, because a damaged replica never responds although its
-/// node is reachable. A client that has sent the write as a new one does not retry it until that
-/// attempt has certainly ended.
+/// The limit is about 500 ms if the write is a first attempt that was delayed in transit, or if the
+/// lookup needs an unreachable node. For any other unconditional write that this replica has no
+/// record of, it is about 2 seconds, because a damaged replica never responds although its node is
+/// reachable.
 record RetryLookupTimeLimit(long untilNanos, Rejection rejection) {
   /// The time limit for the lookup of a write that was delayed in transit. It is short because the
   /// client knows whether it has sent another attempt, so rejecting the write is faster than
   /// waiting for a slow replica or site.
   private static final long DELAYED_LOOKUP_NANOS = 500_000_000;
 
-  /// The time limit of an ordinary lookup whose write can be rejected.
+  /// How long a replica normally asks other nodes about a write's other attempts, before it rejects
+  /// the write.
   ///
-  /// If a delayed write has less than this left until its deadline, its lookup may use most of that
-  /// time, instead of only `DELAYED_LOOKUP_NANOS`. Otherwise a distant client might never succeed,
-  /// because all its attempts are delayed, and the replicas may never respond that quickly.
+  /// A write that was delayed in transit usually gets only `DELAYED_LOOKUP_NANOS`. But if its
+  /// deadline is nearer than this value, it may use most of its remaining time. Otherwise a distant
+  /// client might never succeed, because all its attempts are delayed, and the replicas may never
+  /// respond within the shorter limit.
   private static final long LONG_LOOKUP_NANOS = 2_000_000_000L;
 
-  /// The time before the deadline that a long lookup leaves for the client to send one more
-  /// attempt, which may arrive without delay.
+  /// The time that is reserved before a write's deadline when the search for its other attempts may
+  /// use the rest (see `LONG_LOOKUP_NANOS`). If the search fails, the write is rejected, and this
+  /// leaves the client time to send it once more. That helps if the search was needed only because
+  /// this attempt was delayed in transit: the next one may arrive promptly, and need no search.
   private static final long LAST_ATTEMPT_NANOS = 300_000_000;
 
   /// Specifies when a write is rejected if its lookup can neither find nor rule out an earlier

@@ -47,17 +47,19 @@ public final class RetryNotices {
   private int pendingRecords;
 
   private static final class Outgoing {
-    /// A random ID for the notices that this replica sends in this process and epoch, so that a
-    /// peer does not confuse their numbers with those of earlier ones.
+    /// A random ID for the sequence of notices about retried writes that this replica sends to one
+    /// peer. The notices' numbering restarts in each process and epoch, and the ID keeps the peer
+    /// from confusing it with an earlier one.
     final long stream;
 
     long sent;
     boolean hasMore;
     long requestDueNanos = Long.MIN_VALUE;
 
-    /// The earliest time at which unacknowledged notices of retries are sent again ahead of a
-    /// response. Requests have a separate time, because they are sent even while the peer is
-    /// disconnected, so the notices that precede them may all have been lost.
+    /// The earliest time at which this replica resends its unacknowledged notices of retried writes
+    /// ahead of a response to the peer. `requestDueNanos` is the same for requests. The two are
+    /// separate because requests are sent even while the peer is disconnected, so the notices ahead
+    /// of them may all have been lost.
     long responseDueNanos = Long.MIN_VALUE;
 
     Outgoing(long stream) {
@@ -69,13 +71,13 @@ public final class RetryNotices {
     }
   }
 
-  /// How far this replica has received one peer's notices of retried writes. The peer numbers the
-  /// changes that it reports consecutively.
+  /// How far this replica has received one peer's notices of retried writes. Each notice covers a
+  /// range of the peer's consecutively numbered changes to the clients' write numbers.
   ///
   /// @param stream identifies the peer's numbering, which restarts in each process and epoch
   /// @param received the change number up to which no notice is missing
-  /// @param complete the highest change number that ended such a notice when the peer had no
-  ///   further changes to send
+  /// @param complete the highest change number up to which no notice is missing, and after which
+  ///   the peer had no further changes to send
   private record Incoming(long stream, long received, long complete) {}
 
   RetryNotices(ReplicaHost host, ReplicaMoveTask.Shared replica) {
@@ -84,9 +86,10 @@ public final class RetryNotices {
     this.sequences = replica.machine().sequences();
   }
 
-  /// Reads the channel byte at the start of a peer's message. If the message is wrapped in a header
-  /// that requires earlier notices of retries, skips that header and returns the plain protocol
-  /// channel.
+  /// Reads the header of a message between leaderless replicas, and returns its channel, the byte
+  /// that identifies the receiving component. A protocol message can be wrapped in a further header
+  /// that names the notices of retried writes that must precede it. That header is skipped, and the
+  /// channel of the wrapped message is returned.
   public static int readChannel(ByteReader in) throws MalformedException {
     int channel = in.u8();
     if (channel != LeaderlessReplica.NOTICES || in.u8() != MESSAGE) {
@@ -132,8 +135,9 @@ public final class RetryNotices {
         node, out -> LeaderlessCodec.write(peer.header(out, MESSAGE).varint(required), message));
   }
 
-  /// Sends a node the next notices of retried writes that it has not acknowledged, and returns how
-  /// many clients they list.
+  /// Sends a node the next notices that it has not acknowledged. A notice lists the write numbers
+  /// of clients whose retried writes this replica has applied. Returns how many clients the notices
+  /// list.
   private int sendNotices(NodeId node, Outgoing peer, long acknowledged) {
     int clients = sendNotice(node, peer, acknowledged);
     for (int i = 1; i < NOTICES_PER_MESSAGE_MAX && peer.hasMore; i++) {

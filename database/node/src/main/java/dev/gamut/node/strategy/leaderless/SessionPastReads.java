@@ -64,11 +64,12 @@ record SessionPastReads(
     REQUIRED
   }
 
-  /// A write together with the values of its key that its session has seen, which were read from
-  /// other nodes. If it is an add-wins put that may be a retry, it replaces only those values, and
-  /// merely hides other recent ones.
+  /// A session's write, together with the earlier writes of its key that it must replace, which
+  /// were read from other nodes. If it is a put to an add-wins table and may be a retry, it
+  /// replaces only those. It merely hides any other recent values.
   ///
-  /// @param past the key's writes up to the session's timestamp, which include all that it has seen
+  /// @param past the key's writes up to the session's timestamp, which include all that the session
+  ///   has seen
   record PutWithPast(NodeCall call, Frontier past) implements DelegatingCall {}
 
   /// Starts to copy the key's item from other nodes if this replica may lack writes that the call's
@@ -130,10 +131,10 @@ record SessionPastReads(
     }
   }
 
-  /// Returns whether a session has seen only writes that this handoff node coordinated, so that
-  /// this node's clock is already past all their timestamps. The session's mark can show that only
-  /// on a table with sloppy quorums that has replaced no other table, because other marks may omit
-  /// writes.
+  /// Returns whether this handoff node coordinated every write that a session has seen, so that its
+  /// clock is already past all their timestamps. The session's mark proves that only if it lists
+  /// every such write. It does so only in a table with sloppy quorums that has not replaced another
+  /// in a migration.
   private boolean hasSeenOnlyOwnHints(@Nullable SessionMark mark, PartitionDescriptor partition) {
     long origin = partition.originOf(host.self());
     return mark != null
@@ -277,12 +278,13 @@ record SessionPastReads(
                   .anyMatch(node -> hasAssigned(node, last) && !missing.contains(node)));
     }
 
-    /// Returns whether finding a write's dot in an item's causal context proves that the values
-    /// which that write replaced are gone from the item. That holds under last-writer-wins and for
-    /// counters. Under the other conflict policies, a session's write removes some values through a
-    /// separate marker in the item ([Marker.SessionPast]). A client can supply a context with the
-    /// write's dot to a replica that lacks the marker, whose item then has both the dot and those
-    /// values.
+    /// Returns whether, in this table, an item whose causal context has a write's dot is certain to
+    /// reflect that write, so that the values which it replaced are gone.
+    ///
+    /// That holds under last-writer-wins and for counters. Under the other conflict policies, a
+    /// session's write removes some values through a separate marker in the item
+    /// ([Marker.SessionPast]). A client can supply a context with the write's dot to a replica that
+    /// lacks the marker, whose item then has both the dot and those values.
     private boolean contextProvesWrites() {
       return switch (machine.rules().conflict()) {
         case LAST_WRITER_WINS, COUNTER -> true;
@@ -294,11 +296,13 @@ record SessionPastReads(
       return partition.originOf(node) == ReplicaOrigins.owner(dot.origin());
     }
 
-    /// Returns whether to treat a write that the session has seen as permanently lost, because no
-    /// node has reported it and its coordinator has been removed or may have lost data. The write
-    /// may exist after all, because nodes do not report the dots that follow a gap. If the
-    /// coordinator is still a replica, this therefore returns true only for a call that is rejected
-    /// without the write (`Need.REQUIRED`), and so can be retried.
+    /// Returns whether to stop looking for a write that the session has seen, and treat it as
+    /// permanently lost. That requires that no node has reported it, and that the replica that
+    /// coordinated it has been removed or may have lost data.
+    ///
+    /// The write may exist after all, because nodes do not report the dots that follow a gap. If
+    /// its coordinator is still a replica, this therefore returns true only for a call that is then
+    /// rejected (`Need.REQUIRED`), and so can be retried.
     private boolean isLost(Dot last) {
       long origin = last.origin();
       boolean mayBeReverted =

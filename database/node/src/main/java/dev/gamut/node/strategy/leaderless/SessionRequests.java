@@ -103,9 +103,9 @@ record SessionRequests(
             || write.condition() instanceof Condition.Seen);
   }
 
-  /// Returns the dots of the writes that the call's session has seen, and that this write therefore
-  /// replaces, even on a replica that receives them after it. Empty for a counter reset, which can
-  /// remove only totals whose values it knows.
+  /// Returns the dots of the writes that a session's write must replace because the session has
+  /// seen them. They are replaced even on a replica that receives them after this write. Empty for
+  /// a counter reset, which can remove only totals whose values it knows.
   static Frontier past(NodeCall call, ConflictPolicy policy) {
     if (call instanceof SessionPastReads.PutWithPast put) {
       return put.past();

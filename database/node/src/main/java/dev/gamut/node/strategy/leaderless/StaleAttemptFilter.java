@@ -37,9 +37,10 @@ record StaleAttemptFilter(
     ReplicaMoveTask.Shared replica,
     RemoteRetryLookups lookups,
     PartitionPolls polls) {
-  /// Before the first attempt of a delete runs, its replica asks other nodes whether they have
-  /// executed a retry. This is the minimum time for which such a node then reports the delete as in
-  /// progress to lookups, so that no retry runs concurrently.
+  /// The minimum time for which another node's answer stays valid, when a replica asks before the
+  /// first attempt of a delete whether that node has executed a retry of it. For that long, the
+  /// node reports the delete as in progress to anyone who searches for its attempts, so that no
+  /// retry runs concurrently.
   private static final long VALID_NANOS_MIN = 1_000_000_000L;
 
   /// Starts to ask other nodes whether they have executed another attempt of a write, and then
@@ -95,9 +96,9 @@ record StaleAttemptFilter(
         : write.carriedValue() != null && rules.conflict() != ConflictPolicy.SIBLINGS;
   }
 
-  /// Returns whether an attempt may have skipped all or part of the lookup of other attempts,
-  /// because its sender states that it is the first, or that all attempts went to this replica or
-  /// site. A delay in transit can make that statement false.
+  /// Returns whether an attempt at a write relies on its sender's statement that it is the first,
+  /// or that all attempts went to this replica or site. Such an attempt is not checked for
+  /// duplicates with all nodes, although a delay in transit can have made the statement false.
   private boolean reliesOnItsClaim(NodeCall call, WriteName name) {
     return !FirstAttemptCheck.mayBeRetry(call)
         || (call.request().envelope().attempts().isOfSite()
@@ -164,9 +165,10 @@ record StaleAttemptFilter(
       }
     }
 
-    /// Returns whether the write is the first attempt of a last-writer-wins delete. Such a delete
-    /// is unsafe to run late: it removes every value written before it runs, and it has made no
-    /// lookup that would keep other nodes from running a retry.
+    /// Returns whether the write is the first attempt of a delete in a last-writer-wins table.
+    /// Running it after a retry would be unsafe, because it removes every value that was written in
+    /// between. And unlike a retry, it has not searched for other attempts, which would have kept
+    /// other nodes from running one.
     private boolean isFirstDelete() {
       return deletesByTime(call) && !FirstAttemptCheck.mayBeRetry(call);
     }

@@ -69,7 +69,8 @@ final class TombstoneCleanup {
 
   /// Removes the collectable tombstones of some keys.
   interface Collector {
-    /// @param done called once they are removed
+    /// Removes from the items of these keys the tombstones whose dots are in `collectable`, and
+    /// then calls `done`.
     void collect(List<Bytes> encodedKeys, Frontier collectable, Runnable done);
   }
 
@@ -94,8 +95,9 @@ final class TombstoneCleanup {
     collectable = dots;
   }
 
-  /// Registers dots that may be tombstones which the dot log does not list, so that a later scan of
-  /// all items finds them. Their writes must already be in the store.
+  /// Schedules a scan of all items for any tombstones with these dots. It is needed for dots that
+  /// the dot log does not list, because their keys are unknown. Their writes must already be in the
+  /// store.
   void addUntracked(Frontier dots) {
     dots.forEach(this::addUntracked);
   }

@@ -49,7 +49,9 @@ final class TombstoneCollector {
   /// applied yet.
   private int pendingRecords;
 
-  /// @param recordBytesMax the approximate size limit of a record, which is that of a transfer page
+  /// Creates the garbage collector of one replica.
+  ///
+  /// @param recordBytesMax the approximate size limit of a log record that removes tombstones
   TombstoneCollector(
       ReplicaHost host,
       PartitionDescriptor descriptor,
@@ -98,9 +100,10 @@ final class TombstoneCollector {
     }
   }
 
-  /// Reacts to an applied log record. After one that removed tombstones, logs the next batch. After
-  /// one that merged a peer's items without listing their dots, registers their tombstones for a
-  /// scan of all items.
+  /// Continues garbage collection after a log record was applied. If the record removed a batch of
+  /// tombstones, logs the next batch. If it stored items from a peer without adding their dots to
+  /// the dot log, registers their tombstones for a scan of all items, because nothing else would
+  /// find them.
   void applied(LeaderlessLogRecord record) {
     if (record instanceof LeaderlessLogRecord.Collect) {
       pendingRecords--;
@@ -169,9 +172,11 @@ final class TombstoneCollector {
     }
   }
 
-  /// Runs item maintenance and the tombstone sweep, and enforces the size limit of the dot log.
+  /// Performs the periodic work on a leaderless replica's items: builds indexes, removes expired
+  /// values, enforces the size limit of the dot log, and scans for tombstones that the dot log does
+  /// not list.
   ///
-  /// @param expires whether to remove expired values
+  /// @param expires whether to remove expired values and expired change feed records
   void runMaintenance(boolean expires) {
     isExpiring = expires;
     if (items == null) {

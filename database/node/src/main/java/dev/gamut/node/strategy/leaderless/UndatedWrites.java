@@ -146,12 +146,13 @@ record UndatedWrites(
       done.accept(new Finding(isRetry, isComplete ? List.of() : unanswered));
     }
 
-    /// Returns whether this is a handoff node that cannot tell whether a write is a retry, because
-    /// no replica has responded, or has ever sent it the clients' write numbers.
+    /// Returns whether this node is a handoff node that cannot tell whether a write is a retry: no
+    /// replica has responded to its query, and none has ever sent it the write numbers that clients
+    /// have used.
     ///
-    /// This applies only to a handoff node that started after a migration or in a later epoch. The
-    /// replicas did not retain the markers of earlier writes for it, so only they can recognize
-    /// those writes.
+    /// This applies only after a migration, or once the partition's nodes have changed. The handoff
+    /// node may then be newer than the first attempt, and the replicas may have discarded the
+    /// markers that would remove a duplicate, so only they can recognize the write.
     private boolean missesEarlierWrites() {
       PartitionDescriptor partition = terms.descriptor();
       return partition.peers().fallbacks().contains(terms.self())

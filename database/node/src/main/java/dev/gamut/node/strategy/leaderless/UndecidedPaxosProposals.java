@@ -30,9 +30,11 @@ final class UndecidedPaxosProposals {
   private final Loop.Timer limit;
   private boolean isDone;
 
-  /// @param untilNanos when `then` runs at the latest: nothing is decided without a majority, and
-  ///   the items are still worth reading
-  /// @param then receives whether all rounds were completed
+  /// Prepares to complete the undecided Paxos proposals of this replica's acceptor.
+  ///
+  /// @param untilNanos when `then` runs at the latest. Without a majority no proposal can be
+  ///   completed, but the backup can still read the items
+  /// @param then receives whether all proposals were completed
   UndecidedPaxosProposals(
       ReplicaHost host,
       AcceptorStateReader reader,

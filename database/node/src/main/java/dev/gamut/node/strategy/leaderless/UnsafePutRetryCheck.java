@@ -36,8 +36,9 @@ record UnsafePutRetryCheck(
   /// the transit time that the attempt's age omits.
   private static final long MARGIN_MILLIS = 2_000;
 
-  /// A frontier for detecting markers that were written by a session whose token had overflowed.
-  /// Such a marker replaces all writes up to a timestamp, and so always intersects this frontier.
+  /// A set of dots that is used to recognize one kind of write: that of a session whose token has
+  /// exceeded its size limit. Such a write cannot list the dots that it replaces, so it replaces
+  /// all writes up to a timestamp. Any set that encodes this intersects this one.
   private static final Frontier OVERFLOW = Marker.SessionPast.until(new HybridTime(1));
 
   /// Starts to check whether a possibly retried put could restore a replaced value, and then
@@ -115,10 +116,12 @@ record UnsafePutRetryCheck(
       this.unanswered = coordinators(call);
     }
 
-    /// Starts to ask the other nodes for the key's item, to see whether an earlier attempt at this
-    /// put was applied and then replaced. The put proceeds immediately if the local item rules that
-    /// out, and all nodes that may have coordinated an attempt are reachable. Otherwise the
-    /// replacing write may have reached only another node so far.
+    /// Starts to check whether an earlier attempt at this put was applied and then overwritten, in
+    /// which case executing the put would restore a replaced value.
+    ///
+    /// The put proceeds immediately if this replica's item (`local`) rules that out, and all nodes
+    /// that may have coordinated an attempt are reachable. Otherwise the other nodes are asked for
+    /// their items, because the overwriting write may have reached only one of them so far.
     void start(Item local) {
       boolean needsPoll = unanswered.stream().anyMatch(host::isUnreachable) || mayRestore(local);
       if (!needsPoll || !polls.start(call, shared.paxos().terms().descriptor(), false, this)) {

@@ -46,8 +46,8 @@ final class WriteNumberExchange {
   private final ClientSequences sequences;
   private final Map<NodeId, Peer> peers = new TreeMap<>();
 
-  /// The number of the last change to the clients' write numbers that this node must deliver before
-  /// it leaves the partition; -1 while it still applies writes.
+  /// While this node leaves the partition, the sequence number of the last change to the clients'
+  /// write numbers that it must first deliver to its peers; -1 until that handover has started.
   private long lastOwnChange = -1;
 
   private static final class Peer {
@@ -63,8 +63,9 @@ final class WriteNumberExchange {
     long dueNanos = Long.MIN_VALUE;
     boolean hasMore;
 
-    /// Whether the peer is a handoff node that must be told when it has all write numbers, even if
-    /// there are none.
+    /// Whether the peer is a handoff node that waits for a confirmation that it has received all
+    /// write numbers that clients have used. It needs one even if there are no such numbers,
+    /// because until then it cannot tell whether a write is a retry.
     final boolean awaitsCompletion;
 
     Peer(boolean awaitsCompletion) {
@@ -159,8 +160,10 @@ final class WriteNumberExchange {
         node, out -> UsedWriteNumbers.write(page, out.u8(replica.channel()).u8(PAGE).varint(id)));
   }
 
-  /// Sends a protocol message to a node. If the node may not know of a retry that this replica has
-  /// applied, the message goes through [RetryNotices], which reports the retry first.
+  /// Sends a protocol message to a node. If the node may not know of a retried write that this
+  /// replica has applied, the message goes through [RetryNotices], which reports that write first.
+  /// Otherwise the node could receive a later write, and then let a delayed attempt of the retried
+  /// one overwrite it.
   void sendAfterRetries(NodeId node, LeaderlessMessage message) {
     long lastRetry = sequences.lastRetry();
     Peer peer = lastRetry > 0 ? peers.get(node) : null;

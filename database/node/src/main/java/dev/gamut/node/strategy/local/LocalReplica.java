@@ -66,6 +66,8 @@ public final class LocalReplica implements Replica {
   private long firstIndex;
   private boolean closed;
 
+  /// Creates the replica of a `local` table from its recovered state.
+  ///
   /// @param recovered the journal's entries after the applied position
   /// @param startRaft replaces this replica with a Raft replica, so that the partition can move to
   ///   another node

@@ -77,6 +77,8 @@ public final class LockReplica extends WrappedReplica {
   private long timerNanos = Long.MAX_VALUE;
   private boolean isClosed;
 
+  /// Wraps a consensus replica so that it serves distributed locks.
+  ///
   /// @param log the consensus replica that orders changes and confirms reads
   /// @param leadingTerm returns its term while it is the leader, and otherwise 0
   public LockReplica(

@@ -34,6 +34,8 @@ final class LockTable {
     void removed(LockClaimState claim);
   }
 
+  /// Creates a table without any locks.
+  ///
   /// @param tokensFrom added to the index of the entry that grants a lock to form its fencing
   ///   token: see [dev.gamut.model.lock.LocksTable#tokensFrom]
   LockTable(Changes changes, long tokensFrom) {

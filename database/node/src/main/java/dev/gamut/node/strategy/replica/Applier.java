@@ -125,9 +125,9 @@ public final class Applier {
     return checkpoints.flushed(store.flushedSequence());
   }
 
-  /// Returns the last position at or below `index` up to which the log may be truncated, or null if
-  /// there is none. Only a sample of the applied positions is retained, so the result may be lower
-  /// than `index`.
+  /// Returns the latest log position, at or below `index`, whose changes the store has flushed, so
+  /// that the log may be truncated up to it. Returns null if there is none. Only a sample of the
+  /// applied positions is retained, so the result may be lower than necessary.
   @Nullable
   public AppliedPosition truncate(long index) {
     long limit = Defect.COMPACT_UNFLUSHED.isPlanted() ? position.index() : flushed().index();
@@ -297,7 +297,7 @@ public final class Applier {
 
     private record Checkpoint(long sequence, AppliedPosition position) {}
 
-    /// @param start a position that the store has flushed
+    /// Starts to sample applied log positions after `start`, which the store must have flushed.
     Checkpoints(AppliedPosition start) {
       newest = start;
       flushed = start;

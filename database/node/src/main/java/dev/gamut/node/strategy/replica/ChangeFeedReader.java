@@ -75,7 +75,8 @@ public final class ChangeFeedReader {
       return Frontier.EMPTY;
     }
 
-    /// Returns the progress of a partition that has a single log.
+    /// Returns the progress of a change feed whose replicas all share one log. It consists only of
+    /// the last applied log index, which `index` supplies.
     static FeedProgress ofLog(LongSupplier index) {
       return index::getAsLong;
     }

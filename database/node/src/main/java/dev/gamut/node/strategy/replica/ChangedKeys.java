@@ -128,12 +128,13 @@ public final class ChangedKeys {
         });
   }
 
-  /// Returns the position from which an incremental backup resumes reading changes.
+  /// Returns the log position from which an incremental backup resumes reading changed keys. It can
+  /// be earlier than the requested one.
   ///
-  /// The backup's position identifies an earlier change (its witness), which the replica checks to
-  /// detect a rollback of its disk. A rollback to exactly that change goes undetected, and may have
-  /// put new changes between it and the requested position. Reading therefore resumes right after
-  /// the witness.
+  /// Besides its position, the backup remembers an earlier change (the witness). If the replica has
+  /// a different change there, its disk was rolled back. A rollback to exactly that change goes
+  /// undetected, and may have put new changes between it and the requested position. Reading
+  /// therefore resumes right after the witness.
   private PartitionPosition afterWitness(TrackedPosition requested) {
     PartitionPosition position = requested.position();
     long verified = Math.max(requested.witnessIndex(), from.getAsLong());

@@ -5,20 +5,21 @@ import dev.gamut.base.Frontier;
 import dev.gamut.base.MalformedException;
 import dev.gamut.model.PartitionPosition;
 
-/// Protects a change feed consumer of a leaderless or multi-leader table when it fails over to
-/// another replica. The floor is an upper bound on the writes that the consumer has received. Until
-/// the new replica has applied all of these, its feed can contain older values than the consumer
-/// has already seen. Immutable.
+/// An upper bound (the floor) on the writes that a change feed consumer has received. It protects a
+/// consumer of a leaderless or multi-leader table that switches to another replica. Until the new
+/// replica has applied all these writes, its feed can contain older values than the consumer has
+/// already seen. Immutable.
 ///
-/// The floor is encoded as extra dots in the frontier of a feed position, after a gap, where
-/// release 0.5.0 ignores them: each origin's last dot is one above the floor, and origin 0 has the
-/// time of the failover.
+/// For changes within the floor, the new replica therefore sends each key's current state instead.
+/// If it lacks writes of the floor, that state may be outdated too, so it first writes a marker
+/// that makes every replica deliver the key again.
 ///
-/// Below the floor, the new replica sends each key's current state. If it lacks writes of the
-/// floor, it first writes a marker that makes every replica repeat the key.
+/// The floor is part of the consumer's position. It is encoded as extra dots in the position's
+/// frontier, after a gap, where release 0.5.0 ignores them: each origin's last dot is one above the
+/// floor, and origin 0 has the time of the switch.
 ///
 /// @param dots for each origin, all dots up to the highest that the consumer may have received
-/// @param failoverMillis when the reader last changed replicas; 0 once the floor has been reached
+/// @param failoverMillis when the consumer last changed replicas; 0 once it has read past the floor
 public record FeedFloor(Frontier dots, long failoverMillis) {
   static final FeedFloor NONE = new FeedFloor(Frontier.EMPTY, 0);
 

@@ -26,8 +26,11 @@ final class FeedPositionSearch {
   /// change; null if none has been found.
   private @Nullable Long best;
 
+  /// Prepares a search for the position at which a consumer resumes in this replica's feed.
+  ///
   /// @param known the writes that the consumer has seen
-  /// @param found receives the index before the change, or null if there is none
+  /// @param found receives the log index after which the consumer can resume, or null if there is
+  ///   none
   FeedPositionSearch(Store store, ChangeFeed feed, Frontier known, Consumer<@Nullable Long> found) {
     this.store = store;
     this.feed = feed;

@@ -14,13 +14,14 @@ import java.util.Map;
 /// acknowledging a write or discarding tombstones, so that a simulation can check their
 /// preconditions. A server has no observer.
 public interface IrreversibleStepObserver {
-  /// The state of a leaderless replica or handoff node, all of which is durable in its log.
+  /// What a leaderless replica or handoff node has durably applied, as reported to the simulator.
   ///
+  /// @param seen the writes that it has applied
   /// @param unlisted the highest dot of each origin that is applied but may be missing from `seen`
-  /// @param lockedFor the last cutover attempt that locked it, as a replica of the migrated table;
-  ///   0 for none
-  /// @param openedFor the last cutover attempt that opened it, as a replica of the target table; 0
-  ///   for none
+  /// @param lockedFor if its table is the source of a migration, the last cutover attempt that has
+  ///   locked it; 0 for none
+  /// @param openedFor if its table is the target of a migration, the last cutover attempt that has
+  ///   marked it as complete; 0 for none
   record LeaderlessProgress(Frontier seen, Frontier unlisted, long lockedFor, long openedFor) {}
 
   /// One key of one Paxos acceptor.
@@ -59,8 +60,8 @@ public interface IrreversibleStepObserver {
   /// data of the other replicas.
   void joining(PartitionDescriptor partition, Frontier seen);
 
-  /// A leaderless replica that is moving off this node reports to the catalog that the other
-  /// replicas have all of its data.
+  /// Called when a leaderless replica that is moving off this node reports to the catalog that the
+  /// other replicas have all of its data. `seen` has the writes that it has applied.
   void leaving(PartitionDescriptor partition, Frontier seen);
 
   /// A Paxos acceptor is about to send a promise.

@@ -51,6 +51,8 @@ public final class ItemMaintenance {
     void delete(List<EncodedItem> items, Runnable more);
   }
 
+  /// Creates the background work on the items of one replica.
+  ///
   /// @param appliers returns the current applier
   /// @param now returns the time against which deadlines are compared
   public ItemMaintenance(

@@ -26,7 +26,8 @@ public final class KeyListReader {
   private int end;
   private int pending;
 
-  /// @param keys in ascending order
+  /// Prepares to read `keys`, which must be in ascending order, into a page of at most about
+  /// `bytesMax`.
   public KeyListReader(Store store, List<Bytes> keys, int bytesMax, Consumer<Store.Page> answer) {
     this.store = store;
     this.keys = keys;

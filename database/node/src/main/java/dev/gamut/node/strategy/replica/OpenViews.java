@@ -113,6 +113,8 @@ public final class OpenViews {
     }
   }
 
+  /// Creates an empty set of views for one event loop.
+  ///
   /// @param nanos the monotonic clock
   public OpenViews(LongSupplier nanos) {
     this.nanos = nanos;

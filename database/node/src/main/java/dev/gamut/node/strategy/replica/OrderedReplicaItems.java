@@ -23,6 +23,8 @@ public final class OrderedReplicaItems {
   private final @Nullable MigrationSteps migration;
   private final Runnable reportState;
 
+  /// Creates the readers and the background work for the items of one replica.
+  ///
   /// @param appliers returns the current applier
   /// @param writes submits a write to the log
   /// @param isLeader whether this replica can accept writes

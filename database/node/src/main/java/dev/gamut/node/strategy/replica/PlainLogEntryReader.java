@@ -14,6 +14,8 @@ public final class PlainLogEntryReader {
   private final long last;
   private final Consumer<LogEntry> sink;
 
+  /// Prepares to read a replica's log from the journal.
+  ///
   /// @param last the index of the last entry to read
   /// @param sink receives the entries in order
   public PlainLogEntryReader(ReplicaHost host, long last, Consumer<LogEntry> sink) {

@@ -35,14 +35,14 @@ public final class ReplicaErrorResponses {
 
   private ReplicaErrorResponses() {}
 
-  /// Checks a write before it is appended to the log. Returns the response that rejects it, or null
-  /// if it may be appended. An entry that ends a transaction is always accepted, because it
-  /// releases locks.
+  /// Checks a write before the leader appends it to the log. Returns the response that rejects it,
+  /// for example because its client has too many unfinished writes, or null if it may be appended.
+  /// An entry that ends a transaction is always accepted, because it releases locks.
   ///
   /// @param unappliedCount the size of `unapplied`
-  /// @param unapplied the calls that are in the log but not applied
-  /// @param inheritedCount further unapplied entries, from an earlier term or process. Any of them
-  ///   may be a write of the same client.
+  /// @param unapplied the calls that this leader has appended to the log but not applied
+  /// @param inheritedCount the number of further unapplied entries, from an earlier term or
+  ///   process. Their clients are unknown, so each may count against this client's limit
   public static @Nullable Result beforeLog(
       StateMachine machine,
       NodeCall write,

@@ -34,6 +34,8 @@ public final class TransferProgress {
   private long receivedNanos;
   private long reportedNanos;
 
+  /// Creates the progress report for the transfers to one replica.
+  ///
   /// @param clock returns monotonic nanoseconds
   /// @param byteCounter adds received bytes to the node's total
   public TransferProgress(

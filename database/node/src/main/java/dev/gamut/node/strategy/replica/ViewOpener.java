@@ -38,10 +38,10 @@ public final class ViewOpener {
   private final LongSupplier position;
   private final @Nullable ChangeFeed feed;
 
-  /// A random number that identifies this replica instance, and is added to the number that
-  /// identifies each view's data. Views of different instances must not compare as equal, because
-  /// another replica, or this one after a restore of its disk, may have other items at the same log
-  /// position.
+  /// A random number for this run of the replica. Each view reports a number that is equal for
+  /// views with the same items. That number is derived from the view's log position, with this one
+  /// added. The position alone would not do, because another replica, or this one after a restore
+  /// of its disk, may have other items at the same position.
   private final long incarnation;
 
   private long lastId;
@@ -74,7 +74,9 @@ public final class ViewOpener {
         NodeCall call, Operation.SnapshotOperation snapshot, Consumer<List<PartitionId>> view);
   }
 
-  /// @param position returns the last log entry that is in the store
+  /// Creates the component that opens views of one replica's items.
+  ///
+  /// @param position returns the index of the last log entry whose changes are in the store
   ViewOpener(
       ReplicaHost host, ItemExpiry expiry, LongSupplier position, @Nullable ChangeFeed feed) {
     this.feed = feed;

@@ -75,14 +75,16 @@ final class DecisionHold implements ViewOpener.SnapshotBarrier {
   /// transaction. A snapshot of one of them waits for it.
   private final List<Set<PartitionId>> proposed = new ArrayList<>();
 
-  /// One snapshot's request to delay commit decisions until its views are open.
+  /// The state of one snapshot that delays this coordinator's commit decisions until its views are
+  /// open.
   ///
-  /// @param scope the viewed partitions; empty for all
+  /// @param scope the partitions that the snapshot reads; empty for all
+  /// @param expiry ends the delay if the snapshot's client does not
   /// @param homes the coordinators of the transactions that were prepared here at any time during
-  ///   the hold
-  /// @param waiting hold requests that have no response yet
-  /// @param pauseMark the number of writes that had arrived when the snapshot paused writes
-  ///   ([WritePause#start]); [Long#MAX_VALUE] if it does not pause them
+  ///   the delay
+  /// @param waiting the snapshot's requests for this delay that have no response yet
+  /// @param pauseMark the number of writes that had arrived when the snapshot started to delay this
+  ///   partition's writes too ([WritePause#start]); [Long#MAX_VALUE] if it does not delay them
   private record Hold(
       Set<PartitionId> scope,
       Expiry expiry,
@@ -94,13 +96,14 @@ final class DecisionHold implements ViewOpener.SnapshotBarrier {
     }
   }
 
-  /// The timer that resumes commit decisions if the client of the snapshot that delays them fails
-  /// to do so.
+  /// The timer that ends a snapshot's delay of commit decisions, in case the snapshot's client
+  /// fails to end it.
   ///
-  /// The request that opens the snapshot's view extends the timer once: the first request may have
-  /// been a retry with little time left, and the client may have waited for other coordinators
-  /// since. The total delay exceeds [RequestPauseLimit] only if the client's round trips are longer
-  /// than those between nodes.
+  /// The timer starts with the client's first request, which asks for the delay. Its second
+  /// request, which opens the view, extends the timer once, because the first may have been a retry
+  /// with little time left, and the client may have waited for other coordinators since. The total
+  /// delay exceeds [RequestPauseLimit] only if the client's round trips are longer than those
+  /// between nodes.
   private final class Expiry {
     private final long snapshotId;
     private final long startNanos = host.monotonicNanos();
@@ -128,6 +131,8 @@ final class DecisionHold implements ViewOpener.SnapshotBarrier {
 
   private record Decision(Set<PartitionId> partitions, Runnable propose) {}
 
+  /// Creates the component that lets snapshots delay one coordinator's commit decisions.
+  ///
   /// @param unfinished returns the participants that have yet to finish a committed transaction
   DecisionHold(
       ReplicaHost host,

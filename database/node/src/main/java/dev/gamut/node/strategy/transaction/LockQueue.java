@@ -101,6 +101,8 @@ public final class LockQueue {
     }
   }
 
+  /// Creates an empty queue for the requests that wait for one partition's key locks.
+  ///
   /// @param locks null if the partition does not support transactions
   public LockQueue(@Nullable TransactionLocks locks, LongSupplier nowNanos) {
     this.locks = locks;
@@ -305,9 +307,9 @@ public final class LockQueue {
     proceed();
   }
 
-  /// Frees the keys that are reserved for a transaction whose coordinator has abandoned its commit
-  /// attempt. If the transaction is still waiting in the queue, it stays there, because that
-  /// request may come from a retry.
+  /// Frees the keys that the queue has reserved for a transaction, because its coordinator has
+  /// abandoned the commit attempt. Does nothing if the transaction is still waiting for its keys,
+  /// because that waiting request may belong to a retry.
   void release(TransactionId id) {
     Turn turn = turns.get(id);
     if (turn != null && turn.isHeld) {

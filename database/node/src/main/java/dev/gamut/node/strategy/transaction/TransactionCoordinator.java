@@ -124,6 +124,8 @@ public final class TransactionCoordinator {
 
   private record Finishing(Set<PartitionId> remaining, long sentNanos) {}
 
+  /// Creates the transaction coordinator of one replica.
+  ///
   /// @param queue the requests that wait for this partition's locks
   /// @param leadingTerm returns the term while the replica is the leader, and otherwise 0
   /// @param log submits an entry to the partition's log
@@ -341,10 +343,10 @@ public final class TransactionCoordinator {
     return descriptor.id();
   }
 
-  /// Records that a transaction addresses a table that a migration has replaced. Returns true only
-  /// for its first attempt, which is rejected so that the client refreshes its catalog. Later
-  /// attempts proceed, because clients up to 0.5.0, and those that have lost a response, resend the
-  /// same steps until they receive an outcome.
+  /// Returns whether to reject a transaction that addresses a table which a migration has replaced,
+  /// and remembers the transaction. Only its first attempt is rejected, which makes the client
+  /// refresh its catalog. Later attempts proceed, because clients up to release 0.5.0, and those
+  /// that have lost a response, resend the same steps until they receive an outcome.
   boolean markOutdated(TransactionId id) {
     if (outdated.size() > OUTDATED_COUNT_MAX) {
       outdated.removeFirst();
@@ -362,7 +364,8 @@ public final class TransactionCoordinator {
     return deciding.remove(id, transaction);
   }
 
-  /// Sends a transaction's outcome to its participants.
+  /// Tells the participants of a decided transaction to finish it: to apply its writes if it has
+  /// committed, or else to discard them, and to release their locks.
   void settled(TransactionId id, Set<PartitionId> participants, boolean isCommitted) {
     if (isCommitted) {
       finish(id, participants);

@@ -25,6 +25,8 @@ public final class TransactionLockWaiters {
   private record Waiting(
       NodeCall call, Set<TransactionId> blockers, long untilNanos, Runnable then) {}
 
+  /// Creates an empty queue for the reads that wait for one partition's key locks.
+  ///
   /// @param locks null if the partition does not support transactions
   public TransactionLockWaiters(@Nullable TransactionLocks locks) {
     this.locks = locks;

@@ -37,6 +37,8 @@ final class TransactionLogSubmitter {
 
   private record Entry(OperationId operation, Operation request) {}
 
+  /// Creates the component that submits transaction entries to one partition's log.
+  ///
   /// @param leadingTerm returns the term while the replica is the leader, and otherwise 0
   TransactionLogSubmitter(
       ReplicaHost host,

@@ -62,10 +62,11 @@ final class TransactionResults {
     return isRemoved ? Result.Refused.ALTERED : null;
   }
 
-  /// Returns whether a retried transaction has already been decided under another checksum. Release
-  /// 0.5.0 and the current release log a transaction in different formats, so its checksums differ,
-  /// and the retry would look like another transaction with the same operation ID. This can happen
-  /// when a new leader receives the retry before it has applied the decision.
+  /// Returns whether a retried transaction has already been decided, although under an ID that
+  /// differs from `id`. A transaction's ID includes a checksum of its request, which release 0.5.0
+  /// computes differently, so the retry would look like another transaction that reuses the
+  /// operation ID. This can happen when a new leader receives the retry before it has applied the
+  /// decision.
   static boolean isDecidedInOtherFormat(Request request, TransactionId id, RetryMatcher retries) {
     return request.operation() instanceof Operation.OfTransaction(TransactionRequest.Commit commit)
         && IntStream.of(commit.checksum(), commit.asAsked().checksum())

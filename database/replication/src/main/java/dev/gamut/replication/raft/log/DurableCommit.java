@@ -16,7 +16,8 @@ public final class DurableCommit {
     return index;
   }
 
-  /// Records that the write with this sequence number contains a commit index.
+  /// Records that the journal write with this sequence number, which is in flight, contains the
+  /// commit index `commit`. That index counts as durable once the write does.
   public void writing(long sequence, long commit) {
     pending.add(new Write(sequence, commit));
   }
@@ -28,7 +29,9 @@ public final class DurableCommit {
     }
   }
 
-  /// Restarts from an index that is already durable, such as that of a snapshot.
+  /// Sets the durable commit index to `durable`, and disregards the commit indexes in journal
+  /// writes that are still in flight. `durable` must already survive a crash, as the index of an
+  /// installed snapshot does.
   public void reset(long durable) {
     pending.clear();
     index = durable;

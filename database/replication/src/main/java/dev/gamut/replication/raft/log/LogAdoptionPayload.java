@@ -34,7 +34,7 @@ public record LogAdoptionPayload(
     voters = List.copyOf(voters);
   }
 
-  /// Returns the record that a follower has joined the term.
+  /// Returns the log payload which records that a follower has adopted the current leader's log.
   public static LogAdoptionPayload of(NodeId follower, boolean hasLostLog) {
     return new LogAdoptionPayload(follower, hasLostLog, HybridTime.ZERO, List.of());
   }

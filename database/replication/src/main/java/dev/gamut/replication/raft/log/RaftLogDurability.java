@@ -35,7 +35,8 @@ public final class RaftLogDurability {
     return persisted;
   }
 
-  /// Returns the sequence of a new write that makes the log durable up to `lastIndex`.
+  /// Registers a new journal write that will make the log durable up to `lastIndex`, and returns
+  /// the write's sequence number.
   public long next(long lastIndex) {
     if (emitted > persisted) {
       if (emitted - persisted == lastIndexes.length) {
@@ -57,7 +58,9 @@ public final class RaftLogDurability {
     }
   }
 
-  /// Restarts the log after a durable snapshot.
+  /// Marks the log as durable exactly up to `index`, after a snapshot that ends there has replaced
+  /// it. Journal writes that are still in flight belong to the discarded log, so they no longer
+  /// advance the durable index.
   public void reset(long index) {
     durableIndex = index;
     newestLast = index;

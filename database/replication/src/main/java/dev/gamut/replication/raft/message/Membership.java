@@ -61,10 +61,13 @@ public record Membership(List<NodeId> voters, List<NodeId> learners, @Nullable N
     return counted.size() + (isHalfEnough ? 1 : 0) > voters.size() / 2;
   }
 
-  /// Returns the next configuration on the way to giving a node another role. A joint one ends
-  /// before a third voter changes, because the quorums would not intersect otherwise.
+  /// Returns the next membership on the way to giving `node` the role `role`. It can take two
+  /// steps. While one voter replaces another (a joint configuration), a change to a third voter
+  /// must wait, because the quorums would not intersect otherwise. The result then only ends the
+  /// joint configuration.
   ///
-  /// @param replaced the voter that will be removed after this promotion; null for none
+  /// @param replaced the voter that `node` replaces if it is promoted, and that will be removed
+  ///   afterward; null for none
   public Membership toward(NodeId node, MemberRole role, @Nullable NodeId replaced) {
     Membership next = with(node, role);
     if (role != MemberRole.VOTER && !isVoter(node)) {

@@ -93,7 +93,8 @@ public final class Quorum {
     return voters == 1 && isVoter(self);
   }
 
-  /// Returns a node's slot, or -1 if it is not a member.
+  /// Returns a node's slot, which is its position in the arrays and bit sets that have one element
+  /// for each member of the Raft group. Returns -1 if it is not a member.
   public int slotOf(@Nullable NodeId node) {
     for (int i = 0; i < nodes.length; i++) {
       if (nodes[i].equals(node)) {
@@ -164,13 +165,16 @@ public final class Quorum {
     return needsAll;
   }
 
-  /// Returns whether an uncommitted change alters a set of one or two voters, in which a majority
-  /// requires all of them.
+  /// Returns whether an uncommitted membership change replaces a set of one or two voters. Such a
+  /// set needs special handling, because a majority of it means all of its voters.
   public boolean replacesAll() {
     return replacesAll;
   }
 
-  /// Returns the lowest value that any voter of the committed membership has reached.
+  /// Returns the highest value, such as a log index, that every voter of the committed membership
+  /// has reached. That is the membership that an uncommitted change replaces.
+  ///
+  /// @param reached returns the value that the member in a slot has reached
   public long reachedByReplaced(IntToLongFunction reached) {
     long least = Long.MAX_VALUE;
     for (int slot = 0; slot < nodes.length; slot++) {

@@ -67,8 +67,9 @@ public sealed interface RaftEffect {
   /// Replaces the outstanding timer of this kind.
   record SetTimer(RaftTimer timer, long atNanos) implements RaftEffect {}
 
-  /// Reports that a recovering replica again has everything that it may have acknowledged. Only
-  /// once every earlier [Persist] is durable may the node record it as `WHOLE` for the next start.
+  /// Reports that a replica which had lost data again has every entry that it may have
+  /// acknowledged, and so may vote again. The node records that for the next start (as the standing
+  /// `WHOLE`), but only once every earlier [Persist] is durable.
   record CaughtUp() implements RaftEffect {}
 
   record RoleChanged(RaftRole role, long term, @Nullable NodeId leader) implements RaftEffect {}

@@ -44,10 +44,13 @@ public sealed interface RaftEvent {
   /// the journal returned. Empty if the journal has discarded them.
   record EntriesLoaded(long from, List<Entry> entries) implements RaftEvent {}
 
-  /// The answer to [RaftEffect.ReadSnapshotChunk]. `point` is the same for every chunk of a
-  /// snapshot, `data` may be empty.
+  /// The node's response to [RaftEffect.ReadSnapshotChunk]: one chunk of a snapshot to send to the
+  /// replica `to`.
   ///
-  /// @param estimatedBytes see [RaftMessage.InstallSnapshot]
+  /// @param point the last log entry that the snapshot covers; the same for all its chunks
+  /// @param data the chunk's contents, which may be empty
+  /// @param estimatedBytes the approximate size of the whole snapshot; see
+  ///   [RaftMessage.InstallSnapshot]
   record SnapshotChunkRead(
       NodeId to,
       long snapshotId,

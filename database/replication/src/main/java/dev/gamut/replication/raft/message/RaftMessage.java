@@ -33,6 +33,8 @@ public sealed interface RaftMessage {
   record PreVote(long term, long lastIndex, long lastTerm, Electorate electorate)
       implements RaftMessage {}
 
+  /// A voter's response to a [PreVote]: whether it would vote for the sender.
+  ///
   /// @param term the requested term if the pre-vote is granted; otherwise the voter's own term
   record PreVoteResponse(long term, boolean granted) implements RaftMessage {}
 
@@ -88,8 +90,11 @@ public sealed interface RaftMessage {
     }
   }
 
+  /// A follower's response to a [Heartbeat].
+  ///
   /// @param receivedIndex the last index, durable or not, up to which the follower's log is known
   ///   to match the leader's
+  /// @param matchIndex the last index up to which it matches and is durable
   record HeartbeatResponse(long term, long round, long receivedIndex, long matchIndex)
       implements FollowerResponse {}
 

@@ -83,9 +83,9 @@ public final class ChangeFeedWriter {
         || feed.omits(orTombstone(shown(item), item), entry);
   }
 
-  /// Returns whether a value was loaded by a migration or restore, rather than written by a client
-  /// of this table. A loaded value retains its dot, whose origin (replica ID) was assigned before
-  /// the cutover and does not belong to a replica of this partition.
+  /// Returns whether a migration or restore copied a value into this table, as opposed to a client
+  /// writing it here. A copied value retains its original dot, so it is recognized by an origin
+  /// (replica ID) that predates the cutover and belongs to no replica of this partition.
   private boolean wasLoaded(Item.Sibling value) {
     long origin = value.dot().origin();
     return TableState.of(table).mayHaveInherited(origin) && !feed.partition().isOrigin(origin);
@@ -109,8 +109,9 @@ public final class ChangeFeedWriter {
     feed.applied(entry, Frontier.EMPTY, batch);
   }
 
-  /// Returns whether a new replica's feed already has this item from copying it, which is so if it
-  /// has a live value that a client wrote at or after `sinceMillis`.
+  /// Returns whether an item has a live value that a client wrote at or after `sinceMillis`. A new
+  /// replica records such an item in its change feed when it copies the item, so the key need not
+  /// be sent to it separately.
   public boolean isBackfilled(@Nullable Item state, long sinceMillis) {
     return state != null
         && state.live().stream()

@@ -25,8 +25,12 @@ final class ChangedSequenceParts {
     return lastChange;
   }
 
-  /// Records the parts that changed when `added` turned a client's write numbers from `before` into
-  /// `after`.
+  /// Records which parts (separately stored subsets) of a client's used write numbers have changed,
+  /// so that only those are saved and sent to peers.
+  ///
+  /// @param before the client's numbers before the change
+  /// @param added the numbers that were added
+  /// @param after the resulting numbers
   void record(long client, SequenceWindow before, SequenceWindow added, SequenceWindow after) {
     if (after.floor() > before.floor()) {
       for (long index : before.parts()) {
@@ -59,7 +63,9 @@ final class ChangedSequenceParts {
     unsaved.add(part);
   }
 
-  /// Returns the parts that changed after `change`, with their last changes in ascending order.
+  /// Returns the parts of the clients' write numbers that have changed since the change with the
+  /// sequence number `change`. Each comes with the sequence number of its last change, in ascending
+  /// order.
   List<Map.Entry<Part, Long>> after(long change) {
     return changes.reversed().entrySet().stream()
         .takeWhile(each -> each.getValue() > change)

@@ -91,19 +91,22 @@ public final class ClientSequences implements WriteNumbers {
   private LongSupplier rememberedSinceMillis = () -> Long.MAX_VALUE;
   private long evictedMillis;
 
-  /// False while the numbers are loaded from the store. They must not be summarized into coarser
-  /// ranges then, because the stored parts would no longer match.
+  /// Whether the clients' write numbers are completely loaded from the store. While they are being
+  /// loaded, they must not be compressed into coarser ranges, because they would no longer match
+  /// the stored records.
   private boolean isLoaded = true;
 
   /// The operation ID of the latest request, by client.
   private final Map<Long, OperationId> requests = new HashMap<>();
 
-  /// For each client, the number of a write that the other nodes were asked about and did not know.
-  /// The client's later puts need not be checked with all nodes until this replica copies items
-  /// from a peer.
+  /// For each client, the number of a write that the other nodes have confirmed to be new rather
+  /// than a retry. The client's later puts then need not be checked with all nodes. That ends when
+  /// this replica next copies items from a peer, because those omit the operation IDs of replaced
+  /// writes.
   private final Map<Long, Long> checked = new TreeMap<>();
 
-  /// The write that another node last reported as a possible retry.
+  /// The last write that another node, when asked, reported as possibly applied. This replica
+  /// treats it as a write whose outcome it has forgotten, and so not as a new one.
   private WriteName reported = WriteName.NONE;
 
   private static final class Numbers {
@@ -128,8 +131,9 @@ public final class ClientSequences implements WriteNumbers {
     this.descriptor = descriptor;
   }
 
-  /// Ends recovery. `millis` supplies the timestamp after which the replica remembers the operation
-  /// IDs of writes; the numbers of earlier writes count as forgotten.
+  /// Called when the replica has recovered, to set how far back it remembers the operation IDs and
+  /// outcomes of writes. `millis` supplies that time. Earlier writes count as forgotten: only their
+  /// write numbers are known.
   public void rememberSince(LongSupplier millis) {
     rememberedSinceMillis = millis;
     forgetRemote();
@@ -178,9 +182,9 @@ public final class ClientSequences implements WriteNumbers {
     return mayBeUsed(new WriteName(lookupsOf(node) + name.client(), name.sequence()));
   }
 
-  /// Returns the entries to store in order to record that `nodes` have asked for earlier attempts
-  /// at a write, and so may execute it. [#wasLookedUpBy] reads these entries, and so does
-  /// [#wasLookedUp] if `isFromOtherSite` is true.
+  /// Builds the entries that record that `nodes` have asked about earlier attempts at a write, and
+  /// so may execute a retry of it. The entries have the form of write numbers under reserved client
+  /// IDs. [#wasLookedUpBy] reads them, and so does [#wasLookedUp] if `isFromOtherSite` is true.
   public static SortedMap<Long, UsedWriteNumbers> lookup(
       WriteName name, List<NodeId> nodes, boolean isFromOtherSite, long nowMillis) {
     UsedWriteNumbers used =
@@ -243,8 +247,8 @@ public final class ClientSequences implements WriteNumbers {
     return clients.containsKey(COMPLETE);
   }
 
-  /// Marks a page of write numbers as the last one that this replica has to send; see
-  /// [#hasNumbersOfReplica].
+  /// Adds an entry to a page of client write numbers which tells the receiving node that it then
+  /// has all numbers that this replica knows; see [#hasNumbersOfReplica].
   public static void markComplete(Map<Long, UsedWriteNumbers> page) {
     page.put(COMPLETE, new UsedWriteNumbers(SequenceWindow.of(1), Long.MAX_VALUE));
   }
@@ -280,8 +284,9 @@ public final class ClientSequences implements WriteNumbers {
   }
 
   /// Returns whether a write has a higher number than an earlier write of its client that the other
-  /// nodes were asked about and did not know. Copied items omit the IDs of replaced writes, but
-  /// such a write cannot be among those that this replica has copied.
+  /// nodes have confirmed to be new. Such a write need not be checked with all nodes. That check
+  /// exists because items copied from peers omit the operation IDs of replaced writes, and such a
+  /// write cannot be among those that this replica has copied.
   public boolean followsCheckedWrite(WriteName name) {
     return name.sequence() > checked.getOrDefault(name.client(), Long.MAX_VALUE);
   }
@@ -303,8 +308,9 @@ public final class ClientSequences implements WriteNumbers {
     }
   }
 
-  /// Records the write number of the write in a log record. Items alone would not show it, because
-  /// a write can lose a conflict on arrival at every replica, and so enter no item.
+  /// Records the write number of the write in an applied log record as used, if the application
+  /// assigned its operation ID. The stored items would not show that number if the write loses a
+  /// conflict on arrival at every replica, and so enters no item.
   void applied(LeaderlessLogRecord record, @Nullable Write coordinated) {
     Write write =
         record instanceof LeaderlessLogRecord.ReplicatedWrite(Write sent) ? sent : coordinated;
@@ -376,10 +382,12 @@ public final class ClientSequences implements WriteNumbers {
     return parts.lastChange();
   }
 
-  /// Fills a page for a peer with the write numbers that changed after change number `change`, up
-  /// to about `bytesMax`. Returns the number of the last change that the page covers.
+  /// Fills `page`, up to about `bytesMax`, with the client write numbers that a peer lacks: those
+  /// that changed after the change with the sequence number `change`. Returns the sequence number
+  /// of the last change that the page covers.
   ///
-  /// @param withLookups whether to include the numbers of [#wasLookedUp]
+  /// @param withLookups whether to include the records of which writes other nodes have asked about
+  ///   ([#wasLookedUp])
   public long changedAfter(
       long change, boolean withLookups, int bytesMax, Map<Long, UsedWriteNumbers> page) {
     Map<Long, List<SequenceWindow>> selected = new TreeMap<>();

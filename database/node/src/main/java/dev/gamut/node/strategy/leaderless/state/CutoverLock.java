@@ -1,13 +1,17 @@
 package dev.gamut.node.strategy.leaderless.state;
 
-/// Records whether a joining node may have finished copying from this replica, which determines
-/// whether this replica's quorums must include that node.
+/// Tracks, during the move of a leaderless replica, whether this replica's quorums must include the
+/// joining node. It is unrelated to the cutover of a migration. The steps are:
 ///
-/// After copying the items, that node requests the state of every replica, and catches up with each
-/// response. Until this replica responds, the lock is *open*: the next epoch cannot start, and
-/// whatever this replica stores will reach the joining node. Its quorums therefore need only the
-/// current replicas. It locks durably before it responds, and from then on needs a quorum of both
-/// the old and the new set of replicas.
+///     copy      the joining node copies the items. The lock is *open*: this replica's quorums
+///               need only the current replicas
+///     request   the joining node requests the state of every replica
+///     lock      this replica durably closes the lock, and then responds. From then on, it
+///               needs a quorum of both the old and the new set of replicas
+///     catch up  the joining node fetches the writes that each response lists
+///
+/// The open lock is safe because the next epoch cannot start before this replica responds, so
+/// whatever it stores until then will reach the joining node.
 ///
 /// If the joining node is unreachable and blocks a quorum for three seconds, the move is canceled.
 /// Reads in flight restart at an epoch change, because that node may have responded before it
@@ -27,8 +31,9 @@ public final class CutoverLock {
     log = action;
   }
 
-  /// Sets whether the lock is open at the start of an epoch that the replica is about to enter.
-  /// While it is open, the replica's quorums need not include the joining node.
+  /// Sets whether this replica, in the epoch that it is about to enter, may form quorums without
+  /// the node that is joining the partition. It may while the lock is open, that is, until that
+  /// node has requested this replica's state.
   public void prepare(long epoch, boolean isOpen) {
     openEpoch = isOpen ? epoch : NONE;
   }

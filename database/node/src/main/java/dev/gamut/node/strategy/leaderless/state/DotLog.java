@@ -30,6 +30,8 @@ public final class DotLog {
   private int count;
   private long sizeBytes;
 
+  /// Appends an entry that maps an applied write's dot to its key.
+  ///
   /// @param index the index of the log entry that applied the dot
   /// @param unsettled whether the item may have a tombstone or context to remove once the dot can
   ///   be garbage-collected

@@ -15,8 +15,10 @@ import java.util.TreeMap;
 /// outcomes are forgotten. With only an upper bound, the target would treat the unused numbers
 /// below it as forgotten too.
 public final class ExpiredOutcomeNumbers {
-  /// The maximum number of write numbers listed, for all clients together, because writes wait
-  /// during the cutover. The target retains no more than this for one client.
+  /// The maximum number of write numbers with forgotten outcomes that a migration lists
+  /// individually for its target table, for all clients together. The list is limited because
+  /// writes wait while the cutover transfers it. The target retains no more than this for one
+  /// client.
   private static final Limit COUNT_MAX = new Limit("leaderless.migrated-numbers", 32_768, 1, 16);
 
   private static final CallerWrites.Write UNKNOWN =
@@ -24,8 +26,9 @@ public final class ExpiredOutcomeNumbers {
 
   private ExpiredOutcomeNumbers() {}
 
-  /// Returns `callers` with each client's forgotten writes listed individually, with unknown
-  /// outcomes, so that [CallerWrites#lowestKnown] is as low as possible.
+  /// Prepares the clients' recent writes (`callers`) for a migration's target table. Each write
+  /// whose outcome is forgotten is added individually, with an unknown outcome. That lowers
+  /// [CallerWrites#lowestKnown], below which the target treats even unused numbers as forgotten.
   ///
   /// @param callers can contain a client more than once
   public static List<CallerWrites> enumerate(List<CallerWrites> callers, ClientSequences numbers) {

@@ -15,9 +15,10 @@ import dev.gamut.replication.leaderless.message.LeaderlessLogRecord;
 import dev.gamut.replication.leaderless.message.Write;
 import org.jspecify.annotations.Nullable;
 
-/// Tracks the highest timestamp that a replica has stored, which can be later than the time of its
-/// log if a clock was wrong. In that case, two values follow the frontier in its state record:
-/// `latest i64 · raised i64`.
+/// Tracks the highest timestamp that a leaderless replica has stored. If a clock was wrong, that
+/// can be later than the time of the replica's log, so the log alone would not restore it after a
+/// restart. In that case, the fields of this class are saved after the frontier in its state
+/// record: `latest i64 · raised i64`.
 public final class FutureTimestamps {
   private final ConflictPolicy policy;
   private final boolean isLastWriterWins;
@@ -25,9 +26,9 @@ public final class FutureTimestamps {
   private HybridTime latest = HybridTime.ZERO;
   private HybridTime saved = HybridTime.ZERO;
 
-  /// The highest logged timestamp of any last-writer-wins write that this replica coordinated and
-  /// then stored with a higher timestamp than it had logged. Any write that was logged with a later
-  /// timestamp than this was stored unchanged.
+  /// Under last-writer-wins, a write that this replica coordinates can be stored with a higher
+  /// timestamp than its log record has. This is the highest logged timestamp of any such write. A
+  /// write that was logged with a later timestamp is therefore known to be stored unchanged.
   private HybridTime raised = HybridTime.ZERO;
 
   FutureTimestamps(ConflictPolicy policy) {
@@ -35,8 +36,9 @@ public final class FutureTimestamps {
     this.isLastWriterWins = policy == ConflictPolicy.LAST_WRITER_WINS;
   }
 
-  /// Returns an upper bound of the stored timestamps that can override a write with an earlier one:
-  /// those of last-writer-wins values, and of the session markers of add-wins tables.
+  /// Returns an upper bound on the stored timestamps against which a new write could lose. In a
+  /// last-writer-wins table, these are the timestamps of all values. In an add-wins table, they are
+  /// those of the markers by which a session's write replaces all values up to a time.
   public HybridTime latest() {
     return latest;
   }
@@ -89,7 +91,8 @@ public final class FutureTimestamps {
     return (exceedsLog() ? out.i64(latest.value()).i64(raised.value()) : out).take();
   }
 
-  /// Loads the result of [#save], and returns its frontier.
+  /// Decodes a state record that [#save] has encoded: restores this object's timestamps from it,
+  /// and returns the replica's frontier, which shares that record.
   Frontier load(@Nullable Bytes record) {
     try {
       ByteReader in = new ByteReader(record == null ? Bytes.EMPTY : record);

@@ -45,10 +45,12 @@ final class HandoffConflicts {
     return Absence.of(entry.lost()) == Absence.UNKNOWN;
   }
 
-  /// Converts a conflict log entry that a handoff node has passed to this replica. The entry is
-  /// marked as incomplete, because a handoff node does not see the key's later writes. The mark is
-  /// removed, unless this replica cannot see them either, because it has already removed the
-  /// winning value and its successors.
+  /// Converts a conflict log entry, which records a value that lost a conflict, when this replica
+  /// receives it from a handoff node.
+  ///
+  /// A handoff node marks its entries as incomplete, because it cannot tell whether the key was
+  /// written again later. This replica can, so it clears the mark. The mark stays only if this
+  /// replica has already removed the winning value and its successors from its item (`stored`).
   private static LostValue adopt(LostValue entry, Item stored, Frontier seen) {
     boolean isRemoved =
         seen.covers(entry.winner().dot())

@@ -64,9 +64,11 @@ public final class LeaderlessRoles {
     return joining != null && sourceReplicas(table, partition, joining).contains(replica);
   }
 
-  /// Answers a client that asks whether its epoch of the partition is still current. This node
-  /// confirms that only if it knows that a joining or rebuilding replica does not count as complete
-  /// yet. Otherwise it refers the client to the catalog leader.
+  /// Responds to a client that asks whether the partition's replica set is still the one that it
+  /// knows. During a move or rebuild, that set changes once the new replica has all data. This node
+  /// confirms the client's set only if it knows that this has not happened: it is itself the
+  /// incomplete replica, or the joining node has yet to request its state. Otherwise it refers the
+  /// client to the catalog leader.
   public static void confirmEpoch(
       LeaderlessStateMachine machine, PartitionDescriptor partition, NodeId self, NodeCall call) {
     if (isIncomplete(partition, self) || machine.identity().cutover().isOpen()) {
@@ -109,7 +111,9 @@ public final class LeaderlessRoles {
     return new ReplicaSet(guest, members(table, partition)).sourceReplicas().getFirst();
   }
 
-  /// Rejects a call if the node is rebuilding, joining or leaving, or returns false.
+  /// Rejects a call, and returns true, if the node cannot serve the partition because its replica
+  /// is being rebuilt, is joining or is leaving. Otherwise returns false. Node-level reads and
+  /// requests for the newest catalog are never rejected.
   public static boolean rejectIfNotServing(
       PartitionDescriptor partition, NodeId node, NodeCall call) {
     Operation operation = call.request().operation();
@@ -144,11 +148,12 @@ public final class LeaderlessRoles {
         : List.of();
   }
 
-  /// Returns whether a node may respond to Paxos requests as an acceptor. A replica that is joining
-  /// or being rebuilt does not know all earlier decisions. It may therefore respond only if every
-  /// quorum that includes it also has a replica that knows them. That holds while a move's quorums
-  /// also need a majority of the current replicas, and during a rebuild if the partition has only
-  /// two replicas.
+  /// Returns whether a node may respond to Paxos requests as an acceptor.
+  ///
+  /// A replica that is joining or being rebuilt does not know all earlier decisions, so it may
+  /// respond only if every quorum that includes it also has a replica that knows them. For a
+  /// joining replica, that holds while quorums also need a majority of the current replicas. For a
+  /// rebuild, it holds if the partition has only two replicas.
   public static boolean promises(PartitionDescriptor partition, NodeId node) {
     if (partition.isRebuilding(node)) {
       return partition.replicas().size() == 2;

@@ -88,6 +88,8 @@ public final class LeaderlessStateMachine implements StateMachine {
   private long crowdedWrites;
   private Consumer<Write> watcher = _ -> {};
 
+  /// Creates the state machine of one leaderless replica or handoff node.
+  ///
   /// @param feed the replica's change feed, which a handoff node does not retain
   public LeaderlessStateMachine(
       Store store,
@@ -125,8 +127,9 @@ public final class LeaderlessStateMachine implements StateMachine {
     feed.setFirstClientIndex(migrationRecords.marks()::openedAt);
   }
 
-  /// Restores from the log's `ReplicaMarker` whether this node is a replica or a handoff node. Call
-  /// it before any entry is replayed.
+  /// Restores whether this node is a full replica or a handoff node, from the `ReplicaMarker` that
+  /// the previous process stored in the journal. The role determines how writes are merged, so call
+  /// this before any log entry is replayed.
   public void resumeRole(Bytes mark) {
     identity.resumeRole(mark);
     rules = new MergeRules(rules.conflict(), rules.siblingsMax(), !identity.isHandoffNode());
@@ -386,7 +389,9 @@ public final class LeaderlessStateMachine implements StateMachine {
     return sequences;
   }
 
-  /// Returns whether this process has stored a marker, which proves that all nodes read markers.
+  /// Returns whether this process has stored an item with a marker, such as one that deduplicates
+  /// retries. Markers are written only if all nodes can read them, so this proves that no node runs
+  /// an earlier release that cannot.
   public boolean hasStoredMarkers() {
     return hasStoredMarkers;
   }

@@ -115,6 +115,8 @@ public final class MigrationRecords {
         : List.of();
   }
 
+  /// Applies a log entry that contains a step of a migration.
+  ///
   /// @param done receives the result, and the dots that the entry adds to the frontier
   void apply(LogEntry entry, Store.Batch batch, BiConsumer<Result, Frontier> done) {
     MigrationRequest request = decode(entry.payload());

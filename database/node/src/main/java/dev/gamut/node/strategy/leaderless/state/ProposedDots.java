@@ -41,6 +41,8 @@ public final class ProposedDots {
   /// A proposed dot with its key, and the timestamp of one of its proposals.
   public record ProposedDot(Bytes encodedKey, Version version) {}
 
+  /// Creates an empty record of one replica's proposed dots.
+  ///
   /// @param origin the origin that the catalog assigned to this replica
   public ProposedDots(Store store, PartitionDescriptor descriptor, long origin) {
     this.store = store;

@@ -105,8 +105,10 @@ public final class ReplicaIdentity {
     }
   }
 
-  /// Returns whether a recovered log belongs to this replica, an earlier one or a newer catalog,
-  /// given its marker. A log without a marker is from the first epoch.
+  /// Returns whether the log that was recovered from the journal belongs to the replica that the
+  /// catalog assigns to this node, to an earlier replica, or to a later catalog than this node has.
+  /// `mark` is the log's encoded [ReplicaMarker]. A log without one is from the partition's first
+  /// epoch.
   public Standing logged(Bytes mark) {
     boolean first = partition.epoch() == PartitionDescriptor.FIRST_EPOCH;
     if (mark.isEmpty()) {
@@ -133,20 +135,26 @@ public final class ReplicaIdentity {
     }
   }
 
-  /// The marker that is stored with the log of a leaderless replica. It identifies the replica, and
-  /// the latest epoch that it has entered. The marker outlives a dropped replica: the node may
-  /// restart with an older catalog that still assigns it the replica, and nothing else shows that
-  /// it has left.
+  /// The state record that a leaderless replica stores with its log in the journal, and reads after
+  /// a restart. It outlives a removed replica: the node may restart with an older catalog that
+  /// still assigns it the replica, and nothing else shows that it has left.
   ///
-  /// `origin varint · epoch varint · handoff node u8 · dot origin varint · stopped u8 · unlocked u8
-  /// · released u8 · converged frontier, unless empty`. Release 0.5.0 writes two or three of these
-  /// fields, and ignores the others.
+  /// It is encoded as `origin varint · epoch varint · handoff node u8 · dot origin varint · stopped
+  /// u8 · unlocked u8 · released u8 · converged frontier, unless empty`. Release 0.5.0 writes two
+  /// or three of these fields, and ignores the others.
   ///
-  /// @param dotOrigin the origin of the latest dots that the replica assigned
-  /// @param isStopped whether the process that assigned them shut down normally
-  /// @param isUnlocked whether its [CutoverLock] is open in that epoch
-  /// @param isReleased whether the replica has handed over its writes for a rebuild
-  /// @param converged on add-wins tables, writes that every replica has had
+  /// @param origin the ID that the catalog assigned to the replica
+  /// @param epoch the latest version of the partition's replica set that the replica has used
+  /// @param isHandoffNode whether the node only stores writes for unreachable replicas
+  /// @param dotOrigin the ID under which the replica last numbered its writes. It can differ from
+  ///   `origin`, because a replica switches to another ID if it might otherwise reuse a number, as
+  ///   after a crash
+  /// @param isStopped whether the process that numbered those writes shut down normally
+  /// @param isUnlocked whether, in `epoch`, the replica may still form quorums without a node that
+  ///   is joining the partition ([CutoverLock])
+  /// @param isReleased whether the replica has passed its writes to the others, so that it can be
+  ///   discarded and rebuilt
+  /// @param converged on add-wins tables, the writes that every replica is known to have received
   public record ReplicaMarker(
       long origin,
       long epoch,
