@@ -108,9 +108,9 @@ final class Voter {
   /// - That entry and all later ones are not required. The other voters commit them, so a candidate
   ///   that lacks them can win only if too few of those have them. Requiring them could leave no
   ///   candidate that can win.
-  /// - If the candidate is the only other voter, only the entries known to be committed are required.
-  ///   Nothing was committed without it, so any entry that it lacks is uncommitted: it sent that
-  ///   entry before it was durable.
+  /// - If the candidate is the only other voter, only the entries known to be committed are
+  ///   required. Nothing was committed without it, so any entry that it lacks is uncommitted: it
+  ///   sent that entry before it was durable.
   private SnapshotPoint endOfVoter(NodeId candidate) {
     RaftMemberLists.Listed next = state.members.pending();
     if (next == null

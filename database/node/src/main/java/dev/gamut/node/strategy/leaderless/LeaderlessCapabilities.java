@@ -161,9 +161,9 @@ record LeaderlessCapabilities(
   ///
   /// - An unconditional write is `eventual`, except for a delete that has read enough replicas to
   ///   find all acknowledged values, which is `regular`.
-  /// - The retry of a conditional write that an earlier attempt has applied is `linearizable`, unless
-  ///   the table's quorums need more than a majority for that. It is then `eventual`, because the
-  ///   earlier attempt may have reached only a majority.
+  /// - The retry of a conditional write that an earlier attempt has applied is `linearizable`,
+  ///   unless the table's quorums need more than a majority for that. It is then `eventual`,
+  ///   because the earlier attempt may have reached only a majority.
   Level.Kind writeLevel(NodeCall call) {
     if (needsPaxos(call)) {
       int needed = Math.max(decisionReaders(false).wanted(), decisionCopies(true).wanted());
