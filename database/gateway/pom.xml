@@ -120,4 +120,17 @@
       <artifactId>slf4j-api</artifactId>
     </dependency>
   </dependencies>
+
+  <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <resource>
+        <!-- The web console shows the manual of its own release, also without internet access. -->
+        <directory>../../docs</directory>
+        <targetPath>dev/gamut/gateway/console/manual</targetPath>
+      </resource>
+    </resources>
+  </build>
 </project>

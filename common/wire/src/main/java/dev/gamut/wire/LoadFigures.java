@@ -37,7 +37,8 @@ public final class LoadFigures {
           LoadFigures.p99Micros(node, table));
     }
 
-    private TableLoad with(TableLoad other) {
+    /// Returns the sum of the rates, and the greater of each percentile.
+    public TableLoad with(TableLoad other) {
       return new TableLoad(
           perSecond + other.perSecond,
           refusedPerSecond + other.refusedPerSecond,

@@ -39,6 +39,15 @@ public record NodeStatus(
   /// How many more bytes the disk has room for that its data is on.
   public static final String FREE_DISK_BYTES = "free_disk_bytes";
 
+  /// The resident set size of its process. Absent up to release 0.5.0, and except on Linux.
+  public static final String RESIDENT_MEMORY_BYTES = "resident_memory_bytes";
+
+  /// The memory of its machine or container. Absent up to release 0.5.0.
+  public static final String HOST_MEMORY_BYTES = "host_memory_bytes";
+
+  /// The size of the objects in its Java heap, including garbage. Absent up to release 0.5.0.
+  public static final String HEAP_USED_BYTES = "heap_used_bytes";
+
   /// How many requests about tables it has let in and answered since it was started.
   public static final String REQUESTS_ANSWERED = "requests_answered";
 

@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Summarizes a cluster for applications and the web console: the content of `gamut status`, and
@@ -116,7 +115,17 @@ public record ClusterOverview(
     fields.put("isRefusing", report.isRejectingRequests());
     fields.put("perSecond", perSecond(report));
     if (isWhole) {
-      fields.put("dataBytes", Objects.requireNonNullElse(report.dataBytes(), 0L));
+      putIfKnown("dataBytes", report.dataBytes(), fields);
+    }
+    putIfKnown("freeDiskBytes", report.freeDiskBytes(), fields);
+    putIfKnown("memoryBytes", report.residentMemoryBytes(), fields);
+    putIfKnown("hostMemoryBytes", report.hostMemoryBytes(), fields);
+    putIfKnown("heapBytes", report.heapUsedBytes(), fields);
+  }
+
+  private static void putIfKnown(String name, @Nullable Long value, Map<String, Object> fields) {
+    if (value != null) {
+      fields.put(name, value);
     }
   }
 
@@ -142,7 +151,9 @@ public record ClusterOverview(
     fields.put("p99Micros", load.p99Micros());
     fields.put("troubles", tableHealth.troubles());
     Map<String, Object> byNode = new LinkedHashMap<>();
-    tableHealth.byNode().forEach((node, share) -> byNode.put(node.toString(), share.toMap()));
+    tableHealth
+        .byNode()
+        .forEach((node, share) -> byNode.put(node.toString(), toMap(table, node, share)));
     fields.put("byNode", byNode);
     if (isListed) {
       fields.put("partitionList", tableHealth.partitions().stream().map(this::toMap).toList());
@@ -151,6 +162,15 @@ public record ClusterOverview(
     }
     if (!sites.isEmpty()) {
       fields.put("sites", sites.stream().map(SiteLag::toMap).toList());
+    }
+    return fields;
+  }
+
+  private Map<String, Object> toMap(Table table, NodeId node, TableHealth.Share share) {
+    Map<String, Object> fields = share.toMap();
+    NodeStatus status = facts.status(node);
+    if (status != null && NodeReport.of(status).hasTableBytes(table.id())) {
+      fields.put("bytes", NodeReport.of(status).tableBytes(table.id()));
     }
     return fields;
   }

@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /// A cluster of three nodes on one machine, of which the third does not run, with as many tables
@@ -53,6 +54,9 @@ final class ClusterOverviewTest {
       catalog = catalog.with(t, new Table(id, spec, all), catalog.counters());
     }
     Map<String, Long> figures = new TreeMap<>();
+    figures.put(NodeStatus.FREE_DISK_BYTES, 7L);
+    figures.put(NodeStatus.RESIDENT_MEMORY_BYTES, 5L);
+    figures.put(NodeStatus.tableBytesFigure(new TableId(1)), 3L);
     new LongLock(new PartitionId(1), new PartitionId(1), 65_000).putInto(figures);
     List<Reply.MemberStatus> told =
         List.of(
@@ -81,6 +85,15 @@ final class ClusterOverviewTest {
     ClusterHealth health = ClusterHealth.of(facts, "");
     Map<String, Object> fields = new ClusterOverview(facts, health, true, Instant.EPOCH).toMap("");
     return new JsonMapper().writeValueAsString(fields);
+  }
+
+  @Test
+  void sizesAreAbsentUnlessTheNodeReportsThem() {
+    JsonNode json = new JsonMapper().readTree(json(cluster(1, 1)));
+    assertEquals(List.of("7"), json.findValuesAsString("freeDiskBytes"));
+    assertEquals(List.of("5"), json.findValuesAsString("memoryBytes"));
+    assertEquals(List.of("3"), json.at("/tables/0/byNode").findValuesAsString("bytes"));
+    assertEquals(List.of(), json.findValuesAsString("dataBytes"));
   }
 
   @Test

@@ -37,6 +37,7 @@ import dev.gamut.server.config.MemoryPlan;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.config.TlsConfig;
 import dev.gamut.server.log.EventLog;
+import dev.gamut.server.metrics.MemoryMetrics;
 import dev.gamut.server.metrics.PrometheusExporter;
 import dev.gamut.storage.Store;
 import dev.gamut.storage.journal.Journal;
@@ -51,6 +52,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -195,6 +197,7 @@ public final class ServerNode implements GatewayHost, AutoCloseable {
     if (server.mayLackUsers) {
       first.post(() -> node.whenCatalogIsCurrent(() -> server.mayLackUsers = false));
     }
+    server.setHostFigures(_ -> Map.of());
     first.post(node::start);
     first.post(() -> members.awaitServing(node));
     return server;
@@ -432,7 +435,7 @@ public final class ServerNode implements GatewayHost, AutoCloseable {
   }
 
   public void setHostFigures(HostMetrics figures) {
-    node.setHostFigures(figures);
+    node.setHostFigures(new MemoryMetrics(figures));
   }
 
   @Override

@@ -2,8 +2,11 @@ package dev.gamut.browser;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import com.microsoft.playwright.APIResponse;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Response;
 import com.microsoft.playwright.Route.FulfillOptions;
 import java.io.IOException;
 import java.util.regex.Pattern;
@@ -15,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// The console of a cluster in which everybody may do everything.
 final class OpenConsoleTest {
+  private static final String SIZE = "[\\d.]+ [kMGT]?B";
   private static final String MARKUP = "<img src=x onerror=alert(1)>";
 
   @RegisterExtension static final Chromium CHROMIUM = new Chromium();
@@ -45,6 +49,7 @@ final class OpenConsoleTest {
     "Flags, 1 of 1 flag is on.",
     "Users, Privileges",
     "Backups, No backups yet.",
+    "Manual, Gamut documentation",
   })
   void everyPageIsWellMade(String link, String heading) {
     Tab tab = CHROMIUM.open(CLUSTER.console());
@@ -65,6 +70,50 @@ final class OpenConsoleTest {
     tab.link(table).click();
     assertThat(tab.heading(heading).first()).isVisible();
     assertEquals("", tab.faults());
+  }
+
+  @Test
+  void theOverviewShowsSizesAndSamplesFromBeforeItWasOpened() {
+    Tab first = CHROMIUM.open(CLUSTER.console());
+    assertThat(first.region("Last hour")).containsText("Sampled by n1");
+    Page page = first.page();
+    page.navigate("about:blank");
+    Response history =
+        page.waitForResponse("**/v1/cluster/history", () -> page.navigate(CLUSTER.console()));
+    assertFalse(history.text().contains("\"times\":[]"), history.text());
+    assertThat(first.region("Last hour")).containsText(Pattern.compile("disk space" + SIZE));
+    assertThat(first.region("Tables")).containsText(Pattern.compile(SIZE));
+    first.link("n2").click();
+    assertThat(first.region("Details")).containsText(Pattern.compile("Free disk space" + SIZE));
+    assertThat(first.region("Details")).containsText(Pattern.compile("Java heap in use" + SIZE));
+  }
+
+  /// Nodes of release 0.5.0 do not report their memory.
+  @Test
+  void memoryThatANodeDoesNotReportIsUnknown() {
+    Tab tab = CHROMIUM.open("about:blank");
+    Page page = tab.page();
+    page.route(
+        "**/v1/cluster",
+        route -> {
+          APIResponse response = route.fetch();
+          String body = response.text().replaceAll(",\"memoryBytes\":\\d+", "");
+          route.fulfill(new FulfillOptions().setContentType("application/json").setBody(body));
+        });
+    page.navigate(CLUSTER.console() + "#/nodes/n2");
+    assertThat(tab.region("Details")).containsText("Resident memoryunknown");
+    page.unrouteAll();
+  }
+
+  @Test
+  void linksWithinTheManualLeadToItsPages() {
+    Tab tab = CHROMIUM.open(CLUSTER.console() + "#/manual");
+    tab.page().locator("a[href='#/manual/how-to/operate/monitor.md']").first().click();
+    assertThat(tab.heading("Web console")).isVisible();
+    tab.page().waitForFunction("document.querySelector('.manual img').naturalWidth > 0");
+    assertEquals("", tab.faults());
+    tab.page().navigate(CLUSTER.console() + "#/manual/how-to/operate/monitor.md?at=web-console");
+    assertThat(tab.heading("Web console")).isInViewport();
   }
 
   @Test
@@ -139,6 +188,8 @@ final class OpenConsoleTest {
     assertThat(openedLater.region("Summary")).containsText("Down since");
     assertThat(openedLater.region("Events")).containsText("n1 lost its connection to n3.");
     assertEquals("", openedLater.faults());
+    assertThat(openedLater.region("Details")).containsText("Free disk spaceunknown");
+    assertThat(tab.region("Tables")).containsText(Pattern.compile("≥|unknown"));
     CLUSTER.gamut("start", "n3");
     assertThat(openedLater.region("Events")).containsText("n1 reconnected to n3.");
     assertThat(tab.region("Summary")).not().containsText("n3");

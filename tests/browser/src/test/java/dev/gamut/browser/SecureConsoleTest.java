@@ -44,6 +44,8 @@ final class SecureConsoleTest {
     assertThat(tab.heading("1 table.")).isVisible();
     assertThat(tab.link("stock")).isVisible();
     assertThat(tab.link("wages")).hasCount(0);
+    tab.link("Overview").click();
+    assertThat(tab.region("Last hour")).containsText("Requests per second");
   }
 
   @Test
@@ -62,6 +64,14 @@ final class SecureConsoleTest {
     assertThat(tab.heading("2 users.")).isVisible();
     tab.link("Tables").click();
     assertThat(tab.link("wages")).isVisible();
+  }
+
+  @Test
+  void theManualNeedsNoToken() {
+    Tab tab = CHROMIUM.open(CLUSTER.console());
+    assertThat(tab.heading("Sign in")).isVisible();
+    tab.link("Manual").click();
+    assertThat(tab.heading("Gamut documentation")).isVisible();
   }
 
   @Test

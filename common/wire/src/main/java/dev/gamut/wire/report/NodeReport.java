@@ -128,6 +128,23 @@ public record NodeReport(NodeStatus status) {
     return LongLock.of(status);
   }
 
+  // Memory.
+
+  /// Returns the resident set size of the node's process, or null.
+  public @Nullable Long residentMemoryBytes() {
+    return optional(NodeStatus.RESIDENT_MEMORY_BYTES);
+  }
+
+  /// Returns the memory of the node's machine or container, or null.
+  public @Nullable Long hostMemoryBytes() {
+    return optional(NodeStatus.HOST_MEMORY_BYTES);
+  }
+
+  /// Returns the size of the objects in the node's Java heap, including garbage, or null.
+  public @Nullable Long heapUsedBytes() {
+    return optional(NodeStatus.HEAP_USED_BYTES);
+  }
+
   // Storage.
 
   /// Returns the approximate size of the node's stores, or null.
@@ -143,6 +160,11 @@ public record NodeReport(NodeStatus status) {
   /// Returns the approximate size of a table's items on this node.
   public long tableBytes(TableId table) {
     return number(NodeStatus.tableBytesFigure(table));
+  }
+
+  /// Returns whether the node reports a table's size, which it does if it runs a replica of it.
+  public boolean hasTableBytes(TableId table) {
+    return has(NodeStatus.tableBytesFigure(table));
   }
 
   /// Returns whether a snapshot holds a view of a partition on this node.

@@ -31,22 +31,33 @@ import org.jspecify.annotations.Nullable;
 /// The web console's files, at `/console/`. They hold no data of the cluster and are for everybody:
 /// the pages ask `/v1` for it, with the token of their user.
 ///
-/// The files are resources. Each is kept in memory once it was asked for.
+/// The files are resources, among which the build copies `docs/` to `manual/`. Each is kept in
+/// memory after its first request.
 public final class ConsoleFiles implements HttpService {
   private static final String ROOT = "/console";
   private static final String FOLDER = "/dev/gamut/gateway/console/";
   private static final String FIRST = "index.html";
 
-  /// At most one folder deep, and never `..`.
+  /// At most one directory deep, except in the manual, and never `..`.
   private static final Pattern NAME =
-      Pattern.compile("(?:[\\w-]+/)?[\\w-]+(?:\\.[\\w-]+)*\\.(html|css|js|svg)");
+      Pattern.compile(
+          "(?:manual/(?:[\\w-]+/){0,4}|[\\w-]+/)?[\\w-]+(?:\\.[\\w-]+){0,4}"
+              + "\\.(html|css|js|svg|png|md)");
 
   private static final Map<String, MediaType> TYPES =
       Map.of(
-          "html", MediaType.HTML_UTF_8,
-          "css", MediaType.CSS_UTF_8,
-          "js", MediaType.create("text", "javascript").withCharset(StandardCharsets.UTF_8),
-          "svg", MediaType.SVG_UTF_8);
+          "html",
+          MediaType.HTML_UTF_8,
+          "css",
+          MediaType.CSS_UTF_8,
+          "js",
+          MediaType.create("text", "javascript").withCharset(StandardCharsets.UTF_8),
+          "svg",
+          MediaType.SVG_UTF_8,
+          "png",
+          MediaType.PNG,
+          "md",
+          MediaType.create("text", "markdown").withCharset(StandardCharsets.UTF_8));
 
   /// Nothing of another site runs in the pages, and no other site shows them in a frame: they show
   /// data of users, and hold a token. Charts and messages set styles of their own.

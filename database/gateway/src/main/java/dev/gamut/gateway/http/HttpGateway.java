@@ -111,7 +111,7 @@ public final class HttpGateway implements AutoCloseable {
     ServerBuilder builder = builder(node, workers, filters, tls).decorator(limit);
     Routes routes = new Routes(client, gate, largeBodies);
     routes.install(builder, new NodeRoutes(metrics).endpoints());
-    install(builder, routes, node, consumerLag, PeerHistory.of(node, workers));
+    install(builder, routes, node, consumerLag, workers);
     probes = new Probes(node);
     probes.install(builder);
     LateGrpcService grpc = routes.installGrpc(builder, probes::isServing);
@@ -189,13 +189,16 @@ public final class HttpGateway implements AutoCloseable {
       Routes routes,
       GatewayHost node,
       ConsumerLagCache consumerLag,
-      PeerHistory history) {
+      EventLoopGroup workers) {
     routes.install(builder, new ItemRoutes(routes).endpoints());
     routes.install(builder, new ChangeRoutes(routes).endpoints());
     routes.install(builder, new ClusterRoutes(routes).endpoints());
     routes.install(builder, new LedgerRoutes(routes).endpoints());
     routes.install(builder, new UserRoutes(routes).endpoints());
-    routes.install(builder, new OverviewRoutes(routes, node, consumerLag, history).endpoints());
+    OverviewRoutes overview =
+        new OverviewRoutes(routes, node, consumerLag, PeerHistory.of(node, workers));
+    routes.install(builder, overview.endpoints());
+    routes.install(builder, HistoryRoutes.start(node, overview.statuses(), workers).endpoints());
     routes.install(builder, new IndexRoutes(routes).endpoints());
     routes.install(builder, new FlagRoutes(routes).endpoints());
     routes.install(builder, new LockRoutes(routes).endpoints());

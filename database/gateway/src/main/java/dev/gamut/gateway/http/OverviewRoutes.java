@@ -69,6 +69,10 @@ final class OverviewRoutes {
         new NodeStatuses(() -> routes.client().askForNode(new Call.GetStatus(PATIENCE_NANOS)));
   }
 
+  NodeStatuses statuses() {
+    return statuses;
+  }
+
   List<Endpoint> endpoints() {
     return List.of(
         Endpoint.of(HttpMethod.GET, "/v1/cluster", this::show)
@@ -164,7 +168,7 @@ final class OverviewRoutes {
   /// @param listed see [ClusterOverview#toMap]
   private record Asked(String principal, String listed) {}
 
-  private static String principal(Exchange exchange) {
+  static String principal(Exchange exchange) {
     String principal = Principal.of(exchange.context());
     return principal == null ? Principal.NODE : principal;
   }

@@ -1,7 +1,7 @@
 // The frame around all pages: the address says which one, the cluster is asked once for all.
 import { html, render, useEffect, useRef, useState } from "./vendor/preact.js";
 import { labKey, setLabKey, setToken, token, usePoll } from "./api.js";
-import { remember } from "./history.js";
+import { remember, retain } from "./history.js";
 import { sitesOf } from "./reach.js";
 import { clock, quoted } from "./text.js";
 import { Backups } from "./pages/backups.js";
@@ -12,6 +12,7 @@ import { HotKeys } from "./pages/hot.js";
 import { Lab } from "./pages/lab.js";
 import { Ledgers } from "./pages/ledgers.js";
 import { Locks } from "./pages/locks.js";
+import { Manual } from "./pages/manual.js";
 import { NodePage } from "./pages/node.js";
 import { Overview } from "./pages/overview.js";
 import { SignIn } from "./pages/signin.js";
@@ -22,6 +23,7 @@ import { Tables } from "./pages/tables.js";
 import { Users } from "./pages/users.js";
 
 const POLL_MILLIS = 2000;
+const HISTORY_POLL_MILLIS = 10_000;
 
 /** Each answer costs the nodes a look at all their replicas. */
 const LARGE_PARTITIONS = 1000;
@@ -42,6 +44,7 @@ const PAGES = {
   backups: { name: "Backups", page: Backups, command: () => "gamut backup list DIRECTORY" },
   users: { name: "Users", page: Users, command: () => "gamut user list" },
   lab: { name: "Lab", page: Lab, command: () => "gamut lab", isListed: labKey },
+  manual: { name: "Manual", page: Manual, command: () => "gamut --help" },
 };
 
 /** What became of lost values depends on how a table agrees. */
@@ -132,6 +135,8 @@ function App() {
   const id = route.path[0] in PAGES ? route.path[0] : "";
   const table = id === "tables" ? route.path[1] : null;
   const { cluster, error, again } = useCluster(table);
+  // A rejected or missing token is reported once, by the request for the cluster.
+  retain(usePoll(cluster && error?.status !== 401 ? "/v1/cluster/history" : null, HISTORY_POLL_MILLIS).data);
   const { page: Page, name, command } = PAGES[id];
   useEffect(() => {
     document.title = (table ?? name) + " · Gamut";
@@ -142,7 +147,9 @@ function App() {
     <header class="top"><${Brand} />
       <nav aria-label="Pages">${Object.keys(PAGES).filter(isShown).map((key) => html`<${Link} key=${key} id=${key} current=${id}>${PAGES[key].name}</${Link}>`)}</nav>
       <${Who} cluster=${cluster} /><${ThemeButton} /></header>
-    <main id="main" class=${id === "" || id === "lab" ? "" : "inner"} tabindex="-1">${error?.status === 401
+    <main id="main" class=${id === "" || id === "lab" ? "" : "inner"} tabindex="-1">${id === "manual"
+      ? html`<${Page} route=${route} />`
+      : error?.status === 401
       ? html`<${SignIn} ...${{ error, again }} />`
       : cluster || id === "lab"
         ? html`${error && cluster && id !== "lab" && html`<div class="board stale"><p class="stop" role="alert">${error.message} The data below is from ${clock(cluster.time)}.</p></div>`}

@@ -1,18 +1,31 @@
-// What this tab has seen of the cluster: the load of the last ten minutes, and what changed.
+// The cluster's past: the history that the node retains, and what this tab has observed.
 import { list } from "./text.js";
 
-export const KEPT_MILLIS = 600_000;
+const KEPT_MILLIS = 600_000;
 const EVENTS_MAX = 50;
 
 const loads = new Map();
 const events = [];
 let before = null;
+let fromNode = null;
 
 /** When this tab began to look. */
 export const begun = new Date();
 
-/** Requests a second of a table, or of a node, the newest last. */
-export const loadOf = (name) => (loads.get(name) ?? []).map((sample) => sample.load);
+/** Returns the latest response of `/v1/cluster/history`, or null. */
+export const retained = () => fromNode;
+
+export function retain(history) {
+  fromNode = history;
+}
+
+/** Returns a table's request rates, oldest first: the node's samples, and then this tab's denser ones. */
+export function loadOf(name) {
+  const own = loads.get(name) ?? [];
+  const rates = fromNode?.tables.find((table) => table.name === name)?.perSecond ?? [];
+  const earlier = rates.map((value, i) => ({ at: Date.parse(fromNode.times[i]), value }));
+  return [...earlier.filter(({ at, value }) => value !== null && at < (own[0]?.at ?? Infinity)), ...own];
+}
 
 /**
  * Returns the events, newest first: those that the nodes report, which reach back before this tab
@@ -36,10 +49,11 @@ function note(at, text, node) {
 }
 
 export function remember(cluster) {
+  const at = Date.parse(cluster.time);
   for (const table of cluster.tables) {
     const samples = loads.get(table.name) ?? [];
-    samples.push({ at: Date.now(), load: table.perSecond ?? 0 });
-    while (samples[0].at < Date.now() - KEPT_MILLIS) samples.shift();
+    samples.push({ at, value: table.perSecond ?? 0 });
+    while (samples[0].at < at - KEPT_MILLIS) samples.shift();
     loads.set(table.name, samples);
   }
   if (before) compare(before, cluster);

@@ -45,12 +45,12 @@ export const Steps = ({ steps, isLoose = steps.length === 1 }) => html`<ol class
     ${step.command && html`<${Command}>${step.command}</${Command}>`}</div></li>`)}
 </ol>`;
 
-/** The last values of a figure, the newest on the right. */
-export function Spark({ values, width = 108, height = 22, most }) {
-  if (values.length < 2) return html`<svg class="spark" aria-hidden="true"></svg>`;
-  const top = Math.max(most ?? 0, ...values, 1);
-  const step = width / (values.length - 1);
-  const path = values.map((value, i) => `${(i * step).toFixed(1)} ${(height - 2 - (value / top) * (height - 4)).toFixed(1)}`);
+/** Draws samples, each with a time `at` and a `value`, the newest on the right. */
+export function Spark({ samples, width = 108, height = 22 }) {
+  const span = samples.at(-1)?.at - samples[0]?.at;
+  if (!(span > 0)) return html`<svg class="spark" aria-hidden="true"></svg>`;
+  const top = Math.max(...samples.map(({ value }) => value), 1);
+  const path = samples.map(({ at, value }) => `${((width * (at - samples[0].at)) / span).toFixed(1)} ${(height - 2 - (value / top) * (height - 4)).toFixed(1)}`);
   return html`<svg class="spark" viewBox=${`0 0 ${width} ${height}`} preserveAspectRatio="none" aria-hidden="true">
     <path d=${"M" + path.join("L")} /></svg>`;
 }

@@ -6,6 +6,8 @@ export const count = (number) => NUMBER.format(Math.round(number ?? 0));
 
 export const plural = (number, one, many = one + "s") => `${count(number)} ${number === 1 ? one : many}`;
 
+export const percent = (value) => `${value}%`;
+
 /** Microseconds as milliseconds: `0.9`, `4.8`, `120`. */
 export const millis = (micros) =>
   !micros ? "" : micros < 99_500 ? (micros / 1000).toFixed(1) : count(micros / 1000);

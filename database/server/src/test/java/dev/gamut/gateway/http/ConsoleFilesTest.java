@@ -73,6 +73,13 @@ final class ConsoleFilesTest {
   }
 
   @Test
+  void pagesOfTheManualAreServedWithoutAToken() throws Exception {
+    HttpResponse<String> answer = get("/console/manual/test/deep/page.md", Map.of());
+    assertEquals("# A page of the manual\n", answer.body());
+    assertEquals("text/markdown; charset=utf-8", header(answer, "content-type"));
+  }
+
+  @Test
   void theDataStaysForUsers() throws Exception {
     for (String path : new String[] {"/v1/tables", "/v1/status", "/metrics", "/consoles", "/"}) {
       assertEquals(401, get(path, Map.of()).statusCode(), path);
@@ -95,6 +102,7 @@ final class ConsoleFilesTest {
         "/console/test/",
         "/console/test/secret.txt",
         "/console/test/deep/page.html",
+        "/console/manual/..%2ftest%2fpage.html",
         "/console/../http/openapi.json",
         "/console/%2e%2e/http/openapi.json",
         "/console/..%2fhttp%2fopenapi.json",

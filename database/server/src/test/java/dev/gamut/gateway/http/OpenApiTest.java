@@ -258,6 +258,7 @@ final class OpenApiTest {
         get /openapi.json
         get /readyz
         get /v1/cluster
+        get /v1/cluster/history
         get /v1/flags
         get /v1/flags/{flag}
         get /v1/hot

@@ -187,6 +187,20 @@ final class OverviewRoutesTest {
       // One of them is the catalog's.
       assertEquals(3, ann.at("/nodes/0/replicas").asInt());
       assertFalse(ann.at("/nodes/0").has("dataBytes"));
+      assertTrue(ann.at("/nodes/0/heapBytes").asLong(0) > 0, some);
+      assertEquals(List.of("carts"), awaitHistory(gateway, "ann").findValuesAsString("name"));
+      assertEquals(2, awaitHistory(gateway, "boss").get("tables").size());
+    }
+  }
+
+  /// Waits for a sample, which the node takes without being asked.
+  private static JsonNode awaitHistory(RealGateway gateway, String user) throws Exception {
+    while (true) {
+      JsonNode history = JsonResponses.JSON.readTree(ask(gateway, user, "/v1/cluster/history"));
+      if (history.at("/nodes/0/freeDiskBytes/0").asLong(0) > 0) {
+        return history;
+      }
+      LockSupport.parkNanos(100_000_000);
     }
   }
 }

@@ -1,9 +1,10 @@
 // The page of one node, and the parts that it shares with the overview.
 import { html } from "../vendor/preact.js";
+import { NodeHistory } from "../charts.js";
 import { begun, eventsOf } from "../history.js";
 import { State, TableLink, Verdict, usePart } from "../parts.js";
 import { shortState } from "../score.js";
-import { clock, count, length, sentence, since, size, when } from "../text.js";
+import { clock, count, length, percent, sentence, since, size, when } from "../text.js";
 
 const KINDS = { serving: "ok", starting: "wait", joining: "wait", draining: "wait", paused: "pause", cut: "cut" };
 
@@ -29,11 +30,9 @@ export function NodePage({ cluster, route }) {
   const remarks = node.notes.map((text) => sentence(text, [node.node]));
   return html`<div class="board"><${Verdict} first=${`Node ${node.node} is ${shortState(node)}.`}
       lead=${[downSince(node) && `Down since ${when(node.since)} (${since(node.since)}).`, ...remarks].filter(Boolean).join(" ")} /></div>
-    <div class="sheet two"><${Replicas} node=${node.node} tables=${cluster.tables} />
+    <div class="sheet two"><${NodeHistory} cluster=${cluster} node=${node.node} /><${Replicas} node=${node.node} tables=${cluster.tables} />
       <div class="stack"><${Details} node=${node} /><${Events} cluster=${cluster} node=${node.node} /></div></div>`;
 }
-
-const percent = (value) => `${value}%`;
 
 const DETAILS = [
   ["Site", "site"],
@@ -48,17 +47,25 @@ const DETAILS = [
   ["Disk utilization", "diskBusyPercent", percent],
   ["Load shedding", "isRefusing", (is) => (is ? "active" : "inactive")],
   ["Data size", "dataBytes", size],
+  ["Free disk space", "freeDiskBytes", size],
+  ["Resident memory", "memoryBytes", size],
+  ["Java heap in use", "heapBytes", size],
+  ["Host memory", "hostMemoryBytes", size],
 ];
 
-const Details = ({ node }) => html`<section><h2>Details</h2><table class="fixed facts"><tbody>
-  ${DETAILS.filter(([, field]) => field in node).map(([label, field, format = String]) => html`<tr key=${field}><th scope="row">${label}</th><td>${format(node[field])}</td></tr>`)}
+/** These are listed even if the node does not report them. */
+const ALWAYS = ["freeDiskBytes", "memoryBytes"];
+
+const Details = ({ node }) => html`<section aria-label="Details"><h2>Details</h2><table class="fixed facts"><tbody>
+  ${DETAILS.filter(([, field]) => field in node || ALWAYS.includes(field)).map(([label, field, format = String]) => html`<tr key=${field}><th scope="row">${label}</th><td>${field in node ? format(node[field]) : "unknown"}</td></tr>`)}
   </tbody></table></section>`;
 
 function Replicas({ node, tables }) {
   const [shown, more] = usePart(tables.filter((table) => table.byNode?.[node]), 100, "table");
   return html`<section><h2>Replicas</h2>${shown.length === 0
     ? html`<p>This node has no replicas of tables that you can read.</p>`
-    : html`<table><thead><tr><th>table</th><th class="num">replicas</th><th class="num">leaders</th><th class="num w">lagging</th><th class="num">unavailable</th></tr></thead>
+    : html`<table><thead><tr><th>table</th><th class="num">replicas</th><th class="num">leaders</th><th class="num w">lagging</th><th class="num">unavailable</th><th class="num w">size</th></tr></thead>
       <tbody>${shown.map(({ name, byNode: { [node]: sum } }) => html`<tr key=${name}><th scope="row"><${TableLink} name=${name} /></th>
-        <td class="num">${count(sum.replicas)}</td><td class="num">${count(sum.leads)}</td><td class="num w">${count(sum.behind)}</td><td class="num">${count(sum.missing)}</td></tr>`)}</tbody></table>`}${more}</section>`;
+        <td class="num">${count(sum.replicas)}</td><td class="num">${count(sum.leads)}</td><td class="num w">${count(sum.behind)}</td><td class="num">${count(sum.missing)}</td>
+        <td class="num w nb">${sum.bytes === undefined ? "unknown" : size(sum.bytes)}</td></tr>`)}</tbody></table>`}${more}</section>`;
 }

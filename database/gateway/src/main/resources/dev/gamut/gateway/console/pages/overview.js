@@ -1,9 +1,9 @@
 import { html } from "../vendor/preact.js";
-import { KEPT_MILLIS, begun } from "../history.js";
+import { ClusterHistory } from "../charts.js";
 import { Meter, NodeLink, Verdict } from "../parts.js";
 import { dataOptionOf } from "../reach.js";
 import { Score } from "../score.js";
-import { clock, count, list, plural, sentence, since, size, when } from "../text.js";
+import { count, list, plural, sentence, since, size, when } from "../text.js";
 import { Consumers } from "./consumers.js";
 import { Events, NodeState } from "./node.js";
 import { TableRows, byTrouble } from "./tables.js";
@@ -76,25 +76,31 @@ export function Overview({ cluster }) {
   return html`<div class="board"><${Verdict} ...${verdictOf(cluster)} />
       ${tables.length > 0 && html`<${Score} nodes=${cluster.nodes} tables=${isLarge(cluster) ? tables : cluster.tables} />`}</div>
     <div class="sheet two">
-      <section><h2>Tables</h2><p>Sorted by health, then by load. The trend shows requests since ${clock(new Date(Math.max(begun, Date.now() - KEPT_MILLIS)))}.</p>
+      <${ClusterHistory} cluster=${cluster} />
+      <section class="full" aria-label="Tables"><h2>Tables</h2><p>Sorted by health, then by load. The trend shows up to an hour of requests. Sizes include all replicas.</p>
         <${TableRows} tables=${tables.slice(0, TABLES_SHOWN)} />
         ${tables.length > TABLES_SHOWN && html`<p><a href="#/tables">All ${count(tables.length)} tables</a></p>`}</section>
-      <div class="stack"><${Nodes} nodes=${cluster.nodes} /><${Consumers} cluster=${cluster} /><${Events} cluster=${cluster} /></div>
+      <${Nodes} nodes=${cluster.nodes} />
+      <div class="stack"><${Consumers} cluster=${cluster} /><${Events} cluster=${cluster} /></div>
     </div>`;
 }
 
 /** Where not all tables fit into the picture, it shows the first of this order. */
 const isLarge = ({ tables }) => tables.some((table) => !table.partitionList);
 
+const Size = ({ bytes, kind = "" }) => html`<td class=${`num nb ${kind}`}>${bytes === undefined ? html`<span class="soft">unknown</span>` : size(bytes)}</td>`;
+
 function Nodes({ nodes }) {
   const hasSites = nodes.some((node) => node.site && node.site !== node.node);
-  return html`<section><h2>Nodes</h2><p>Sorted by health, then by load.</p>
-    <table><thead><tr><th>node</th>${hasSites && html`<th class="w">site</th>`}<th>state</th><th>utilization</th><th class="num w">requests/s</th><th class="num w">data</th></tr></thead>
+  // Only users who can read all tables receive the data size.
+  const hasData = nodes.some((node) => "dataBytes" in node);
+  return html`<section aria-label="Nodes"><h2>Nodes</h2><p>Sorted by health, then by load.</p>
+    <table><thead><tr><th>node</th>${hasSites && html`<th class="w">site</th>`}<th>state</th><th class="w">utilization</th><th class="num w">requests/s</th>${hasData && html`<th class="num w">data</th>`}<th class="num">free disk</th><th class="num">memory</th></tr></thead>
     <tbody>${[...nodes].sort(order).map((node) => html`<tr key=${node.node}>
       <th scope="row"><${NodeLink} name=${node.node} /></th>${hasSites && html`<td class="soft w">${node.site}</td>`}
       <td><${NodeState} node=${node} />
         ${(node.notes ?? []).map((note) => html`<small key=${note}>${note}</small>`)}</td>
-      <td>${node.busyPercent === undefined ? html`<span class="soft">unknown</span>` : html`<${Meter} part=${node.busyPercent / 100}>${node.busyPercent}%</${Meter}>`}</td>
+      <td class="w">${node.busyPercent === undefined ? html`<span class="soft">unknown</span>` : html`<${Meter} part=${node.busyPercent / 100}>${node.busyPercent}%</${Meter}>`}</td>
       <td class="num w">${node.perSecond === undefined ? "" : count(node.perSecond)}</td>
-      <td class="num w nb">${node.dataBytes === undefined ? "" : size(node.dataBytes)}</td></tr>`)}</tbody></table></section>`;
+      ${hasData && html`<${Size} bytes=${node.dataBytes} kind="w" />`}<${Size} bytes=${node.freeDiskBytes} /><${Size} bytes=${node.memoryBytes} /></tr>`)}</tbody></table></section>`;
 }

@@ -7,6 +7,7 @@ import { sitesOf, writable } from "../reach.js";
 import { Data } from "./data.js";
 import { Item } from "./item.js";
 import { stepsOf } from "./overview.js";
+import { sizeOf } from "./tables.js";
 
 const PARTITIONS_SHOWN = 20;
 const DRAWN_MAX = 128;
@@ -29,7 +30,7 @@ export function TablePage({ cluster, route }) {
   const isDrawn = table.partitionList && table.partitionList.length <= DRAWN_MAX;
   return html`<div class="board">
       <${Verdict} first=${table.name} second=${trouble && sentence(trouble, cluster.nodes.map((node) => node.site))} kind="wait"
-        lead=${html`${isServed(table, cluster) ? html`<b><${State}>Available.</${State}></b>` : html`<${State} kind="stop">Not fully available.</${State}>`} ${kindOf(table)}. ${PROMISES[table.strategy]}`} steps=${trouble ? stepsOf(cluster) : optionSteps(table)} />
+        lead=${html`${isServed(table, cluster) ? html`<b><${State}>Available.</${State}></b>` : html`<${State} kind="stop">Not fully available.</${State}>`} ${kindOf(table)}. ${PROMISES[table.strategy]} Size of all replicas: ${sizeOf(table)}.`} steps=${trouble ? stepsOf(cluster) : optionSteps(table)} />
       ${isDrawn && html`<${Score} nodes=${cluster.nodes} tables=${[table]} big />`}</div>
     <div class="sheet two">
       ${cluster.tables.length > 1 && cluster.tables.length <= PICKED_MAX && html`<nav class="pick full" aria-label="Other tables">${cluster.tables.map((each) =>
