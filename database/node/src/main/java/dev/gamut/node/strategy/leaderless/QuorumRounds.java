@@ -96,8 +96,8 @@ final class QuorumRounds {
     return reachable;
   }
 
-  /// Returns the [#reachable] nodes, except peers with which a starting node has not yet made
-  /// contact and compared its clock.
+  /// Returns the [#reachable] nodes, except peers that have not yet confirmed, since this node
+  /// started, that its disk is not an outdated copy.
   List<NodeId> writable() {
     List<NodeId> nodes = reachable();
     nodes.removeIf(node -> !node.equals(host.self()) && !host.hasConfirmedDisk(node));
