@@ -72,6 +72,10 @@ final class OverviewRoutes {
         new NodeStatuses(() -> routes.client().askForNode(new Call.GetStatus(PATIENCE_NANOS)));
   }
 
+  NodeStatuses statuses() {
+    return statuses;
+  }
+
   List<HttpEndpoint> endpoints() {
     return List.of(
         HttpEndpoint.of(HttpMethod.GET, "/v1/cluster", this::show)
@@ -168,7 +172,7 @@ final class OverviewRoutes {
   /// @param listed see [ClusterOverview#toMap]
   private record Asked(String principal, String listed) {}
 
-  private static String principal(ReceivedHttpRequest exchange) {
+  static String principal(ReceivedHttpRequest exchange) {
     String principal = Principal.of(exchange.context());
     return principal == null ? Principal.NODE : principal;
   }
