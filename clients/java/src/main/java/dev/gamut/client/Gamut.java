@@ -258,6 +258,32 @@ public final class Gamut implements AutoCloseable, Locks {
     return new TransactionLoop(this, within).run(requireGiven(body, "body"));
   }
 
+  /// Reads several items as of one moment. See [#readAll(List)].
+  public List<ReadResult> readAll(TableItem... items) {
+    return readAll(Arrays.asList(requireGiven(items, "items")));
+  }
+
+  /// Reads up to 500 items of any tables that support transactions, as of one moment. The read is
+  /// strictly serializable: it sees all or none of the writes of each transaction, and every write
+  /// that was acknowledged before it started.
+  ///
+  /// ```java
+  /// List<ReadResult> both = gamut.readAll(accounts.item("ann"), stock.item("tv"));
+  /// ```
+  ///
+  /// Concurrent writes do not make it fail. It waits for its turn and locks the keys against writes
+  /// while it reads them, which takes two log entries in each partition.
+  ///
+  /// @return one result for each item, in the order of `items`
+  /// @throws GamutException.BadRequestException if a table does not support transactions
+  /// @throws GamutException.LimitException if there are too many items, or their values exceed 2
+  ///   MiB
+  /// @throws GamutException.UnavailableException if the shortest deadline of the table handles
+  ///   passes
+  public List<ReadResult> readAll(List<TableItem> items) {
+    return TableItem.readAll(this, Invariant.requireAllGiven(items, "items"));
+  }
+
   /// Takes a consistent snapshot of the named tables. Close it when it has been read.
   ///
   /// @throws GamutException.UnavailableException if a partition is unavailable, or a transaction in

@@ -180,6 +180,16 @@ public final class Table {
     return ClientReplyConverter.reads(gamut.call(async.getAllCall(keys, options)));
   }
 
+  /// Returns a reference to the item with the given key, for [Gamut#readAll(List)].
+  public TableItem item(String key) {
+    return item(key(key));
+  }
+
+  /// Returns a reference to the item with the given key, for [Gamut#readAll(List)].
+  public TableItem item(Key key) {
+    return new TableItem(this, key);
+  }
+
   /// Writes a string.
   ///
   /// On a leaderless table that keeps siblings, the new value does not replace the existing values:

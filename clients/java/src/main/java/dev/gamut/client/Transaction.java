@@ -363,8 +363,7 @@ public final class Transaction {
   }
 
   /// Records a transaction in two sessions, because it has used tables of both.
-  private record SessionPair(SessionView session, SessionView other)
-      implements DelegatingSessionView {
+  record SessionPair(SessionView session, SessionView other) implements DelegatingSessionView {
     @Override
     public void enter(long instance) {
       session.enter(instance);

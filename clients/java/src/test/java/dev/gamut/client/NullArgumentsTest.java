@@ -235,6 +235,7 @@ final class NullArgumentsTest {
         Map.entry(Document.class, new Document<>(key, "v", Version.NONE)),
         Map.entry(Seen.class, new Seen<>(key, "v", new ReadResult(null, null))),
         Map.entry(Steps.class, new BatonSteps()),
+        Map.entry(TableItem[].class, new TableItem[] {carts.item(key)}),
         Map.entry(Scan.class, carts.scan()),
         Map.entry(KeyRange.class, KeyRange.all()),
         Map.entry(Codec.class, Codec.text()),

@@ -47,7 +47,10 @@ public enum RequestIntent {
 
   /// A transaction of a Redis command that can also write one key at a time. From cluster version
   /// 0.6, it may have as many keys as a [TransactionRequest.Batch].
-  DIVISIBLE;
+  DIVISIBLE,
+
+  /// A transaction that only locks and returns its items; see [ConsistentReads].
+  CONSISTENT_READ;
 
   /// Returns whether a transaction with this intent is sent as a [TransactionRequest.Batch].
   public boolean isBatch() {

@@ -64,7 +64,7 @@ public final class RequestRules {
       case EXPLICIT -> shape.kind().isScan() ? scan(shape, table) : admit(shape, table);
       case ALL_ACKNOWLEDGED, INTERNAL, BATCH, REVALIDATE, WATCH, DIVISIBLE -> null;
       case ONE_PARTITION -> onePartition(table);
-      case TRANSACTIONAL_BATCH -> transactions(table);
+      case TRANSACTIONAL_BATCH, CONSISTENT_READ -> transactions(table);
       case REPLACE -> shape.kind() == Kind.PUT && hasCounters(table) ? counter(shape) : null;
       case MERGE -> readModifyWrite(table, true);
       case HASH_CURSOR -> hashCursor(table);

@@ -9,8 +9,10 @@ import dev.gamut.client.Gamut;
 import dev.gamut.client.core.AdminCall;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ClientConfig;
+import dev.gamut.client.core.ConsistentRead;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.WriteTerms;
 import dev.gamut.io.Connection;
 import dev.gamut.iosystem.RealClientWorld;
 import dev.gamut.iosystem.tls.TlsEndpoint;
@@ -166,9 +168,22 @@ public final class GatewayClient implements AutoCloseable {
   /// overwrite the caller's newer one. The future completes on the client's event loop, so
   /// callbacks must not block.
   public CompletableFuture<Reply> ask(GatewayRequest request, Call asked) {
-    Call call =
+    return execute(
+        request,
         GatewayRetryDetector.dated(
-            request, IdempotencyKey.apply(request.headers(), asked, catalog.get()));
+            request, IdempotencyKey.apply(request.headers(), asked, catalog.get())));
+  }
+
+  /// Executes a consistent read. The reply is a [Reply.Many] or a failure.
+  public CompletableFuture<Reply> readAll(
+      GatewayRequest request, ConsistentRead read, long timeoutNanos) {
+    if (read.isEmpty()) {
+      throw ApiException.invalid("'items' is empty: specify at least one item");
+    }
+    return execute(request, read.call(WriteTerms.within(timeoutNanos))).thenApply(read::results);
+  }
+
+  private CompletableFuture<Reply> execute(GatewayRequest request, Call call) {
     Gamut gamut = clients.of(request, CallPayloadSizes.isLarge(call));
     GatewaySession session = GatewaySession.of(request, call);
     String principal = request.principal();

@@ -36,6 +36,8 @@ import dev.gamut.api.v1.OperationId;
 import dev.gamut.api.v1.PutRequest;
 import dev.gamut.api.v1.QueryRequest;
 import dev.gamut.api.v1.QueryResponse;
+import dev.gamut.api.v1.ReadAllRequest;
+import dev.gamut.api.v1.ReadAllResponse;
 import dev.gamut.api.v1.ReleaseLockRequest;
 import dev.gamut.api.v1.ReleaseLockResponse;
 import dev.gamut.api.v1.RenewLockRequest;
@@ -52,6 +54,7 @@ import dev.gamut.api.v1.WatchChangesResponse;
 import dev.gamut.api.v1.WriteResponse;
 import dev.gamut.base.Bytes;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.ConsistentRead;
 import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
@@ -62,6 +65,7 @@ import dev.gamut.gateway.CredentialRevocationCheck;
 import dev.gamut.gateway.GatewayCallRules;
 import dev.gamut.gateway.GatewayClient;
 import dev.gamut.gateway.GatewayLockClient;
+import dev.gamut.gateway.GatewayRequest;
 import dev.gamut.gateway.RequestMemoryLimiter;
 import dev.gamut.model.Limit;
 import dev.gamut.model.Limits;
@@ -272,6 +276,25 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
               RequestMemoryLimiter.placeOf(ServiceRequestContext.current()));
         },
         reply -> GrpcBatchResponse.of(replies(reply).toList()));
+  }
+
+  @Override
+  public void readAll(ReadAllRequest request, StreamObserver<ReadAllResponse> observer) {
+    answer(
+        observer,
+        () -> {
+          ApiException.require(Limit.TRANSACTION_COUNT, request.getItemsCount());
+          ConsistentRead read = new ConsistentRead();
+          request
+              .getItemsList()
+              .forEach(item -> read.add(item.getTable(), GrpcConversions.key(item.getKey())));
+          return client.readAll(
+              GatewayRequest.of(ServiceRequestContext.current()), read, timeout());
+        },
+        reply ->
+            ReadAllResponse.newBuilder()
+                .addAllResults(replies(reply).map(GrpcConversions::read).toList())
+                .build());
   }
 
   @Override

@@ -14,6 +14,7 @@ public final class GrpcMethods {
       Set.of(
           "Get",
           "BatchGet",
+          "ReadAll",
           "Scan",
           "WatchChanges",
           "Query",

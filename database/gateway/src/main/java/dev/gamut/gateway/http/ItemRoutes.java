@@ -130,6 +130,7 @@ final class ItemRoutes {
             .withHeaders(writeHeaders(SiteConfinementHeader.HEADER))
             .withBody(BATCH_BODY_MAX)
             .withAnswer(BATCH_ANSWER_BYTES),
+        new ReadAllRoutes(routes).endpoint(),
         HttpEndpoint.of(HttpMethod.POST, "/v1/transactions", this::transact)
             .withHeaders(WRITE_HEADERS)
             .withBody(TRANSACTION_BODY_MAX)
@@ -474,7 +475,7 @@ final class ItemRoutes {
 
   /// Returns the response to a batch. Its status is always 200, because each item has its own
   /// result or error.
-  private static HttpResponse many(Reply.Many many) {
+  static HttpResponse many(Reply.Many many) {
     return JsonResponses.ok(
         json -> JsonResponses.list(json, "results", many.replies(), ItemRoutes::one));
   }

@@ -1,9 +1,12 @@
 package dev.gamut.node.shard;
 
 import dev.gamut.base.Buggify.RarePath;
+import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.PartitionId;
+import dev.gamut.base.Release;
 import dev.gamut.model.Catalog;
+import dev.gamut.model.Level;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Priority;
@@ -14,10 +17,14 @@ import dev.gamut.node.request.WriteRequestValidator;
 import dev.gamut.node.statemachine.RequestFingerprints;
 import dev.gamut.node.strategy.replica.CrossPartitionSender;
 import dev.gamut.node.strategy.replica.InternalCall;
+import dev.gamut.wire.ClientApi;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
+import dev.gamut.wire.RequestIntent;
+import dev.gamut.wire.RequestShape;
 import dev.gamut.wire.Result;
+import dev.gamut.wire.TableUse;
 import dev.gamut.wire.TransactionRequest;
 import dev.gamut.wire.TransactionRequest.Step;
 import java.util.ArrayList;
@@ -50,6 +57,21 @@ final class PartitionCaller implements CrossPartitionSender {
       TransactionRequest request,
       long timeoutNanos,
       Consumer<Result> done) {
+    route(partition, operation, new Operation.OfTransaction(request), timeoutNanos, done);
+  }
+
+  @Override
+  public void get(
+      PartitionId partition, Bytes encodedKey, long timeoutNanos, Consumer<Result> done) {
+    route(partition, OperationId.NONE, new Operation.Get(encodedKey), timeoutNanos, done);
+  }
+
+  private void route(
+      PartitionId partition,
+      OperationId id,
+      Operation operation,
+      long timeoutNanos,
+      Consumer<Result> done) {
     long deadline = shard.monotonicNanos() + timeoutNanos;
     Consumer<Result> answer = result -> shard.run(() -> done.accept(result));
     Shard first = node.shards().first();
@@ -67,13 +89,37 @@ final class PartitionCaller implements CrossPartitionSender {
             return;
           }
           Envelope envelope =
-              Envelope.own(Priority.CONTROL, timeoutNanos, partition, to.epoch(), operation, true);
+              Envelope.own(Priority.CONTROL, timeoutNanos, partition, to.epoch(), id, true);
           first.route(
               new InternalCall(
-                  new Request(envelope, new Operation.OfTransaction(request)),
+                  new Request(
+                      operation.changes() ? envelope : linearizable(envelope, operation),
+                      operation),
                   deadline,
                   (result, _) -> answer.accept(result)));
         });
+  }
+
+  /// Returns the envelope of a linearizable read that is not recorded as an application's use of
+  /// the table.
+  private static Envelope linearizable(Envelope own, Operation read) {
+    RequestShape shape = RequestShape.of(read, Level.linearizable(), 0);
+    TableUse use = new TableUse(ClientApi.NODE, Release.CURRENT, RequestIntent.INTERNAL, shape);
+    return new Envelope(
+        0,
+        "",
+        own.priority(),
+        own.remainingNanos(),
+        own.operation(),
+        use.code(),
+        Level.linearizable(),
+        Bytes.EMPTY,
+        own.partition(),
+        own.epoch(),
+        false,
+        0,
+        own.attempts(),
+        own.passOn());
   }
 
   @Override

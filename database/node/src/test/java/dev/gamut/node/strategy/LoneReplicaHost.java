@@ -91,6 +91,12 @@ public final class LoneReplicaHost implements ReplicaHost {
     }
 
     @Override
+    public void get(
+        PartitionId partition, Bytes encodedKey, long timeoutNanos, Consumer<Result> done) {
+      throw new AssertionError("unexpected read of " + partition);
+    }
+
+    @Override
     public void locate(TransactionRequest.Submitted transaction, Consumer<Located> done) {
       throw new AssertionError("there are no other partitions");
     }

@@ -8,10 +8,13 @@ import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.TcpClient;
 import dev.gamut.cli.data.WriteCommandOptions.SessionOptions;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.ConsistentRead;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
+import dev.gamut.model.Level;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.Value;
 import java.util.ArrayList;
@@ -33,7 +36,8 @@ import picocli.CommandLine.Parameters;
       "Prints the value of each key on its own line. --output json adds the version, for"
           + " conditional writes, and the context. A key in a leaderless table can have several"
           + " concurrent values (siblings): all are printed, with the context that a put needs to"
-          + " replace them. Multiple keys are read concurrently, not as a consistent snapshot. If"
+          + " replace them. Multiple keys are read concurrently, and as of one moment only with"
+          + " --consistent. If"
           + " some keys cannot be read, the command prints the others and lists those that"
           + " failed.",
       "",
@@ -49,6 +53,7 @@ import picocli.CommandLine.Parameters;
       "Examples:",
       "  gamut get cities IS-00010",
       "  gamut get cities IS-00010 IS-00020 --output json",
+      "  gamut get accounts ann bob --consistent",
       "  gamut get stock logo > logo.png",
       "  gamut get stock logo --base64",
       "  gamut get stock apples --level 'linearizable<50ms | eventual' --receipt",
@@ -83,6 +88,13 @@ public final class GetCommand extends DataCommand.OfTable {
           "Show the consistency level that was delivered and the nodes that served the request.")
   private boolean isReceiptWanted;
 
+  @Option(
+      names = "--consistent",
+      description =
+          "Read all keys (up to 500) as of one moment, waiting for concurrent transactions."
+              + " Requires a table that supports transactions.")
+  private boolean isConsistent;
+
   @Option(names = "--raw", description = "Print only the stored bytes, even on a terminal.")
   private boolean isRaw;
 
@@ -104,7 +116,10 @@ public final class GetCommand extends DataCommand.OfTable {
                 isReceiptWanted,
                 Replies.quorum("-R", quorum),
                 connection.timeoutNanos()));
-    Reply reply = client.ask(new Call.GetMany(tableName, wanted, terms));
+    Reply reply =
+        isConsistent
+            ? readAll(client, wanted, terms)
+            : client.ask(new Call.GetMany(tableName, wanted, terms));
     session.tell(output);
     if (!(reply instanceof Reply.Many(List<Reply> replies))) {
       throw Replies.unexpected(reply);
@@ -135,7 +150,21 @@ public final class GetCommand extends DataCommand.OfTable {
     return ExitCode.DONE;
   }
 
+  private Reply readAll(TcpClient client, List<Key> wanted, ReadTerms terms)
+      throws InterruptedException {
+    ConsistentRead all = new ConsistentRead();
+    wanted.forEach(key -> all.add(tableName, key));
+    return all.results(
+        client.ask(all.call(new WriteTerms(false, 0, terms.timeoutNanos(), terms.session()))));
+  }
+
   private void check() {
+    if (isConsistent
+        && (isReceiptWanted || quorum != null || !read.level().equals(Level.OF_TABLE))) {
+      throw CommandException.usage(
+          "--consistent cannot be combined with --level, --read-quorum or --receipt",
+          "Omit them: a consistent read is always linearizable.");
+    }
     if (isRaw && isBase64) {
       throw CommandException.usage(
           "--raw and --base64 cannot be combined", "Specify only one of them.");

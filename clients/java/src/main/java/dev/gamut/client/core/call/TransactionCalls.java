@@ -6,6 +6,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.Version;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.ConsistentRead;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
@@ -33,6 +34,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Executes transactions. Each is sent as one operation to a coordinating partition, usually that
@@ -54,6 +56,10 @@ final class TransactionCalls {
   /// @param name the caller's operation ID; null if this client assigns one
   void start(CallContext context, Call.Transact transact, @Nullable OperationId name) {
     CatalogView view = requireNonNull(dispatcher.catalog().view());
+    if (ConsistentReadReplies.isUnsupported(transact, view)) {
+      context.reply(ConsistentReadReplies.NOT_UPGRADED);
+      return;
+    }
     boolean isBatch = transact.terms().intent().isBatch();
     List<Step> steps = new ArrayList<>();
     List<PartitionDescriptor> partitions = new ArrayList<>();
@@ -94,22 +100,50 @@ final class TransactionCalls {
                 context.deadlineNanos())
             .named(name, null)
             .until(context.cancellation());
+    submit(context, transact, spec, name != null, partitions.get(home), partitions);
+  }
+
+  private void submit(
+      CallContext context,
+      Call.Transact transact,
+      PendingOperation.Spec spec,
+      boolean isNamed,
+      PartitionDescriptor home,
+      List<PartitionDescriptor> partitions) {
     long startNanos = dispatcher.now();
     dispatcher.submit(
         spec,
         reply -> {
+          if (ConsistentRead.includes(transact)) {
+            read(context, transact, ConsistentReadReplies.of(transact, reply), startNanos);
+            return;
+          }
           SessionView session = transact.terms().session();
           Version decided =
               reply instanceof Reply.Written written ? written.outcome().written() : null;
           if (session != null && decided != null) {
-            recordInSession(session, partitions.get(home), decided, partitions);
+            recordInSession(session, home, decided, partitions);
           }
           observeAbort(
               context,
               transact,
               reply,
-              () -> answered(context, transact, reply, name != null, startNanos));
+              () -> answered(context, transact, reply, isNamed, startNanos));
         });
+  }
+
+  /// Delivers the result of a consistent read, or starts another attempt.
+  private void read(CallContext context, Call.Transact read, Reply reply, long startNanos) {
+    if (reply instanceof Reply.Many) {
+      observe(context, read, unused -> true, () -> context.reply(reply));
+    } else if (OperationDispatcher.TABLE_DROPPED.equals(reply)) {
+      dispatcher.steps().run(context.done(), () -> restart.accept(context));
+    } else if (reply instanceof Reply.Failed(Failure failure)
+        && failure.reason() == Failure.Reason.UNAVAILABLE) {
+      new Pause(context, reply).schedule(startNanos);
+    } else {
+      context.reply(reply);
+    }
   }
 
   /// After an abort, advances the session to the current state of the keys whose conditions may
@@ -117,11 +151,24 @@ final class TransactionCalls {
   /// transaction has no log positions of its participants, so the keys are read from their leaders.
   private void observeAbort(
       CallContext context, Call.Transact transact, Reply reply, Runnable then) {
+    if (reply instanceof Reply.Written(Outcome.Aborted aborted, var unused)
+        && !aborted.isUnavailable()) {
+      IntPredicate mayHaveFailed =
+          i ->
+              aborted.step() == i
+                  || (aborted.step() < 0
+                      && !(transact.parts().get(i).read() instanceof Condition.Always));
+      observe(context, transact, mayHaveFailed, then);
+    } else {
+      then.run();
+    }
+  }
+
+  /// Advances the session to the current state of the partitions of some of a transaction's parts.
+  private void observe(
+      CallContext context, Call.Transact transact, IntPredicate parts, Runnable then) {
     SessionView session = transact.terms().session();
-    if (session == null
-        || !session.isSession()
-        || !(reply instanceof Reply.Written(Outcome.Aborted aborted, var unused))
-        || aborted.isUnavailable()) {
+    if (session == null || !session.isSession()) {
       then.run();
       return;
     }
@@ -132,9 +179,7 @@ final class TransactionCalls {
     for (int i = 0; i < transact.parts().size(); i++) {
       Call.Part part = transact.parts().get(i);
       TableView table = view.table(part.table());
-      boolean mayHaveFailed =
-          aborted.step() == i || (aborted.step() < 0 && !(part.read() instanceof Condition.Always));
-      if (table != null && table.table().isCut() && mayHaveFailed) {
+      if (table != null && table.table().isCut() && parts.test(i)) {
         Bytes key = table.encodedKey(part.key());
         reads.put(
             table.table().locate(key).id(),

@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.replica;
 
+import dev.gamut.base.Bytes;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.OperationId;
 import dev.gamut.wire.Result;
@@ -26,6 +27,9 @@ public interface CrossPartitionSender {
       TransactionRequest request,
       long timeoutNanos,
       Consumer<Result> done);
+
+  /// Reads an item from a partition's leader at level `linearizable`, without retries.
+  void get(PartitionId partition, Bytes encodedKey, long timeoutNanos, Consumer<Result> done);
 
   /// Looks up the partition of each key of a transaction, and passes the steps, grouped by
   /// partition, to `done`.

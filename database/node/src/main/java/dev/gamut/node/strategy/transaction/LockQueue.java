@@ -85,12 +85,21 @@ public final class LockQueue {
   private boolean isReplaced;
 
   private record WaitingWrite(
-      NodeCall call, Set<TransactionId> blockers, long untilNanos, Runnable then) {}
+      NodeCall call,
+      List<KeyUse> keys,
+      Set<TransactionId> blockers,
+      long untilNanos,
+      Runnable then) {}
 
   private static final class Turn {
     final List<KeyUse> keys;
     Consumer<Result> answer;
     long untilNanos;
+
+    /// The writes that were waiting when a consistent read arrived, and that precede it. Otherwise
+    /// overlapping reads could keep a key locked indefinitely.
+    List<WaitingWrite> earlierWrites = List.of();
+
     boolean hasWaited;
     boolean isHeld;
 
@@ -142,23 +151,27 @@ public final class LockQueue {
     if (isUnlocked()) {
       return false;
     }
-    Set<TransactionId> blockers =
-        switch (call.request().operation()) {
-          case Operation.Write write ->
-              holders(List.of(new KeyUse(write.encodedKey(), false, true)));
+    Operation operation = call.request().operation();
+    List<KeyUse> keys =
+        switch (operation) {
+          case Operation.Write write -> List.of(new KeyUse(write.encodedKey(), false, true));
           case Operation.OfTransaction(
                   TransactionRequest.Decide(List<Step> steps, var others, _, _))
               when others.isEmpty() ->
-              holders(keys(steps));
-          case Operation.KeepChanges keep when locks != null -> locks.blockersOf(keep);
-          default -> Set.of();
+              keys(steps);
+          default -> List.of();
         };
+    Set<TransactionId> blockers =
+        operation instanceof Operation.KeepChanges keep && locks != null
+            ? locks.blockersOf(keep)
+            : holders(keys);
     if (blockers.isEmpty() || LOCK_MISSED.isTaken()) {
       return false;
     }
     long now = nowNanos.getAsLong();
     call.waitsFor(Wait.LOCK, now);
-    writes.add(new WaitingWrite(call, blockers, now + (call.deadlineNanos() - now) / 2, then));
+    writes.add(
+        new WaitingWrite(call, keys, blockers, now + (call.deadlineNanos() - now) / 2, then));
     return true;
   }
 
@@ -244,7 +257,11 @@ public final class LockQueue {
         answer.accept(COLLISION);
         return;
       }
-      turns.put(id, new Turn(keys, answer, untilNanos));
+      Turn turn = new Turn(keys, answer, untilNanos);
+      if (keys.stream().noneMatch(key -> key.isRead() || key.isWritten())) {
+        turn.earlierWrites = writes.stream().filter(write -> conflict(keys, write.keys())).toList();
+      }
+      turns.put(id, turn);
       proceed();
     } else if (known.isHeld) {
       answer.accept(GRANTED_AFTER_WAIT);
@@ -358,7 +375,8 @@ public final class LockQueue {
       if (!turn.isHeld) {
         boolean isFree =
             turn.keys.stream().noneMatch(key -> conflictsWith(wanted.get(key.encodedKey()), key))
-                && holders(entry.getKey(), turn.keys).isEmpty();
+                && holders(entry.getKey(), turn.keys).isEmpty()
+                && turn.earlierWrites.stream().noneMatch(writes::contains);
         if (isFree) {
           turn.isHeld = true;
           turn.untilNanos = now + RESERVATION_NANOS.get() + extensionNanos;

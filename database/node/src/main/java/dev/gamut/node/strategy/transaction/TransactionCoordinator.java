@@ -20,6 +20,7 @@ import dev.gamut.node.strategy.replica.CrossPartitionSender;
 import dev.gamut.node.strategy.replica.InternalCall;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
+import dev.gamut.wire.ConsistentReads;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.StuckTransactionLock;
@@ -34,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedSet;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -102,6 +104,9 @@ public final class TransactionCoordinator {
   /// The undecided transactions that this leader coordinates.
   private final Map<TransactionId, PendingTransaction> deciding = new HashMap<>();
 
+  /// The consistent reads that this leader coordinates.
+  final Map<TransactionId, LockingRead> reading = new TreeMap<>();
+
   /// The committed transactions that some participants have yet to finish.
   private final Map<TransactionId, Finishing> finishing = new HashMap<>();
 
@@ -159,7 +164,7 @@ public final class TransactionCoordinator {
     switch (request) {
       case TransactionRequest.Submitted submitted -> commit(call, submitted);
       case TransactionRequest.Abort(int checksum, _, _)
-          when deciding.containsKey(TransactionId.of(operation, checksum)) -> {
+          when isRunning(TransactionId.of(operation, checksum)) -> {
         DefensiveBranch.ABORT_DURING_DECISION.taken();
         call.answer(UNDECIDED, null);
       }
@@ -223,6 +228,10 @@ public final class TransactionCoordinator {
     }
     Finishing progress = finishing.get(transaction.id());
     return progress == null ? transaction.others() : progress.remaining();
+  }
+
+  private boolean isRunning(TransactionId id) {
+    return deciding.containsKey(id) || reading.containsKey(id);
   }
 
   private Result closed() {
@@ -297,6 +306,10 @@ public final class TransactionCoordinator {
   private void commit(NodeCall call, TransactionRequest.Submitted request) {
     if (isClosed) {
       call.answer(CLOSED, null);
+      return;
+    }
+    if (ConsistentReads.includes(call.request())) {
+      new LockingRead(this, call).start(request);
       return;
     }
     List<Step> steps = request.steps();
@@ -481,6 +494,7 @@ public final class TransactionCoordinator {
     queue.leadershipLost(error);
     followLeadership();
     List.copyOf(deciding.values()).forEach(each -> each.abandon(error));
+    List.copyOf(reading.values()).forEach(each -> each.end(error));
   }
 
   public void runMaintenance() {
@@ -511,5 +525,6 @@ public final class TransactionCoordinator {
       timer.cancel();
     }
     List.copyOf(deciding.values()).forEach(each -> each.abandon(CLOSED));
+    List.copyOf(reading.values()).forEach(each -> each.end(CLOSED));
   }
 }

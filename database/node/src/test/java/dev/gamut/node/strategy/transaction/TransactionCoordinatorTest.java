@@ -106,6 +106,12 @@ final class TransactionCoordinatorTest {
     }
 
     @Override
+    public void get(
+        PartitionId partition, Bytes encodedKey, long timeoutNanos, Consumer<Result> done) {
+      throw new AssertionError("unexpected read of " + partition);
+    }
+
+    @Override
     public void locate(TransactionRequest.Submitted transaction, Consumer<Located> done) {
       TreeMap<PartitionId, List<Step>> parts = new TreeMap<>();
       parts.put(HOME.id(), List.of(transaction.steps().getFirst()));

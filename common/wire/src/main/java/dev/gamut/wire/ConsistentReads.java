@@ -1,0 +1,54 @@
+package dev.gamut.wire;
+
+import dev.gamut.base.ByteReader;
+import dev.gamut.base.ByteWriter;
+import dev.gamut.base.MalformedException;
+import dev.gamut.model.Condition;
+import dev.gamut.model.Item;
+import dev.gamut.model.Limits;
+import dev.gamut.model.Outcome;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// The wire form of a consistent read of several keys, which requires cluster version 0.6.
+///
+/// The request is a [TransactionRequest.Commit] with the intent [RequestIntent#CONSISTENT_READ],
+/// whose steps have no conditions and no writes. The response is a [Result.Page] of the items that
+/// exist, with the number of each item's step (varint) in place of its key. A failed attempt
+/// responds with an [Outcome.Aborted], which is not stored.
+public final class ConsistentReads {
+  public static final Outcome.Aborted TOO_LARGE =
+      new Outcome.Aborted(
+          -1, "the values have more than " + Limits.TRANSACTION_SIZE_MAX + " bytes in total");
+
+  private ConsistentReads() {}
+
+  /// Returns whether a request is a consistent read.
+  public static boolean includes(Request request) {
+    return request.operation() instanceof Operation.OfTransaction(TransactionRequest.Commit commit)
+        && TableUse.decode(request.envelope().use()) instanceof TableUse use
+        && use.intent() == RequestIntent.CONSISTENT_READ
+        && commit.steps().stream()
+            .allMatch(step -> step.write() == null && step.read() instanceof Condition.Always);
+  }
+
+  /// Encodes the existing items, given by the numbers of their steps.
+  public static List<Result.EncodedItem> encode(Map<Integer, Item> items) {
+    return items.entrySet().stream()
+        .map(
+            each ->
+                new Result.EncodedItem(
+                    new ByteWriter(2).varint(each.getKey()).take(), each.getValue()))
+        .toList();
+  }
+
+  /// Returns the existing items, by the numbers of their steps.
+  public static Map<Integer, Item> decode(Result.Page page) throws MalformedException {
+    Map<Integer, Item> items = new TreeMap<>();
+    for (Result.EncodedItem each : page.items()) {
+      items.put(new ByteReader(each.encodedKey()).natural(), each.item());
+    }
+    return items;
+  }
+}
