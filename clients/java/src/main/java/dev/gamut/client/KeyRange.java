@@ -77,6 +77,34 @@ public final class KeyRange {
     return new KeyRange(new ScanRange.Within(partitionKey, sortKeyPrefix));
   }
 
+  /// Returns the part of this range whose sort keys are `first` or greater.
+  ///
+  /// @throws IllegalArgumentException if this range is not [#within(String)] one partition key
+  public KeyRange sortFrom(String first) {
+    return sortFrom(Bytes.utf8(requireGiven(first, "first")));
+  }
+
+  /// Returns the part of this range whose sort keys are `first` or greater.
+  ///
+  /// @throws IllegalArgumentException if this range is not [#within(String)] one partition key
+  public KeyRange sortFrom(Bytes first) {
+    return new KeyRange(range.withSortKeys(requireGiven(first, "first"), null));
+  }
+
+  /// Returns the part of this range whose sort keys are less than `end`.
+  ///
+  /// @throws IllegalArgumentException if this range is not [#within(String)] one partition key
+  public KeyRange sortTo(String end) {
+    return sortTo(Bytes.utf8(requireGiven(end, "end")));
+  }
+
+  /// Returns the part of this range whose sort keys are less than `end`.
+  ///
+  /// @throws IllegalArgumentException if this range is not [#within(String)] one partition key
+  public KeyRange sortTo(Bytes end) {
+    return new KeyRange(range.withSortKeys(Bytes.EMPTY, requireGiven(end, "end")));
+  }
+
   ScanRange range() {
     return range;
   }

@@ -4,6 +4,7 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.DelegatingSessionView;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.SelectiveRead;
 import dev.gamut.client.core.SessionView;
 import dev.gamut.client.core.TableBoundCall;
 import dev.gamut.client.core.WriteTerms;
@@ -101,6 +102,8 @@ final class ObservedCalls {
             new Call.Scan(table, range, page, with(terms));
         case Call.Query(var table, var range, var page, var terms) ->
             new Call.Query(table, range, page, with(terms));
+        case SelectiveRead(var read, var selection) ->
+            new SelectiveRead((Call.ItemRead) follow(read), selection);
         case Call.ItemWrite write -> write.withTerms(with(write.terms()));
         case TableBoundCall(var id, var bound) ->
             new TableBoundCall(id, (Call.OfTable) follow(bound));

@@ -2,10 +2,10 @@ package dev.gamut.client;
 
 import static dev.gamut.base.Invariant.requireGiven;
 
-import dev.gamut.base.Bytes;
 import dev.gamut.base.Invariant;
-import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.Reply;
+import dev.gamut.model.FieldPath;
+import dev.gamut.model.Filter;
 import dev.gamut.model.IndexRange;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// for (Row city : cities.query("by-country").equalTo("IS").limit(20)) {
 ///   System.out.println(city.keyText() + " " + city.text());
 /// }
-/// cities.query("by-people").from(100_000).to(1_000_000).stream().count();
+/// cities.query("by-people").from(100_000).to(1_000_000).count();
 /// ```
 ///
 /// Indexed values are booleans, numbers and strings. Items are returned in index order: false,
@@ -35,33 +35,31 @@ import org.jspecify.annotations.Nullable;
 /// Iteration blocks while a page is fetched and throws a [GamutException] if the page cannot be
 /// read.
 public final class Query<T> implements Iterable<T> {
-  private final Table table;
   private final Wanted wanted;
-  private final ReadOptions options;
+  private final PagedRead read;
   private final Function<Reply.Row, T> item;
 
   /// The properties that a caller wants of an index.
   private record Wanted(
-      String index, List<Object> values, @Nullable Object from, @Nullable Object to, long limit) {
+      String index, List<Object> values, @Nullable Object from, @Nullable Object to) {
     IndexRange range() {
       return IndexRange.between(index, values, from, to);
     }
   }
 
-  private Query(Table table, Wanted wanted, ReadOptions options, Function<Reply.Row, T> item) {
-    this.table = table;
+  private Query(Wanted wanted, PagedRead read, Function<Reply.Row, T> item) {
     this.wanted = wanted;
-    this.options = options;
+    this.read = read;
     this.item = item;
   }
 
   static <T> Query<T> of(Table table, String index, Function<Reply.Row, T> item) {
-    Wanted all = new Wanted(requireGiven(index, "index"), List.of(), null, null, Long.MAX_VALUE);
-    return new Query<>(table, all, ReadOptions.DEFAULT, item);
+    Wanted all = new Wanted(requireGiven(index, "index"), List.of(), null, null);
+    return new Query<>(all, new PagedRead(table, ReadOptions.DEFAULT), item);
   }
 
   private Query<T> with(Wanted changed) {
-    return new Query<>(table, changed, options, item);
+    return new Query<>(changed, read, item);
   }
 
   /// Returns a copy of this query that matches items whose leading index fields equal the given
@@ -74,8 +72,7 @@ public final class Query<T> implements Iterable<T> {
             wanted.index(),
             Invariant.requireAllGiven(Arrays.asList(requireGiven(values, "values")), "values"),
             wanted.from(),
-            wanted.to(),
-            wanted.limit());
+            wanted.to());
     var unused = changed.range();
     return with(changed);
   }
@@ -84,34 +81,91 @@ public final class Query<T> implements Iterable<T> {
   /// [#equalTo] does not specify.
   public Query<T> from(Object value) {
     requireGiven(value, "value");
-    return with(new Wanted(wanted.index(), wanted.values(), value, wanted.to(), wanted.limit()));
+    return with(new Wanted(wanted.index(), wanted.values(), value, wanted.to()));
   }
 
   /// Returns a copy of this query with an exclusive upper bound on the first index field that
   /// [#equalTo] does not specify.
   public Query<T> to(Object value) {
     requireGiven(value, "value");
-    return with(new Wanted(wanted.index(), wanted.values(), wanted.from(), value, wanted.limit()));
+    return with(new Wanted(wanted.index(), wanted.values(), wanted.from(), value));
   }
 
-  /// Returns a copy of this query that returns at most `count` items.
+  /// Returns a copy of this query that returns its items in reverse order.
+  public Query<T> descending() {
+    return copy(read.with(read.selection().descending()), item);
+  }
+
+  /// Returns a copy of this query that returns only the documents that match a filter, and any
+  /// earlier one. An item with siblings matches if any sibling does. The nodes evaluate the filter
+  /// for a local index, and the client for a global one.
+  public Query<T> where(Filter filter) {
+    return copy(read.with(read.selection().where(filter)), item);
+  }
+
+  /// Returns a copy of this query that reduces each document to the fields with the given dotted
+  /// paths. See [#select(FieldPath...)].
+  public Query<Row> select(String... fields) {
+    return select(PagedRead.dotted(fields));
+  }
+
+  /// Returns a copy of this query that reduces each document to the given fields. A filter still
+  /// applies to the whole document.
+  ///
+  /// The result retains the document's structure, and omits missing fields. Array elements retain
+  /// their indexes, so an unselected element before a selected one becomes null. A value that is
+  /// not a JSON object or array is returned whole. The items are rows even for typed documents, so
+  /// that a part of a document cannot be passed to [Documents#replace].
+  ///
+  /// @throws IllegalArgumentException if there is no field, or more than a filter may compare
+  public Query<Row> select(FieldPath... fields) {
+    return copy(read.select(fields), Row::of);
+  }
+
+  /// Returns a copy of this query that returns at most `count` items. Items that a filter rejects
+  /// do not count. With explicit pagination, the limit applies to each page.
   ///
   /// @throws IllegalArgumentException if `count` is not positive
   public Query<T> limit(long count) {
-    Invariant.require(count > 0, "the limit must be positive: %d", count);
-    return with(new Wanted(wanted.index(), wanted.values(), wanted.from(), wanted.to(), count));
+    return copy(read.limit(count), item);
+  }
+
+  /// Returns the number of items that this query would return. It examines the same items, and is
+  /// likewise not a snapshot.
+  public long count() {
+    return read.count(source());
+  }
+
+  /// Reads the first page.
+  ///
+  /// @param countMax the maximum number of items, 1 to 10,000; a page is also limited to 1 MiB
+  public Scan.Page<T> page(int countMax) {
+    return read.page(source(), countMax, null, item);
+  }
+
+  /// Reads a subsequent page. An invalid token causes an [IllegalArgumentException] or a
+  /// [GamutException.BadRequestException].
+  ///
+  /// @param countMax the maximum number of items, 1 to 10,000
+  /// @param next the token from the previous page
+  public Scan.Page<T> page(int countMax, String next) {
+    return read.page(source(), countMax, requireGiven(next, "next"), item);
+  }
+
+  private <R> Query<R> copy(PagedRead changed, Function<Reply.Row, R> form) {
+    return new Query<>(wanted, changed, form);
   }
 
   /// Returns a copy of this query that reads each page with the given consistency level and
   /// deadline.
   public Query<T> with(ReadOptions changed) {
-    return new Query<>(table, wanted, requireGiven(changed, "options"), item);
+    return copy(read.with(changed), item);
   }
 
   /// Runs the query and returns an iterator over its items.
   @Override
   public Iterator<T> iterator() {
-    return new Items(wanted.range());
+    return read.iterator(source(), item);
   }
 
   /// Runs the query and returns its items as a sequential stream, which need not be closed.
@@ -122,36 +176,11 @@ public final class Query<T> implements Iterable<T> {
 
   @Override
   public String toString() {
-    return "query of " + table.name() + ", " + wanted;
+    return "query of " + read.table().name() + ", " + wanted;
   }
 
-  private BlockingApiScheduler scheduler() {
-    return table.async().scheduler();
-  }
-
-  private final class Items extends PagedItems<T> {
-    private final IndexRange range;
-    private long left = wanted.limit();
-    private boolean isMore = true;
-    private @Nullable Bytes resume;
-
-    Items(IndexRange range) {
-      super(table.gamut(), item);
-      this.range = range;
-    }
-
-    @Override
-    @Nullable List<Reply.Row> nextPage() {
-      if (!isMore || left <= 0) {
-        return null;
-      }
-      int count = (int) Math.min(left, scheduler().pageCount());
-      Reply.Queried page =
-          table.query(range, new PageRequest(count, scheduler().pageBytes(), resume), options);
-      left -= page.rows().size();
-      resume = page.resume();
-      isMore = resume != null;
-      return page.rows();
-    }
+  private PagedRead.Source source() {
+    IndexRange range = wanted.range();
+    return (page, options) -> read.table().async().queryCall(range, page, options);
   }
 }

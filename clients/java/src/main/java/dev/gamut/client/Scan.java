@@ -3,12 +3,9 @@ package dev.gamut.client;
 import static dev.gamut.base.Invariant.requireAllGiven;
 import static dev.gamut.base.Invariant.requireGiven;
 
-import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
-import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.Reply;
-import java.util.ArrayList;
-import java.util.Base64;
+import dev.gamut.model.FieldPath;
+import dev.gamut.model.Filter;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +14,6 @@ import java.util.Spliterators;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
-import org.jspecify.annotations.Nullable;
 
 /// A lazy scan of a key range. Items are fetched one page at a time, so a table of any size can be
 /// scanned. Nothing is read until the first item is requested, and each [#iterator] or [#stream]
@@ -27,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// for (Row row : carts.scanPrefix("u")) {
 ///   System.out.println(row.keyText() + " has " + row.text());
 /// }
-/// long many = carts.scan().stream().filter(row -> row.text().contains("apple")).count();
+/// long open = orders.scan().where(Filter.eq("status", "open")).count();
+/// List<Row> newest = orders.scan(KeyRange.within("ann")).descending().limit(20).stream().toList();
 /// ```
 ///
 /// Items are returned in table order: by key for range partitioning, and by key hash otherwise. A
@@ -37,24 +34,27 @@ import org.jspecify.annotations.Nullable;
 /// Iteration blocks while a page is fetched and throws a [GamutException] if the page cannot be
 /// read. A scan is immutable and thread-safe; its iterators are not.
 public final class Scan<T> implements Iterable<T> {
-  private final Table table;
   private final KeyRange range;
-  private final ReadOptions options;
+  private final PagedRead read;
   private final Function<Reply.Row, T> item;
 
   Scan(Table table, KeyRange range, ReadOptions options, Function<Reply.Row, T> item) {
-    this.table = table;
+    this(range, new PagedRead(table, options), item);
+  }
+
+  private Scan(KeyRange range, PagedRead read, Function<Reply.Row, T> item) {
     this.range = range;
-    this.options = options;
+    this.read = read;
     this.item = item;
   }
 
-  /// One page of a scan, for explicit pagination.
+  /// One page of a scan or query, for explicit pagination.
   ///
   /// @param items the page's items. The list can be empty although more pages follow, because a
-  ///   scan that finds few matches in a large table ends a page when its time runs out
+  ///   read that finds few matches ends a page after a bounded amount of work or time
   /// @param next the token for the next page, or empty if this is the last page. It is URL-safe and
-  ///   valid in any client for as long as the table exists
+  ///   valid in any client for as long as the table exists, with the same range, direction and
+  ///   filter
   public record Page<T>(List<T> items, Optional<String> next) {
     /// Creates a page with an unmodifiable copy of `items`.
     public Page {
@@ -66,13 +66,64 @@ public final class Scan<T> implements Iterable<T> {
   /// Returns a copy of this scan that reads each page with the given consistency level and
   /// deadline.
   public Scan<T> with(ReadOptions options) {
-    return new Scan<>(table, range, requireGiven(options, "options"), item);
+    return copy(read.with(options), item);
+  }
+
+  /// Returns a copy of this scan that returns its items in reverse order. In a hash-partitioned
+  /// table, the range must be within one partition key; otherwise reading fails with a
+  /// [GamutException.BadRequestException].
+  public Scan<T> descending() {
+    return copy(read.with(read.selection().descending()), item);
+  }
+
+  /// Returns a copy of this scan that returns only the documents that match a filter, and any
+  /// earlier one. An item with siblings matches if any sibling does. The nodes evaluate the filter,
+  /// except in a quorum scan of a leaderless table, which must first merge the replicas' items.
+  public Scan<T> where(Filter filter) {
+    return copy(read.with(read.selection().where(filter)), item);
+  }
+
+  /// Returns a copy of this scan that reduces each document to the fields with the given dotted
+  /// paths. See [#select(FieldPath...)].
+  public Scan<Row> select(String... fields) {
+    return select(PagedRead.dotted(fields));
+  }
+
+  /// Returns a copy of this scan that reduces each document to the given fields. A filter still
+  /// applies to the whole document.
+  ///
+  /// The result retains the document's structure, and omits missing fields. Array elements retain
+  /// their indexes, so an unselected element before a selected one becomes null. A value that is
+  /// not a JSON object or array is returned whole. The items are rows even for typed documents, so
+  /// that a part of a document cannot be passed to [Documents#replace].
+  ///
+  /// @throws IllegalArgumentException if there is no field, or more than a filter may compare
+  public Scan<Row> select(FieldPath... fields) {
+    return copy(read.select(fields), Row::of);
+  }
+
+  /// Returns a copy of this scan that returns at most `count` items. Items that a filter rejects do
+  /// not count. With explicit pagination, the limit applies to each page.
+  ///
+  /// @throws IllegalArgumentException if `count` is not positive
+  public Scan<T> limit(long count) {
+    return copy(read.limit(count), item);
+  }
+
+  /// Returns the number of items that this scan would return. It examines the same items, and is
+  /// likewise not a snapshot.
+  public long count() {
+    return read.count(source());
+  }
+
+  private <R> Scan<R> copy(PagedRead changed, Function<Reply.Row, R> form) {
+    return new Scan<>(range, changed, form);
   }
 
   /// Starts a new scan and returns an iterator over its items.
   @Override
   public Iterator<T> iterator() {
-    return new Items();
+    return read.iterator(source(), item);
   }
 
   /// Starts a new scan and returns its items as a sequential stream, which need not be closed.
@@ -91,7 +142,7 @@ public final class Scan<T> implements Iterable<T> {
   ///
   /// @param countMax the maximum number of items, 1 to 10,000; a page is also limited to 1 MiB
   public Page<T> page(int countMax) {
-    return page(new PageRequest(countMax, scheduler().pageBytes(), null));
+    return read.page(source(), countMax, null, item);
   }
 
   /// Reads a subsequent page. An invalid token causes an [IllegalArgumentException] or a
@@ -100,58 +151,21 @@ public final class Scan<T> implements Iterable<T> {
   /// @param countMax the maximum number of items, 1 to 10,000
   /// @param next the token from the previous page
   public Page<T> page(int countMax, String next) {
-    Bytes resume = Bytes.wrap(Base64.getUrlDecoder().decode(requireGiven(next, "next")));
-    return page(new PageRequest(countMax, scheduler().pageBytes(), resume));
-  }
-
-  private Page<T> page(PageRequest request) {
-    dev.gamut.client.Page page = table.read(range.range(), request, options);
-    List<T> items = new ArrayList<>(page.rows().size());
-    page.rows().forEach(row -> items.add(item.apply(row)));
-    return new Page<>(items, page.resume().map(Scan::token));
-  }
-
-  private static String token(Bytes resume) {
-    return Base64.getUrlEncoder().withoutPadding().encodeToString(resume.toByteArray());
+    return read.page(source(), countMax, requireGiven(next, "next"), item);
   }
 
   /// Returns a human-readable description of which partitions the scan would read, and why. This
   /// method reads no items.
   public String explain() {
-    return table.explanation(range.range());
+    return read.table().explanation(range.range());
   }
 
   @Override
   public String toString() {
-    return "scan of " + table.name() + ", " + range;
+    return "scan of " + read.table().name() + ", " + range;
   }
 
-  private BlockingApiScheduler scheduler() {
-    return table.async().scheduler();
-  }
-
-  private final class Items extends PagedItems<T> {
-    private @Nullable PageRequest next =
-        new PageRequest(scheduler().pageCount(), scheduler().pageBytes(), null);
-
-    Items() {
-      super(table.gamut(), item);
-    }
-
-    @Override
-    @Nullable List<Reply.Row> nextPage() {
-      PageRequest request = next;
-      if (request == null) {
-        return null;
-      }
-      dev.gamut.client.Page page = table.read(range.range(), request, options);
-      next = page.resume().map(request::after).orElse(null);
-      if (next != null
-          && page.rows().size() == request.countMax()
-          && Defect.END_SCAN_AT_FULL_PAGE.isPlanted()) {
-        next = null;
-      }
-      return page.rows();
-    }
+  private PagedRead.Source source() {
+    return (page, options) -> read.table().async().pageCall(range.range(), page, options);
   }
 }

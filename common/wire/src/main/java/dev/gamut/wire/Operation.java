@@ -33,7 +33,7 @@ public sealed interface Operation
         Operation.MigrationOperation,
         Operation.KeepChanges {
   /// The highest operation number in the wire format of this release.
-  int LAST_NUMBER = 72;
+  int LAST_NUMBER = 74;
 
   /// The highest operation number in the wire format of release 0.5.0. Operations with higher
   /// numbers require a higher cluster version.
@@ -477,11 +477,25 @@ public sealed interface Operation
   /// @param to the exclusive end key; null for the end of the partition
   /// @param prefix the prefix that partition keys must start with; empty for all items
   /// @param keysOnly whether values may be returned empty. Release 0.4.0 returns them anyway
+  /// @param selection also defines the position that the page's `next` is
   record Scan(
-      Bytes from, @Nullable Bytes to, Bytes prefix, int countMax, int sizeMax, boolean keysOnly)
+      Bytes from,
+      @Nullable Bytes to,
+      Bytes prefix,
+      int countMax,
+      int sizeMax,
+      boolean keysOnly,
+      Selection selection)
       implements PagedRead {
+    static final int SELECTIVE_NUMBER = 73;
+
     public Scan {
       sizeMax = Math.min(sizeMax, Limits.PAGE_SIZE_MAX);
+    }
+
+    public Scan(
+        Bytes from, @Nullable Bytes to, Bytes prefix, int countMax, int sizeMax, boolean keysOnly) {
+      this(from, to, prefix, countMax, sizeMax, keysOnly, Selection.ALL);
     }
 
     public Scan(Bytes from, @Nullable Bytes to, Bytes prefix, int countMax, int sizeMax) {
@@ -526,9 +540,24 @@ public sealed interface Operation
   /// @param index the id of the index
   /// @param from the first entry
   /// @param to the exclusive end entry; null for the end of the index
-  /// @param start where any page but the first starts: an entry followed by the key of an item
-  record Query(long index, Bytes from, @Nullable Bytes to, Bytes start, int countMax, int sizeMax)
-      implements PagedRead {}
+  /// @param start where any page but the first starts: an entry followed by the key of an item. It
+  ///   is exclusive in a descending query
+  record Query(
+      long index,
+      Bytes from,
+      @Nullable Bytes to,
+      Bytes start,
+      int countMax,
+      int sizeMax,
+      Selection selection)
+      implements PagedRead {
+    static final int SELECTIVE_NUMBER = 74;
+
+    public Query(
+        long index, Bytes from, @Nullable Bytes to, Bytes start, int countMax, int sizeMax) {
+      this(index, from, to, start, countMax, sizeMax, Selection.ALL);
+    }
+  }
 
   /// Reads the next page of a partition's change feed, in log order.
   ///

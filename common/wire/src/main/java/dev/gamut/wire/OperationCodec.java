@@ -122,6 +122,8 @@ import org.jspecify.annotations.Nullable;
 ///     70  report write numbers    departure · node · u8: 0 more, 1 last, 2 lost · SequenceWindow
 ///     71  find latest write       partition · key
 ///     72  extended write          Returning u8 · Filter? · operation 2, 3, 29 or 58
+///     73  selective scan          Selection · the fields of 4
+///     74  selective query         Selection · the fields of 20
 ///
 /// Only nodes send 53, 59 and 60, and only the catalog leader proposes 38, 45 and 66. Catalog
 /// changes above 64 require cluster version 1.
@@ -146,8 +148,8 @@ final class OperationCodec {
       case Operation.Delete of -> of.condition().write(out.u8(3).bytes(of.encodedKey()));
       case Operation.Update update -> writeUpdate(update, out.u8(29));
       case ExtendedWrite write -> write.writeTo(out);
-      case Operation.Scan scan -> writeScan(scan, out.u8(4));
-      case Operation.Query query -> writeQuery(query, out.u8(20));
+      case Operation.Scan scan -> writeScan(scan, out);
+      case Operation.Query query -> writeQuery(query, out);
       case Operation.ReadChanges changes -> writeChanges(changes, out.u8(41));
       case Operation.KeepChanges of -> out.u8(of.isKeysOnly() ? 60 : 42).varint(of.forMillis());
       case FindFormerWrite of -> of.writeTo(out);
@@ -358,11 +360,13 @@ final class OperationCodec {
   }
 
   private static void writeQuery(Operation.Query query, ByteWriter out) {
+    query.selection().writeHeader(out, 20, Operation.Query.SELECTIVE_NUMBER);
     writeEnd(query.to(), out.varint(query.index()).bytes(query.from()));
     out.bytes(query.start()).varint(query.countMax()).varint(query.sizeMax());
   }
 
   private static void writeScan(Operation.Scan scan, ByteWriter out) {
+    scan.selection().writeHeader(out, 4, Operation.Scan.SELECTIVE_NUMBER);
     writeEnd(scan.to(), out.bytes(scan.from()));
     out.bytes(scan.prefix()).varint(scan.countMax());
     out.varint(scan.sizeMax() | (scan.keysOnly() ? KEYS_ONLY : 0));
@@ -393,7 +397,8 @@ final class OperationCodec {
       case 1 -> new Operation.Get(in.bytes());
       case 2 -> new Operation.Put(in.bytes(), Condition.read(in), Value.read(in));
       case 3 -> new Operation.Delete(in.bytes(), Condition.read(in));
-      case 4 -> readScan(in);
+      case 4 -> readScan(Selection.ALL, in);
+      case Operation.Scan.SELECTIVE_NUMBER -> readScan(Selection.read(in), in);
       case 5 -> new CatalogChange.CreateTable(TableSpec.read(in));
       case 6 -> new CatalogChange.DropTable(in.text());
       case 7 -> new CatalogChange.GrantClient(in.varint());
@@ -411,7 +416,8 @@ final class OperationCodec {
       case 17 -> new CatalogChange.CreateTable(TableSpec.readAll(in));
       case 18 -> createIndex(in, IndexSpec.Scope.LOCAL);
       case 19 -> new CatalogChange.DropIndex(in.text(), in.text());
-      case 20 -> readQuery(in);
+      case 20 -> readQuery(Selection.ALL, in);
+      case Operation.Query.SELECTIVE_NUMBER -> readQuery(Selection.read(in), in);
       case 21 -> alteration(in.text(), WHEN_OVERLOADED, Degradation.read(in));
       case 22 -> new CatalogChange.SetFlag(Flag.read(in));
       case 23 -> new CatalogChange.RemoveFlag(in.text());
@@ -535,7 +541,8 @@ final class OperationCodec {
     return new CatalogChange.CreateIndex(in.text(), IndexSpec.read(in).with(scope));
   }
 
-  private static Operation.Query readQuery(ByteReader in) throws MalformedException {
+  private static Operation.Query readQuery(Selection selection, ByteReader in)
+      throws MalformedException {
     long index = in.varint();
     Bytes from = in.bytes();
     Bytes to = in.bool() ? in.bytes() : null;
@@ -543,10 +550,11 @@ final class OperationCodec {
     long countMax = in.varint();
     long sizeMax = in.varint();
     checkPage(countMax, sizeMax);
-    return new Operation.Query(index, from, to, start, (int) countMax, (int) sizeMax);
+    return new Operation.Query(index, from, to, start, (int) countMax, (int) sizeMax, selection);
   }
 
-  private static Operation.Scan readScan(ByteReader in) throws MalformedException {
+  private static Operation.Scan readScan(Selection selection, ByteReader in)
+      throws MalformedException {
     Bytes from = in.bytes();
     Bytes to = in.bool() ? in.bytes() : null;
     Bytes prefix = in.bytes();
@@ -555,7 +563,7 @@ final class OperationCodec {
     checkPage(countMax, sizeMax);
     boolean keysOnly = sizeMax > KEYS_ONLY && sizeMax <= KEYS_ONLY + Limits.PAGE_SIZE_MAX;
     int size = (int) (keysOnly ? sizeMax - KEYS_ONLY : sizeMax);
-    return new Operation.Scan(from, to, prefix, (int) countMax, size, keysOnly);
+    return new Operation.Scan(from, to, prefix, (int) countMax, size, keysOnly, selection);
   }
 
   private static Operation.ReadChanges readChanges(ByteReader in) throws MalformedException {

@@ -16,11 +16,13 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.RandomSource;
 import dev.gamut.model.FencingTokens;
+import dev.gamut.model.Filter;
 import dev.gamut.model.Member;
 import dev.gamut.model.ModelSamples;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Priority;
+import dev.gamut.model.Projection;
 import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableId;
 import dev.gamut.model.User;
@@ -319,7 +321,18 @@ final class WireSamples {
               entropy.chance(0.5) ? null : bytes(entropy, 10),
               bytes(entropy, 5),
               positive(entropy),
-              positive(entropy));
+              positive(entropy),
+              false,
+              selection(entropy));
+    };
+  }
+
+  private static Selection selection(RandomSource entropy) {
+    Selection order = entropy.chance(0.5) ? Selection.ALL : Selection.ALL.descending();
+    return switch (entropy.below(4)) {
+      case 0 -> order.where(Filter.gt("a.b", natural(entropy))).counting();
+      case 1 -> order.select(Projection.parse("[\"a\", [\"b\", 1]]"));
+      default -> order;
     };
   }
 
@@ -359,7 +372,8 @@ final class WireSamples {
               entropy.chance(0.5) ? null : bytes(entropy, 10),
               bytes(entropy, 5),
               positive(entropy),
-              positive(entropy));
+              positive(entropy),
+              selection(entropy));
       case 1 -> new CatalogChange.CreateIndex(text(entropy), ModelSamples.index(entropy));
       case 2 -> new CatalogChange.DropIndex(text(entropy), text(entropy));
       case 12 ->

@@ -4,6 +4,7 @@ import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.SelectiveRead;
 import dev.gamut.client.core.SessionMarks;
 import dev.gamut.client.core.SliceScan;
 import dev.gamut.client.core.WriteTerms;
@@ -78,6 +79,8 @@ final class GatewaySession {
           new Call.Scan(scan.table(), scan.range(), scan.page(), in(scan.terms()));
       case Call.Query query ->
           new Call.Query(query.table(), query.range(), query.page(), in(query.terms()));
+      case SelectiveRead(var inner, var selection) ->
+          new SelectiveRead((Call.ItemRead) readInSession(inner), selection);
       case SliceScan _ -> read;
     };
   }

@@ -6,6 +6,7 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.SelectiveRead;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Level;
@@ -51,6 +52,7 @@ final class QuorumErrorDetails {
       case Call.Named named -> need(named.write(), catalog);
       case Call.Get get -> read(catalog.table(get.table()), get.terms());
       case Call.GetMany many -> read(catalog.table(many.table()), many.terms());
+      case SelectiveRead selective -> need(selective.read(), catalog);
       case Call.Scan scan -> scan(catalog.table(scan.table()), scan.terms());
       case Call.ItemWrite write -> needOfWrite(write, catalog.table(write.table()));
       default -> null;

@@ -19,29 +19,30 @@ final class RocksPageCursor {
   private final ScanPageBuilder page;
   private @Nullable Bytes lastAdded;
 
-  /// Where the next slice must seek to; null if the iterator is already positioned.
+  /// The key at which the next slice continues, if it must seek; null for the end of the store.
   private @Nullable Bytes seekTo;
+
+  private boolean isPositioned;
 
   RocksPageCursor(RocksIterator iterator, Range range, Clock clock) {
     this.iterator = iterator;
     this.range = range;
     this.clock = clock;
     page = new ScanPageBuilder(range);
-    seekTo = range.from();
+    seekTo = range.isDescending() ? range.to() : range.from();
   }
 
   /// Returns the page, or null if it is still incomplete at `untilNanos`.
   ///
   /// @throws RocksDBException also with the status `Incomplete` if the iterator reached a limit
   @Nullable Page advance(long untilNanos) throws RocksDBException {
-    if (seekTo != null) {
-      iterator.seek(seekTo.toByteArray());
-      seekTo = null;
+    if (!isPositioned) {
+      seek();
+      isPositioned = true;
     }
-    Bytes to = range.to();
     while (iterator.isValid()) {
       Bytes key = Bytes.wrap(iterator.key());
-      if (to != null && key.compareTo(to) >= 0) {
+      if (isPastEnd(key)) {
         return page.last();
       }
       Bytes value = Bytes.wrap(iterator.value());
@@ -50,13 +51,42 @@ final class RocksPageCursor {
       }
       page.add(key, value);
       lastAdded = key;
-      iterator.next();
+      if (range.isDescending()) {
+        iterator.prev();
+      } else {
+        iterator.next();
+      }
       if (clock.monotonicNanos() - untilNanos > 0) {
         return null;
       }
     }
     iterator.status();
     return page.last();
+  }
+
+  private void seek() {
+    if (seekTo == null) {
+      iterator.seekToLast();
+    } else if (!range.isDescending()) {
+      iterator.seek(seekTo.toByteArray());
+    } else {
+      iterator.seekForPrev(seekTo.toByteArray());
+      if (iterator.isValid() && Bytes.wrap(iterator.key()).equals(unreadEnd())) {
+        iterator.prev();
+      }
+    }
+  }
+
+  /// Returns the exclusive end of the keys that a descending scan has yet to read.
+  private @Nullable Bytes unreadEnd() {
+    return lastAdded == null ? range.to() : lastAdded;
+  }
+
+  private boolean isPastEnd(Bytes key) {
+    Bytes to = range.to();
+    return range.isDescending()
+        ? key.compareTo(range.from()) < 0
+        : to != null && key.compareTo(to) >= 0;
   }
 
   /// Continues after the iterator has stopped at its limit of skipped entries.
@@ -69,6 +99,13 @@ final class RocksPageCursor {
   /// @return the keys since the last entry of the page, none of which is live; null if it is empty
   @Nullable Span resumeAfterSkipLimit() {
     Bytes examined = Bytes.wrap(iterator.key());
+    isPositioned = false;
+    if (range.isDescending()) {
+      Bytes end = unreadEnd();
+      seekTo = end == null || examined.compareTo(end) < 0 ? examined : end;
+      Bytes lowest = examined.successor();
+      return end != null && lowest.compareTo(end) < 0 ? new Span(lowest, end.copy()) : null;
+    }
     Bytes first = lastAdded == null ? range.from() : lastAdded.successor();
     boolean isBeyond = examined.compareTo(first) > 0;
     seekTo = isBeyond ? examined : first;

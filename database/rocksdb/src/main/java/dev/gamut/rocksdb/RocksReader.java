@@ -140,11 +140,11 @@ final class RocksReader {
   /// A long scan stays off the loop and does not fill the block cache, where it would evict the
   /// blocks that are read often.
   void scan(Range range, Caller caller, Consumer<Page> answer) {
-    long bytesBefore = longScans.begin(range.from());
+    long bytesBefore = longScans.begin(range);
     boolean isShort = bytesBefore < LongScanDetector.BYTES_MIN;
     Consumer<Page> tracked =
         page -> {
-          longScans.end(bytesBefore, page);
+          longScans.end(range, bytesBefore, page);
           answer.accept(page);
         };
     Page page;

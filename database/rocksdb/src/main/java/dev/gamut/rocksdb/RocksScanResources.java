@@ -19,6 +19,7 @@ final class RocksScanResources implements TimeSlicedPageRead {
   static final int SKIPPED_ENTRIES_MAX = 10_000;
 
   private final ReadOptions options = new ReadOptions();
+  private final @Nullable Slice start;
   private final @Nullable Slice end;
   private final RocksIterator iterator;
   private final RocksPageCursor cursor;
@@ -33,6 +34,10 @@ final class RocksScanResources implements TimeSlicedPageRead {
     end = to == null ? null : new Slice(to.toByteArray());
     if (end != null) {
       options.setIterateUpperBound(end);
+    }
+    start = range.isDescending() ? new Slice(range.from().toByteArray()) : null;
+    if (start != null) {
+      options.setIterateLowerBound(start);
     }
     iterator = database.newIterator(options);
     cursor = new RocksPageCursor(iterator, range, clock);
@@ -61,6 +66,9 @@ final class RocksScanResources implements TimeSlicedPageRead {
   public void close() {
     iterator.close();
     options.close();
+    if (start != null) {
+      start.close();
+    }
     if (end != null) {
       end.close();
     }

@@ -112,6 +112,29 @@ final class RocksScanQueueTest {
   }
 
   @Test
+  void aDescendingScanSkipsTombstonesAndLaterKeysInSlices() throws Exception {
+    List<Integer> live = List.of(3, SLICE - 1, SLICE, 2 * SLICE + 9, 3 * SLICE + 9);
+    RocksStore store = withTombstones(live);
+    List<Bytes> expected = live.reversed().stream().map(RocksSubject::key).toList();
+    for (Range range :
+        List.of(
+            new Range(Bytes.EMPTY, null, KEYS, 1 << 30, true),
+            new Range(key(3), key(KEYS), KEYS, 1 << 30, true))) {
+      List<Page> pages = new ArrayList<>();
+      store.scan(range, pages::add);
+      assertEquals(expected, keysOf(pages));
+    }
+    Store.View view = store.view();
+    Batch later = new Batch();
+    ALL_KEYS.forEach(key -> later.put(key, VALUE).delete(key(SLICE)));
+    store.write(later);
+    List<Page> pages = new ArrayList<>();
+    view.scan(new Range(Bytes.EMPTY, key(3 * SLICE + 9), KEYS, 1 << 30, true), pages::add);
+    assertEquals(expected.subList(1, 5), keysOf(pages));
+    store.end();
+  }
+
+  @Test
   void aShortScanOvertakesOneBehindManyTombstones() throws Exception {
     RocksStore store = withTombstones(List.of(KEYS - 1));
     store.scan(ALL, _ -> events.add("long"));

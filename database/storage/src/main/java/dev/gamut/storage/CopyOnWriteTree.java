@@ -181,8 +181,22 @@ final class CopyOnWriteTree {
   private static @Nullable Bytes gather(Node node, Store.Range range, ScanPageBuilder page) {
     return switch (node) {
       case Leaf leaf -> gatherLeaf(leaf, range, page);
+      case Inner inner when range.isDescending() -> gatherChildrenBackward(inner, range, page);
       case Inner inner -> gatherChildren(inner, range, page);
     };
+  }
+
+  private static @Nullable Bytes gatherChildrenBackward(
+      Inner inner, Store.Range range, ScanPageBuilder page) {
+    Bytes to = range.to();
+    int first = inner.childOf(range.from());
+    for (int i = to == null ? inner.count - 1 : inner.childOf(to); i >= first; i--) {
+      Bytes next = gather(inner.children[i], range, page);
+      if (next != null) {
+        return next;
+      }
+    }
+    return null;
   }
 
   private static @Nullable Bytes gatherChildren(
@@ -203,7 +217,9 @@ final class CopyOnWriteTree {
     // One search, instead of a comparison at every key.
     Bytes to = range.to();
     int end = to == null ? leaf.count : leaf.lowerBound(to);
-    for (int i = leaf.lowerBound(range.from()); i < end; i++) {
+    int first = leaf.lowerBound(range.from());
+    for (int taken = 0; taken < end - first; taken++) {
+      int i = range.isDescending() ? end - 1 - taken : first + taken;
       Bytes key = leaf.keys[i];
       Bytes value = leaf.values[i];
       if (!page.fits(key.length() + value.length())) {

@@ -65,8 +65,7 @@ final class OverlaidView implements Store.View {
           } else if (next == null) {
             answer.accept(builder.last());
           } else {
-            Range left = new Range(next, rest.to(), rest.countMax(), rest.bytesMax());
-            fill(builder, left, caller, answer);
+            fill(builder, rest.remainder(next), caller, answer);
           }
         });
   }
@@ -100,8 +99,10 @@ final class OverlaidView implements Store.View {
     for (Entry entry : page.entries()) {
       entries.put(entry.key(), entry.value());
     }
-    Bytes end = page.next() != null ? page.next() : range.to();
-    for (Map.Entry<Bytes, @Nullable Bytes> change : changes.tailMap(range.from()).entrySet()) {
+    Bytes next = page.next();
+    Bytes first = next != null && range.isDescending() ? next.successor() : range.from();
+    Bytes end = next != null && !range.isDescending() ? next : range.to();
+    for (Map.Entry<Bytes, @Nullable Bytes> change : changes.tailMap(first).entrySet()) {
       if (end != null && change.getKey().compareTo(end) >= 0) {
         break;
       }
@@ -111,7 +112,8 @@ final class OverlaidView implements Store.View {
         entries.put(change.getKey(), change.getValue());
       }
     }
-    for (Map.Entry<Bytes, Bytes> entry : entries.entrySet()) {
+    Map<Bytes, Bytes> ordered = range.isDescending() ? entries.descendingMap() : entries;
+    for (Map.Entry<Bytes, Bytes> entry : ordered.entrySet()) {
       if (!builder.fits(entry.getKey().length() + entry.getValue().length())) {
         return entry.getKey();
       }

@@ -47,7 +47,7 @@ public interface Store extends AutoCloseable {
     return true;
   }
 
-  /// Reads the entries from `range.from()` on, in key order, within the range's limits.
+  /// Reads the first entries of a range, in its direction and within its limits.
   void scan(Range range, Consumer<Page> answer);
 
   /// Reads a page like [#scan(Range,Consumer)], but may drop the read if the caller stops waiting.
@@ -140,16 +140,30 @@ public interface Store extends AutoCloseable {
   ///
   /// @param to the exclusive end key; null for no end
   /// @param bytesMax the limit on the total size of keys and values
-  record Range(Bytes from, @Nullable Bytes to, int countMax, int bytesMax) {
+  /// @param isDescending whether the scan starts at the last key before `to`, and ends at `from`
+  record Range(Bytes from, @Nullable Bytes to, int countMax, int bytesMax, boolean isDescending) {
     public Range {
       require(countMax > 0, "count not positive: %d", countMax);
       require(bytesMax > 0, "bytes not positive: %d", bytesMax);
+    }
+
+    /// Creates an ascending range.
+    public Range(Bytes from, @Nullable Bytes to, int countMax, int bytesMax) {
+      this(from, to, countMax, bytesMax, false);
+    }
+
+    /// Returns the part of this range that remains when a page ends before the key `next`.
+    public Range remainder(Bytes next) {
+      return isDescending
+          ? new Range(from, next.successor(), countMax, bytesMax, true)
+          : new Range(next, to, countMax, bytesMax, false);
     }
   }
 
   /// One page of a scan.
   ///
-  /// @param next the key at which to continue; null at the end of the range
+  /// @param next the key at which to continue, inclusive in both directions; null at the end of the
+  ///   range
   record Page(List<Entry> entries, @Nullable Bytes next) {
     public Page {
       entries = List.copyOf(entries);

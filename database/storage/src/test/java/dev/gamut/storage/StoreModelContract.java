@@ -140,13 +140,16 @@ public abstract class StoreModelContract extends StoreHarness {
 
   private void comparePage(Store store) {
     Bytes to = entropy.chance(0.3) ? null : randomKey();
-    Range range = new Range(randomKey(), to, 1 + entropy.below(50), 1 + entropy.below(3000));
+    Range range =
+        new Range(
+            randomKey(), to, 1 + entropy.below(50), 1 + entropy.below(3000), entropy.chance(0.5));
     Page page = page(store, range);
     ScanPageBuilder expected = new ScanPageBuilder(range);
     Page whole = null;
-    for (var entry : model.tailMap(range.from(), true).entrySet()) {
+    var tail = model.tailMap(range.from(), true);
+    for (var entry : (range.isDescending() ? tail.descendingMap() : tail).entrySet()) {
       if (whole != null || (to != null && entry.getKey().compareTo(to) >= 0)) {
-        break;
+        continue;
       }
       if (expected.fits(entry.getKey().length() + entry.getValue().length())) {
         expected.add(entry.getKey(), entry.getValue());

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.gamut.architecture.Sources.Source;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.SelectiveRead;
 import dev.gamut.client.core.SliceScan;
 import dev.gamut.gateway.grpc.GrpcMethods;
 import java.util.ArrayList;
@@ -52,8 +53,8 @@ final class OperationRules {
               "transaction",
               "transact"));
 
-  /// The calls that only the Java client sends.
-  private static final Set<Class<?>> NATIVE_ONLY = Set.of(SliceScan.class);
+  /// The calls that only the Java client sends, or that wrap a listed one.
+  private static final Set<Class<?>> NATIVE_ONLY = Set.of(SelectiveRead.class, SliceScan.class);
 
   /// The calls that `AsyncTable` does not offer, because their API runs the application's code or
   /// iterates.

@@ -39,6 +39,7 @@ public sealed interface Call
       case Scan unused -> "scan";
       case Query unused -> "query";
       case SliceScan unused -> null;
+      case SelectiveRead selective -> selective.read().operationName();
       case Put unused -> "put";
       case PutMany unused -> "put";
       case Delete unused -> "delete";
@@ -76,7 +77,8 @@ public sealed interface Call
   sealed interface OfItems extends OfTable {}
 
   /// A call that reads items with the given [ReadTerms].
-  sealed interface ItemRead extends OfItems permits Get, GetMany, Scan, SliceScan, Query {
+  sealed interface ItemRead extends OfItems
+      permits Get, GetMany, Scan, SliceScan, SelectiveRead, Query {
     ReadTerms terms();
 
     @Override

@@ -45,6 +45,27 @@ public sealed interface ScanRange {
     }
   }
 
+  /// Returns the part of this range with sort keys from `first` (inclusive) to `end` (exclusive;
+  /// null for no limit).
+  ///
+  /// @throws IllegalArgumentException if this range is not within one partition key
+  default ScanRange withSortKeys(Bytes first, @Nullable Bytes end) {
+    Sorted all =
+        switch (this) {
+          case Within(Bytes key, Bytes prefix) -> new Sorted(key, prefix, prefix.prefixEnd());
+          case Sorted sorted -> sorted;
+          default ->
+              throw new IllegalArgumentException(
+                  "sort keys are ordered only within one partition key, but the range is "
+                      + describe());
+        };
+    Bytes to = all.to();
+    return new Sorted(
+        all.partitionKey(),
+        first.compareTo(all.from()) > 0 ? first : all.from(),
+        to == null || (end != null && end.compareTo(to) < 0) ? end : to);
+  }
+
   /// Returns an encoding that identifies the range, for resume tokens.
   default Bytes encode() {
     ByteWriter out = new ByteWriter();

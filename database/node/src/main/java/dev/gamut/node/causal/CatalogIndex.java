@@ -110,11 +110,13 @@ final class CatalogIndex {
         || !GlobalIndex.ownerOf(table.name()).equals(table.name())) {
       return null;
     }
+    Bytes next = page.next();
+    boolean isDescending = scan.selection().isDescending();
     return new ScannedRange(
         TableIdentity.of(table).table().value(),
         table.spec().partitionBy(),
-        scan.from(),
-        page.next() == null ? scan.to() : page.next(),
+        next != null && isDescending ? next : scan.from(),
+        next != null && !isDescending ? next : scan.to(),
         Key.encodedPrefix(scan.prefix()));
   }
 

@@ -10,6 +10,7 @@ import dev.gamut.client.core.LockCall;
 import dev.gamut.client.core.MigrationCall;
 import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.SelectiveRead;
 import dev.gamut.client.core.SliceScan;
 import dev.gamut.client.core.TableBoundCall;
 import dev.gamut.model.Condition;
@@ -51,6 +52,7 @@ final class CallLimits {
       case Call.Transact transact -> check(transact, config);
       case Call.Scan scan -> check(scan.page());
       case SliceScan sliced -> check(sliced.scan().page());
+      case SelectiveRead selective -> check(selective.read(), config);
       case Call.Query query -> check(query.page());
       case Call.Named named -> check(named.write(), config);
       case Call.GetConflicts conflicts -> check(conflicts);

@@ -17,6 +17,7 @@ import dev.gamut.client.core.MigrationCall;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ScanRange;
+import dev.gamut.client.core.SelectiveRead;
 import dev.gamut.client.core.SessionView;
 import dev.gamut.client.core.SiteScope;
 import dev.gamut.client.core.SliceScan;
@@ -467,6 +468,11 @@ public final class ClientCore {
       case Call.ChooseLeader of ->
           table != null && TableLeaderTransfer.rejection(of, table) == null;
       case Call.Query query -> table != null && table.table().index(query.range().index()) != null;
+      case SelectiveRead(Call.ItemRead read, var unused) ->
+          table != null
+              && ItemCalls.supportsSelections(view)
+              && (!(read instanceof Call.Query query)
+                  || table.table().index(query.range().index()) != null);
       case Call.ReadChanges unused -> table != null && table.table().spec().changesMillis() != 0;
       default ->
           (table != null || tableOf(call) == null)
@@ -560,6 +566,7 @@ public final class ClientCore {
       return table.table().hidesKeys()
           && (call instanceof Call.Scan
               || call instanceof SliceScan
+              || call instanceof SelectiveRead
               || call instanceof Call.Query
               || call instanceof Call.ReadChanges
               || call instanceof MigrationCall.RefreshLoss

@@ -30,6 +30,7 @@ import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.Table;
 import dev.gamut.rpc.TimedTask;
+import dev.gamut.wire.Selection;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -40,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Collects one page of a query on a global index. It reads the matching entries from the one index
 /// partition that stores them, and then their documents. A document that no longer matches is
-/// omitted.
+/// omitted. The check needs the whole document, so a filter or projection is also applied here.
 ///
 /// The query waits while the index is being built, and in a session until the index has all of the
 /// session's writes. At a stronger level, it waits for every acknowledged write. See [IndexBacklog]
@@ -55,6 +56,10 @@ final class GlobalQuery extends TimedTask implements IndexOverflowRows.Reads {
   private static final Limit COUNT = new Limit("client.index-rows", 64, 2, 4);
 
   private static final Limit FIRST_COUNT = new Limit("client.index-first-documents", 16, 1, 2);
+
+  /// The number of documents after which a page of a query with a filter ends.
+  private static final Limit FILTERED_MAX =
+      new Limit("client.index-filtered-documents", 10_000, 1, 8);
 
   private static final int ROWS_SIZE = 64 << 10;
 
@@ -134,7 +139,12 @@ final class GlobalQuery extends TimedTask implements IndexOverflowRows.Reads {
       Consumer<CallContext> restart) {}
 
   static void start(
-      Calls calls, CallContext context, TableView table, IndexSpec index, Call.Query query) {
+      Calls calls,
+      CallContext context,
+      TableView table,
+      IndexSpec index,
+      Call.Query query,
+      Selection selection) {
     ScanRange range = IndexRows.range(query.range());
     if (range == null) {
       context.reply(
@@ -155,7 +165,7 @@ final class GlobalQuery extends TimedTask implements IndexOverflowRows.Reads {
     }
     try {
       GlobalCursor cursor =
-          GlobalCursor.of(table.table(), index, rows, range, query.page().resume());
+          GlobalCursor.of(table.table(), index, rows, range, query.page().resume(), selection);
       new GlobalQuery(calls, context, table, cursor, query, range).start();
     } catch (MalformedException e) {
       context.reply(ClientErrorMessages.invalidResumeToken(e));
@@ -185,7 +195,8 @@ final class GlobalQuery extends TimedTask implements IndexOverflowRows.Reads {
           context,
           table,
           index,
-          new Call.Query(query.table(), query.range(), query.page(), eventual));
+          new Call.Query(query.table(), query.range(), query.page(), eventual),
+          cursor.selection());
     } else {
       context.reply(reply);
     }
@@ -335,12 +346,17 @@ final class GlobalQuery extends TimedTask implements IndexOverflowRows.Reads {
     backlog.require(session, this::readState, this::fail);
   }
 
+  private boolean isFiltered() {
+    return cursor.selection().filter() != null;
+  }
+
   private void scan(@Nullable Bytes resume) {
-    int count = COUNT.cap(query.page().countMax() - found.size());
+    int count = isFiltered() ? COUNT.getInt() : COUNT.cap(query.page().countMax() - found.size());
     PageRequest request = new PageRequest(count, ROWS_SIZE, resume);
     scanRows(
         range,
         request,
+        cursor.selection().directionOnly(),
         page -> {
           result = new ResponseCollector<>(2, this::verify);
           askHeader(recordsHorizon ? within(Level.linearizable()) : ofRows(), result.part(0));
@@ -350,8 +366,13 @@ final class GlobalQuery extends TimedTask implements IndexOverflowRows.Reads {
 
   @Override
   public void scanRows(ScanRange scanned, PageRequest request, Consumer<Reply.Page> done) {
+    scanRows(scanned, request, Selection.ALL, done);
+  }
+
+  private void scanRows(
+      ScanRange scanned, PageRequest request, Selection direction, Consumer<Reply.Page> done) {
     new IndexRowScan(this::askRows, rows, this::ofRows, terms.session(), this::fail)
-        .read(scanned, request, before.build() != 0, done, this::waitForBuild);
+        .read(scanned, request, direction, before.build() != 0, done, this::waitForBuild);
   }
 
   private void waitForBuild() {
@@ -382,8 +403,8 @@ final class GlobalQuery extends TimedTask implements IndexOverflowRows.Reads {
     int to = Math.min(page.rows().size(), from + documentCount());
     if (from == to) {
       Bytes next = page.resume();
-      if (next == null) {
-        answer(null);
+      if (next == null || (isFiltered() && FILTERED_MAX.isReachedBy(examined))) {
+        answer(next);
       } else {
         scan(next);
       }
@@ -436,9 +457,14 @@ final class GlobalQuery extends TimedTask implements IndexOverflowRows.Reads {
   private void take(Reply.Page page, int from, List<Reply.Row> documents) {
     for (int i = 0; i < documents.size(); i++) {
       Key row = page.rows().get(from + i).key();
-      if (cursor.returnsBy(row, documents.get(i), query.range())) {
-        found.add(documents.get(i));
-        sizeLeft -= documents.get(i).item().sizeBytes();
+      Reply.Row document = documents.get(i);
+      Item selected =
+          cursor.returnsBy(row, document, query.range())
+              ? cursor.selection().apply(document.item())
+              : null;
+      if (selected != null) {
+        found.add(new Reply.Row(document.key(), selected));
+        sizeLeft -= document.item().sizeBytes();
         if (sizeLeft <= 0 || found.size() >= query.page().countMax()) {
           boolean isLast = from + i + 1 == page.rows().size();
           answer(isLast ? page.resume() : tokenAfter(row));
@@ -484,7 +510,9 @@ final class GlobalQuery extends TimedTask implements IndexOverflowRows.Reads {
 
   /// Returns the token of the page that starts after a row.
   private Bytes tokenAfter(Key row) {
-    return ScanPlan.tokenAt(rows.id(), range, rowsView.encodedKey(row).successor());
+    Selection direction = cursor.selection().directionOnly();
+    return ScanPlan.tokenAt(
+        rows.id(), range, direction, direction.positionAfter(rowsView.encodedKey(row)));
   }
 
   private List<Reply.PartitionRead> reads() {

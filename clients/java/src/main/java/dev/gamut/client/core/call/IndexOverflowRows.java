@@ -12,6 +12,7 @@ import dev.gamut.model.IndexRange;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.internal.IndexOverflow;
+import dev.gamut.wire.Selection;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -88,11 +89,17 @@ final class IndexOverflowRows {
     if (rows.isEmpty()) {
       return page;
     }
-    TreeMap<Bytes, Reply.Row> all =
-        new TreeMap<>(resume == null ? rows : rows.tailMap(keyOf(resume)));
+    Selection selection = cursor.selection();
+    TreeMap<Bytes, Reply.Row> all = new TreeMap<>(selection::compare);
+    all.putAll(rows);
+    if (resume != null) {
+      Bytes start = keyOf(resume);
+      all.keySet().removeIf(key -> selection.hasPassed(start, key));
+    }
     Bytes next = page.resume();
     if (next != null) {
-      all.tailMap(keyOf(next)).clear();
+      Bytes end = keyOf(next);
+      all.keySet().removeIf(key -> !selection.hasPassed(end, key));
     }
     page.rows().forEach(row -> all.put(cursor.rows().encodedKey(row.key()), row));
     return new Reply.Page(List.copyOf(all.values()), next);
@@ -100,7 +107,12 @@ final class IndexOverflowRows {
 
   private Bytes keyOf(Bytes token) {
     try {
-      return ScanPlan.read(token, requireNonNull(IndexRows.range(range)), Bytes.EMPTY).next();
+      return ScanPlan.read(
+              token,
+              requireNonNull(IndexRows.range(range)),
+              cursor.selection().directionOnly(),
+              Bytes.EMPTY)
+          .next();
     } catch (MalformedException e) {
       throw new IllegalStateException("a token that a scan has accepted is invalid", e);
     }

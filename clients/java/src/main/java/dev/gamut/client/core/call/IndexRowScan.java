@@ -8,6 +8,7 @@ import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ScanRange;
+import dev.gamut.client.core.SelectiveRead;
 import dev.gamut.client.core.SessionView;
 import dev.gamut.client.core.index.IndexRows;
 import dev.gamut.model.Item;
@@ -15,6 +16,7 @@ import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.Table;
 import dev.gamut.model.internal.CausalPast;
+import dev.gamut.wire.Selection;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -42,17 +44,20 @@ record IndexRowScan(
   void read(
       ScanRange range,
       PageRequest request,
+      Selection direction,
       boolean hasSeals,
       Consumer<Reply.Page> done,
       Runnable incomplete) {
     CausalPastCarrier relay = new CausalPastCarrier(CausalPast.EMPTY);
     ReadTerms how = terms.get();
     client.accept(
-        new Call.Scan(
-            rows.name(),
-            range,
-            request,
-            new ReadTerms(how.level(), false, 0, how.timeoutNanos(), relay)),
+        SelectiveRead.of(
+            new Call.Scan(
+                rows.name(),
+                range,
+                request,
+                new ReadTerms(how.level(), false, 0, how.timeoutNanos(), relay)),
+            direction),
         scanned -> {
           if (!(scanned instanceof Reply.Page page)) {
             failed.accept(scanned);

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.Text;
@@ -13,6 +14,7 @@ import dev.gamut.client.core.ConfinedCall;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.SelectiveRead;
 import dev.gamut.client.core.SliceScan;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.client.core.call.ClientCore.CallContext;
@@ -39,6 +41,7 @@ import dev.gamut.wire.RequestIntent;
 import dev.gamut.wire.RequestRules;
 import dev.gamut.wire.RequestShape;
 import dev.gamut.wire.Result;
+import dev.gamut.wire.Selection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -97,9 +100,10 @@ final class ItemCalls {
       case Call.GetMany(String name, List<Key> keys, ReadTerms terms) ->
           startEach(
               context, table, keys.stream().<Call>map(k -> new Call.Get(name, k, terms)).toList());
-      case Call.Scan scan -> scan(context, new SliceScan(scan, SliceScan.Slice.ALL, false), table);
-      case SliceScan scan -> scan(context, scan, table);
-      case Call.Query query -> query(context, query, table);
+      case Call.Scan scan -> readPage(context, scan, Selection.ALL, table);
+      case Call.Query query -> readPage(context, query, Selection.ALL, table);
+      case SelectiveRead(var read, var selection) -> readPage(context, read, selection, table);
+      case SliceScan scan -> scan(context, scan, Selection.ALL, table);
       default -> write(context, context.call(), table, null);
     }
   }
@@ -370,7 +374,27 @@ final class ItemCalls {
         first.client(), first.sequence() + index, first.lowestUnfinished(), first.expires());
   }
 
-  private void query(CallContext context, Call.Query query, TableView table) {
+  static boolean supportsSelections(CatalogView view) {
+    return view.catalog().clusterVersion().isAtLeast(ClusterVersion.V0_6);
+  }
+
+  private void readPage(
+      CallContext context, Call.ItemRead read, Selection selection, TableView table) {
+    if (!selection.equals(Selection.ALL)
+        && !supportsSelections(requireNonNull(dispatcher.catalog().view()))) {
+      context.reply(
+          Reply.Failed.of(
+              Failure.Reason.BAD_REQUEST,
+              "descending order, filters, selected fields and counts require cluster version"
+                  + " 0.6.0; upgrade all nodes first"));
+    } else if (read instanceof Call.Scan scan) {
+      scan(context, new SliceScan(scan, SliceScan.Slice.ALL, false), selection, table);
+    } else {
+      query(context, (Call.Query) read, selection, table);
+    }
+  }
+
+  private void query(CallContext context, Call.Query query, Selection selection, TableView table) {
     IndexRange range = query.range();
     IndexSpec index = table.table().index(range.index());
     if (index == null) {
@@ -390,14 +414,14 @@ final class ItemCalls {
             Call.Query part = new Call.Query(query.table(), range, query.page(), given);
             Reply.Failed rejection = rejectionOfGets(given, table);
             if (rejection == null) {
-              GlobalQuery.start(globalQueries, once, table, index, part);
+              GlobalQuery.start(globalQueries, once, table, index, part, selection);
             } else {
               once.reply(rejection);
             }
           });
       return;
     }
-    QueryPlan plan = new QueryPlan(table, index, range);
+    QueryPlan plan = new QueryPlan(table, index, range, selection);
     try {
       QueryPlan.Position start = plan.resume(query.page().resume());
       read(
@@ -430,9 +454,9 @@ final class ItemCalls {
         rejection.response().message());
   }
 
-  private void scan(CallContext context, SliceScan sliced, TableView table) {
+  private void scan(CallContext context, SliceScan sliced, Selection selection, TableView table) {
     Call.Scan scan = sliced.scan();
-    switch (ScanPlan.of(table, scan.range())) {
+    switch (ScanPlan.of(table, scan.range(), selection)) {
       case ScanPlan.Made.Refused(Reply.Failed reply) -> context.reply(reply);
       case ScanPlan.Made.Plan(ScanPlan unsliced) -> {
         ScanPlan plan = unsliced.within(sliced.slice());

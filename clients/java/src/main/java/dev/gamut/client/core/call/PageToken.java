@@ -11,6 +11,7 @@ import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableIdentity;
 import dev.gamut.model.Token;
+import dev.gamut.wire.Selection;
 import org.jspecify.annotations.Nullable;
 
 /// A page token that remains valid across migrations. It wraps the token of a scan or query.
@@ -110,7 +111,8 @@ record PageToken(TableId table, PartitionBy order, Bytes other, Bytes inner) {
   ///
   /// @param previous the position in the previous order, whose indexed values start at `offset`
   /// @param reached an earlier position in the current order; empty if there is none
-  static Bytes reorderedStart(Bytes previous, int offset, int valueCount, Bytes reached) {
+  static Bytes reorderedStart(
+      Bytes previous, int offset, int valueCount, Bytes reached, Selection selection) {
     int end;
     try {
       end = offset + IndexValues.end(previous.slice(offset, previous.length()), valueCount);
@@ -118,6 +120,9 @@ record PageToken(TableId table, PartitionBy order, Bytes other, Bytes inner) {
       end = offset;
     }
     Bytes values = previous.slice(0, Math.min(end, previous.length()));
-    return values.compareTo(reached) > 0 ? values : reached;
+    Bytes start = selection.isDescending() ? values.prefixEnd() : values;
+    return start != null && (reached.isEmpty() || selection.compare(start, reached) > 0)
+        ? start
+        : reached;
   }
 }

@@ -17,6 +17,7 @@ import dev.gamut.model.Limits;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
+import dev.gamut.wire.Selection;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +25,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Collects one page of a query on a local index. Any partition may have matches, so it queries all
-/// of them, several at a time, and merges their results in index order.
+/// of them, several at a time, and merges their results in index order, or in its reverse.
 final class QueryRun {
   private static final Limit WIDTH = new Limit("client.query-width", 16, 1, 3);
 
@@ -33,10 +34,17 @@ final class QueryRun {
   private static final int SIZE_MIN = 4 << 10;
 
   private static final Limit COUNT_MIN = new Limit("client.query-rows-min", 16, 1, 2);
+
+  /// The number of requests for one page of a query with a filter, which the partitions share. Each
+  /// request examines a bounded number of items, and each partition receives at least two.
+  private static final Limit FILTERED_READS_MAX =
+      new Limit("client.query-filtered-reads", 50, 1, 4);
+
   private static final RarePath SHORT_READ = new RarePath("client.query-short-read");
 
   private final OperationDispatcher dispatcher;
   private final QueryPlan plan;
+  private final Selection selection;
   private final ReadTerms terms;
   private final long deadlineNanos;
   private final Consumer<Reply> done;
@@ -47,7 +55,9 @@ final class QueryRun {
   private long sizeLeft;
   private int inFlightCount;
   private boolean isDone;
-  private @Nullable Bytes last;
+
+  /// The position at which the next page starts; null until this page has advanced.
+  private @Nullable Bytes reached;
 
   /// The position that the query had reached before a migration changed the key order; empty if
   /// none did. Matches before it were already returned. See [PageToken].
@@ -65,6 +75,7 @@ final class QueryRun {
     long nanos;
     long examined;
     long matched;
+    int requests;
 
     Part(PartitionDescriptor partition, Bytes start) {
       this.partition = partition;
@@ -83,6 +94,7 @@ final class QueryRun {
       ClientCore.CallContext context) {
     this.dispatcher = dispatcher;
     this.plan = plan;
+    this.selection = plan.selection();
     this.terms = query.terms();
     this.deadlineNanos = context.deadlineNanos();
     this.done = context.done();
@@ -126,7 +138,12 @@ final class QueryRun {
           next = part;
         }
       }
-      if (next == null || isFull()) {
+      Bytes frontier = isFull() ? null : frontier();
+      if (frontier != null
+          && (next == null || !selection.hasPassed(frontier, next.found.element().position()))) {
+        reached = frontier;
+        finish(true);
+      } else if (next == null || isFull()) {
         finish(next != null);
       } else {
         take(next.found.remove());
@@ -134,8 +151,27 @@ final class QueryRun {
     }
   }
 
-  private static boolean isBefore(Result.Match match, Part other) {
-    return match.position().compareTo(other.found.element().position()) < 0;
+  private boolean isBefore(Result.Match match, Part other) {
+    return selection.compare(match.position(), other.found.element().position()) < 0;
+  }
+
+  /// Returns whether a partition has used up its share of a filtered page's requests.
+  private boolean isSpent(Part part) {
+    return selection.filter() != null
+        && part.pending == null
+        && part.requests >= Math.max(2, FILTERED_READS_MAX.getInt() / parts.size());
+  }
+
+  /// Returns the earliest position from which a partition's matches are unknown, or null if the
+  /// next match of every partition is known. The page cannot extend beyond it.
+  private @Nullable Bytes frontier() {
+    Bytes earliest = null;
+    for (Part part : parts) {
+      if (part.needsFetch() && (earliest == null || selection.compare(part.start, earliest) < 0)) {
+        earliest = part.start;
+      }
+    }
+    return earliest;
   }
 
   private boolean isFull() {
@@ -146,7 +182,7 @@ final class QueryRun {
   private boolean fetchMissingMatches() {
     boolean isAnyMissing = false;
     for (Part part : parts) {
-      if (part.needsFetch() && !isFull()) {
+      if (part.needsFetch() && !isFull() && !isSpent(part)) {
         isAnyMissing = true;
         if (part.pending == null && !WIDTH.isReachedBy(inFlightCount) && !isDone) {
           ask(part);
@@ -167,12 +203,14 @@ final class QueryRun {
             plan.range().to(),
             part.start,
             count,
-            Math.min(size, sizeMax));
+            Math.min(size, sizeMax),
+            selection);
     PendingOperation pending =
         dispatcher.prepare(
             plan.table().spec(part.partition.from(), query, terms, deadlineNanos),
             reply -> dispatcher.steps().run(done, () -> answered(part, reply)));
     part.pending = pending;
+    part.requests++;
     part.askedNanos = dispatcher.now();
     inFlightCount++;
     dispatcher.submit(pending);
@@ -204,13 +242,13 @@ final class QueryRun {
     try {
       Key key = Key.fromEncodedKey(plan.table().table().spec().partitionBy(), match.encodedKey());
       if (!other.isEmpty()
-          && Bytes.concat(match.entry(), PageToken.inOtherOrder(plan.table().table(), key))
-                  .compareTo(other)
-              < 0) {
+          && selection.hasPassed(
+              other,
+              Bytes.concat(match.entry(), PageToken.inOtherOrder(plan.table().table(), key)))) {
         return;
       }
       rows.add(new Reply.Row(key, match.item()));
-      last = match.position();
+      reached = selection.positionAfter(match.position());
       sizeLeft -= match.position().length() + match.item().sizeBytes();
     } catch (MalformedException e) {
       end(
@@ -228,7 +266,7 @@ final class QueryRun {
           new Reply.PartitionRead(
               part.partition.id(), part.address, part.examined, part.matched, part.nanos));
     }
-    Bytes from = last;
+    Bytes from = reached;
     end(new Reply.Queried(rows, isOpen && from != null ? plan.token(from, other) : null, reads));
   }
 

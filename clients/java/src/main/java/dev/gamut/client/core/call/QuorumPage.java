@@ -29,6 +29,7 @@ import dev.gamut.wire.Operation;
 import dev.gamut.wire.RequestRules;
 import dev.gamut.wire.RequestShape;
 import dev.gamut.wire.Result;
+import dev.gamut.wire.Selection;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -55,14 +56,18 @@ final class QuorumPage {
   private final OperationDispatcher dispatcher;
   private final ScanPlan plan;
   private final PageRead pageRead;
+  private final Selection selection;
   private final int readers;
   private final List<PendingOperation> pending = new ArrayList<>();
   private final List<Result.Page> pages = new ArrayList<>();
   private final ArrayDeque<Bytes> doubtful = new ArrayDeque<>();
-  private final TreeMap<Bytes, Item> items = new TreeMap<>();
+  private final TreeMap<Bytes, Item> items;
   private Consumer<Reply> done = unused -> {};
   private @Nullable Reply failure;
+
+  /// The position up to which all responses cover the range; null if they cover all of it.
   private @Nullable Bytes end;
+
   private EpochCheck epoch;
   private int waiting;
 
@@ -106,6 +111,8 @@ final class QuorumPage {
     this.dispatcher = dispatcher;
     this.plan = plan;
     this.pageRead = pageRead;
+    this.selection = pageRead.scan().selection();
+    this.items = new TreeMap<>(selection::compare);
     this.readers = readers;
     this.epoch = new EpochCheck(dispatcher, plan.table().table().locate(pageRead.scan().from()));
   }
@@ -247,7 +254,10 @@ final class QuorumPage {
     if (reply instanceof Reply.Part(Result.Page page)) {
       pages.add(page);
       lasting += replica.equals(epoch.replaced()) ? 0 : 1;
-      end = ScanPlan.earlier(end, endOf(pending.get(index), page));
+      Bytes reached = endOf(pending.get(index), page);
+      if (reached != null && (end == null || selection.compare(reached, end) < 0)) {
+        end = reached;
+      }
     } else if (!(reply instanceof Reply.Failed) || !hasMissedSessionPast()) {
       failure = reply;
     }
@@ -310,9 +320,9 @@ final class QuorumPage {
             pages.size(), pages.size() == 1 ? "replica" : "replicas", readers, failed.message()));
   }
 
-  /// Returns the exclusive end of the range that a response covers; null for the end of the table.
+  /// Returns the position up to which a response covers the range; null for all of it.
   private @Nullable Bytes endOf(PendingOperation by, Result.Page page) {
-    if (page.next() != null) {
+    if (page.next() != null || selection.isDescending()) {
       return page.next();
     }
     PartitionDescriptor partition = by.answeredBy == null ? null : by.answeredBy.descriptor();
@@ -332,7 +342,7 @@ final class QuorumPage {
     TreeMap<Bytes, List<Item>> found = new TreeMap<>();
     for (Result.Page page : pages) {
       for (Result.EncodedItem item : page.items()) {
-        if (end == null || item.encodedKey().compareTo(end) < 0) {
+        if (end == null || selection.hasPassed(end, item.encodedKey())) {
           found.computeIfAbsent(item.encodedKey(), unused -> new ArrayList<>()).add(item.item());
         }
       }

@@ -1,5 +1,7 @@
 package dev.gamut.client.core.call;
 
+import static java.util.Objects.requireNonNullElse;
+
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
@@ -23,6 +25,7 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.model.Token;
 import dev.gamut.model.internal.TableState;
 import dev.gamut.wire.RequestRules;
+import dev.gamut.wire.Selection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +33,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A resume token is `format u8 · table varint · XXH64 of the range i64 · next encoded key`, so
 /// that a token from another scan or a re-created table is rejected. Format 2 has [EmptyScanRanges]
-/// before the next key, and format 1 does not.
+/// before the next key, and format 1 does not. The hash also covers any direction and filter. The
+/// next key is a position as [Selection] defines it; in a descending scan, no bytes mean the
+/// table's end.
 ///
 /// @param from the first encoded key
 /// @param to the exclusive end; null for the end of the table
@@ -38,7 +43,13 @@ import org.jspecify.annotations.Nullable;
 /// @param width the number of partitions to read concurrently, which is higher if each is likely to
 ///   have few matches
 public record ScanPlan(
-    TableView table, ScanRange range, Bytes from, @Nullable Bytes to, Bytes filter, int width) {
+    TableView table,
+    ScanRange range,
+    Bytes from,
+    @Nullable Bytes to,
+    Bytes filter,
+    int width,
+    Selection selection) {
   private static final int PLAIN = 1;
   static final int SEARCHED = 2;
   private static final Limit FILTERED_WIDTH = new Limit("client.scan-filtered-width", 8, 2, 3);
@@ -50,13 +61,25 @@ public record ScanPlan(
     record Refused(Reply.Failed reply) implements Made {}
   }
 
-  static Made of(TableView table, ScanRange range) {
+  static Made of(TableView table, ScanRange range, Selection selection) {
     TableSpec spec = table.table().spec();
     RequestRules.Rejection rejection =
         range instanceof ScanRange.Between ? RequestRules.rangeScan(spec) : null;
     if (rejection != null) {
       return new Made.Refused(
           Reply.Failed.of(Failure.Reason.BAD_REQUEST, rejection.response().message()));
+    }
+    if (selection.isDescending()
+        && spec.partitionBy() == PartitionBy.HASH
+        && partitionKey(range) == null) {
+      return new Made.Refused(
+          Reply.Failed.of(
+              Failure.Reason.BAD_REQUEST,
+              Text.format(
+                  "table '%s' is partitioned by hash, so its partition keys have no order to"
+                      + " reverse; scan within one partition key, query an index, or partition"
+                      + " the table by range",
+                  table.table().name())));
     }
     ScanBounds bounds = ScanBounds.of(range, spec.partitionBy());
     boolean isFiltered =
@@ -68,14 +91,26 @@ public record ScanPlan(
             bounds.from(),
             bounds.to(),
             bounds.filter(),
-            isFiltered ? FILTERED_WIDTH.getInt() : 1));
+            isFiltered ? FILTERED_WIDTH.getInt() : 1,
+            selection));
+  }
+
+  /// Returns the only partition key of a range, or null if it can have several.
+  private static @Nullable Bytes partitionKey(ScanRange range) {
+    return switch (range) {
+      case ScanRange.Within within -> within.partitionKey();
+      case ScanRange.Sorted sorted -> sorted.partitionKey();
+      case ScanRange.All unused -> null;
+      case ScanRange.Prefix unused -> null;
+      case ScanRange.Between unused -> null;
+    };
   }
 
   /// Returns a copy of this plan that is restricted to a slice, one of the key ranges into which a
   /// table is divided so that they can be scanned in parallel.
   ScanPlan within(SliceScan.Slice slice) {
     Bytes first = slice.from().compareTo(from) > 0 ? slice.from() : from;
-    return new ScanPlan(table, range, first, earlier(to, slice.to()), filter, width);
+    return new ScanPlan(table, range, first, earlier(to, slice.to()), filter, width, selection);
   }
 
   boolean isEmpty() {
@@ -111,7 +146,7 @@ public record ScanPlan(
     ByteWriter out = new ByteWriter(24 + position.next().length());
     boolean isPlain = position.searched().isEmpty();
     out.u8(isPlain ? PLAIN : SEARCHED).varint(table.table().id().value());
-    out.i64(Token.of(range.encode()));
+    out.i64(hash(range, selection));
     if (!isPlain) {
       position.searched().write(out);
     }
@@ -125,8 +160,16 @@ public record ScanPlan(
 
   /// Returns the token with which a scan of a range continues at an encoded key.
   public static Bytes tokenAt(TableId table, ScanRange range, Bytes encodedKey) {
+    return tokenAt(table, range, Selection.ALL, encodedKey);
+  }
+
+  static Bytes tokenAt(TableId table, ScanRange range, Selection selection, Bytes position) {
     ByteWriter out = new ByteWriter().u8(PLAIN).varint(table.value());
-    return out.i64(Token.of(range.encode())).raw(encodedKey).take();
+    return out.i64(hash(range, selection)).raw(position).take();
+  }
+
+  private static long hash(ScanRange range, Selection selection) {
+    return Token.of(Bytes.concat(range.encode(), selection.tokenScope()));
   }
 
   /// Returns a resume token that makes a scan continue at `encodedKey`, in place of `token`.
@@ -152,17 +195,23 @@ public record ScanPlan(
   /// Returns the position at which a scan resumes. Without a token, that is its start.
   Position resume(@Nullable Bytes token) throws MalformedException {
     if (token == null) {
-      return new Position(from, new EmptyScanRanges(), Bytes.EMPTY);
+      Bytes start = selection.isDescending() ? requireNonNullElse(to, Bytes.EMPTY) : from;
+      return new Position(start, new EmptyScanRanges(), Bytes.EMPTY);
     }
     PageToken wrapped = PageToken.readScan(token, table.table(), "");
     Position position =
         wrapped == null
-            ? read(token, range, Bytes.EMPTY)
-            : read(wrapped.inner(), range, wrapped.other());
+            ? read(token, range, selection, Bytes.EMPTY)
+            : read(wrapped.inner(), range, selection, wrapped.other());
     if (wrapped == null ? isReorderedSince(issuer(token)) : wrapped.order() != order()) {
       position = reordered(position);
     }
-    if (position.next().compareTo(from) < 0 || !isBefore(position.next())) {
+    Bytes next = position.next();
+    boolean isInside =
+        selection.isDescending()
+            ? position.other().isEmpty() && (isBefore(next) || next.equals(to))
+            : isBefore(next);
+    if (next.compareTo(from) < 0 || !isInside) {
       throw new MalformedException("it is outside the scanned range");
     }
     return position;
@@ -170,11 +219,12 @@ public record ScanPlan(
 
   /// Decodes a resume token that is not wrapped in a `PageToken`, without checking which table
   /// issued it.
-  static Position read(Bytes token, ScanRange range, Bytes other) throws MalformedException {
+  static Position read(Bytes token, ScanRange range, Selection selection, Bytes other)
+      throws MalformedException {
     ByteReader in = new ByteReader(token);
     int format = in.u8();
     int unusedTable = in.natural();
-    if ((format != PLAIN && format != SEARCHED) || in.i64() != Token.of(range.encode())) {
+    if ((format != PLAIN && format != SEARCHED) || in.i64() != hash(range, selection)) {
       throw new MalformedException("it belongs to another scan");
     }
     EmptyScanRanges searched = format == PLAIN ? new EmptyScanRanges() : EmptyScanRanges.read(in);
@@ -200,14 +250,7 @@ public record ScanPlan(
   /// The items of one partition key have the same order in both.
   private Position reordered(Position position) throws MalformedException {
     Bytes next = position.next();
-    Bytes partitionKey =
-        switch (range) {
-          case ScanRange.Within within -> within.partitionKey();
-          case ScanRange.Sorted sorted -> sorted.partitionKey();
-          case ScanRange.All unused -> null;
-          case ScanRange.Prefix unused -> null;
-          case ScanRange.Between unused -> null;
-        };
+    Bytes partitionKey = partitionKey(range);
     if (partitionKey == null) {
       PartitionBy previous = order() == PartitionBy.HASH ? PartitionBy.RANGE : PartitionBy.HASH;
       if (position.other().isEmpty()) {
@@ -231,7 +274,7 @@ public record ScanPlan(
 
   /// Returns a human-readable description of how a range would be scanned, and why.
   static Reply explain(TableView table, ScanRange range) {
-    return switch (of(table, range)) {
+    return switch (of(table, range, Selection.ALL)) {
       case Made.Refused(Reply.Failed reply) -> reply;
       case Made.Plan(ScanPlan plan) -> new Reply.Explained(plan.explain());
     };

@@ -1,5 +1,7 @@
 package dev.gamut.client.core.call;
 
+import static java.util.Objects.requireNonNullElse;
+
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
@@ -13,6 +15,7 @@ import dev.gamut.client.core.ScanRange;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.client.core.operation.PartitionRoute;
 import dev.gamut.client.core.operation.PendingOperation;
+import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.Limits;
 import dev.gamut.model.PartitionDescriptor;
@@ -20,6 +23,7 @@ import dev.gamut.wire.Operation;
 import dev.gamut.wire.RequestIntent;
 import dev.gamut.wire.RequestShape;
 import dev.gamut.wire.Result;
+import dev.gamut.wire.Selection;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +31,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Collects one page of a scan. It reads partitions sequentially or several at a time, and takes
-/// their items in key order until the page is full or the range is exhausted.
+/// their items in ascending or descending key order until the page is full or the range is
+/// exhausted.
 ///
 /// A step covers the part of the range that was in one partition when the step was planned. The
 /// catalog can change concurrently, so a step continues from the end of the partition that actually
@@ -40,11 +45,21 @@ final class ScanRun {
 
   private static final Limit SLOW_PAGE_NANOS =
       new Limit("client.scan-slow-nanos", 1_000_000_000, 0, 2_000_000);
+
+  /// A page of a scan with a filter ends after this many responses that did not reach the end of
+  /// their partition. Each response covers a bounded number of items.
+  private static final Limit FILTERED_READS_MAX = new Limit("client.scan-filtered-reads", 50, 1, 4);
+
+  /// The minimum number of items that a quorum scan with a filter requests from each replica.
+  private static final Limit QUORUM_FILTERED_COUNT_MIN =
+      new Limit("client.scan-quorum-filtered-rows", 500, 1, 4);
+
   private static final int WIDTH_MAX = 32;
   private static final RarePath SHORT_READ = new RarePath("client.scan-short-read");
 
   private final OperationDispatcher dispatcher;
   private final ScanPlan plan;
+  private final Selection selection;
   private final ReadTerms terms;
   private final RequestShape stated;
   private final long startNanos;
@@ -56,6 +71,7 @@ final class ScanRun {
   private final List<Reply.Row> rows = new ArrayList<>();
   private final List<Runnable> sessionUpdates = new ArrayList<>();
   private int completedSteps;
+  private int partialReads;
   private int countLeft;
   private long sizeLeft;
   private final int readers;
@@ -65,18 +81,19 @@ final class ScanRun {
 
   private @Nullable ReorderedScanPage reordered;
 
-  /// The first encoded key of the scanned range that no `Step`, the read of one partition, has been
-  /// created for yet; null once the steps reach the end of the range.
+  /// The position from which no `Step`, the read of one partition, has been created yet; null once
+  /// the steps reach the end of the range.
   private @Nullable Bytes unplanned;
 
   /// The part of the scanned key range that lies in one partition, and the progress of reading it.
   private static final class Step {
     final Bytes start;
 
-    /// The next key to read. All keys from `start` to here have been read.
+    /// The keys that remain to be read. An ascending scan raises `from`, and a descending one
+    /// lowers `to`.
     Bytes from;
 
-    final @Nullable Bytes to;
+    @Nullable Bytes to;
     final List<Result.EncodedItem> items = new ArrayList<>();
     @Nullable PendingOperation inFlight;
     @Nullable QuorumPage quorum;
@@ -113,6 +130,7 @@ final class ScanRun {
       ClientCore.CallContext context) {
     this.dispatcher = dispatcher;
     this.plan = plan;
+    this.selection = plan.selection();
     this.terms = scan.terms();
     RequestShape.Kind kind =
         scan.range() instanceof ScanRange.Between
@@ -145,7 +163,11 @@ final class ScanRun {
 
   private void proceed() {
     while (steps.size() < width() && unplanned != null) {
-      plan(unplanned);
+      if (selection.isDescending()) {
+        planBefore(unplanned);
+      } else {
+        plan(unplanned);
+      }
     }
     if (steps.isEmpty()) {
       finish(null);
@@ -186,6 +208,25 @@ final class ScanRun {
     }
   }
 
+  /// Plans the next step of a descending scan, which reads the keys before `end`.
+  private void planBefore(Bytes end) {
+    List<PartitionDescriptor> all = plan.table().table().partitions();
+    int index = end.isEmpty() ? all.size() - 1 : plan.table().table().indexOf(end);
+    boolean isAtBoundary = !end.isEmpty() && all.get(index).from().equals(end);
+    PartitionDescriptor partition = all.get(isAtBoundary ? index - 1 : index);
+    boolean isLast = partition.from().compareTo(plan.from()) <= 0;
+    Bytes from = isLast ? plan.from() : partition.from();
+    unplanned = isLast ? null : from;
+    if ((end.isEmpty() || from.compareTo(end) < 0) && !without.contains(partition.id())) {
+      steps.add(new Step(from, from, end.isEmpty() ? null : end));
+    }
+  }
+
+  /// Returns the position from which a step continues.
+  private Bytes positionOf(Step step) {
+    return selection.isDescending() ? requireNonNullElse(step.to, Bytes.EMPTY) : step.from;
+  }
+
   private void request(Step step) {
     step.untracked = UntrackedPartition.find(plan.table(), step.from, terms);
     if (step.untracked == null) {
@@ -199,10 +240,19 @@ final class ScanRun {
     }
   }
 
-  private void read(Step step) {
+  /// Returns the next request of a step. A quorum returns whole items, matching or not, because an
+  /// item is only known once the replicas' versions have been merged.
+  private Operation.Scan operation(Step step) {
+    boolean filtersHere = readers > 0 && selection.filter() != null;
+    int count = filtersHere ? Math.max(countLeft, QUORUM_FILTERED_COUNT_MIN.getInt()) : countLeft;
     int size = SHORT_READ.isTaken() ? 1 : (int) sizeLeft;
-    Operation.Scan scan =
-        new Operation.Scan(step.from, step.to, plan.filter(), countLeft, size, keysOnly);
+    boolean omitsValues = keysOnly || (selection.isCount() && selection.filter() == null);
+    Selection sent = readers > 0 ? selection.directionOnly() : selection;
+    return new Operation.Scan(step.from, step.to, plan.filter(), count, size, omitsValues, sent);
+  }
+
+  private void read(Step step) {
+    Operation.Scan scan = operation(step);
     PendingOperation.Where where =
         new PendingOperation.Where(
             plan.table().table().name(),
@@ -269,13 +319,49 @@ final class ScanRun {
     step.quorum = null;
     step.untracked = null;
     if (reply instanceof Reply.Part(Result.Page page)) {
-      step.items.addAll(page.items());
-      advance(step, page, by == null ? null : by.descriptor());
+      step.items.addAll(readers > 0 ? selected(page.items()) : page.items());
+      partialReads += page.next() == null ? 0 : 1;
+      if (selection.isDescending()) {
+        retreat(step, page.next(), by == null ? null : by.descriptor());
+      } else {
+        advance(step, page, by == null ? null : by.descriptor());
+      }
     } else {
       step.failure = reply;
     }
     if (!isDone) {
       take();
+    }
+  }
+
+  private List<Result.EncodedItem> selected(List<Result.EncodedItem> merged) {
+    if (selection.equals(selection.directionOnly())) {
+      return merged;
+    }
+    List<Result.EncodedItem> selected = new ArrayList<>();
+    for (Result.EncodedItem each : merged) {
+      Item item = selection.apply(each.item());
+      if (item != null) {
+        selected.add(new Result.EncodedItem(each.encodedKey(), item));
+      }
+    }
+    return selected;
+  }
+
+  private static void retreat(
+      Step step, @Nullable Bytes next, @Nullable PartitionDescriptor partition) {
+    Bytes end = partition == null ? null : partition.to();
+    if (end != null && (step.to == null || end.compareTo(step.to) < 0)) {
+      // The partition was split. Its upper part comes first, so the response is discarded.
+      step.items.clear();
+      step.from = end;
+    } else if (next != null && next.compareTo(step.from) > 0) {
+      step.to = next;
+    } else if (step.from.equals(step.start)) {
+      step.isComplete = true;
+    } else {
+      step.to = step.from;
+      step.from = step.start;
     }
   }
 
@@ -299,11 +385,15 @@ final class ScanRun {
         return;
       }
       if (isFull()) {
-        finish(head.isComplete ? keyAfter(head) : head.from);
+        finish(head.isComplete ? keyAfter(head) : positionOf(head));
         return;
       }
       if (head.failure != null) {
         fail(head, head.failure);
+        return;
+      }
+      if (!head.isComplete && hasExaminedEnough() && !positionOf(head).equals(pageFrom)) {
+        finish(positionOf(head));
         return;
       }
       if (!head.isComplete) {
@@ -320,7 +410,7 @@ final class ScanRun {
   private boolean takeItems(Step head) {
     for (Result.EncodedItem item : head.items) {
       if (isFull()) {
-        finish(item.encodedKey());
+        finish(selection.positionAt(item.encodedKey()));
         return false;
       }
       if (!add(item)) {
@@ -329,6 +419,10 @@ final class ScanRun {
     }
     head.items.clear();
     return true;
+  }
+
+  private boolean hasExaminedEnough() {
+    return selection.filter() != null && FILTERED_READS_MAX.isReachedBy(partialReads);
   }
 
   private boolean isFull() {
@@ -340,16 +434,19 @@ final class ScanRun {
   /// page reports it.
   private void fail(Step head, Reply failure) {
     boolean mayKeepOrder = reordered != null && reordered.keepsOrder() && !reordered.isSlow();
-    if (mayKeepOrder || head.from.equals(pageFrom)) {
+    if (mayKeepOrder || positionOf(head).equals(pageFrom)) {
       end(failure);
     } else {
-      finish(head.from);
+      finish(positionOf(head));
     }
   }
 
-  /// Returns the first key after one partition's part of the scanned range, or null if the scan
-  /// ends there.
+  /// Returns the position after one partition's part of the scanned range, or null if the scan ends
+  /// there.
   private @Nullable Bytes keyAfter(Step step) {
+    if (selection.isDescending()) {
+      return step.from.equals(plan.from()) ? null : step.from;
+    }
     return step.to == null || step.to.equals(plan.to()) ? null : step.to;
   }
 
@@ -387,7 +484,7 @@ final class ScanRun {
   /// to be empty, so that the next page skips them.
   private ScanPlan.Position position(Bytes next) {
     for (Step step : steps.stream().limit(plan.width()).toList()) {
-      if (step.start.compareTo(next) >= 0) {
+      if (!selection.isDescending() && step.start.compareTo(next) >= 0) {
         searched.add(step.start, step.searchedTo());
       }
     }

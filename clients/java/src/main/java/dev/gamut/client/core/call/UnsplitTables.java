@@ -9,6 +9,7 @@ import dev.gamut.client.core.ConfinedCall;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.MigrationCall;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.SelectiveRead;
 import dev.gamut.client.core.SliceScan;
 import dev.gamut.client.core.operation.ClientErrorMessages;
 import dev.gamut.client.core.operation.OperationDispatcher;
@@ -53,6 +54,7 @@ final class UnsplitTables {
         readUnsplit(context, table, new Reply.Many(Collections.nCopies(keys.size(), none)));
       }
       case Call.Scan unused -> readUnsplit(context, table, new Reply.Page(List.of(), null));
+      case SelectiveRead selective -> handle(context, selective.read(), table);
       case SliceScan unused -> readUnsplit(context, table, new Reply.Page(List.of(), null));
       case MigrationCall.ScanStored unused ->
           readUnsplit(context, table, new Reply.Page(List.of(), null));

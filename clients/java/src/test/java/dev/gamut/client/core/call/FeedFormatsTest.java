@@ -25,6 +25,7 @@ import dev.gamut.model.Value;
 import dev.gamut.model.internal.IndexOverflow;
 import dev.gamut.model.internal.Marker;
 import dev.gamut.wire.MigrationRequest;
+import dev.gamut.wire.Selection;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -72,7 +73,8 @@ final class FeedFormatsTest {
     Bytes token = PageToken.wrapScan(plain, table(7), "", Bytes.EMPTY);
     String fields = PageToken.wrap(Bytes.EMPTY, table(7), "", Bytes.EMPTY).toHex();
     assertEquals("02" + plain.slice(1, 10).toHex() + "010c" + fields + "01006b", token.toHex());
-    ScanPlan.Position position = ScanPlan.read(token, new ScanRange.All(), Bytes.EMPTY);
+    ScanPlan.Position position =
+        ScanPlan.read(token, new ScanRange.All(), Selection.ALL, Bytes.EMPTY);
     assertEquals(next, position.searched().nextUnread(position.next()));
     assertThrows(MalformedException.class, () -> PageToken.readScan(token, table(8), ""));
   }

@@ -11,7 +11,6 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.SessionNeed;
-import dev.gamut.model.Value;
 import dev.gamut.node.statemachine.ChangeFeed;
 import dev.gamut.node.statemachine.ItemWriter;
 import dev.gamut.node.statemachine.LocalIndexes;
@@ -22,6 +21,7 @@ import dev.gamut.storage.Store;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.ReadChangedKeys;
 import dev.gamut.wire.Result;
+import dev.gamut.wire.Selection;
 import dev.gamut.wire.TrackedChanges;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,12 +35,12 @@ import org.jspecify.annotations.Nullable;
 /// Serves reads from a replica's applied state, after the strategy has established that this state
 /// satisfies the requested consistency level.
 public final class AppliedStateReader {
-  /// The maximum number of items examined for a page, so that a selective prefix cannot block the
-  /// loop.
+  /// The maximum number of items examined for a page, so that a selective prefix or filter cannot
+  /// block the loop.
   private static final int EXAMINED_MAX = 2_000;
 
   /// The factor by which a scan raises its page limits before it reads the store again, after a
-  /// page that contained only tombstones and expired items.
+  /// page that contained only tombstones, expired items and items that do not match.
   private static final int WIDENING = 16;
 
   private static final Result DATA_DISCARDED =
@@ -293,14 +293,22 @@ public final class AppliedStateReader {
       call.answer(empty, receipt(call, guarantee, empty));
       return;
     }
-    int countMax = scan.prefix().isEmpty() ? scan.countMax() : host.limits().page(EXAMINED_MAX);
+    Selection selection = scan.selection();
+    int examinedMax = host.limits().page(EXAMINED_MAX);
+    int countMax = scan.prefix().isEmpty() ? scan.countMax() : examinedMax;
+    int sizeMax = scan.sizeMax();
+    if (selection.filter() != null) {
+      countMax = Math.clamp((long) countMax * WIDENING, 1, examinedMax);
+      sizeMax *= WIDENING;
+    }
     Bytes end = to == null ? StoreKeys.itemsTo(descriptor) : StoreKeys.item(descriptor.table(), to);
     Store.Range range =
         new Store.Range(
             StoreKeys.item(descriptor.table(), from),
             end,
             Math.min(countMax, Limits.PAGE_COUNT_MAX),
-            Math.min(scan.sizeMax(), Limits.PAGE_SIZE_MAX));
+            Math.min(sizeMax, Limits.PAGE_SIZE_MAX),
+            selection.isDescending());
     scan(call, scan, guarantee, range);
   }
 
@@ -395,6 +403,7 @@ public final class AppliedStateReader {
     Result.EncodedItem expired = null;
     List<Result.EncodedItem> items = new ArrayList<>();
     long sizeLeft = scan.sizeMax();
+    Selection selection = scan.selection();
     // Only scans of hash tables have a prefix. On a range table, a prefix is a key range.
     Bytes prefix = Key.encodedPrefix(scan.prefix());
     for (Store.Entry entry : page.entries()) {
@@ -404,17 +413,20 @@ public final class AppliedStateReader {
       }
       int size = entry.key().length() + entry.value().length();
       if (items.size() == scan.countMax() || (!items.isEmpty() && size > sizeLeft)) {
-        answer(call, guarantee, new Result.Page(items, encodedKey), expired);
+        answer(call, guarantee, new Result.Page(items, selection.positionAt(encodedKey)), expired);
         return;
       }
       Item storedItem = ItemWriter.decode(entry.value());
       Item shown = applied.shown().apply(storedItem.fill(guarantee.known()).at(now));
       if (shown.siblings().isEmpty()) {
         expired = IndexReader.later(expired, new Result.EncodedItem(encodedKey, storedItem));
-      } else {
+        continue;
+      }
+      Item selected = selection.apply(shown);
+      if (selected != null) {
         sizeLeft -= size;
-        items.add(
-            new Result.EncodedItem(encodedKey, scan.keysOnly() ? withoutValues(shown) : shown));
+        Item sent = scan.keysOnly() ? Selection.withoutValues(selected) : selected;
+        items.add(new Result.EncodedItem(encodedKey, sent));
       }
     }
     Bytes next = page.next();
@@ -425,7 +437,7 @@ public final class AppliedStateReader {
       scan(call, scan, guarantee, wider);
       return;
     }
-    Bytes nextKey = next == null ? null : StoreKeys.encodedKeyOf(next);
+    Bytes nextKey = next == null ? null : selection.positionAt(StoreKeys.encodedKeyOf(next));
     answer(call, guarantee, new Result.Page(items, nextKey), expired);
   }
 
@@ -437,19 +449,9 @@ public final class AppliedStateReader {
     int bytes = Math.min(range.bytesMax() * WIDENING, Limits.PAGE_SIZE_MAX);
     int read = page.entries().size();
     boolean readsMore = count > read && (read == range.countMax() || bytes > range.bytesMax());
-    return readsMore ? new Store.Range(range.from(), range.to(), count, bytes) : null;
-  }
-
-  /// Returns the item with empty values, for a scan that returns only keys. It retains the TTLs. It
-  /// also retains the versions and the causal context, because clients compare them between
-  /// replicas.
-  private static Item withoutValues(Item item) {
-    List<Item.Sibling> siblings = new ArrayList<>(item.siblings().size());
-    for (Item.Sibling each : item.siblings()) {
-      Value empty = new Value(Value.Kind.BYTES, Bytes.EMPTY, each.value().ttlMillis());
-      siblings.add(new Item.Sibling(each.version(), empty, each.name()));
-    }
-    return new Item(siblings, item.context());
+    return readsMore
+        ? new Store.Range(range.from(), range.to(), count, bytes, range.isDescending())
+        : null;
   }
 
   @Nullable

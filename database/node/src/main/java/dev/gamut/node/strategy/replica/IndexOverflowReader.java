@@ -14,6 +14,7 @@ import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
+import dev.gamut.wire.Selection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -33,7 +34,7 @@ final class IndexOverflowReader {
   private final Operation.Query query;
   private final UnaryOperator<Item> visible;
   private final Bytes marker;
-  private final TreeMap<Bytes, Result.Match> matches = new TreeMap<>();
+  private final TreeMap<Bytes, Result.Match> matches;
   private @Nullable Bytes next;
   private Result.@Nullable EncodedItem expired;
   private long examined;
@@ -51,6 +52,7 @@ final class IndexOverflowReader {
     this.index = index;
     this.query = query;
     this.visible = visible;
+    this.matches = new TreeMap<>(query.selection()::compare);
     this.marker = IndexOverflow.marker(index.spec());
   }
 
@@ -111,8 +113,9 @@ final class IndexOverflowReader {
     Item item = visible.apply(storedItem);
     IndexRange range = new IndexRange(index.spec().name(), 0, query.from(), query.to());
     Bytes entry = IndexOverflow.firstOmitted(index.spec(), item, range);
-    if (entry != null) {
-      add(new Result.Match(entry, encodedKey, item));
+    Item selected = entry == null ? null : query.selection().apply(item);
+    if (entry != null && selected != null) {
+      add(new Result.Match(entry, encodedKey, selected));
     } else if (item.siblings().isEmpty()) {
       expired = IndexReader.later(expired, new Result.EncodedItem(encodedKey, storedItem));
     }
@@ -122,7 +125,9 @@ final class IndexOverflowReader {
   /// size limit, its last matches are left to the next page.
   private void add(Result.Match match) {
     Bytes position = match.position();
-    if (position.compareTo(query.start()) < 0 || (next != null && position.compareTo(next) >= 0)) {
+    Selection selection = query.selection();
+    if ((!query.start().isEmpty() && selection.hasPassed(query.start(), position))
+        || (next != null && !selection.hasPassed(next, position))) {
       return;
     }
     matches.put(position, match);
@@ -131,7 +136,7 @@ final class IndexOverflowReader {
         || (matches.size() > 1 && size > Math.min(query.sizeMax(), Limits.PAGE_SIZE_MAX))) {
       Map.Entry<Bytes, Result.Match> last = matches.pollLastEntry();
       size -= last.getKey().length() + last.getValue().item().sizeBytes();
-      next = last.getKey();
+      next = selection.positionAt(last.getKey());
     }
   }
 }

@@ -16,6 +16,7 @@ import dev.gamut.storage.ReadAhead;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
+import dev.gamut.wire.Selection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -24,11 +25,18 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Queries a partition's local index. It scans a range of index entries and reads the item of each.
-/// An item is returned only if it still matches the entry.
+/// An item is returned only if it still matches the entry, and matches the query's filter.
+///
+/// In both directions, an item is returned at its lowest entry in the range. A descending query
+/// therefore returns the exact reverse of an ascending one.
 final class IndexReader {
   /// The maximum number of index entries examined for one page of results. A document with a long
   /// list has many entries but is returned only once, and must not block the event loop.
   private static final int ENTRIES_MAX = 10_000;
+
+  /// The maximum number of index entries examined for one page of a query with a filter.
+  private static final Limit FILTERED_ENTRIES_MAX =
+      new Limit("replica.filtered-entries", 2_000, 1, 8);
 
   private static final Limit SCAN_COUNT = new Limit("replica.index-read-entries", 1_000, 1, 4);
 
@@ -100,6 +108,7 @@ final class IndexReader {
 
   private final class PageRead {
     private final Operation.Query query;
+    private final Selection selection;
     private final IndexAndExpiryEntries index;
     private final Store.Caller caller;
     private final Consumer<Found> callback;
@@ -110,13 +119,17 @@ final class IndexReader {
     private ReadAhead readAhead = new ReadAhead(store, 0, this::itemKey);
 
     /// The position in the index at which the query reads its next entries; null once it has
-    /// reached the end of the queried range.
+    /// reached the end of the queried range. It is empty at the start of a descending query.
     private @Nullable Bytes next;
 
     private Result.@Nullable EncodedItem expired;
-    private int entriesLeft = SHORT_PAGE.isTaken() ? 1 : ENTRIES_MAX;
+    private int entriesLeft;
     private long examined;
     private long bytesLeft;
+
+    /// The bytes of the items that the filter has rejected, which are limited separately.
+    private long rejectedBytes;
+
     private boolean isReadPending;
     private boolean running;
 
@@ -129,7 +142,11 @@ final class IndexReader {
       this.query = query;
       this.index = index;
       this.callback = callback;
-      this.next = query.start().isEmpty() ? query.from() : query.start();
+      this.selection = query.selection();
+      this.next =
+          query.start().isEmpty() && !selection.isDescending() ? query.from() : query.start();
+      int entriesMax = selection.filter() == null ? ENTRIES_MAX : FILTERED_ENTRIES_MAX.getInt();
+      this.entriesLeft = SHORT_PAGE.isTaken() ? 1 : entriesMax;
       this.countMax = Math.min(query.countMax(), Limits.PAGE_COUNT_MAX);
       this.bytesLeft = FULL_PAGE.isTaken() ? 1 : Math.min(query.sizeMax(), Limits.PAGE_SIZE_MAX);
     }
@@ -141,7 +158,7 @@ final class IndexReader {
         return;
       }
       running = true;
-      while (!isReadPending && bytesLeft > 0 && matches.size() < countMax) {
+      while (!isReadPending && !isFull()) {
         if (entriesRead < entries.size()) {
           examine(entriesRead++);
         } else if (next != null && entriesLeft > 0) {
@@ -153,18 +170,35 @@ final class IndexReader {
       running = false;
       if (!isReadPending) {
         readAhead.close();
-        Bytes position = entriesRead < entries.size() ? positionOf(entriesRead) : next;
+        Bytes position =
+            entriesRead < entries.size() ? selection.positionAt(positionOf(entriesRead)) : next;
         callback.accept(new Found(new Result.Matches(matches, position, examined), expired));
       }
     }
 
-    private void readEntries(Bytes from) {
-      int count = SCAN_COUNT.cap(countMax);
+    private boolean isFull() {
+      return bytesLeft <= 0 || matches.size() >= countMax || rejectedBytes >= Limits.PAGE_SIZE_MAX;
+    }
+
+    /// Returns the range of the index entries that remain at a position.
+    private Store.Range remainder(Bytes position, int count) {
+      if (!selection.isDescending()) {
+        return indexes.entries(query.index(), position, query.to(), count);
+      }
+      Bytes to = query.to();
+      boolean isInside = !position.isEmpty() && (to == null || position.compareTo(to) < 0);
+      Store.Range all =
+          indexes.entries(query.index(), query.from(), isInside ? position : to, count);
+      return new Store.Range(all.from(), all.to(), count, all.bytesMax(), true);
+    }
+
+    private void readEntries(Bytes position) {
+      int count = Math.min(SCAN_COUNT.cap(countMax), entriesLeft);
       readAhead.close();
       isReadPending = true;
       entriesLeft -= count;
       store.scan(
-          indexes.entries(query.index(), from, query.to(), count),
+          remainder(position, count),
           caller,
           page -> {
             isReadPending = false;
@@ -172,7 +206,7 @@ final class IndexReader {
             entriesRead = 0;
             readAhead = new ReadAhead(store, entries.size(), this::itemKey);
             Bytes nextKey = page.next();
-            next = nextKey == null ? null : StoreKeys.positionOf(nextKey);
+            next = nextKey == null ? null : selection.positionAt(StoreKeys.positionOf(nextKey));
             run();
           });
     }
@@ -208,10 +242,15 @@ final class IndexReader {
           item -> {
             isReadPending = false;
             examined++;
-            bytesLeft -= position.length();
+            int size = position.length() + (item == null ? 0 : item.length());
+            int before = matches.size();
             if (item != null) {
-              bytesLeft -= item.length();
               addIfMatching(entry, encodedKey, ItemWriter.decode(item));
+            }
+            if (selection.filter() != null && matches.size() == before) {
+              rejectedBytes += size;
+            } else {
+              bytesLeft -= size;
             }
             run();
           });
@@ -224,8 +263,11 @@ final class IndexReader {
       Item item = shown.apply(stored.at(expiry.now()));
       if (item.siblings().isEmpty()) {
         expired = later(expired, new Result.EncodedItem(encodedKey, stored));
-      } else if (isFirst(entry, index.spec().entriesOf(item))) {
-        matches.add(new Result.Match(entry, encodedKey, item));
+        return;
+      }
+      Item selected = selection.apply(item);
+      if (selected != null && isFirst(entry, index.spec().entriesOf(item))) {
+        matches.add(new Result.Match(entry, encodedKey, selected));
       }
     }
 
