@@ -30,6 +30,7 @@ import dev.gamut.replication.leaderless.message.LeaderlessEffect;
 import dev.gamut.replication.leaderless.message.LeaderlessEvent;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Envelope;
+import dev.gamut.wire.ExtendedWrite;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.SlowRequestDetails.Wait;
@@ -259,6 +260,12 @@ final class LeaderlessCalls {
               call,
               update.condition(),
               new Draft(update.encodedKey(), ConditionEvaluator.writtenValue(update)));
+      case ExtendedWrite _ -> {
+        call.refuse(
+            Result.Reason.BAD_REQUEST,
+            "field conditions and returned values require a table with ordered writes");
+        yield null;
+      }
       case Operation.NewestCatalog _ -> {
         LeaderlessRoles.confirmEpoch(machine, descriptor, host.self(), call);
         yield null;
