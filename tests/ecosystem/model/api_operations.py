@@ -1,11 +1,11 @@
-"""The model of the operations that HTTP and gRPC have in addition to those of all clients."""
+"""The model of the operations of HTTP and gRPC that not every client has."""
 
 from dataclasses import dataclass
 
 from . import database
 from .database import OPERATIONS, decode, operation, outcome
-from .documents import canonical, loads, reject_if
-from .patterns import AnyOrder, Json, OneOf, Pages, Pattern, require
+from .documents import canonical, fail_if, loads, reject_if
+from .patterns import AnyOrder, Json, OneOf, Pattern, require
 
 UNIT_MILLIS = {"h": 3_600_000, "d": 86_400_000}
 
@@ -55,7 +55,9 @@ def with_operation_id(db, calls, lifetime_ms=600_000):
 def check_value(table, key, expected):
     current = table.current(key)
     is_equal = current and canonical(current.value) == canonical(decode(expected))
-    reject_if(not is_equal, "condition_not_met", current_version=current and current.version)
+    fail_if(
+        not is_equal, "value" if current else "missing", current_version=current and current.version
+    )
 
 
 @operation
@@ -96,11 +98,6 @@ def commit(db, parts):
 
 
 @operation
-def query_pages(db, limit, **options):
-    return Pages(database.query(db, **options), limit)
-
-
-@operation
 def create(db, table, options):
     """Creates a table, unless it needs more than one node."""
     reject_if("syncReplicas" in options or options.get("replicas", 1) > 1)
@@ -119,9 +116,9 @@ def list_tables(db, prefix):
 
 
 @operation
-def create_global_index(db, table, index, fields):
+def create_global_index(db, table, index, fields, exist_ok=False):
     reject_if("changes" not in db.table(table).options)
-    database.create_index(db, table, index, GlobalIndex(fields))
+    database.create_index(db, table, index, GlobalIndex(fields), exist_ok)
 
 
 @operation

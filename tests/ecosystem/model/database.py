@@ -5,11 +5,12 @@ from collections import defaultdict
 from dataclasses import dataclass, field, replace
 from decimal import Decimal
 
-from . import documents
-from .documents import Rejected, index_entries, index_value, loads, reject_if
+from . import documents, filters
+from .documents import Rejected, dumps, fail_if, index_entries, index_value, loads, reject_if
 from .patterns import AnyOrder, FencingToken, Json, OneOf, Pages, Rows, Symbol, Time
 
 KEY_SIZE_MAX = 4096
+RETURNED_SIZE_MAX = 65_536
 LEVELS = ["linearizable", "causal", "session", "bounded", "eventual", "atomic", "regular"]
 OPERATIONS = {}
 
@@ -56,6 +57,7 @@ class Table:
     events: list = field(default_factory=list)
     fences: dict = field(default_factory=dict)
     contexts: dict = field(default_factory=dict)
+    records: dict = field(default_factory=dict)
     positions: dict = field(default_factory=lambda: {"start": 0})
 
     @property
@@ -65,6 +67,10 @@ class Table:
     @property
     def is_ordered(self):
         return self.strategy != "leaderless"
+
+    @property
+    def has_transactions(self):
+        return self.strategy in ("consensus", "single-leader")
 
     @property
     def conflict(self):
@@ -79,11 +85,11 @@ class Table:
         check_key(key)
         return self.items.get(key, [None])[0]
 
-    def item(self, key):
+    def item(self, key, project=lambda value: value):
         if not self.current(key):
             return None
         siblings = [
-            {"value": value_pattern(each.value), "expires": each.expires}
+            {"value": value_pattern(project(each.value)), "expires": each.expires}
             | ({} if self.conflict == "counter" else {"version": each.version})
             for each in self.items[key]
         ]
@@ -103,8 +109,17 @@ class Table:
         reject_if(name not in LEVELS)
         reject_if(self.is_ordered and name in ("atomic", "regular"), "level_not_offered")
 
-    def check(self, key, if_absent=False, if_present=False, if_version=None, fenced_by=None):
-        current = self.current(key)
+    def check(
+        self,
+        key,
+        if_absent=False,
+        if_present=False,
+        if_version=None,
+        fenced_by=None,
+        if_fields=None,
+    ):
+        current, matches = self.current(key), filters.predicate(if_fields)
+        reject_if(if_fields and not self.is_ordered)
         reject_if(if_absent and (if_present or if_version))
         if fenced_by:
             reject_if(not self.is_ordered)
@@ -112,8 +127,34 @@ class Table:
             reject_if(self.fences.get(slot, 0) > fenced_by["token"].rank, "fenced")
             self.fences[slot] = fenced_by["token"].rank
         version = current and current.version
-        fails = (if_absent if current else if_present) or if_version not in (None, version)
-        reject_if(fails, "condition_not_met", current_version=version)
+        fail_if(not current and (if_present or if_version), "missing", current_version=None)
+        fail_if(current and if_absent, "exists", current_version=version)
+        fail_if(if_version not in (None, version), "version", current_version=version)
+        fail_if(if_fields and not (current and matches(current.value)), "fields")
+
+    def write(self, key, sibling, returning, kept=()):
+        """Stores like `store`. Returns the version and, if requested, the old or new item."""
+        if not returning:
+            return {"version": self.store(key, sibling, kept)}
+        reject_if(not self.is_ordered)
+        if returned := self.current(key) if returning == "old" else sibling:
+            data = returned.value
+            size = len(data if isinstance(data, bytes) else dumps(data).encode())
+            reject_if(size > RETURNED_SIZE_MAX, "limit_exceeded")
+        old, version = self.item(key), self.store(key, sibling)
+        return {"version": version, "item": old if returning == "old" else self.item(key)}
+
+    def select(self, groups, descending=False, where=None, select=None, limit=None):
+        """Returns the rows for groups of keys in ascending order."""
+        matches, project = filters.predicate(where), filters.projection(select)
+        groups = [
+            [self.item(key, project) for key in group if any(map(matches, self.values(key)))]
+            for group in (reversed(groups) if descending else groups)
+        ]
+        return Rows([group for group in groups if group], limit)
+
+    def values(self, key):
+        return [each.value for each in self.items[key]]
 
     def store(self, key, sibling, kept=()):
         """Stores a sibling, or deletes the item if it is None. Returns the version."""
@@ -179,20 +220,23 @@ def create_table(db, table, options, exist_ok=False):
 
 
 @operation
-def drop_table(db, table):
-    db.writable(table)
-    del db.tables[table]
+def drop_table(db, table, missing_ok=False):
+    if table in db.tables or not missing_ok:
+        db.writable(table)
+        del db.tables[table]
 
 
 @operation
-def create_index(db, table, index, fields):
-    reject_if(index in db.writable(table).indexes, "index_exists")
-    db.table(table).indexes[index] = fields
+def create_index(db, table, index, fields, exist_ok=False):
+    indexes = db.writable(table).indexes
+    is_same = indexes.get(index) == fields and type(indexes[index]) is type(fields)
+    reject_if(index in indexes and not (exist_ok and is_same), "index_exists")
+    indexes[index] = fields
 
 
 @operation
-def drop_index(db, table, index):
-    reject_if(not db.writable(table).indexes.pop(index, None), "no_such_index")
+def drop_index(db, table, index, missing_ok=False):
+    reject_if(not db.writable(table).indexes.pop(index, None) and not missing_ok, "no_such_index")
 
 
 @operation
@@ -207,43 +251,56 @@ def get(db, table, key, level=None):
 
 
 @operation
-def put(db, table, key, value, ttl=None, context=None, **condition):
-    """`ttl` is in milliseconds, or "never". `fenced_by` has a lock's `name` and `token`."""
+def put(db, table, key, value, ttl=None, context=None, returning=None, **condition):
+    """`ttl` is in milliseconds, or "never". `fenced_by` has a lock's `name` and `token`.
+
+    Returns the version or, with `returning`, the `version` and the `item`. So does `delete`.
+    """
     table = db.writable(table)
     reject_if(isinstance(ttl, int) and ttl < 0)
     table.check(key, **condition)
     kept = table.unseen(key, context) if table.conflict == "siblings" else []
-    return table.store(key, Sibling(decode(value), table.expiry(ttl)), kept)
+    result = table.write(key, Sibling(decode(value), table.expiry(ttl)), returning, kept)
+    return result if returning else result["version"]
 
 
 @operation
-def delete(db, table, key, ttl=None, context=None, **condition):
+def delete(db, table, key, ttl=None, context=None, returning=None, **condition):
     table = db.writable(table)
     reject_if(ttl)
     table.check(key, **condition)
-    return table.store(key, None, table.unseen(key, context) if context else [])
+    result = table.write(key, None, returning, table.unseen(key, context) if context else [])
+    return result if returning else result["version"]
 
 
 @operation
-def change(db, table, key, steps, initial=None, ttl=None, context=None, **condition):
+def change(
+    db, table, key, steps, initial=None, ttl=None, context=None, returning=None, **condition
+):
+    """`numbers` has the sums at dotted paths. If there are others, `sums` lists all in order."""
     table = db.writable(table)
     reject_if(context or not table.is_ordered)
+    for step in steps:
+        documents.check_path(step["field"])
     table.check(key, **condition)
     current = table.current(key)
-    reject_if(not current and initial is None, "condition_not_met")
-    document, numbers = documents.apply(current.value if current else loads(initial), steps)
+    fail_if(not current and initial is None, "missing")
+    document, sums = documents.apply(current.value if current else loads(initial), steps)
     expires = current.expires if current and not ttl else table.expiry(ttl)
-    version = table.store(key, Sibling(document, expires))
-    return {"version": version, "numbers": {name: Json(each) for name, each in numbers.items()}}
+    result = table.write(key, Sibling(document, expires), returning)
+    result["numbers"] = {path: Json(each) for path, each in sums if isinstance(path, str)}
+    if any(not isinstance(path, str) for path, _ in sums):
+        result["sums"] = [Json(each) for _, each in sums]
+    return result
 
 
 @operation
-def increment(db, table, key, amount="1", **bounds):
+def increment(db, table, key, amount="1", ttl=None, **bounds):
     table = db.writable(table)
     reject_if(not table.is_ordered and (bounds or table.conflict != "counter"))
     current = table.current(key) or Sibling(Decimal(0), table.expiry(None))
     number = documents.add(current.value, amount, **bounds)
-    table.store(key, Sibling(number, current.expires))
+    table.store(key, Sibling(number, table.expiry(ttl) if ttl else current.expires))
     return Json(number)
 
 
@@ -260,22 +317,39 @@ def put_many(db, table, items, **options):
     """Returns a response for each item, which has a `key` and a `value`."""
     for item in items:
         db.writable(table).current(item["key"])
-    return [outcome(put, db, table, **item, **options) for item in items]
+    responses = [outcome(put, db, table, **item, **options) for item in items]
+    return [{name: each[name] for name in each.keys() - {"cause"}} for each in responses]
 
 
 @operation
-def scan(db, table, prefix=b"", start=b"", end=None, within=None, sort_prefix=b"", level=None):
+def scan(
+    db,
+    table,
+    prefix=b"",
+    start=b"",
+    end=None,
+    within=None,
+    sort_prefix=b"",
+    sort_start=b"",
+    sort_end=None,
+    level=None,
+    **selection,
+):
+    """`selection` has `descending`, a filter in `where`, paths in `select`, and a total `limit`."""
     table = db.table(table)
     table.check_level(level)
     has_ranges = "splitAt" in table.options
     reject_if((start or end) and not has_ranges)
-    rows = [
-        table.item((partition, sort))
+    reject_if((sort_start or sort_end) and not within)
+    reject_if(selection.get("descending") and not (has_ranges or within))
+    keys = [
+        (partition, sort)
         for partition, sort in sorted(table.items)
         if partition.startswith(prefix) and sort.startswith(sort_prefix)
         if start <= partition and (end is None or partition < end) and within in (None, partition)
+        if sort_start <= sort and (not sort_end or sort < sort_end)
     ]
-    return Rows([[row] for row in rows] if has_ranges or within else [rows])
+    return table.select([[key] for key in keys] if has_ranges or within else [keys], **selection)
 
 
 @operation
@@ -285,7 +359,7 @@ def scan_pages(db, limit=100, **options):
 
 
 @operation
-def query(db, table, index, equal=(), start=None, end=None, level=None):
+def query(db, table, index, equal=(), start=None, end=None, level=None, **selection):
     """`equal` has a value for each leading field. `start` and `end` bound the next field."""
     table = db.table(table)
     table.check_level(level)
@@ -309,31 +383,57 @@ def query(db, table, index, equal=(), start=None, end=None, level=None):
             if entry[: len(equal)] == equal and (not bound or is_in_range(entry[len(equal)]))
         ]
         if entries:
-            groups[min(entries)].append(table.item(key))
-    return Rows([groups[entry] for entry in sorted(groups)])
+            groups[min(entries)].append(key)
+    return table.select([groups[entry] for entry in sorted(groups)], **selection)
+
+
+def transaction_failure(failures):
+    """Returns the error for the failed steps of distinct keys. Any of them may be reported."""
+    details = [
+        {
+            "cause": "version" if "if_version" in step and cause == "missing" else cause,
+            "table": step["table"],
+            "key": [part.hex() for part in step["key"]],
+        }
+        for step, cause in failures
+    ]
+    fields = {name: OneOf(tuple(each[name] for each in details)) for name in details[0]}
+    return Rejected("condition_not_met", **fields)
 
 
 @operation
 def transaction(db, steps, abort=False):
-    """Runs `get`, `put`, `delete` and `change` calls. Returns the value, or null, of each `get`.
+    """Runs `get`, `get_many`, `put`, `delete` and `change` calls.
 
-    With `abort`, the function finally raises its own error, which the driver reports as `aborted`.
+    Returns the value, or null, of each `get`, and a list of them for each `get_many`. With `abort`,
+    the function finally raises its own error, which the driver reports as `aborted`.
     """
     reject_if(abort, "aborted")
-    draft, reads, written = Database(), [], {}
+    draft, reads, written, failures = Database(), [], {}, {}
     for name in sorted({step["table"] for step in steps}):
         table = db.writable(name)
-        reject_if(table.strategy not in ("consensus", "single-leader"))
+        reject_if(not table.has_transactions)
         draft.tables[name] = replace(table, items=dict(table.items), events=[])
+
+    def read(table, key):
+        current = draft.table(table).current(key)
+        return current and value_pattern(current.value)
+
     for step in map(dict, steps):
-        op, name, key = step.pop("op"), step["table"], step["key"]
-        result = outcome(OPERATIONS[op], draft, **step)
-        reject_if("error" in result, result.get("error"))
-        current = draft.table(name).current(key)
-        if op == "get":
-            reads.append(current and value_pattern(current.value))
-        else:
-            written[name, key] = current
+        match step.pop("op"):
+            case "get":
+                reads.append(read(**step))
+            case "get_many":
+                reads.append([read(step["table"], key) for key in step["keys"]])
+            case op:
+                slot, result = (step["table"], step["key"]), outcome(OPERATIONS[op], draft, **step)
+                if "cause" in result:
+                    failures.setdefault(slot, (step, result["cause"]))
+                else:
+                    reject_if("error" in result, result.get("error"))
+                written[slot] = draft.table(step["table"]).current(step["key"])
+    if failures:
+        raise transaction_failure(failures.values())
     for (name, key), sibling in written.items():
         db.table(name).store(key, sibling)
     return reads

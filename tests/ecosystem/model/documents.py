@@ -3,6 +3,7 @@
 import json
 from copy import deepcopy
 from decimal import Context, Decimal
+from functools import reduce
 from itertools import product
 
 EXACT = Context(prec=2000)
@@ -44,39 +45,79 @@ def canonical(value):
     return isinstance(value, bool), value
 
 
+def fail_if(condition, cause, **details):
+    reject_if(condition, "condition_not_met", cause=cause, **details)
+
+
+def check_path(path):
+    if isinstance(path, str):
+        reject_if("" in path.split("."))
+    else:
+        reject_if(not path or any(isinstance(each, int) and each < 0 for each in path))
+
+
+def has_child(value, segment):
+    if isinstance(segment, str):
+        return isinstance(value, dict) and segment in value
+    return isinstance(value, list) and segment < len(value)
+
+
+def child(value, segment):
+    return value[segment] if has_child(value, segment) else None
+
+
 def add(number, amount, at_least=None, at_most=None):
-    reject_if(not isinstance(number, Decimal), "condition_not_met")
+    fail_if(not isinstance(number, Decimal), "type")
     result = EXACT.add(number, loads(amount))
     for each in (number, result):
-        reject_if(len(f"{each:f}".replace(".", "").lstrip("-0")) > DIGITS_MAX, "condition_not_met")
-    reject_if(at_least is not None and result < loads(at_least), "condition_not_met")
-    reject_if(at_most is not None and result > loads(at_most), "condition_not_met")
+        fail_if(len(f"{each:f}".replace(".", "").lstrip("-0")) > DIGITS_MAX, "size")
+    fail_if(at_least is not None and result < loads(at_least), "bound")
+    fail_if(at_most is not None and result > loads(at_most), "bound")
     return result
 
 
+def _dotted_target(document, op, field):
+    """Returns the parent of a field and its last name. Creates missing parents."""
+    fail_if(not isinstance(document, dict), "type")
+    *path, name = field.split(".")
+    parent = document
+    for each in path:
+        parent = parent.get(each, {}) if op == "remove" else parent.setdefault(each, {})
+        fail_if(not isinstance(parent, dict), "type")
+    return ({name: None} if op == "remove" and name not in parent else parent), name
+
+
+def _segment_target(document, op, field):
+    """Returns the parent of a field and its last segment. Only a last name may be missing."""
+    *path, last = field
+    parent = reduce(child, path, document)
+    is_created = op != "remove" and isinstance(parent, dict) and isinstance(last, str)
+    fail_if(not is_created and not has_child(parent, last), "type")
+    return parent, last
+
+
 def apply(document, steps):
-    """Returns the changed document, and the new values of the fields that were added to."""
-    reject_if(not isinstance(document, dict), "condition_not_met")
-    document, numbers = deepcopy(document), {}
+    """Returns the changed document, and the field and result of each addition."""
+    document, sums = deepcopy(document), []
     for step in steps:
-        *path, name = step["field"].split(".")
-        parent = document
-        for each in path:
-            parent = parent.get(each, {}) if step["op"] == "remove" else parent.setdefault(each, {})
-            reject_if(not isinstance(parent, dict), "condition_not_met")
-        match step["op"]:
+        op, field = step["op"], step["field"]
+        target = _dotted_target if isinstance(field, str) else _segment_target
+        parent, last = target(document, op, field)
+        old = child(parent, last)
+        is_missing = old is None and isinstance(last, str)
+        match op:
             case "set":
-                parent[name] = loads(step["value"])
+                parent[last] = loads(step["value"])
             case "remove":
-                parent.pop(name, None)
+                del parent[last]
             case "append":
-                reject_if(not isinstance(parent.setdefault(name, []), list), "condition_not_met")
-                parent[name].append(loads(step["value"]))
+                fail_if(not is_missing and not isinstance(old, list), "type")
+                parent[last] = [*(old or []), loads(step["value"])]
             case "add":
                 bounds = step.get("at_least"), step.get("at_most")
-                parent[name] = add(parent.get(name, Decimal(0)), step["amount"], *bounds)
-                numbers[step["field"]] = parent[name]
-    return document, numbers
+                parent[last] = add(Decimal(0) if is_missing else old, step["amount"], *bounds)
+                sums.append((field, parent[last]))
+    return document, sums
 
 
 def index_value(value):

@@ -5,7 +5,7 @@ import pkgutil
 from dataclasses import dataclass
 from random import Random
 
-from . import inputs, scenarios
+from . import inputs, interfaces, scenarios
 from .database import OPERATIONS, Database, outcome
 
 TIMEOUT_MS = 60_000
@@ -25,7 +25,7 @@ INDEXES = {"by-n": ["n"], "by-kind": ["kind", "n"], "by-tag": ["tags"], "by-city
 SCENARIOS = []
 
 
-def scenario(times=1, only=()):
+def scenario(times=1, only=None):
     """Registers a function that each sequence runs so many times, in random order.
 
     A scenario that is `only` for some interfaces runs after those that all interfaces share.
@@ -46,9 +46,10 @@ class Step:
 
 
 class Generator:
-    def __init__(self, seed, prefix, is_secure):
+    def __init__(self, seed, interface, is_secure):
         self.random = Random(seed)
-        self.prefix = prefix
+        self.interface = interface
+        self.prefix = f"{interface}-{seed}-"
         self.is_secure = is_secure
         self.db = Database()
         self.steps = []
@@ -118,7 +119,7 @@ def given(**arguments):
 def generate(seed, interface, is_secure):
     for module in pkgutil.iter_modules(scenarios.__path__):
         importlib.import_module(f"{scenarios.__name__}.{module.name}")
-    g = Generator(seed, f"{interface}-{seed}-", is_secure)
+    g = Generator(seed, interface, is_secure)
     g.connect()
     for kind, options in TABLES.items():
         g.call("create_table", table=g.table(kind), options=options, exist_ok=g.maybe(True))
@@ -128,12 +129,16 @@ def generate(seed, interface, is_secure):
             keys = dict.fromkeys(g.new_key() for _ in range(8))
             items = [{"key": key, "value": g.value()} for key in keys]
             g.call("put_many", table=g.table(kind), items=items)
-    shared = [function for function, only in SCENARIOS if not only]
-    specific = [function for function, only in SCENARIOS if interface in only]
+    shared = [function for function, only in SCENARIOS if only is None]
+    specific = [function for function, only in SCENARIOS if only and interface in only]
     for functions in (shared, specific):
         for function in g.random.sample(functions, len(functions)):
             function(g)
     for table in list(g.db.tables):
         g.observe("scan", table=table)
         g.call("drop_table", table=table)
+    for step in g.steps:
+        if interface not in interfaces.CAUSES:
+            for name in ("cause", "table", "key"):
+                step.expected.pop(name, None)
     return g.steps

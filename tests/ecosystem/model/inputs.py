@@ -53,6 +53,13 @@ LOCK_NAMES = [
     "a;b",
     "n" * 200,
 ]
+OPERATORS = ["eq", "ne", "lt", "lte", "gt", "gte", "in", "notIn", "exists"]
+DOTTED_PATHS = ["n", "kind", "count", "tags", "address.city", "lines.count", "lines.note", "acl.0"]
+SEGMENT_PATHS = [
+    *(["kind"], ["tags"], ["tags", 1], ["acl", "a@b.c"], ["acl", "0"], ["acl", 0], ["acl", ""]),
+    *(["lines", 0], ["lines", 0, "count"], ["lines", 1, "count"], ["lines", 1, "note"]),
+    *(["lines", "count"], ["absent", "n"], [0, "count"]),
+]
 TTLS = [3_600_000, 5_400_500, 86_400_000 * 400, "never"]
 
 
@@ -97,6 +104,63 @@ def value(random):
         case 1:
             return {"json": dumps(json_value(random))}
     return {"json": dumps(document(random))}
+
+
+def nested_document(random):
+    """Returns a document with arrays of objects, and names that a dotted path cannot address."""
+    lines = [
+        {"count": Decimal(random.randrange(4)), "note": random.choice([None, "x", ["y"]])}
+        for _ in range(random.randrange(4))
+    ]
+    if random.random() < 0.3:
+        lines.insert(random.randrange(3), random.choice([None, {}, Decimal(1), [{"count": "x"}]]))
+    acl = {name: random.choice("xy") for name in random.sample(["a@b.c", "0", "", "\u00e9"], 2)}
+    return document(random) | {"lines": lines, "acl": acl}
+
+
+def nested_value(random):
+    match random.randrange(10):
+        case 0:
+            return value(random)
+        case 1:
+            return {"json": dumps(nested_document(random)["lines"])}
+    return {"json": dumps(nested_document(random))}
+
+
+def path(random):
+    return random.choice(random.choice([DOTTED_PATHS, SEGMENT_PATHS]))
+
+
+def operand(random):
+    likely = ["x", "y", Decimal(1), Decimal("2.0")]
+    return random.choice(likely) if random.random() < 0.7 else scalar(random)
+
+
+def comparison(random, op):
+    operands = [operand(random) for _ in range(3)]
+    match op:
+        case "exists":
+            chosen = random.random() < 0.6
+        case "eq" | "ne":
+            chosen = random.choice([*operands, None])
+        case "in" | "notIn":
+            chosen = random.sample([*operands, None], random.randrange(4))
+        case _:
+            chosen = next((each for each in operands if not isinstance(each, bool)), "")
+    return {"field": path(random), "op": op, "value": dumps(chosen)}
+
+
+def comparisons(random):
+    return [comparison(random, op) for op in random.sample(OPERATORS, random.choice([1, 1, 2]))]
+
+
+def path_step(random, op, field):
+    match op:
+        case "add":
+            return {"op": op, "field": field, "amount": random.choice(AMOUNTS), **bounds(random)}
+        case "remove":
+            return {"op": op, "field": field}
+    return {"op": op, "field": field, "value": dumps(json_value(random, depth=1))}
 
 
 def bounds(random):

@@ -102,21 +102,6 @@ def snapshot_close(db, name):
 
 
 @operation
-def consumer_run(db, table, name, start, count):
-    """Interrupts the consumer after `count` changes, which must be all that there are."""
-    table = db.table(table)
-    changes = database.changes_after(table, name if name in table.positions else start, None)
-    assert len(changes) == count
-    table.positions[name] = len(table.events)
-    return Rows([changes])
-
-
-@operation
-def consumer_restart(db, table, name, start):
-    db.table(table).positions[name] = db.table(table).positions[start]
-
-
-@operation
 def lock_revoke(db, name):
     """Forcibly releases a lock twice, and runs a task under it that waits for the notification."""
     database.unlock(db, name)

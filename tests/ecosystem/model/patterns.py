@@ -2,6 +2,7 @@
 
 import time
 from dataclasses import dataclass
+from itertools import islice
 
 from .documents import canonical, loads
 
@@ -146,18 +147,32 @@ class AnyOrder(Pattern):
 
 @dataclass
 class Rows(Pattern):
-    """Groups of rows in order. Within a group, only the rows of one key have a defined order."""
+    """Groups of rows in order. Within a group, only the rows of one key have a defined order.
+
+    With a `limit`, the result ends after so many rows, which may be any of their group.
+    """
 
     groups: list
+    limit: int | None = None
+
+    @property
+    def rows(self):
+        return [row for group in self.groups for row in group]
 
     def match(self, bindings, actual):
-        keys = [bindings.resolve(row["key"]) for group in self.groups for row in group]
+        keys = [bindings.resolve(row["key"]) for row in self.rows]
         found = [row["key"] for row in actual]
-        require(sorted(keys) == sorted(found), keys, found)
+        require(len(found) == len(keys[: self.limit]), keys[: self.limit], found)
         rows = iter(actual)
         for group in self.groups:
-            pair = (group, [next(rows) for _ in group])
-            bindings.match(*(sorted(each, key=lambda row: row["key"]) for each in pair))
+            taken = list(islice(rows, len(group)))
+            if len(taken) < len(group):
+                chosen = [row["key"] for row in taken]
+                group = [row for row in group if bindings.resolve(row["key"]) in chosen]
+            pair = [sorted(each, key=lambda row: row["key"]) for each in (group, taken)]
+            wanted, got = ([bindings.resolve(row["key"]) for row in each] for each in pair)
+            require(wanted == got, keys, found)
+            bindings.match(*pair)
 
 
 @dataclass

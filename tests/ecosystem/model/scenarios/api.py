@@ -2,7 +2,7 @@
 
 from itertools import product
 
-from .. import api_operations, inputs  # noqa: F401 (it registers operations)
+from .. import api_operations, inputs, query_operations  # noqa: F401 (they register operations)
 from ..documents import dumps
 from ..generator import INDEXED, ORDERED, scenario
 

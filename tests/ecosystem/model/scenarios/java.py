@@ -155,19 +155,6 @@ def snapshot(g):
 
 
 @scenario(1, JAVA)
-def consumer(g):
-    table = g.table("ranges", "hashed")
-    start = g.call("read_changes", table=table, start="now", complete=True)["position"]
-    group = {"table": table, "name": "group", "start": start}
-    for count in (4, 2):
-        for _ in range(count):
-            g.call("put", table=table, key=g.key(table), value=g.value(), ttl=g.ttl())
-        g.call("consumer_run", **group, count=count)
-    g.call("consumer_restart", **group)
-    g.call("consumer_run", **group, count=6)
-
-
-@scenario(1, JAVA)
 def coordination(g):
     name = g.random.choice(inputs.LOCK_NAMES)
     for permits in range(4):

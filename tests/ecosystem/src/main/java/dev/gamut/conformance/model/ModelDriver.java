@@ -67,17 +67,18 @@ public final class ModelDriver {
       case "lock", "unlock", "lock_holders" -> new LockCalls(call, client).run();
       case "create_table", "drop_table", "create_index", "drop_index" ->
           new CatalogCalls(call, client).run();
-      default -> runJavaOnly(call, client);
+      default -> runBySubject(call, client);
     };
   }
 
-  /// The name of an operation that only Java has starts with its subject.
-  private static Object runJavaOnly(Request call, Client client) {
+  /// The name of any other operation starts with its subject.
+  private static Object runBySubject(Request call, Client client) {
     return switch (call.op().split("_", 2)[0]) {
       case "item" -> new ItemCalls(call, client).run();
       case "document" -> new DocumentCalls(call, client).run();
       case "set", "map", "counter" -> new CollectionCalls(call, client.table(call)).run();
       case "range", "snapshot" -> new RangeCalls(call, client).run();
+      case "typed" -> new TypedCalls(call, client).run();
       case "consumer" -> new FeedCalls(call, client).run();
       case "lock", "semaphore", "election" -> new LockCalls(call, client).run();
       case "table", "flag", "user" -> new CatalogCalls(call, client).run();

@@ -29,7 +29,8 @@ record TransactionCalls(Request call, Client client) {
           call.parts("steps").stream()
               .anyMatch(
                   step ->
-                      e.table().equals(Optional.of(step.text("table")))
+                      step.has("key")
+                          && e.table().equals(Optional.of(step.text("table")))
                           && e.key().equals(Optional.of(step.key()))));
       throw e;
     }
@@ -51,6 +52,8 @@ record TransactionCalls(Request call, Client client) {
               .run();
       if (step.op().equals("get")) {
         reads.add(get(step, view).map(Responses::value));
+      } else if (step.op().equals("get_many")) {
+        reads.add(getAll(step.keys(), view).stream().map(it -> it.map(Responses::value)).toList());
       } else {
         checkCondition(step, table, view);
         write(step, view).run();
@@ -81,6 +84,14 @@ record TransactionCalls(Request call, Client client) {
         .or(step.hasTextKey(), () -> view.get(step.keyText()))
         .or(step.hasTextKey(), () -> view.getAll(List.of("other", step.keyText())).get(1))
         .run();
+  }
+
+  /// A batch read takes only strings.
+  private static List<Optional<Value>> getAll(List<Key> keys, TransactionTable<Value> view) {
+    List<String> texts = keys.stream().map(key -> key.partitionKey().toUtf8()).toList();
+    return texts.stream().map(Key::of).toList().equals(keys)
+        ? view.getAll(texts)
+        : keys.stream().map(view::get).toList();
   }
 
   private static Choice<Object> write(Request step, TransactionTable<Value> view) {
