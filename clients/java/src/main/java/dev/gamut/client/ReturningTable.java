@@ -70,7 +70,7 @@ public final class ReturningTable {
     Reply reply =
         table.gamut().call(write.withTerms(write.terms().ifFields(fields).returning(returning)));
     if (reply instanceof Reply.Written(Outcome.Changed sent, var receipt)) {
-      ReturnedItem returned = ReturnedItem.of(sent);
+      ReturnedItem returned = ReturnedItem.of(sent, returning);
       return new Returned<>(
           result.apply(new Reply.Written(returned.outcome(), receipt)),
           new ReadResult(returned.item(), null));

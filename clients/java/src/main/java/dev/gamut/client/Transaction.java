@@ -16,6 +16,7 @@ import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Condition;
 import dev.gamut.model.DocumentChange;
 import dev.gamut.model.FailureReason;
+import dev.gamut.model.Filter;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
@@ -25,6 +26,7 @@ import dev.gamut.model.Receipt;
 import dev.gamut.model.TransactionTables;
 import dev.gamut.model.Value;
 import dev.gamut.model.internal.CausalPast;
+import dev.gamut.wire.ExtendedWrite;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -83,6 +85,9 @@ public final class Transaction {
 
     /// The condition of the first write to the key.
     Condition condition = ALWAYS;
+
+    /// The filter that the stored item must match, which the first write of the key specified.
+    @Nullable Filter fields;
 
     /// The position of the key in the order of writes.
     int writeOrder = Integer.MAX_VALUE;
@@ -214,6 +219,17 @@ public final class Transaction {
           table.name(), key, "the transaction has already written this key", FailureReason.EXISTS);
     }
     item.write = new Call.Put(table.name(), key, value, item.condition, terms());
+  }
+
+  /// Makes the next write of a key conditional on a filter. If the transaction has already written
+  /// the key, the filter is evaluated immediately, against that write.
+  void requireFields(Table table, Key key, Filter fields) {
+    Touched item = touch(table, key);
+    if (item.write == null) {
+      item.fields = fields;
+    } else if (get(table, key).filter(fields::matches).isEmpty()) {
+      throw refused(table.name(), key, ExtendedWrite.UNMET);
+    }
   }
 
   void delete(Table table, Key key) {
@@ -348,7 +364,9 @@ public final class Transaction {
   }
 
   private static Call.Part part(ItemKey key, Touched item) {
-    return new Call.Part(key.table(), key.key(), item.read, item.write);
+    Call.ItemWrite write =
+        item.write == null ? null : item.write.withTerms(item.write.terms().ifFields(item.fields));
+    return new Call.Part(key.table(), key.key(), item.read, write);
   }
 
   private WriteTerms terms() {

@@ -5,9 +5,12 @@ import static dev.gamut.base.Invariant.requireGiven;
 
 import dev.gamut.model.Condition;
 import dev.gamut.model.DocumentChange;
+import dev.gamut.model.Filter;
 import dev.gamut.model.Key;
+import dev.gamut.model.Value;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// A view of a table within a [Transaction]. The transaction commits only if the values read
 /// through this view are unchanged. Writes are buffered in the client and become visible to others
@@ -16,11 +19,33 @@ public final class TransactionTable<T> {
   private final Transaction transaction;
   private final Table table;
   private final Codec<T> codec;
+  private final @Nullable Filter fields;
 
   TransactionTable(Transaction transaction, Table table, Codec<T> codec) {
+    this(transaction, table, codec, null);
+  }
+
+  private TransactionTable(
+      Transaction transaction, Table table, Codec<T> codec, @Nullable Filter fields) {
     this.transaction = transaction;
     this.table = table;
     this.codec = codec;
+    this.fields = fields;
+  }
+
+  /// Returns a view whose writes require that the item, including this transaction's earlier
+  /// writes, is a document that matches a filter. Otherwise the whole transaction fails with a
+  /// [GamutException.TransactionRefusedException]. The filter does not affect reads.
+  public TransactionTable<T> ifFields(Filter fields) {
+    requireGiven(fields, "fields");
+    return new TransactionTable<>(
+        transaction, table, codec, this.fields == null ? fields : this.fields.and(fields));
+  }
+
+  private void requireFields(Key key) {
+    if (fields != null) {
+      transaction.requireFields(table, key, fields);
+    }
   }
 
   /// Returns the value of the key, including this transaction's own writes, or empty if the key
@@ -67,7 +92,9 @@ public final class TransactionTable<T> {
 
   private void put(Key key, T value, Condition condition) {
     requireGiven(key, "key");
-    transaction.put(table, key, codec.encode(requireGiven(value, "value")), condition);
+    Value encoded = codec.encode(requireGiven(value, "value"));
+    requireFields(key);
+    transaction.put(table, key, encoded, condition);
   }
 
   /// Deletes a key. Does nothing if the key does not exist.
@@ -77,7 +104,8 @@ public final class TransactionTable<T> {
 
   /// Deletes a key. Does nothing if the key does not exist.
   public void delete(Key key) {
-    transaction.delete(table, requireGiven(key, "key"));
+    requireFields(requireGiven(key, "key"));
+    transaction.delete(table, key);
   }
 
   /// Modifies fields of a JSON document on the server; see [Table#change]. The document is not
@@ -90,6 +118,9 @@ public final class TransactionTable<T> {
 
   /// Modifies fields of a JSON document on the server. See [#change(String, DocumentChange)].
   public void change(Key key, DocumentChange change) {
-    transaction.change(table, requireGiven(key, "key"), requireGiven(change, "change"));
+    requireGiven(key, "key");
+    requireGiven(change, "change");
+    requireFields(key);
+    transaction.change(table, key, change);
   }
 }

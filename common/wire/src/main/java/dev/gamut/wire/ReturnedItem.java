@@ -29,8 +29,11 @@ public record ReturnedItem(Outcome.Changed outcome, @Nullable Item item) {
     return new Outcome.Changed(version, strings);
   }
 
-  /// Decodes an outcome that [#attach] created.
-  public static ReturnedItem of(Outcome.Changed sent) {
+  /// Decodes the outcome of an applied write, which has an item unless it requested nothing.
+  public static ReturnedItem of(Outcome.Changed sent, Returning requested) {
+    if (requested == Returning.NOTHING) {
+      return new ReturnedItem(sent, null);
+    }
     List<String> strings = sent.numbers();
     Bytes item = Bytes.wrap(Base64.getDecoder().decode(strings.getLast()));
     try {

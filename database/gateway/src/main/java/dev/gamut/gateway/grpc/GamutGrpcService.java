@@ -51,6 +51,8 @@ import dev.gamut.api.v1.UpdateRequest;
 import dev.gamut.api.v1.UpdateResponse;
 import dev.gamut.api.v1.WatchChangesRequest;
 import dev.gamut.api.v1.WatchChangesResponse;
+import dev.gamut.api.v1.WriteItemRequest;
+import dev.gamut.api.v1.WriteItemResponse;
 import dev.gamut.api.v1.WriteResponse;
 import dev.gamut.base.Bytes;
 import dev.gamut.client.core.Call;
@@ -248,7 +250,7 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
         observer,
         () ->
             GrpcConversions.named(
-                GrpcConversions.update(request, timeout()),
+                GrpcConversions.update(GrpcExtendedWrites.requirePlain(request), timeout()),
                 request.hasOperationId(),
                 request.getOperationId()),
         Reply.class,
@@ -256,7 +258,25 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
   }
 
   @Override
+  public void writeItem(WriteItemRequest request, StreamObserver<WriteItemResponse> observer) {
+    unary(
+        observer,
+        () -> GrpcExtendedWrites.call(request, timeout()),
+        Reply.class,
+        reply -> GrpcExtendedWrites.response(request, reply));
+  }
+
+  @Override
   public void transact(TransactRequest request, StreamObserver<WriteResponse> observer) {
+    write(
+        observer,
+        request.hasOperationId(),
+        request.getOperationId(),
+        () -> GrpcConversions.transact(GrpcExtendedWrites.requirePlain(request), timeout()));
+  }
+
+  @Override
+  public void transactItems(TransactRequest request, StreamObserver<WriteResponse> observer) {
     write(
         observer,
         request.hasOperationId(),

@@ -47,6 +47,7 @@ import dev.gamut.model.Change;
 import dev.gamut.model.Context;
 import dev.gamut.model.DocumentChange;
 import dev.gamut.model.ExactNumbers;
+import dev.gamut.model.FieldPath;
 import dev.gamut.model.IndexRange;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.lock.Claim;
@@ -208,19 +209,29 @@ final class GrpcConversions {
   }
 
   private static DocumentChange with(DocumentChange change, Step step) {
-    String field = step.getField();
     return switch (step.getKindCase()) {
-      case ADD -> add(change, field, step.getAdd());
-      case SET -> change.setJson(field, step.getSet());
-      case APPEND -> change.appendJson(field, step.getAppend());
+      case ADD -> add(change, step);
+      case SET -> change.setJson(path(step), step.getSet());
+      case APPEND -> change.appendJson(path(step), step.getAppend());
       case REMOVE -> {
         if (!step.getRemove()) {
           throw ApiException.invalid("a step's remove is false: set it to true, or omit the step");
         }
-        yield change.remove(field);
+        yield change.remove(path(step));
       }
       case KIND_NOT_SET -> throw ApiException.invalid("a step must specify an operation");
     };
+  }
+
+  private static FieldPath path(Step step) {
+    if (step.getPath().isEmpty()) {
+      return FieldPath.dotted(step.getField());
+    }
+    FieldPath path = FieldPath.parse(step.getPath());
+    if (path.isDotted() || !step.getField().isEmpty()) {
+      throw ApiException.invalid("a step's path must be a JSON array, and replaces its field");
+    }
+    return path;
   }
 
   static Call.Put put(PutRequest request, long timeoutNanos) {
@@ -248,7 +259,9 @@ final class GrpcConversions {
 
   static Call transact(TransactRequest request, long timeoutNanos) {
     return GatewayCallRules.transaction(
-        request.getItemsList(), item -> part(item, timeoutNanos), WriteTerms.within(timeoutNanos));
+        request.getItemsList(),
+        item -> GrpcExtendedWrites.ifFields(part(item, timeoutNanos), item.getIfFields()),
+        WriteTerms.within(timeoutNanos));
   }
 
   private static Call.Part part(TransactRequest.Part item, long timeoutNanos) {
@@ -300,8 +313,11 @@ final class GrpcConversions {
     return response.build();
   }
 
-  private static DocumentChange add(DocumentChange change, String field, Addition add) {
-    DocumentChange added = change.add(field, ExactNumbers.parse(add.getAmount()));
+  private static DocumentChange add(DocumentChange change, Step step) {
+    Addition add = step.getAdd();
+    BigDecimal amount = ExactNumbers.parse(add.getAmount());
+    boolean isOfItem = step.getField().isEmpty() && step.getPath().isEmpty();
+    DocumentChange added = isOfItem ? change.add(amount) : change.add(path(step), amount);
     added = add.hasAtLeast() ? added.atLeast(ExactNumbers.parse(add.getAtLeast())) : added;
     return add.hasAtMost() ? added.atMost(ExactNumbers.parse(add.getAtMost())) : added;
   }

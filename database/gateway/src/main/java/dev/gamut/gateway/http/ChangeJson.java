@@ -1,15 +1,15 @@
 package dev.gamut.gateway.http;
 
-import com.linecorp.armeria.common.HttpResponse;
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Version;
 import dev.gamut.gateway.ApiException;
 import dev.gamut.model.Change;
 import dev.gamut.model.DocumentChange;
+import dev.gamut.model.FieldPath;
 import dev.gamut.model.Limits;
+import dev.gamut.model.internal.StepFields;
 import java.math.BigDecimal;
-import java.util.Iterator;
 import java.util.List;
+import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.JsonNode;
 
 /// Changes of documents, as HTTP has them: `{"steps": [{"add": "count", "amount": -1, "atLeast":
@@ -66,7 +66,14 @@ final class ChangeJson {
           "a step must have exactly one of " + String.join(", ", STEPS) + ": " + step);
     }
     String kind = named.getFirst();
-    String field = JsonRequests.text(step, kind);
+    if (kind.equals("add") && step.get(kind).isString() && step.get(kind).stringValue().isEmpty()) {
+      JsonRequests.allow(step, List.of(kind, "amount", "atLeast", "atMost"));
+      return bounded(change.add(number(step, "amount")), step);
+    }
+    FieldPath field =
+        step.get(kind).isArray()
+            ? FieldPath.parse(step.get(kind).toString())
+            : FieldPath.dotted(JsonRequests.text(step, kind));
     return switch (kind) {
       case "add" -> {
         JsonRequests.allow(step, List.of(kind, "amount", "atLeast", "atMost"));
@@ -97,20 +104,32 @@ final class ChangeJson {
     return number.decimalValue();
   }
 
-  /// @param numbers what the change came to where it added
-  static HttpResponse done(DocumentChange change, Version version, List<String> numbers) {
-    return JsonResponses.written(
-        version,
-        json -> {
-          if (change.isOfNumber()) {
-            json.writeName("number").writeNumber(numbers.getLast());
-            return;
-          }
-          json.writeName("numbers");
-          json.writeStartObject();
-          Iterator<String> each = numbers.iterator();
-          change.added().forEach(field -> json.writeName(field).writeNumber(each.next()));
-          json.writeEndObject();
-        });
+  /// Writes the results of a change's add steps. `numbers` has those with a dotted path. If any has
+  /// a path of segments, `sums` lists all of them with their fields.
+  ///
+  /// @param numbers the sum of each add step, in order
+  static void writeSums(JsonGenerator json, DocumentChange change, List<String> numbers) {
+    if (change.isOfNumber()) {
+      json.writeName("number").writeNumber(numbers.getLast());
+      return;
+    }
+    List<String> fields = change.added();
+    json.writeName("numbers").writeStartObject();
+    for (int i = 0; i < fields.size(); i++) {
+      if (!StepFields.isSegmented(fields.get(i))) {
+        json.writeName(fields.get(i)).writeNumber(numbers.get(i));
+      }
+    }
+    json.writeEndObject();
+    if (fields.stream().anyMatch(StepFields::isSegmented)) {
+      json.writeName("sums").writeStartArray();
+      for (int i = 0; i < fields.size(); i++) {
+        json.writeStartObject()
+            .writeName("field")
+            .writeRawValue(StepFields.path(fields.get(i)).toJson());
+        json.writeName("number").writeNumber(numbers.get(i)).writeEndObject();
+      }
+      json.writeEndArray();
+    }
   }
 }

@@ -40,7 +40,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
@@ -101,12 +100,23 @@ final class ItemRoutes {
                 HttpWritePrecondition.NONE_MATCH)
             .withAnswer(READ_BYTES),
         write(HttpMethod.PUT, this::put)
-            .withQuery("sort", "encoding", "fenced-by", "ttl")
+            .withQuery(
+                "sort",
+                "encoding",
+                "fenced-by",
+                "ttl",
+                WriteExtensions.IF_FIELDS,
+                WriteExtensions.RETURNING)
             .withBody(BODY_MAX),
         write(HttpMethod.PATCH, this::change).withBody(BODY_MAX),
         write(HttpMethod.DELETE, this::delete),
         HttpEndpoint.of(HttpMethod.POST, ITEM + "/compare-and-set", this::compareAndSet)
-            .withQuery("sort", "encoding", "fenced-by")
+            .withQuery(
+                "sort",
+                "encoding",
+                "fenced-by",
+                WriteExtensions.IF_FIELDS,
+                WriteExtensions.RETURNING)
             .withHeaders(WRITE_HEADERS)
             .withBody(SWAP_BODY_MAX)
             .withAnswer(WRITTEN_BYTES),
@@ -147,7 +157,8 @@ final class ItemRoutes {
 
   private static HttpEndpoint write(HttpMethod method, HttpRoutePipeline.Handler handler) {
     return HttpEndpoint.of(method, ITEM, handler)
-        .withQuery("sort", "encoding", "fenced-by")
+        .withQuery(
+            "sort", "encoding", "fenced-by", WriteExtensions.IF_FIELDS, WriteExtensions.RETURNING)
         .withHeaders(
             writeHeaders(
                 SiteConfinementHeader.HEADER,
@@ -225,6 +236,7 @@ final class ItemRoutes {
     return write(
         exchange,
         HttpWritePrecondition.of(exchange),
+        null,
         type.note(plain.bytes()),
         (condition, timeout) -> new Call.Put(table, key, value, condition, timeout));
   }
@@ -238,12 +250,10 @@ final class ItemRoutes {
     return write(
         exchange,
         HttpWritePrecondition.of(exchange),
+        change,
+        "",
         (condition, timeout) ->
-            new Call.Update(table, key, change, condition, WriteTerms.within(timeout)),
-        reply ->
-            reply instanceof Reply.Written(Outcome.Changed(var version, var numbers), _)
-                ? ChangeJson.done(change, version, numbers)
-                : HttpRoutePipeline.unexpected(reply));
+            new Call.Update(table, key, change, condition, WriteTerms.within(timeout)));
   }
 
   private CompletableFuture<HttpResponse> delete(ReceivedHttpRequest exchange) {
@@ -253,6 +263,7 @@ final class ItemRoutes {
     return write(
         exchange,
         HttpWritePrecondition.of(exchange),
+        null,
         "",
         (condition, timeout) -> new Call.Delete(table, key, condition, timeout));
   }
@@ -271,35 +282,28 @@ final class ItemRoutes {
     return write(
         exchange,
         new HttpWritePrecondition(expected, null),
+        null,
         "",
         (condition, timeout) -> new Call.Put(table, key, value, condition, timeout));
   }
 
   /// Builds the call for a write, given its condition and remaining timeout.
   private interface Write {
-    Call call(Condition condition, long timeoutNanos);
+    Call.ItemWrite call(Condition condition, long timeoutNanos);
   }
 
   /// Executes a write under the request's precondition, and responds with the new version.
   ///
+  /// @param change null for a put or delete
   /// @param note a hint to include in a successful response; empty for none
-  private CompletableFuture<HttpResponse> write(
-      ReceivedHttpRequest exchange, HttpWritePrecondition precondition, String note, Write write) {
-    return write(
-        exchange,
-        precondition,
-        write,
-        reply ->
-            reply instanceof Reply.Written(Outcome.Applied(var version), _)
-                ? JsonResponses.written(version, note)
-                : HttpRoutePipeline.unexpected(reply));
-  }
-
   private CompletableFuture<HttpResponse> write(
       ReceivedHttpRequest exchange,
       HttpWritePrecondition precondition,
-      Write write,
-      Function<Reply, HttpResponse> answer) {
+      @Nullable DocumentChange change,
+      String note,
+      Write plain) {
+    WriteExtensions extensions = WriteExtensions.of(exchange);
+    Write write = (condition, left) -> extensions.applyTo(plain.call(condition, left));
     if (precondition.allows() != null && exchange.operationId() != null) {
       throw ApiException.invalid(
           "a write with Gamut-Operation-Id allows only one version in If-Match, or * in"
@@ -311,7 +315,7 @@ final class ItemRoutes {
         write.call(precondition.first(), timeout),
         attempt(exchange, precondition, precondition.first(), write, System.nanoTime() + timeout),
         Reply.class,
-        answer);
+        reply -> extensions.response(reply, change, note));
   }
 
   private CompletableFuture<Reply> attempt(

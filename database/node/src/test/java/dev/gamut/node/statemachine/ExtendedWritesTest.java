@@ -65,7 +65,9 @@ final class ExtendedWritesTest {
   }
 
   private static @Nullable String returned(Result result) {
-    Item item = ReturnedItem.of(assertInstanceOf(Outcome.Changed.class, outcome(result))).item();
+    Item item =
+        ReturnedItem.of(assertInstanceOf(Outcome.Changed.class, outcome(result)), Returning.NEW)
+            .item();
     return item == null ? null : item.single().value().asText();
   }
 
