@@ -1,27 +1,24 @@
 package dev.gamut.cli.data;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.base.JsonFields;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.TcpClient;
 import dev.gamut.cli.data.WriteCommandOptions.ConditionOptions;
 import dev.gamut.cli.data.WriteCommandOptions.KeyOptions;
 import dev.gamut.client.core.Call;
-import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Change;
 import dev.gamut.model.DocumentChange;
 import dev.gamut.model.ExactNumbers;
+import dev.gamut.model.FieldPath;
 import dev.gamut.model.JsonSyntax;
-import dev.gamut.model.Outcome;
-import dev.gamut.model.Receipt;
-import dev.gamut.model.Refusal;
 import dev.gamut.model.Value;
+import dev.gamut.model.internal.StepFields;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.util.HashMap;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +33,12 @@ import picocli.CommandLine.Spec;
 public abstract class WriteCommand extends DataCommand {
   @Mixin KeyOptions key = new KeyOptions();
   @Mixin ConditionOptions condition = new ConditionOptions();
+  @Mixin DocumentWriteOptions documentWrite = new DocumentWriteOptions();
   @Mixin WriteCommandOptions write = new WriteCommandOptions();
+
+  WriteTerms terms() {
+    return documentWrite.applyTo(write.terms(connection.timeoutNanos()));
+  }
 
   @Command(
       name = "put",
@@ -100,7 +102,7 @@ public abstract class WriteCommand extends DataCommand {
               key.key(),
               kept(TypedValues.typed(value, as)),
               condition.condition(as),
-              write.terms(connection.timeoutNanos()));
+              terms());
       return write.write(client, put, output, "written");
     }
 
@@ -133,10 +135,7 @@ public abstract class WriteCommand extends DataCommand {
     public ExitCode run(TcpClient client) throws IOException, InterruptedException {
       Call.Delete delete =
           new Call.Delete(
-              key.table(),
-              key.key(),
-              condition.condition(TypedValues.As.LOOKS),
-              write.terms(connection.timeoutNanos()));
+              key.table(), key.key(), condition.condition(TypedValues.As.LOOKS), terms());
       return write.write(client, delete, output, "removed");
     }
   }
@@ -148,7 +147,9 @@ public abstract class WriteCommand extends DataCommand {
         "",
         "The steps are applied in order, all or none, without losing concurrent updates. The"
             + " command prints the resulting numbers. A value is parsed as JSON if possible, and"
-            + " is otherwise a string. Write nested fields as address.city. To update an item"
+            + " is otherwise a string. Write nested fields as address.city. To address array elements or names with dots,"
+            + " write a dot and a JSON array, as in .[\"lines\",0]; the update is rejected if"
+            + " such a path matches nothing. To update an item"
             + " that is itself a number, omit the field; a missing number counts as 0. Leaderless"
             + " tables support only numbers, and only if created with --conflict counter."
       },
@@ -158,6 +159,8 @@ public abstract class WriteCommand extends DataCommand {
         "  gamut update stock tv --add count=-1 --at-least 0",
         "  gamut update users ann --set name=Ann --append visits=4711 --remove draft --ttl 30m",
         "  gamut update pages home --add views=1 --create '{}'",
+        "  gamut update orders o1 --set status=paid --if-fields '{\"status\": \"open\"}'",
+        "  gamut update orders o1 --add '.[\"lines\",0,\"count\"]=1' --returning new",
         "  gamut update likes post1 --add 1",
         "",
         "Exit codes: 0 updated; 1 a bound or condition failed, a step cannot be applied, or the"
@@ -213,53 +216,19 @@ public abstract class WriteCommand extends DataCommand {
     @Override
     public ExitCode run(TcpClient client) throws IOException, InterruptedException {
       DocumentChange change = change();
+      for (DocumentChange.Step step : change.steps()) {
+        if (step.field().startsWith("[") && step.field().endsWith("]")) {
+          output.progress(
+              "warning: "
+                  + step.field()
+                  + " is a field name; for a path of segments, write ."
+                  + step.field());
+        }
+      }
       Call.Update update =
           new Call.Update(
-              key.table(),
-              key.key(),
-              change,
-              condition.condition(TypedValues.As.LOOKS),
-              write.terms(connection.timeoutNanos()));
-      Reply reply = client.ask(update);
-      write.tell(output);
-      return switch (reply) {
-        case Reply.Written(Outcome.Changed changed, Receipt receipt) -> {
-          say(change, changed, receipt);
-          yield ExitCode.DONE;
-        }
-        case Reply.Written(Outcome.Impossible(_, String why), _) ->
-            throw CommandException.of(
-                Refusal.ofFailedChange(why), "nothing was changed: " + why, "");
-        default -> Replies.written(output, reply, "changed");
-      };
-    }
-
-    private void say(DocumentChange change, Outcome.Changed changed, @Nullable Receipt receipt) {
-      List<String> numbers = changed.numbers();
-      String version = changed.version().token();
-      Map<String, Object> fields = JsonFields.of("outcome", "applied", "version", version);
-      StringBuilder text = new StringBuilder();
-      if (change.isOfNumber()) {
-        text.append(numbers.getLast());
-        fields.put("number", new BigDecimal(numbers.getLast()));
-      } else {
-        Map<String, Object> named = new LinkedHashMap<>();
-        Iterator<String> each = numbers.iterator();
-        change.added().forEach(field -> named.put(field, new BigDecimal(each.next())));
-        named.forEach(
-            (field, number) ->
-                text.append(text.isEmpty() ? "" : "\n")
-                    .append(named.size() == 1 ? "" : field + "=")
-                    .append(number));
-        fields.put("numbers", named);
-      }
-      if (receipt != null) {
-        fields.put("receipt", Replies.map(receipt));
-        if (!output.isJson()) {
-          output.progress(Replies.text(receipt));
-        }
-      }
-      output.sayDone(text.isEmpty() ? "changed, version " + version : text.toString(), fields);
+              key.table(), key.key(), change, condition.condition(TypedValues.As.LOOKS), terms());
+      return write.write(client, update, output, "changed");
     }
 
     /// The steps in the order of the command line, which the parser keeps for each option alone.
@@ -296,9 +265,9 @@ public abstract class WriteCommand extends DataCommand {
       return switch (option) {
         case "--at-least" -> change.atLeast(ExactNumbers.parse(text));
         case "--at-most" -> change.atMost(ExactNumbers.parse(text));
-        case "--remove" -> change.remove(text);
+        case "--remove" -> change.remove(StepFields.path(text));
         default -> {
-          int equals = text.indexOf('=');
+          int equals = endOfField(text);
           if (equals < 0 && option.equals("--add")) {
             yield change.add(amount(text));
           }
@@ -307,7 +276,7 @@ public abstract class WriteCommand extends DataCommand {
                 "invalid " + option + " " + text,
                 "Use the form FIELD=VALUE, for example " + option + " count=1");
           }
-          String field = text.substring(0, equals);
+          FieldPath field = StepFields.path(text.substring(0, equals));
           String value = text.substring(equals + 1);
           yield switch (option) {
             case "--add" -> change.add(field, ExactNumbers.parse(value));
@@ -316,6 +285,17 @@ public abstract class WriteCommand extends DataCommand {
           };
         }
       };
+    }
+
+    /// Returns the index of the equals sign after the field, or -1. The names in a path of segments
+    /// may contain equals signs themselves.
+    private static int endOfField(String text) {
+      int first = text.indexOf('=');
+      int equals = StepFields.isSegmented(text) ? first : -1;
+      while (equals > 0 && JsonSyntax.fault(Bytes.utf8(text.substring(1, equals))) != null) {
+        equals = text.indexOf('=', equals + 1);
+      }
+      return equals > 0 ? equals : first;
     }
 
     private static BigDecimal amount(String text) {

@@ -52,11 +52,11 @@ final class WriteCommandOptions {
   }
 
   /// Asks for a write, and says what became of it.
-  ExitCode write(TcpClient client, Call write, OutputOptions output, String verb)
+  ExitCode write(TcpClient client, Call.SingleWrite write, OutputOptions output, String verb)
       throws InterruptedException {
     Reply reply = client.ask(write);
     tell(output);
-    return Replies.written(output, reply, verb);
+    return WriteOutput.print(output, write, reply, verb);
   }
 
   /// What must hold for a write to take effect: at most one condition of the item, and a fence.
