@@ -290,7 +290,7 @@ public abstract sealed class GamutException extends RuntimeException {
   ///
   /// Methods that do not return a [WriteResult] report an unknown outcome this way, including
   /// catalog changes, transactions, the writes of [Documents], [Table#update] and [Table#merge].
-  public static final class UnknownOutcomeException extends GamutException {
+  public static sealed class UnknownOutcomeException extends GamutException {
     private static final long serialVersionUID = 1;
     private final Outcome.Cause cause;
 
@@ -310,6 +310,38 @@ public abstract sealed class GamutException extends RuntimeException {
     /// Returns the reason why the outcome is unknown.
     public Outcome.Cause outcomeCause() {
       return cause;
+    }
+  }
+
+  /// Thrown when [Table#deleteRange(KeyRange)] fails after it has, or may have, deleted some items.
+  /// [#getCause] returns the failure; unless that is an unknown outcome, [#outcomeCause] is
+  /// `TIMED_OUT`. It is safe to resume or repeat the call.
+  public static final class IncompleteRangeDeleteException extends UnknownOutcomeException {
+    private static final long serialVersionUID = 1;
+
+    private final long deleted;
+    private final String token;
+
+    IncompleteRangeDeleteException(
+        String message, GamutException cause, long deleted, String token) {
+      super(
+          cause instanceof UnknownOutcomeException unknown
+              ? unknown.outcomeCause()
+              : Outcome.Cause.TIMED_OUT,
+          message);
+      initCause(cause);
+      this.deleted = deleted;
+      this.token = token;
+    }
+
+    /// Returns the number of items that the call certainly deleted. It may have deleted more.
+    public long deleted() {
+      return deleted;
+    }
+
+    /// Returns the token with which any client can resume the delete of the same range and filter.
+    public String token() {
+      return token;
     }
   }
 

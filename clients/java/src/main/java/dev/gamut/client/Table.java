@@ -270,6 +270,34 @@ public final class Table {
     return ClientReplyConverter.write(gamut.call(async.deleteCall(key, options)));
   }
 
+  /// Deletes the items of a key range, and returns their number.
+  ///
+  /// The delete is not atomic. It reads a page of up to 500 items, which includes every
+  /// acknowledged write that a default read would see, and deletes each item as it was read. An
+  /// item that is written in between remains; on a last-writer-wins table the later timestamp wins,
+  /// and a replicated counter is reset. Each deleted item is one event in the change feed. The
+  /// deadline applies to each page.
+  ///
+  /// @throws GamutException.IncompleteRangeDeleteException if the call fails after it may have
+  ///   deleted some items; the exception has the token to resume it
+  public long deleteRange(KeyRange range) {
+    return deleteRange(range, null, null);
+  }
+
+  /// Deletes the documents of a key range that match a filter. An item with siblings is deleted if
+  /// any of them matches. See [#deleteRange(KeyRange)].
+  public long deleteRange(KeyRange range, Filter filter) {
+    return deleteRange(range, requireGiven(filter, "filter"), null);
+  }
+
+  /// Resumes a range delete. See [#deleteRange(KeyRange)].
+  ///
+  /// @param filter the filter of the earlier call; null if it had none
+  /// @param token from [GamutException.IncompleteRangeDeleteException#token]; null to start
+  public long deleteRange(KeyRange range, @Nullable Filter filter, @Nullable String token) {
+    return new RangeDeleteLoop(this, requireGiven(range, "range"), filter).run(token);
+  }
+
   /// Modifies a JSON document atomically on the server, without a prior read. Concurrent changes
   /// are never lost, and changes to one key proceed as fast as the nodes can write.
   ///

@@ -453,6 +453,7 @@ public final class ClientCore {
       CatalogView view, Call call, @Nullable TableView table) {
     SessionView session = call instanceof Call.ItemRead read ? read.terms().session() : null;
     if ((session != null && view.needsRefreshFor(session, table))
+        || ConsistentReadReplies.isUnsupported(call, view)
         || SessionTableCheck.refusal(call, view) != null) {
       return false;
     }
