@@ -41,6 +41,13 @@ public final class GatewayCallRules {
     return new ScanRange.Between(from, to.isEmpty() ? null : to);
   }
 
+  /// Returns the items of a partition key whose sort keys start with `prefix` and lie between
+  /// `from` and `to`. An empty `to` means no upper bound.
+  public static ScanRange within(Bytes partitionKey, Bytes prefix, Bytes from, Bytes to) {
+    ScanRange all = new ScanRange.Within(partitionKey, prefix);
+    return from.isEmpty() && to.isEmpty() ? all : all.withSortKeys(from, to.isEmpty() ? null : to);
+  }
+
   /// Builds a transaction from the items of a request.
   ///
   /// @throws ApiException if there are no items, or with the index of the first invalid one

@@ -33,7 +33,9 @@ import dev.gamut.api.v1.ListLocksResponse;
 import dev.gamut.api.v1.ListTablesRequest;
 import dev.gamut.api.v1.ListTablesResponse;
 import dev.gamut.api.v1.OperationId;
+import dev.gamut.api.v1.PageResponse;
 import dev.gamut.api.v1.PutRequest;
+import dev.gamut.api.v1.QueryPageRequest;
 import dev.gamut.api.v1.QueryRequest;
 import dev.gamut.api.v1.QueryResponse;
 import dev.gamut.api.v1.ReadAllRequest;
@@ -42,8 +44,10 @@ import dev.gamut.api.v1.ReleaseLockRequest;
 import dev.gamut.api.v1.ReleaseLockResponse;
 import dev.gamut.api.v1.RenewLockRequest;
 import dev.gamut.api.v1.RenewLockResponse;
+import dev.gamut.api.v1.ScanPageRequest;
 import dev.gamut.api.v1.ScanRequest;
 import dev.gamut.api.v1.ScanResponse;
+import dev.gamut.api.v1.Selection;
 import dev.gamut.api.v1.StatusRequest;
 import dev.gamut.api.v1.StatusResponse;
 import dev.gamut.api.v1.TransactRequest;
@@ -57,7 +61,6 @@ import dev.gamut.api.v1.WriteResponse;
 import dev.gamut.base.Bytes;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ConsistentRead;
-import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.gateway.ApiError;
@@ -70,7 +73,6 @@ import dev.gamut.gateway.GatewayLockClient;
 import dev.gamut.gateway.GatewayRequest;
 import dev.gamut.gateway.RequestMemoryLimiter;
 import dev.gamut.model.Limit;
-import dev.gamut.model.Limits;
 import dev.gamut.wire.CatalogChange;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.StreamObserver;
@@ -379,7 +381,7 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
   public void query(QueryRequest request, StreamObserver<QueryResponse> observer) {
     unary(
         observer,
-        () -> call(request),
+        () -> GrpcPages.query(request, Selection.getDefaultInstance(), terms(request.getLevel())),
         Reply.Queried.class,
         found -> {
           QueryResponse.Builder response = QueryResponse.newBuilder();
@@ -392,17 +394,25 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
         });
   }
 
-  private Call call(QueryRequest request) {
-    // What is out of range stays so, and is refused where the ranges are known.
-    long asked = Integer.toUnsignedLong(request.getLimit());
-    int limit =
-        asked == 0 ? GatewayCallRules.PAGE_COUNT_DEFAULT : (int) Math.min(asked, Integer.MAX_VALUE);
-    @Nullable Bytes resume = GrpcConversions.resumeToken(request.getResumeToken());
-    return new Call.Query(
-        request.getTable(),
-        GrpcConversions.range(request),
-        new PageRequest(limit, Limits.PAGE_SIZE_MAX, resume),
-        terms(request.getLevel()));
+  @Override
+  public void scanPage(ScanPageRequest request, StreamObserver<PageResponse> observer) {
+    boolean isCount = request.getSelection().getCount();
+    unary(
+        observer,
+        () -> GrpcPages.scan(request, terms(request.getLevel())),
+        Reply.Page.class,
+        found -> GrpcPages.response(found.rows(), found.resume(), isCount));
+  }
+
+  @Override
+  public void queryPage(QueryPageRequest request, StreamObserver<PageResponse> observer) {
+    QueryRequest query = request.getQuery();
+    Selection selection = request.getSelection();
+    unary(
+        observer,
+        () -> GrpcPages.query(query, selection, terms(query.getLevel())),
+        Reply.Queried.class,
+        found -> GrpcPages.response(found.rows(), found.resume(), selection.getCount()));
   }
 
   @Override

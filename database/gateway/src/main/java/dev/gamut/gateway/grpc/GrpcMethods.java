@@ -18,6 +18,8 @@ public final class GrpcMethods {
           "Scan",
           "WatchChanges",
           "Query",
+          "ScanPage",
+          "QueryPage",
           "ListLocks",
           "ListTables",
           "DescribeTable",

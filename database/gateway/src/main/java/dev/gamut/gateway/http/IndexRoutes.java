@@ -5,8 +5,8 @@ import com.linecorp.armeria.common.HttpResponse;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
 import dev.gamut.client.core.Call;
-import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.SelectiveRead;
 import dev.gamut.gateway.ApiException;
 import dev.gamut.model.IndexRange;
 import dev.gamut.model.IndexSpec;
@@ -38,7 +38,17 @@ final class IndexRoutes {
         HttpEndpoint.operation(HttpMethod.POST, INDEXES, this::create),
         HttpEndpoint.operation(HttpMethod.DELETE, INDEX, this::drop),
         HttpEndpoint.of(HttpMethod.GET, INDEX + "/items", this::query)
-            .withQuery("equal", "from", "to", "limit", "token", "level")
+            .withQuery(
+                "equal",
+                "from",
+                "to",
+                "descending",
+                "where",
+                "select",
+                "count",
+                "limit",
+                "token",
+                "level")
             .withHeaders(
                 ReceivedHttpRequest.TIMEOUT,
                 ReceivedHttpRequest.PRIORITY,
@@ -95,19 +105,20 @@ final class IndexRoutes {
   private CompletableFuture<HttpResponse> query(ReceivedHttpRequest exchange) {
     // Without a misspelt condition everything would be found.
     exchange.refuseOtherParameters();
-    PageRequest page = ItemRoutes.page(exchange);
+    PageParameters parameters = PageParameters.of(exchange);
     Object from = bound(exchange, "from");
     // No text is before an empty one, so that nothing would be found.
     Object to = exchange.given("to") == null ? null : bound(exchange, "to");
     IndexRange range =
         ApiException.reading(
             () -> IndexRange.between(exchange.path("index"), equal(exchange), from, to));
-    Call call = new Call.Query(exchange.table(), range, page, ItemRoutes.terms(exchange));
+    Call.Query query =
+        new Call.Query(exchange.table(), range, parameters.page(), ItemRoutes.terms(exchange));
     return routes.answer(
         exchange,
-        call,
+        SelectiveRead.of(query, parameters.selection()),
         Reply.Queried.class,
-        found -> JsonResponses.ok(json -> ItemRoutes.page(json, found.rows(), found.resume())));
+        found -> parameters.response(found.rows(), found.resume()));
   }
 
   /// Returns a bound of the range. The clients of release 0.5.0 send it as a JSON array.

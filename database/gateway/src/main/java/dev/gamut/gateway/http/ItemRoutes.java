@@ -17,6 +17,7 @@ import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ScanRange;
+import dev.gamut.client.core.SelectiveRead;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.gateway.ApiError;
 import dev.gamut.gateway.ApiException;
@@ -122,7 +123,21 @@ final class ItemRoutes {
             .withAnswer(WRITTEN_BYTES),
         HttpEndpoint.of(HttpMethod.GET, "/v1/tables/{table}/items", this::scan)
             .withQuery(
-                "prefix", "from", "to", "within", "sort", "encoding", "limit", "token", "level")
+                "prefix",
+                "from",
+                "to",
+                "within",
+                "sort",
+                "sort-from",
+                "sort-to",
+                "encoding",
+                "descending",
+                "where",
+                "select",
+                "count",
+                "limit",
+                "token",
+                "level")
             .withHeaders(
                 ReceivedHttpRequest.TIMEOUT,
                 ReceivedHttpRequest.PRIORITY,
@@ -346,12 +361,14 @@ final class ItemRoutes {
   }
 
   private CompletableFuture<HttpResponse> scan(ReceivedHttpRequest exchange) {
-    Call call = new Call.Scan(exchange.table(), range(exchange), page(exchange), terms(exchange));
+    ScanRange range = range(exchange);
+    PageParameters parameters = PageParameters.of(exchange);
+    Call.Scan scan = new Call.Scan(exchange.table(), range, parameters.page(), terms(exchange));
     return routes.answer(
         exchange,
-        call,
+        SelectiveRead.of(scan, parameters.selection()),
         Reply.Page.class,
-        found -> JsonResponses.ok(json -> page(json, found.rows(), found.resume())));
+        found -> parameters.response(found.rows(), found.resume()));
   }
 
   static PageRequest page(ReceivedHttpRequest exchange) {
@@ -379,24 +396,31 @@ final class ItemRoutes {
         "token is not a valid scan token: ", () -> Bytes.wrap(Base64.getUrlDecoder().decode(text)));
   }
 
-  private static ScanRange range(ReceivedHttpRequest exchange) {
+  static ScanRange range(ReceivedHttpRequest exchange) {
     boolean hasPrefix = exchange.hasQuery("prefix");
     boolean hasBetween = exchange.hasQuery("from") || exchange.hasQuery("to");
     String within = exchange.given("within");
     if ((hasPrefix ? 1 : 0) + (hasBetween ? 1 : 0) + (within == null ? 0 : 1) > 1) {
       throw ApiException.invalid("specify only one of prefix, from and to, or within");
     }
-    if (within == null && !exchange.query("sort").isEmpty()) {
-      throw ApiException.invalid(
-          "the parameter sort requires the parameter within: a scan can filter by sort key only"
-              + " within one partition key");
+    for (String name : List.of("sort", "sort-from", "sort-to")) {
+      if (within == null && !exchange.query(name).isEmpty()) {
+        throw ApiException.invalid(
+            "the parameter "
+                + name
+                + " requires the parameter within: a scan can filter by sort key only"
+                + " within one partition key");
+      }
     }
     if (hasPrefix) {
       return new ScanRange.Prefix(exchange.bytes("prefix", exchange.query("prefix")));
     }
     if (within != null) {
-      return new ScanRange.Within(
-          exchange.bytes("within", within), exchange.bytes("sort", exchange.query("sort")));
+      return GatewayCallRules.within(
+          exchange.bytes("within", within),
+          exchange.bytes("sort", exchange.query("sort")),
+          exchange.bytes("sort-from", exchange.query("sort-from")),
+          exchange.bytes("sort-to", exchange.query("sort-to")));
     }
     if (!hasBetween) {
       return new ScanRange.All();
@@ -414,6 +438,10 @@ final class ItemRoutes {
           JsonResponses.write(json, row.key());
           JsonResponses.write(json, row.item());
         });
+    token(json, resume);
+  }
+
+  static void token(JsonGenerator json, @Nullable Bytes resume) {
     if (resume == null) {
       json.writeNullProperty("token");
     } else {
