@@ -18,6 +18,7 @@ import dev.gamut.client.KeyRange;
 import dev.gamut.client.PerItem;
 import dev.gamut.client.ReadOptions;
 import dev.gamut.client.ReadResult;
+import dev.gamut.client.Returned;
 import dev.gamut.client.Row;
 import dev.gamut.client.Scan;
 import dev.gamut.client.Seen;
@@ -28,6 +29,8 @@ import dev.gamut.client.WriteOptions;
 import dev.gamut.client.WriteResult;
 import dev.gamut.model.Acknowledgement;
 import dev.gamut.model.Change;
+import dev.gamut.model.FieldPath;
+import dev.gamut.model.Filter;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
@@ -99,6 +102,22 @@ final class ExamplesTest {
     stock.delete("radio");
 
     assertEquals(Optional.of(Map.of("count", 4)), stock.as(Codec.jsonMap(Integer.class)).get("tv"));
+  }
+
+  @Test
+  void anOpenOrderIsPaid(Table orders) {
+    orders.putJson("o1", "{\"status\":\"open\",\"lines\":[{\"count\":1}]}");
+    Returned<ChangeResult> paid =
+        orders
+            .ifFields(Filter.eq("status", "open"))
+            .returningNew()
+            .change("o1", Change.set("status", "paid").add(FieldPath.of("lines", 0, "count"), 1));
+    if (paid.result().isDone()) {
+      System.out.println(paid.item().text().orElseThrow());
+    }
+
+    assertEquals(
+        Optional.of("{\"status\":\"paid\",\"lines\":[{\"count\":2}]}"), paid.item().text());
   }
 
   @Test
