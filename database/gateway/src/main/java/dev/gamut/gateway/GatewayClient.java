@@ -183,7 +183,8 @@ public final class GatewayClient implements AutoCloseable {
     return execute(request, read.call(WriteTerms.within(timeoutNanos))).thenApply(read::results);
   }
 
-  private CompletableFuture<Reply> execute(GatewayRequest request, Call call) {
+  /// Executes a call without the operation ID and attempt age of the request's headers.
+  CompletableFuture<Reply> execute(GatewayRequest request, Call call) {
     Gamut gamut = clients.of(request, CallPayloadSizes.isLarge(call));
     GatewaySession session = GatewaySession.of(request, call);
     String principal = request.principal();

@@ -1,5 +1,8 @@
 package dev.gamut.integration;
 
+import static dev.gamut.integration.HttpCalls.assertError;
+import static dev.gamut.integration.HttpCalls.field;
+import static dev.gamut.integration.HttpCalls.send;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -32,6 +35,7 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.testkit.GamutCluster;
 import dev.gamut.testkit.NewTable;
+import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -55,10 +59,13 @@ final class RangeDeleteTest extends GrpcTests {
 
   private final Gamut client;
   private final Table orders;
+  private final String url;
 
   RangeDeleteTest(EmbeddedCluster cluster, Gamut client, Table orders) {
     super(cluster, orders);
     this.client = client;
+    this.url =
+        "http://" + cluster.httpAddresses().getFirst() + "/v1/tables/" + table + "/delete-range?";
     this.orders = orders.within(PATIENCE);
   }
 
@@ -127,6 +134,26 @@ final class RangeDeleteTest extends GrpcTests {
       }
       assertTrue(changes.poll(Duration.ZERO).isEmpty());
     }
+  }
+
+  private HttpResponse<String> post(String query) throws Exception {
+    return send("POST", url + query, "", "gamut-timeout-millis", "60000");
+  }
+
+  @Test
+  void httpDeletesPageByPageAndAWholeTableOnlyIfAsked() throws Exception {
+    fill(orders, "ann", 510);
+    fill(orders, "bob", 4);
+    for (String query :
+        List.of("", "prefix=", "from=", "all=true&within=ann", "prefx=a", "all=true&where=")) {
+      assertError(400, "invalid_request", post(query));
+    }
+    HttpResponse<String> first = post("within=ann");
+    assertEquals("500", field(first, "deleted"));
+    assertEquals(
+        "{\"outcome\":\"done\",\"deleted\":10,\"token\":null}\n",
+        post("within=ann&token=" + field(first, "token")).body());
+    assertEquals("2", field(post("all=true&where=%7B%22odd%22:true%7D"), "deleted"));
   }
 
   /// Deletes a page of four items, and passes its deletes to `deletes`.

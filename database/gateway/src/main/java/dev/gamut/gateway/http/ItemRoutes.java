@@ -156,6 +156,7 @@ final class ItemRoutes {
             .withBody(BATCH_BODY_MAX)
             .withAnswer(BATCH_ANSWER_BYTES),
         new ReadAllRoutes(routes).endpoint(),
+        new RangeDeleteRoutes(routes).endpoint(),
         HttpEndpoint.of(HttpMethod.POST, "/v1/transactions", this::transact)
             .withHeaders(WRITE_HEADERS)
             .withBody(TRANSACTION_BODY_MAX)

@@ -298,7 +298,8 @@ final class OpenApiTest {
       }
     }
     if (examples.isEmpty()) {
-      examples.add(new Sent(operation.method(), path, Map.of(), ""));
+      String query = path.endsWith("/delete-range") ? "?prefix=none" : "";
+      examples.add(new Sent(operation.method(), path + query, Map.of(), ""));
     }
     if (operation.method().equals("get")) {
       for (JsonNode parameter : operation.parameters()) {
