@@ -138,6 +138,25 @@ final class ExamplesTest {
     assertTrue(page.next().isEmpty());
   }
 
+  @Test
+  void twoItemsAreReadTogether(Gamut gamut, Table accounts, Table stock) {
+    accounts.put("ann", "700");
+    List<ReadResult> both = gamut.readAll(accounts.item("ann"), stock.item("tv"));
+
+    assertEquals(
+        List.of(Optional.of("700"), Optional.empty()),
+        both.stream().map(ReadResult::text).toList());
+  }
+
+  @Test
+  void canceledOrdersAreDeleted(Table orders) {
+    orders.put(Key.of("ann", "1"), Value.document("{\"status\":\"canceled\"}"));
+    orders.put(Key.of("ann", "2"), Value.document("{\"status\":\"open\"}"));
+    long deleted = orders.deleteRange(KeyRange.within("ann"), Filter.eq("status", "canceled"));
+
+    assertEquals(1, deleted);
+  }
+
   /// Only compiled: [CartsTest] does the same.
   static void aWholeDatabaseInside() {
     try (EmbeddedCluster cluster = Gamut.embedded()) {
