@@ -16,11 +16,11 @@ import org.slf4j.LoggerFactory;
 ///
 /// @param reason the error message
 /// @param current if a condition was not met, the item's version, or [Version#NONE] if the item
-/// does not exist; otherwise null
+///   does not exist; otherwise null
 ///
 /// @param item the index, from 0, of the item that caused a transaction to fail; -1 for none
 /// @param position the oldest retained position of a change feed, if the requested changes have
-/// expired; otherwise null
+///   expired; otherwise null
 public record ApiError(
     Refusal code,
     String reason,
@@ -88,7 +88,7 @@ public record ApiError(
   /// Returns the error for an aborted transaction.
   ///
   /// @param aborted the outcome, whose reason identifies the item; see
-  /// [dev.gamut.client.core.Call.Transact#why]
+  ///   [dev.gamut.client.core.Call.Transact#why]
   private static ApiError aborted(Outcome.Aborted aborted) {
     if (aborted.equals(Outcome.Aborted.REUSED)) {
       return of(Refusal.OPERATION_ID_REUSED, "this attempt was not applied: " + aborted.why());

@@ -41,7 +41,7 @@ public final class ApiFormats {
   /// supplied.
   ///
   /// @param lowestUnfinished the caller's lowest sequence number that still awaits a response; 0 if
-  /// it is not specified
+  ///   it is not specified
   public static OperationId operationId(String client, long sequence, long lowestUnfinished) {
     Matcher parts = CLIENT.matcher(client);
     if (!parts.matches()) {

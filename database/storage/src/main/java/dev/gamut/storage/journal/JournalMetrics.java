@@ -9,10 +9,10 @@ import dev.gamut.base.DurationHistogram;
 /// @param recycled the number of segments that were freed for reuse
 /// @param syncTimes a copy of the histogram of sync durations
 /// @param durable the position up to which the log is durable. It never decreases, even across
-/// restarts, unless the disk loses synced data
+///   restarts, unless the disk loses synced data
 ///
 /// @param copiedBytes the size of the entries that were rewritten so that an old segment could be
-/// recycled
+///   recycled
 public record JournalMetrics(
     long allocatedBytes,
     long usedBytes,

@@ -29,6 +29,6 @@ public interface PendingDependencies {
   /// calling `done`, if none of these writes has pending dependencies.
   ///
   /// @param done called in a later event loop iteration, once the change is durable and peers will
-  ///     receive it before any later message
+  ///   receive it before any later message
   boolean activate(List<WriteName> applied, Runnable done);
 }

@@ -7,30 +7,30 @@ import dev.gamut.base.Buggify.Limit;
 /// The size limits and intervals of the journal.
 ///
 /// @param segmentBytes the size of a segment file, which is the unit of recycling. Large segments
-/// need fewer headers and group lists; with small ones, a slow group retains less space
+///   need fewer headers and group lists; with small ones, a slow group retains less space
 ///
 /// @param segmentsPreallocated the number of empty segments to keep ready in addition to the
-/// reserve
+///   reserve
 ///
 /// @param retainedBytesMax the limit on the total size of all segment files. Beyond it, the journal
-/// is full, and grows only to write records that release older ones. Free files are retained while
-/// the total is below half of it
+///   is full, and grows only to write records that release older ones. Free files are retained
+///   while the total is below half of it
 ///
 /// @param copyForwardBytes the size of the segments in use above which the oldest segment's needed
-/// entries, if few, are rewritten to the newest so that it can be recycled. This limits what a node
-/// must read at startup
+///   entries, if few, are rewritten to the newest so that it can be recycled. This limits what a
+///   node must read at startup
 ///
 /// @param reserveBytes the space allocated at startup for essential writes on a full disk
 /// @param batchBytesMax the largest batch in one write, and therefore the largest record
 /// @param blockBytes the alignment of writes. In production it is the page size, so that the kernel
-/// need not read a page of a recycled file to change a part of it
+///   need not read a page of a recycled file to change a part of it
 ///
 /// @param idleMarkNanos how long the journal is idle before it writes an empty batch that records
-/// that the last batch is durable
+///   that the last batch is durable
 ///
 /// @param probeNanos how often a full journal checks for free space
 /// @param splitWriteAndSync whether writing and syncing are separate jobs, so that a simulated
-/// crash can occur between them; this costs an extra hand-off
+///   crash can occur between them; this costs an extra hand-off
 public record JournalConfig(
     int segmentBytes,
     int segmentsPreallocated,

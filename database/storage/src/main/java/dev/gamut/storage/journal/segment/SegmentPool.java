@@ -102,7 +102,7 @@ public final class SegmentPool {
   /// already running.
   ///
   /// @param isReleaseWaiting whether a pending write releases older records. The journal then grows
-  /// beyond its size limit, or it would remain full
+  ///   beyond its size limit, or it would remain full
   @Nullable
   public Task next(long usedBytes, boolean isReleaseWaiting) {
     if (taskUnderWay) {
