@@ -11,7 +11,6 @@ import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Degradation;
 import dev.gamut.model.DocumentChange;
 import dev.gamut.model.Filter;
-import dev.gamut.model.IndexRange;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
@@ -411,11 +410,6 @@ public final class Table {
 
   <T> Query<T> query(String index, Function<Reply.Row, T> item) {
     return Query.of(this, index, item);
-  }
-
-  Reply.Queried query(IndexRange range, PageRequest request, ReadOptions options) {
-    return ClientReplyConverter.as(
-        Reply.Queried.class, gamut.call(async.queryCall(range, request, options)));
   }
 
   /// Opens the table's change feed (change data capture). The reader delivers every change after

@@ -26,6 +26,7 @@ import dev.gamut.model.Condition;
 import dev.gamut.model.Context;
 import dev.gamut.model.Degradation;
 import dev.gamut.model.DocumentChange;
+import dev.gamut.model.FieldPath;
 import dev.gamut.model.Filter;
 import dev.gamut.model.Flag;
 import dev.gamut.model.IndexRange;
@@ -169,6 +170,7 @@ final class NullArgumentsTest {
             Map.entry(ClientConfig.LimitConfig.class, config.limits()),
             Map.entry(DocumentChange.class, Change.add("n", 1)),
             Map.entry(Call.class, new Call.Delete("carts", key, new Condition.Always(), 1)),
+            Map.entry(FieldPath[].class, new FieldPath[] {FieldPath.of("a")}),
             Map.entry(ScanRange.class, new ScanRange.All()),
             Map.entry(IndexSpec.class, new IndexSpec("by-name", List.of("name"))),
             Map.entry(IndexRange.class, IndexRange.all("by-name")),

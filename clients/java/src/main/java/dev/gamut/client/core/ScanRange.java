@@ -50,6 +50,7 @@ public sealed interface ScanRange {
   ///
   /// @throws IllegalArgumentException if this range is not within one partition key
   default ScanRange withSortKeys(Bytes first, @Nullable Bytes end) {
+    requireGiven(first, "first");
     Sorted all =
         switch (this) {
           case Within(Bytes key, Bytes prefix) -> new Sorted(key, prefix, prefix.prefixEnd());
