@@ -13,8 +13,10 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.SelectiveRead;
 import dev.gamut.model.IndexRange;
 import dev.gamut.model.IndexValues;
+import dev.gamut.wire.Selection;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -47,6 +49,7 @@ import picocli.CommandLine.Parameters;
       "  gamut query cities by-country IS --limit 20",
       "  gamut query cities by-people --from 100000 --to 1000000",
       "  gamut query orders by-customer 17 --from 2026-12-01 --output json",
+      "  gamut query orders by-customer 17 --descending --where '{\"status\":\"open\"}'",
       "  gamut query cities by-country IS --explain",
       "",
       "Exit codes: 0 success; 1 the table or index was not found; 2 the index does not support"
@@ -80,8 +83,21 @@ public final class QueryCommand extends DataCommand.OfTable {
   @Option(
       names = "--limit",
       paramLabel = "N",
-      description = "Maximum number of documents. Default: 100.")
-  private long limit = 100;
+      description = "Maximum number of documents. Default: 100, or all with --count.")
+  private @Nullable Long limit;
+
+  @Option(
+      names = "--resume",
+      paramLabel = "TOKEN",
+      description =
+          "Continue an earlier query from the token that it printed, with the same range, order and"
+              + " filter.")
+  private @Nullable String resume;
+
+  @Option(names = "--count", description = "Print the number of documents instead of them.")
+  private boolean count;
+
+  @Mixin private SelectionOptions selected = new SelectionOptions();
 
   @Option(
       names = "--explain",
@@ -95,7 +111,8 @@ public final class QueryCommand extends DataCommand.OfTable {
 
   @Override
   public ExitCode run(TcpClient client) throws InterruptedException {
-    if (limit < 1) {
+    long left = limit != null ? limit : count ? Long.MAX_VALUE : 100;
+    if (left < 1) {
       throw CommandException.usage(
           "--limit is " + limit, "It must be at least 1. The default is 100.");
     }
@@ -103,26 +120,32 @@ public final class QueryCommand extends DataCommand.OfTable {
     ReadTerms terms = new ReadTerms(read.level(), false, 0, connection.timeoutNanos());
     PartialReads reads = new PartialReads(client, tableName, terms, skipMissing);
     QueryCost cost = new QueryCost();
-    long left = limit;
+    Selection selection = count ? selected.selection().counting() : selected.selection();
     long found = 0;
-    Bytes next = null;
+    Bytes next = resume == null ? null : ScanCommand.token(resume);
     do {
       PageRequest first = PageRequest.first((int) Math.min(PAGE, left));
       PageRequest page = next == null ? first : first.after(next);
       Reply reply =
-          reads.ask(page, (part, within) -> new Call.Query(tableName, range, part, within));
+          reads.ask(
+              page,
+              (part, within) ->
+                  SelectiveRead.of(new Call.Query(tableName, range, part, within), selection));
       if (!(reply instanceof Reply.Queried queried)) {
         throw Replies.unexpected(reply);
       }
       cost.add(queried.reads());
       cost.knownMillis = queried.knownMillis();
-      if (!explain) {
+      if (!explain && !count) {
         queried.rows().forEach(row -> ScanPages.say(output, row));
       }
       found += queried.rows().size();
       left -= queried.rows().size();
       next = queried.resume();
     } while (next != null && left > 0);
+    if (count && !explain) {
+      output.say(Long.toString(found), JsonFields.of("table", tableName, "items", found));
+    }
     if (explain) {
       output.say(
           cost.toText(tableName, index, next == null ? "" + found : "the first " + found),
@@ -130,9 +153,11 @@ public final class QueryCommand extends DataCommand.OfTable {
     } else if (next != null) {
       output.progress(
           output.isJson()
-              ? Json.write(Map.of("more", true))
-              : "(there may be more results: increase --limit)");
-    } else if (found == 0 && !output.isJson()) {
+              ? Json.write(JsonFields.of("more", true, "resume", next.toHex()))
+              : "(there may be more results: increase --limit, or use --resume "
+                  + next.toHex()
+                  + ")");
+    } else if (found == 0 && !count && !output.isJson()) {
       output.progress(nothing());
     }
     return MissingPartitions.ended(reads.leftOut());

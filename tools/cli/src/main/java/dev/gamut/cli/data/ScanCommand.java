@@ -13,7 +13,7 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ScanRange;
-import dev.gamut.model.Limits;
+import dev.gamut.wire.Selection;
 import java.util.HexFormat;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +39,8 @@ import picocli.CommandLine.Option;
       "  gamut scan cities --prefix IS- --limit 5",
       "  gamut scan cities --from CH-00100 --to CH-00200 --output json",
       "  gamut scan cities --prefix CH- --explain",
+      "  gamut scan orders --key ann --sort-from 2027 --descending --limit 20",
+      "  gamut scan orders --where '{\"status\":\"open\"}' --select total",
       "",
       "Exit codes: 0 success; 1 the table was not found or does not support this scan; 4 timed"
           + " out, or partitions were skipped."
@@ -51,20 +53,9 @@ public final class ScanCommand extends DataCommand.OfTable {
   @Option(names = "--receipt", description = "Has no effect: `gamut get` shows receipts.")
   private boolean receipt;
 
-  @Option(names = "--prefix", paramLabel = "TEXT", description = "Read only keys with this prefix.")
-  private @Nullable String prefix;
+  @Mixin private KeyRangeOptions keys = new KeyRangeOptions();
 
-  @Option(names = "--from", paramLabel = "KEY", description = "Start at this key, inclusive.")
-  private @Nullable String from;
-
-  @Option(names = "--to", paramLabel = "KEY", description = "Stop before this key.")
-  private @Nullable String to;
-
-  @Option(
-      names = "--key",
-      paramLabel = "KEY",
-      description = "Read all items with this partition key.")
-  private @Nullable String key;
+  @Mixin private SelectionOptions selected = new SelectionOptions();
 
   @Option(
       names = "--limit",
@@ -75,7 +66,8 @@ public final class ScanCommand extends DataCommand.OfTable {
   @Option(
       names = "--resume",
       paramLabel = "TOKEN",
-      description = "Continue an earlier scan of the same range from the token that it printed.")
+      description =
+          "Continue an earlier scan from the token that it printed, with the same range, order and filter.")
   private @Nullable String resume;
 
   @Option(names = "--skip-missing", description = MissingPartitions.SKIP)
@@ -95,8 +87,8 @@ public final class ScanCommand extends DataCommand.OfTable {
     }
     Bytes first = resume == null ? null : token(resume);
     ReadTerms terms = new ReadTerms(read.level(), false, 0, connection.timeoutNanos());
-    ScanPages scan = new ScanPages(client, tableName, range(), terms, skipMissing);
-    Bytes next = scan.read(first, limit, row -> ScanPages.say(output, row));
+    ScanPages scan = new ScanPages(client, tableName, keys.range(), terms, skipMissing);
+    Bytes next = scan.read(selected.selection(), first, limit, row -> ScanPages.say(output, row));
     if (next != null) {
       sayMore(next);
     }
@@ -111,13 +103,13 @@ public final class ScanCommand extends DataCommand.OfTable {
             : "(there may be more items: increase --limit, or use --resume " + next.toHex() + ")");
   }
 
-  private static Bytes token(String text) {
+  static Bytes token(String text) {
     try {
       return Bytes.wrap(HexFormat.of().parseHex(text));
     } catch (IllegalArgumentException _) {
       throw CommandException.usage(
           "--resume is not a valid token: " + text,
-          "Use the token printed at the end of the previous scan.");
+          "Use the token printed at the end of the previous scan or query.");
     }
   }
 
@@ -125,65 +117,27 @@ public final class ScanCommand extends DataCommand.OfTable {
     String text =
         client
             .ask(
-                new Call.Explain(tableName, range(), connection.timeoutNanos()),
+                new Call.Explain(tableName, keys.range(), connection.timeoutNanos()),
                 Reply.Explained.class)
             .text();
     output.say(text, Map.of("explanation", text));
     return ExitCode.DONE;
   }
 
-  private ScanRange range() {
-    boolean between = from != null || to != null;
-    int asked = (prefix == null ? 0 : 1) + (between ? 1 : 0) + (key == null ? 0 : 1);
-    if (asked > 1) {
-      throw CommandException.usage(
-          "more than one range was specified",
-          "Use only one of --prefix, --from with --to, or --key.");
-    }
-    requireKey("--prefix", prefix);
-    requireKey("--from", from);
-    requireKey("--to", to);
-    requireKey("--key", key);
-    if (from != null && to != null && Bytes.utf8(from).compareTo(Bytes.utf8(to)) >= 0) {
-      throw CommandException.usage(
-          "--from " + from + " is not before --to " + to, "--from must sort before --to.");
-    }
-    if (prefix != null) {
-      return new ScanRange.Prefix(Bytes.utf8(prefix));
-    }
-    if (key != null) {
-      return new ScanRange.Within(Bytes.utf8(key), Bytes.EMPTY);
-    }
-    if (between) {
-      return new ScanRange.Between(
-          from == null ? Bytes.EMPTY : Bytes.utf8(from), to == null ? null : Bytes.utf8(to));
-    }
-    return new ScanRange.All();
-  }
-
-  private static void requireKey(String option, @Nullable String text) {
-    int size = text == null ? 0 : Bytes.utf8(text).length();
-    if (size > Limits.KEY_SIZE_MAX) {
-      throw CommandException.usage(
-          Text.format(
-              "%s has %d bytes, but a key can have at most %d", option, size, Limits.KEY_SIZE_MAX),
-          "Specify a shorter key.");
-    }
-  }
-
   @Command(
       name = "count",
       description = {
-        "Count the items of a table.",
+        "Count the items of a table or of a key range.",
         "",
-        "The nodes scan up to eight partitions in parallel and return no values. The time grows"
-            + " with the size of the table. Concurrent writes may or may not be counted."
+        "Without --where, the nodes scan up to eight partitions in parallel and return no values."
+            + " The time grows with the size of the range. Concurrent writes may or may not be counted."
       },
       footer = {
         "",
         "Examples:",
         "  gamut count cities",
         "  gamut count cities --prefix IS-",
+        "  gamut count orders --key ann --where '{\"status\":\"open\"}'",
         "",
         "Exit codes: 0 success; 1 the table was not found; 4 timed out, or partitions were"
             + " skipped."
@@ -193,11 +147,10 @@ public final class ScanCommand extends DataCommand.OfTable {
 
     private long count;
 
-    @Option(
-        names = "--prefix",
-        paramLabel = "KEY",
-        description = "Count only keys with this prefix.")
-    private @Nullable String prefix;
+    @Mixin private KeyRangeOptions keys = new KeyRangeOptions();
+
+    @Option(names = "--where", paramLabel = "JSON", description = SelectionOptions.WHERE)
+    private @Nullable String where;
 
     @Mixin private ReadCommandOptions read = new ReadCommandOptions();
 
@@ -206,12 +159,16 @@ public final class ScanCommand extends DataCommand.OfTable {
 
     @Override
     public ExitCode run(TcpClient client) throws InterruptedException {
-      ScanRange range =
-          prefix == null ? new ScanRange.All() : new ScanRange.Prefix(Bytes.utf8(prefix));
+      ScanRange range = keys.range();
+      Selection selection = SelectionOptions.where(where).counting();
       ReadTerms terms = new ReadTerms(read.level(), false, connection.timeoutNanos());
       ScanPages scan = new ScanPages(client, tableName, range, terms, skipMissing);
       try {
-        scan.readKeys(Tables.find(client, tableName, connection.timeoutNanos()), _ -> add());
+        if (where == null) {
+          scan.readKeys(Tables.find(client, tableName, connection.timeoutNanos()), _ -> add());
+        } else {
+          var _ = scan.read(selection, null, Long.MAX_VALUE, _ -> add());
+        }
       } finally {
         output.endProgress();
       }

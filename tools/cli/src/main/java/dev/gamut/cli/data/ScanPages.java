@@ -16,6 +16,7 @@ import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ScanRange;
+import dev.gamut.client.core.SelectiveRead;
 import dev.gamut.client.core.SliceScan;
 import dev.gamut.client.core.SliceScan.Slice;
 import dev.gamut.client.core.TableBoundCall;
@@ -25,6 +26,7 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableIdentity;
 import dev.gamut.wire.NodeStatus;
+import dev.gamut.wire.Selection;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -63,11 +65,17 @@ public final class ScanPages {
   /// @return where it goes on, if there may be more
   public @Nullable Bytes read(@Nullable Bytes from, long limit, Consumer<Reply.Row> each)
       throws InterruptedException {
+    return read(Selection.ALL, from, limit, each);
+  }
+
+  @Nullable Bytes read(
+      Selection selection, @Nullable Bytes from, long limit, Consumer<Reply.Row> each)
+      throws InterruptedException {
     long left = limit;
     Bytes next = from;
     do {
       PageRequest first = PageRequest.first((int) Math.min(PAGE, left));
-      Reply.Page page = page(next == null ? first : first.after(next));
+      Reply.Page page = page(next == null ? first : first.after(next), selection);
       page.rows().forEach(each);
       left -= page.rows().size();
       next = page.resume();
@@ -179,8 +187,11 @@ public final class ScanPages {
     return reads.leftOut();
   }
 
-  private Reply.Page page(PageRequest request) throws InterruptedException {
-    Reply reply = reads.ask(request, (page, terms) -> new Call.Scan(table, range, page, terms));
+  private Reply.Page page(PageRequest request, Selection selection) throws InterruptedException {
+    Reply reply =
+        reads.ask(
+            request,
+            (page, terms) -> SelectiveRead.of(new Call.Scan(table, range, page, terms), selection));
     if (!(reply instanceof Reply.Page page)) {
       throw Replies.unexpected(reply);
     }
