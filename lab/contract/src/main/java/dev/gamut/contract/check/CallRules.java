@@ -5,6 +5,7 @@ import dev.gamut.contract.driver.ContractStatus;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.history.ContractExchange;
 import dev.gamut.contract.history.ContractTableSettings;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 
@@ -47,9 +48,35 @@ final class CallRules {
           call,
           List.of());
     }
+    if (call.request() instanceof Request.Read read) {
+      checkSelection(call, read);
+    }
     if (call.request() instanceof Request.Read
         || (call.request() instanceof Request.Write && !timeline.isRetry(call))) {
       checkName(call);
+    }
+  }
+
+  private void checkSelection(ContractExchange call, Request.Read read) {
+    List<ContractResult.Item> items = call.result().items();
+    if (read.selection().isFiltered()) {
+      for (ContractResult.Item item : items) {
+        findings.require(
+            item.values().stream().anyMatch(value -> read.selection().matches(value.text())),
+            Guarantee.EVERY_READ_PATH,
+            "a read returned an item that does not match its filter",
+            item.key(),
+            call);
+      }
+    }
+    if (read.selection().isDescending() && read.path() == Request.Path.SCAN) {
+      List<String> keys = items.stream().map(ContractResult.Item::key).toList();
+      findings.require(
+          keys.equals(keys.stream().distinct().sorted(Comparator.reverseOrder()).toList()),
+          Guarantee.EVERY_READ_PATH,
+          "a descending scan repeated a key, or returned one out of order",
+          "",
+          call);
     }
   }
 

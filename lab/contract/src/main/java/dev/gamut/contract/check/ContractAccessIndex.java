@@ -300,11 +300,27 @@ final class ContractAccessIndex {
             read.path() == Request.Path.FEED ? lastChange(call, key) : call.item(key);
         boolean isCovered =
             read.path() == Request.Path.QUERY ? isCoveredByQuery(call, key) : read.covers(key);
-        if (item != null && item.status() == ContractStatus.OK && isCovered) {
+        if (item != null
+            && item.status() == ContractStatus.OK
+            && isCovered
+            && !mayBeFilteredOut(read, item)) {
           add(new ContractAccess(ContractAccess.Kind.READ, call, item));
         }
       }
     }
+  }
+
+  /// Returns whether a key that a read omits may exist with a value that its filter rejects.
+  private boolean mayBeFilteredOut(Request.Read read, ContractResult.Item item) {
+    return read.selection().isFiltered()
+        && item.values().isEmpty()
+        && of(item.key()).stream()
+            .anyMatch(
+                write ->
+                    write.mutation != null
+                        && write.kind != ContractAccess.Kind.DELETE
+                        && write.kind != ContractAccess.Kind.CHECK
+                        && !read.selection().matches(write.mutation.value()));
   }
 
   /// A query finds only documents, and can miss a key that changes meanwhile (trade-off 7).

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// requests or pages, and any wait that it requested.
 ///
 /// @param partitions the most that the table had; a page can end with its partition
-record ContractCallTimeLimit(long roundTripNanos, long partitions) {
+record ContractCallTimeLimit(long roundTripNanos, long partitions, long keys) {
   private static final long MILLI = 1_000_000;
 
   /// The smallest page that a driver requests explicitly.
@@ -29,9 +29,11 @@ record ContractCallTimeLimit(long roundTripNanos, long partitions) {
                 each ->
                     each.result().items().stream().map(ContractResult.Item::key).distinct().count())
             .reduce(1, Math::max);
+    long keys =
+        timeline.table.calls().stream().flatMap(call -> call.keys().stream()).distinct().count();
     return roundTrip.isEmpty()
         ? null
-        : new ContractCallTimeLimit(roundTrip.getAsLong(), partitions);
+        : new ContractCallTimeLimit(roundTrip.getAsLong(), partitions, keys);
   }
 
   boolean isExceededBy(ContractExchange call) {
@@ -67,6 +69,10 @@ record ContractCallTimeLimit(long roundTripNanos, long partitions) {
   }
 
   private long pages(ContractExchange call) {
+    // A filter can examine every key, and return none.
+    if (call.request() instanceof Request.Read read && read.selection().isFiltered()) {
+      return keys / PAGE_ROWS + partitions;
+    }
     long rows =
         call.reads(Request.Path.COUNT) && call.result().isOk()
             ? Long.parseLong(call.result().token())

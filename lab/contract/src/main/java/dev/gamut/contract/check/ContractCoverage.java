@@ -15,6 +15,8 @@ record ContractCoverage(TableSettingsTimeline timeline, ContractFindings finding
     findings.coveredIf(
         read.path() == Request.Path.SCAN && read.argument().contains("-"),
         ContractCoverageCase.RANGE_SCAN);
+    findings.coveredIf(read.selection().isDescending(), ContractCoverageCase.DESCENDING_READ);
+    findings.coveredIf(read.selection().isFiltered(), ContractCoverageCase.FILTERED_READ);
     findings.coveredIf(
         call.basis() != null && call.basis().feedStart() > 0, ContractCoverageCase.FEED_FROM_NOW);
     findings.coveredIf(

@@ -49,7 +49,7 @@ enum ExpectedFeatureSupport {
 
   private static ExpectedFeatureSupport ofRead(Request.Read read, ContractTableSettings table) {
     if (read.path() == Request.Path.SCAN
-        && read.argument().matches("[^/]*-.*")
+        && read.argument().matches(read.selection().isDescending() ? "[^/]*" : "[^/]*-.*")
         && !table.isRangePartitioned()) {
       return UNSUPPORTED;
     }

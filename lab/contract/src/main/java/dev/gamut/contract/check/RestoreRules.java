@@ -36,6 +36,7 @@ final class RestoreRules {
         };
     keys.stream()
         .filter(key -> read.covers(key) && call.item(key).status() == ContractStatus.OK)
+        .filter(key -> !read.selection().isFiltered() || !call.item(key).values().isEmpty())
         .forEach(key -> check(call, key));
   }
 

@@ -67,8 +67,21 @@ public sealed interface Request {
       String argument,
       String level,
       int quorum,
-      @Nullable String session)
+      @Nullable String session,
+      ReadSelection selection)
       implements Request {
+    /// Creates an ascending read without a filter.
+    public Read(
+        String table,
+        Path path,
+        List<String> keys,
+        String argument,
+        String level,
+        int quorum,
+        @Nullable String session) {
+      this(table, path, keys, argument, level, quorum, session, ReadSelection.ALL);
+    }
+
     /// Returns false for a key outside the range of a scan.
     public boolean covers(String key) {
       if (path != Path.SCAN) {

@@ -4,6 +4,7 @@ import dev.gamut.base.Text;
 import dev.gamut.contract.driver.ContractResult;
 import dev.gamut.contract.driver.ContractStatus;
 import dev.gamut.contract.driver.Driver;
+import dev.gamut.contract.driver.ReadSelection;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Request.Action;
 import dev.gamut.contract.driver.Request.Form;
@@ -262,7 +263,12 @@ final class KeyCallGenerator {
         || (path == Path.QUERY && !table.indexes.isEmpty())) {
       String range = path == Path.SCAN ? variants.range(slot.key()) : "";
       String argument = path == Path.QUERY ? draws.pick(table.indexes) : range;
-      callInSession(new Request.Read(name(), path, List.of(), argument, level(), 0, token), null);
+      boolean isOrdered =
+          path == Path.QUERY || range.contains("/") || table.current.isRangePartitioned();
+      ReadSelection selection =
+          path == Path.COUNT ? ReadSelection.ALL : variants.selection(isOrdered);
+      callInSession(
+          new Request.Read(name(), path, List.of(), argument, level(), 0, token, selection), null);
     } else if (path == Path.BATCH) {
       callInSession(
           new Request.Read(

@@ -1,5 +1,6 @@
 package dev.gamut.contract.generator;
 
+import dev.gamut.contract.driver.ReadSelection;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Request.Action;
 import dev.gamut.contract.driver.Request.Guard;
@@ -48,6 +49,15 @@ record RequestVariantGenerator(ScratchTable table, ContractRandomChoices draws) 
     return draws.chance(isWithin || table.current.isRangePartitioned() ? 0.5 : 0.05)
         ? from + "-" + key.substring(0, digit) + (char) (key.charAt(digit) + draws.between(1, 3))
         : from;
+  }
+
+  /// Returns the direction and filter of a scan or query. The filter selects recent documents.
+  ///
+  /// @param isOrdered whether the read has an order that can be reversed
+  ReadSelection selection(boolean isOrdered) {
+    return new ReadSelection(
+        chance(isOrdered ? 0.35 : 0.02),
+        chance(0.25) ? Math.max(1, table.nextNumber() - draws.below(100)) : 0);
   }
 
   /// Few tables have a global index, so they receive additional queries.

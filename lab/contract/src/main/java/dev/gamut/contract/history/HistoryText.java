@@ -66,6 +66,7 @@ public final class HistoryText {
               read.path() != Request.Path.FEED || read.argument().equals(Request.NOW)
                   ? read.argument()
                   : "",
+              read.selection().toString(),
               read.level(),
               read.quorum() == 0 ? "" : "R=" + read.quorum());
       case Request.Write write ->

@@ -93,7 +93,7 @@ final class ContractCallTimeLimitTest {
   }
 
   private void assertLimit(long millis, Supplier<ContractExchange> call) {
-    ContractCallTimeLimit limit = new ContractCallTimeLimit(ROUND_TRIP_NANOS, 1);
+    ContractCallTimeLimit limit = new ContractCallTimeLimit(ROUND_TRIP_NANOS, 1, 0);
     script.duration = millis;
     assertFalse(limit.isExceededBy(call.get()));
     script.duration++;

@@ -2,6 +2,7 @@ package dev.gamut.contract.check;
 
 import dev.gamut.contract.driver.ContractResult;
 import dev.gamut.contract.driver.ContractStatus;
+import dev.gamut.contract.driver.ReadSelection;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Request.Action;
 import dev.gamut.contract.driver.Request.Guard;
@@ -49,6 +50,45 @@ final class VariantRulesTest {
     read(Path.SCAN, "k", script.item("a"));
     script.assertViolatedBy(
         Guarantee.EVERY_READ_PATH, () -> read(Path.SCAN, "k1", script.item("a")));
+  }
+
+  @Test
+  void aFilterOmitsExactlyTheItemsThatDoNotMatch() {
+    String document = "{\"v\":5}";
+    script.put(document);
+    select("", new ReadSelection(false, 6));
+    select("", new ReadSelection(false, 5), script.item(document));
+    script.assertViolatedBy(
+        Guarantee.EVERY_READ_PATH, () -> select("", new ReadSelection(false, 5)));
+  }
+
+  @Test
+  void aFilterReturnsNoOtherItem() {
+    String document = "{\"v\":5}";
+    script.put(document);
+    script.assertViolatedBy(
+        Guarantee.EVERY_READ_PATH,
+        () -> select("", new ReadSelection(false, 6), script.item(document)));
+  }
+
+  @Test
+  void aDescendingScanIsInReverseOrder() {
+    script.key = "k1/4";
+    script.put("a");
+    ContractResult.Item low = script.item("a");
+    script.key = "k1/5";
+    script.put("b");
+    ContractResult.Item high = script.item("b");
+    ReadSelection descending = new ReadSelection(true, 0);
+    select("k1/3-k1/6", descending, high, low);
+    script.assertViolatedBy(
+        Guarantee.EVERY_READ_PATH, () -> select("k1/3-k1/6", descending, low, high));
+  }
+
+  private ContractExchange select(
+      String range, ReadSelection selection, ContractResult.Item... items) {
+    Request read = new Request.Read("t", Path.SCAN, List.of(), range, "", 0, null, selection);
+    return script.add(read, ContractResult.ok(List.of(items), ""), null);
   }
 
   @Test

@@ -8,6 +8,7 @@ import dev.gamut.client.Row;
 import dev.gamut.client.Table;
 import dev.gamut.contract.driver.ContractResult;
 import dev.gamut.contract.driver.Driver;
+import dev.gamut.contract.driver.ReadSelection;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.model.Level;
 import dev.gamut.model.PartitionBy;
@@ -32,7 +33,9 @@ public record IteratingDriver(Driver others, Gamut gamut, Runnable pause) implem
 
   @Override
   public ContractResult call(Request request) {
-    if (!(request instanceof Request.Read read) || read.session() != null) {
+    if (!(request instanceof Request.Read read)
+        || read.session() != null
+        || !read.selection().equals(ReadSelection.ALL)) {
       return others.call(request);
     }
     try {

@@ -13,16 +13,20 @@ import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ScanRange;
+import dev.gamut.client.core.SelectiveRead;
 import dev.gamut.client.core.SessionMarks;
 import dev.gamut.contract.driver.ContractResult;
 import dev.gamut.contract.driver.ContractStatus;
+import dev.gamut.contract.driver.ReadSelection;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.model.ChangePosition;
+import dev.gamut.model.Filter;
 import dev.gamut.model.IndexRange;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.Limits;
 import dev.gamut.model.TableSpec;
+import dev.gamut.wire.Selection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,6 +49,7 @@ record JavaReads(Gamut gamut, Duration deadline) {
     ReadTerms terms = session == null ? plain : plain.in(session);
     String table = read.table();
     List<Key> keys = read.keys().stream().map(ContractKeyConverter::parse).toList();
+    Selection selection = selection(read.selection());
     return switch (read.path()) {
       case GET ->
           ContractReplyConverter.ofKeys(
@@ -55,21 +60,31 @@ record JavaReads(Gamut gamut, Duration deadline) {
       case SCAN ->
           pages(
               page ->
-                  new Call.Scan(table, ContractKeyConverter.range(read.argument()), page, terms));
+                  SelectiveRead.of(
+                      new Call.Scan(
+                          table, ContractKeyConverter.range(read.argument()), page, terms),
+                      selection));
       case COUNT -> count(scan(table, terms));
       case QUERY ->
           pages(
               page ->
-                  new Call.Query(
-                      table,
-                      IndexRange.between(read.argument(), List.of(1), null, null),
-                      page,
-                      terms));
+                  SelectiveRead.of(
+                      new Call.Query(
+                          table,
+                          IndexRange.between(read.argument(), List.of(1), null, null),
+                          page,
+                          terms),
+                      selection));
       case EXPORT -> export(table);
       case SNAPSHOT -> snapshot(table);
       case FEED -> feed(table, read.argument());
       case LOST_VALUES -> new JavaLostValues(gamut, deadline).list(table, read.argument());
     };
+  }
+
+  private static Selection selection(ReadSelection wanted) {
+    Filter filter = wanted.isFiltered() ? Filter.gte("v", wanted.least()) : null;
+    return new Selection(wanted.isDescending(), filter, null, false);
   }
 
   /// The client reads all sites and handoff nodes only in a snapshot.

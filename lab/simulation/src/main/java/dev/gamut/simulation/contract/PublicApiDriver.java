@@ -1,9 +1,13 @@
 package dev.gamut.simulation.contract;
 
+import static java.util.Objects.requireNonNull;
+
+import dev.gamut.base.Bytes;
 import dev.gamut.client.Gamut;
 import dev.gamut.client.GamutException;
 import dev.gamut.client.KeyRange;
 import dev.gamut.client.PerItem;
+import dev.gamut.client.Query;
 import dev.gamut.client.ReadOptions;
 import dev.gamut.client.ReadResult;
 import dev.gamut.client.Row;
@@ -13,12 +17,14 @@ import dev.gamut.client.Table;
 import dev.gamut.client.TransactionTable;
 import dev.gamut.client.WriteOptions;
 import dev.gamut.client.WriteResult;
+import dev.gamut.client.core.ScanRange;
 import dev.gamut.contract.driver.ContractResult;
 import dev.gamut.contract.driver.ContractStatus;
 import dev.gamut.contract.driver.Driver;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Request.Guard;
 import dev.gamut.model.Change;
+import dev.gamut.model.Filter;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.Value;
@@ -99,24 +105,43 @@ public final class PublicApiDriver implements Driver {
     return switch (read.path()) {
       case GET -> single(readItem(read.keys().getFirst(), table.get(keys.getFirst(), options)));
       case BATCH -> batch(read.keys(), table.getAll(keys, options), PublicApiDriver::readItem);
-      case SCAN ->
-          read.argument().contains("-")
-              ? ContractResult.UNSUPPORTED
-              : JavaReads.collect(
-                  rows -> readPages(table.scan(prefix(read.argument())).with(options), rows));
+      case SCAN -> JavaReads.collect(rows -> readPages(scan(read, table).with(options), rows));
       case COUNT -> JavaReads.count(collect(table.scan().with(options).stream())).iterated();
-      case QUERY ->
-          collect(table.query(read.argument()).equalTo(1).with(options).stream()).iterated();
+      case QUERY -> collect(query(read, table).with(options).stream()).iterated();
       default -> ContractResult.UNSUPPORTED;
     };
   }
 
-  private static KeyRange prefix(String text) {
-    if (text.isEmpty()) {
-      return KeyRange.all();
-    }
-    String[] parts = text.split("/", 2);
-    return parts.length == 1 ? KeyRange.prefix(text) : KeyRange.within(parts[0], parts[1]);
+  /// A filtered read also selects every field that a document has.
+  private static Scan<Row> scan(Request.Read read, Table table) {
+    Scan<Row> all = table.scan(range(read.argument()));
+    Scan<Row> ordered = read.selection().isDescending() ? all.descending() : all;
+    return read.selection().isFiltered()
+        ? ordered
+            .where(Filter.gte("v", read.selection().least()))
+            .select(Request.INDEXED_FIELD, "v")
+        : ordered;
+  }
+
+  private static Query<Row> query(Request.Read read, Table table) {
+    Query<Row> all = table.query(read.argument()).equalTo(1);
+    Query<Row> ordered = read.selection().isDescending() ? all.descending() : all;
+    return read.selection().isFiltered()
+        ? ordered
+            .where(Filter.gte("v", read.selection().least()))
+            .select(Request.INDEXED_FIELD, "v")
+        : ordered;
+  }
+
+  private static KeyRange range(String text) {
+    return switch (ContractKeyConverter.range(text)) {
+      case ScanRange.All() -> KeyRange.all();
+      case ScanRange.Prefix(var prefix) -> KeyRange.prefix(prefix);
+      case ScanRange.Between(var from, var to) -> KeyRange.between(from, requireNonNull(to));
+      case ScanRange.Within(var key, var prefix) -> KeyRange.within(key, prefix);
+      case ScanRange.Sorted(var key, var from, var to) ->
+          KeyRange.within(key, Bytes.EMPTY).sortFrom(from).sortTo(requireNonNull(to));
+    };
   }
 
   private static ContractResult collect(Stream<Row> stream) {
