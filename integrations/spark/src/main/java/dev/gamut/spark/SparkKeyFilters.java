@@ -56,7 +56,12 @@ record SparkKeyFilters(List<KeyRange> ranges, List<Filter> pushed) {
         return within(keys, prefix.value(), List.of(onKey, filter));
       }
     }
-    return within(keys, "", List.of(onKey));
+    Bounds sort = Bounds.of("_sort", filters);
+    SparkKeyFilters all =
+        within(keys, "", Stream.concat(Stream.of(onKey), sort.pushed().stream()).toList());
+    return sort.pushed().isEmpty()
+        ? all
+        : new SparkKeyFilters(all.ranges().stream().map(sort::narrow).toList(), all.pushed());
   }
 
   private static SparkKeyFilters within(Object[] keys, String sortPrefix, List<Filter> pushed) {
@@ -69,39 +74,54 @@ record SparkKeyFilters(List<KeyRange> ranges, List<Filter> pushed) {
         pushed);
   }
 
-  /// Spark compares strings by their UTF-8 bytes, as a range-partitioned table does.
   private static SparkKeyFilters ofBounds(List<Filter> filters) {
-    Bytes from = Bytes.EMPTY;
-    Bytes to = null;
-    List<Filter> pushed = new ArrayList<>();
-    for (Filter filter : filters) {
-      String first =
-          switch (filter) {
-            case GreaterThan bound -> keyBound(bound.attribute(), bound.value(), "\0");
-            case GreaterThanOrEqual bound -> keyBound(bound.attribute(), bound.value(), "");
-            default -> null;
-          };
-      String end =
-          switch (filter) {
-            case LessThan bound -> keyBound(bound.attribute(), bound.value(), "");
-            case LessThanOrEqual bound -> keyBound(bound.attribute(), bound.value(), "\0");
-            default -> null;
-          };
-      if (first != null && Bytes.utf8(first).compareTo(from) > 0) {
-        from = Bytes.utf8(first);
-        pushed.add(filter);
-      } else if (end != null && (to == null || Bytes.utf8(end).compareTo(to) < 0)) {
-        to = Bytes.utf8(end);
-        pushed.add(filter);
-      }
-    }
-    return pushed.isEmpty()
+    Bounds key = Bounds.of("_key", filters);
+    Bytes to = key.to();
+    return key.pushed().isEmpty()
         ? NONE
         : new SparkKeyFilters(
-            List.of(to == null ? KeyRange.from(from) : KeyRange.between(from, to)), pushed);
+            List.of(to == null ? KeyRange.from(key.from()) : KeyRange.between(key.from(), to)),
+            key.pushed());
   }
 
-  private static @Nullable String keyBound(String column, Object value, String suffix) {
-    return column.equals("_key") && value instanceof String text ? text + suffix : null;
+  /// The range to which some filters restrict a column. Spark compares strings by their UTF-8
+  /// bytes, as a table does.
+  private record Bounds(Bytes from, @Nullable Bytes to, List<Filter> pushed) {
+    static Bounds of(String column, List<Filter> filters) {
+      Bytes from = Bytes.EMPTY;
+      Bytes to = null;
+      List<Filter> pushed = new ArrayList<>();
+      for (Filter filter : filters) {
+        String first =
+            switch (filter) {
+              case GreaterThan bound -> bound(column, bound.attribute(), bound.value(), "\0");
+              case GreaterThanOrEqual bound -> bound(column, bound.attribute(), bound.value(), "");
+              default -> null;
+            };
+        String end =
+            switch (filter) {
+              case LessThan bound -> bound(column, bound.attribute(), bound.value(), "");
+              case LessThanOrEqual bound -> bound(column, bound.attribute(), bound.value(), "\0");
+              default -> null;
+            };
+        if (first != null && Bytes.utf8(first).compareTo(from) > 0) {
+          from = Bytes.utf8(first);
+          pushed.add(filter);
+        } else if (end != null && (to == null || Bytes.utf8(end).compareTo(to) < 0)) {
+          to = Bytes.utf8(end);
+          pushed.add(filter);
+        }
+      }
+      return new Bounds(from, to, pushed);
+    }
+
+    KeyRange narrow(KeyRange within) {
+      return to == null ? within.sortFrom(from) : within.sortFrom(from).sortTo(to);
+    }
+
+    private static @Nullable String bound(
+        String column, String attribute, Object value, String suffix) {
+      return attribute.equals(column) && value instanceof String text ? text + suffix : null;
+    }
   }
 }
