@@ -157,6 +157,23 @@ final class ExamplesTest {
     assertEquals(1, deleted);
   }
 
+  @Test
+  void theNewestOpenOrdersAreSelected(Table orders) {
+    for (String day : List.of("2025-12-20", "2026-01-05", "2026-02-11")) {
+      orders.put(Key.of("ann", day), Value.document("{\"status\":\"open\",\"total\":7}"));
+    }
+
+    Filter open = Filter.eq("status", "open");
+    Scan<Row> newest = orders.scan(KeyRange.within("ann").sortFrom("2026")).descending();
+    List<Row> totals = newest.where(open).select("total").limit(20).stream().toList();
+    long count = orders.scan().where(open).count();
+
+    assertEquals(
+        List.of("2026-02-11", "2026-01-05"), totals.stream().map(Row::sortKeyText).toList());
+    assertEquals("{\"total\":7}", totals.getFirst().text());
+    assertEquals(3, count);
+  }
+
   /// Only compiled: [CartsTest] does the same.
   static void aWholeDatabaseInside() {
     try (EmbeddedCluster cluster = Gamut.embedded()) {
