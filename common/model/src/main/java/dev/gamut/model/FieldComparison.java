@@ -5,6 +5,7 @@ import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.MalformedException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
@@ -53,6 +54,9 @@ final class FieldComparison {
 
   private final boolean hasNull;
 
+  /// The quoted string that an equality requires, as [#characters]; null for other comparisons.
+  private final @Nullable String requiredText;
+
   /// @throws IllegalArgumentException if the operator does not accept the operands
   FieldComparison(FieldPath field, Operator operator, List<Bytes> operands) {
     this.field = Invariant.requireGiven(field, "field");
@@ -64,6 +68,26 @@ final class FieldComparison {
     this.keys =
         operands.stream().filter(each -> each.get(0) != 'n').map(each -> sortKey(each)).toList();
     this.hasNull = keys.size() < operands.size();
+    Bytes key = operator == Operator.EQ && !hasNull ? keys.getFirst() : null;
+    this.requiredText =
+        key != null && key.get(0) == TEXT
+            ? '"' + characters(key.slice(1, key.length())) + '"'
+            : null;
+  }
+
+  /// Returns one character for each byte, because strings are searched with vector instructions.
+  private static String characters(Bytes text) {
+    return new String(text.array(), text.offset(), text.length(), StandardCharsets.ISO_8859_1);
+  }
+
+  /// Returns true if a document, valid or not, cannot satisfy this comparison because it contains
+  /// neither the required string nor an escape. This is much faster than parsing it.
+  boolean excludes(Bytes document) {
+    if (requiredText == null) {
+      return false;
+    }
+    String text = characters(document);
+    return !text.contains(requiredText) && text.indexOf('\\') < 0;
   }
 
   private void requireOperand(Bytes json) {

@@ -64,7 +64,7 @@ final class FieldLocator {
     List<Bytes> found = List.of();
     json.enter();
     while (json.next() != '}') {
-      if (json.readText().equals(name)) {
+      if (json.readTextEquals(name)) {
         found = find(depth + 1);
       } else {
         json.skip();

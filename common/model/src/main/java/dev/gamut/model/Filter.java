@@ -175,8 +175,15 @@ public final class Filter {
 
   /// Returns whether a value is a JSON document that satisfies every comparison.
   public boolean matches(Value value) {
-    if (Invariant.requireGiven(value, "value").kind() != Value.Kind.DOCUMENT
-        || !JsonSyntax.isReadable(value.bytes())) {
+    if (Invariant.requireGiven(value, "value").kind() != Value.Kind.DOCUMENT) {
+      return false;
+    }
+    for (FieldComparison comparison : comparisons) {
+      if (comparison.excludes(value.bytes())) {
+        return false;
+      }
+    }
+    if (!JsonSyntax.isReadable(value.bytes())) {
       return false;
     }
     for (FieldComparison comparison : comparisons) {

@@ -75,6 +75,22 @@ final class JsonEquivalence {
     return form.slice(1, form.length() - 1);
   }
 
+  /// Consumes the string that is next, and returns whether it equals `expected` without its
+  /// escapes.
+  boolean readTextEquals(Bytes expected) {
+    next();
+    int close = at + 1;
+    while (text[close] != '"' && text[close] != '\\') {
+      close++;
+    }
+    if (text[close] == '\\') {
+      return readText().equals(expected);
+    }
+    Bytes found = Bytes.wrap(text, at + 1, close - at - 1);
+    at = close + 1;
+    return found.equals(expected);
+  }
+
   /// Reads the number that is next.
   Bytes readNumber() {
     ByteWriter out = new ByteWriter(24);

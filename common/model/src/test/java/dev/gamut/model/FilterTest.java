@@ -90,6 +90,15 @@ final class FilterTest {
   }
 
   @Test
+  void stringsAndNamesAreEqualHoweverTheyAreEscaped() {
+    for (Filter filter : List.of(Filter.eq("a", "é"), Filter.parse("{\"a\":\"\\u00e9\"}"))) {
+      assertTrue(filter.matches(Value.document("{\"a\":\"é\"}")));
+      assertTrue(filter.matches(Value.document("{\"\\u0061\":\"\\u00E9\"}")));
+      assertFalse(filter.matches(Value.document("{\"a\":\"e\",\"b\":\"é\"}")));
+    }
+  }
+
+  @Test
   void stringsAreComparedBeyondTheLengthThatAnIndexStores() {
     String prefix = "x".repeat(2 * Limits.INDEX_TEXT_SIZE_MAX);
     Value document = Value.document("{\"a\":\"" + prefix + "1\"}");
