@@ -37,10 +37,15 @@ function pathOf(table, { key, sort, isBytes }, ttl) {
 }
 
 /** @returns a page of items, and the token of the next one */
-export async function page(table, { prefix, index, equal, token, limit = 100 }, signal) {
+export async function page(table, { prefix, within, sortFrom, sortTo, index, equal, where, descending, token, limit = 100 }, signal) {
   const query = new URLSearchParams({ limit });
   if (prefix) query.set("prefix", prefix);
+  if (within) query.set("within", within);
+  if (sortFrom) query.set("sort-from", sortFrom);
+  if (sortTo) query.set("sort-to", sortTo);
   if (index) query.set("equal", equal);
+  if (where) query.set("where", where);
+  if (descending) query.set("descending", "true");
   if (token) query.set("token", token);
   const path = `/v1/tables/${encodeURIComponent(table)}/${index ? `indexes/${encodeURIComponent(index)}/` : ""}items?${query}`;
   return parse(await (await send(path, { signal })).text());

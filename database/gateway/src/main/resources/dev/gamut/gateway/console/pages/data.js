@@ -15,6 +15,7 @@ const LITERAL = /^(-?\d+(\.\d+)?([eE][+-]?\d+)?|true|false)$/;
 export function Data({ table, chosen }) {
   const [typed, setTyped] = useState("");
   const [by, setBy] = useState("");
+  const [options, setOptions] = useState({ where: "", sortFrom: "", sortTo: "", descending: false });
   const [search, setSearch] = useState({});
   const [found, setFound] = useState({ items: [], token: null, isDone: false });
   const [error, setError] = useState(null);
@@ -46,8 +47,11 @@ export function Data({ table, chosen }) {
   const find = (event) => {
     event.preventDefault();
     const text = typed.trim();
-    if (by) setSearch({ index: by, equal: text });
-    else if (text === "" || text.endsWith("*")) setSearch({ prefix: text.replace(/\*$/, "") });
+    const { sortFrom, sortTo, descending } = options;
+    const where = options.where.trim();
+    if (by) setSearch({ index: by, equal: text, where, descending });
+    else if (text === "" || text.endsWith("*")) setSearch({ prefix: text.replace(/\*$/, ""), sortFrom, sortTo, where, descending });
+    else if (sortFrom || sortTo || where || descending) setSearch({ within: text, sortFrom, sortTo, where, descending });
     else location.hash = linkTo(table.name, { key: text });
   };
   return html`<section><h2>Data</h2><p>${by ? 'Enter a value of the indexed field. 42 finds the number, or the string if no item has the number; "42" finds only the string.' : "Enter a key, or a prefix followed by *."}</p>
@@ -56,12 +60,24 @@ export function Data({ table, chosen }) {
         <option value="">key</option>${indexes.map((index) => html`<option key=${index.name} value=${index.name}>index ${index.name}</option>`)}</select>`}
       <label class="vh" for="find">${by ? "Value" : "Key"}</label>
       <input id="find" value=${typed} onInput=${(event) => setTyped(event.target.value)} placeholder=${by ? "indexed value" : "key or prefix*"} spellcheck="false" autocapitalize="off" />
-      <button class="main">Find</button></form>
+      <button class="main">Find</button>
+      <${Options} options=${options} hasSortKeys=${!by} onChange=${(changed) => setOptions((before) => ({ ...before, ...changed }))} /></form>
     <${Failure} error=${error} />
     ${found.items.length > 0
       ? html`<${Rows} table=${table} items=${found.items} chosen=${chosen} />`
-      : found.isDone && !found.token && html`<p class="soft">${search.prefix || search.index ? "No matching items." : "This table is empty."}</p>`}
+      : found.isDone && !found.token && html`<p class="soft">${search.prefix || search.index || search.within || search.where ? "No matching items." : "This table is empty."}</p>`}
     ${found.token && html`<p><button type="button" onClick=${() => load(search, found)}>Load more</button> <span class="soft">${plural(found.items.length, "item")} loaded</span></p>`}</section>`;
+}
+
+/** With any of these options, a key lists the items of that partition key. */
+function Options({ options, hasSortKeys, onChange }) {
+  const text = (name, label, placeholder) => html`<input name=${name} aria-label=${label} placeholder=${placeholder} value=${options[name]}
+    onInput=${(event) => onChange({ [name]: event.target.value })} spellcheck="false" autocapitalize="off" />`;
+  return html`<details style="flex-basis:100%"><summary>Filter and order</summary><div class="field">
+    ${text("where", "Filter in JSON", 'filter, such as {"status":"open"}')}
+    ${hasSortKeys && text("sortFrom", "First sort key", "first sort key")}
+    ${hasSortKeys && text("sortTo", "End of the sort keys, exclusive", "before sort key")}
+    <label><input type="checkbox" checked=${options.descending} onChange=${(event) => onChange({ descending: event.target.checked })} /> Descending</label></div></details>`;
 }
 
 function useIndexes(table) {
