@@ -50,15 +50,29 @@ ITERATORS = {
 READS = {
     "Client.create_table": lambda db: db.create_table("letters", exist_ok=True),
     "Client.lock": lambda db: enter(db.lock(uuid4().hex, lease=600, wait=5)),
+    "Client.read_all": lambda db: db.read_all([("letters", "a")]),
+    "Client.tables": lambda db: db.tables(),
+    "Consumer.restart": lambda db: db.consumer("c").restart("letters", "start"),
+    "Consumer.run": lambda db: db.consumer("c").run("letters", print),
+    "Table.count": lambda db: db.table("letters").count(),
+    "Table.create_index": lambda db: db.table("letters").create_index("by-n", "n", exist_ok=True),
+    "Table.indexes": lambda db: db.table("letters").indexes(),
+    "Table.query_count": lambda db: db.table("letters").query_count("by-n", equal=1),
+    "Table.query_page": lambda db: db.table("letters").query_page("by-n", equal=1),
     "Table.get": lambda db: db.table("letters").get("a"),
     "Table.get_many": lambda db: db.table("letters").get_many(["a"]),
     "Table.scan_page": lambda db: db.table("letters").scan_page(),
     "Table.read_changes": lambda db: db.table("letters").read_changes("start", wait=60),
     "Transaction.get": lambda db: db.transaction(lambda tx: tx.get("letters", "a")),
+    "Transaction.get_many": lambda db: db.transaction(lambda tx: tx.get_many("letters", ["a"])),
     **{name: lambda db, start=start: advance(start(db)) for name, start in ITERATORS.items()},
 }
 WRITES = {
     "Client.transaction": commit,
+    "Client.alter_table": lambda db: db.alter_table("scratch", ttl="never"),
+    "Client.drop_table": lambda db: db.drop_table("absent", missing_ok=True),
+    "Table.drop_index": lambda db: db.table("scratch").drop_index("absent", missing_ok=True),
+    "Table.delete_range": lambda db: db.table("scratch").delete_range(within="absent"),
     "Table.put": lambda db: db.table("scratch").put("k", 1),
     "Table.put_many": lambda db: db.table("scratch").put_many({"k": 1}),
     "Table.delete": lambda db: db.table("scratch").delete("k"),
@@ -68,12 +82,13 @@ WRITES = {
 CALLS = READS | WRITES
 STEPS = {
     "Transaction.get": lambda tx: tx.get("letters", "a"),
+    "Transaction.get_many": lambda tx: tx.get_many("letters", ["a"]),
     "Transaction.put": lambda tx: tx.put("scratch", "k", 1),
     "Transaction.delete": lambda tx: tx.delete("scratch", "k"),
     "Transaction.change": lambda tx: tx.change("scratch", "d", Change().set("n", 1)),
 }
 # The tests of locks interrupt Client.close. The others neither block nor change anything.
-OTHERS = {"Client.close", "Client.table", "Client.session"}
+OTHERS = {"Client.close", "Client.consumer", "Client.table", "Client.session"}
 
 
 class Relay(socketserver.ThreadingTCPServer):

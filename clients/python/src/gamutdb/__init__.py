@@ -1,12 +1,21 @@
 """The Python client for the Gamut database. Start with `connect` or `connect_async`."""
 
-from ._async import AsyncClient, AsyncLock, AsyncTable, AsyncTransaction, connect_async
+from ._async import (
+    AsyncClient,
+    AsyncConsumer,
+    AsyncLock,
+    AsyncTable,
+    AsyncTransaction,
+    connect_async,
+)
+from ._catalog import Index, TableInfo
 from ._config import ConnectOptions
 from ._errors import (
     ChangesGoneError,
     ConditionError,
     FencedError,
     GamutError,
+    IncompleteRangeDeleteError,
     LockHeldError,
     LockLostError,
     RejectedError,
@@ -14,11 +23,13 @@ from ._errors import (
     UnavailableError,
     UnknownOutcomeError,
 )
-from ._sync import Client, Lock, Table, Transaction, connect
-from ._values import Change, Changed, ChangeEvent, ChangePage, Item, Key, Page, Sibling
+from ._keys import Key, decode_key
+from ._sync import Client, Consumer, Lock, Table, Transaction, connect
+from ._values import Change, Changed, ChangeEvent, ChangePage, Item, Page, Sibling
 
 __all__ = [
     "AsyncClient",
+    "AsyncConsumer",
     "AsyncLock",
     "AsyncTable",
     "AsyncTransaction",
@@ -30,8 +41,11 @@ __all__ = [
     "Client",
     "ConditionError",
     "ConnectOptions",
+    "Consumer",
     "FencedError",
     "GamutError",
+    "IncompleteRangeDeleteError",
+    "Index",
     "Item",
     "Key",
     "Lock",
@@ -42,9 +56,11 @@ __all__ = [
     "Sibling",
     "SiblingsError",
     "Table",
+    "TableInfo",
     "Transaction",
     "UnavailableError",
     "UnknownOutcomeError",
     "connect",
     "connect_async",
+    "decode_key",
 ]

@@ -1,38 +1,61 @@
 """The asyncio API. It mirrors the blocking API."""
 
 import asyncio
-from collections.abc import AsyncIterator, Awaitable, Callable, Coroutine, Iterable, Mapping
+import inspect
+from collections.abc import (
+    AsyncIterator,
+    Awaitable,
+    Callable,
+    Coroutine,
+    Iterable,
+    Mapping,
+    Sequence,
+)
 from contextlib import AbstractAsyncContextManager, closing, nullcontext, suppress
+from functools import partial
 from math import inf
-from typing import Any, Self, TypeVar, Unpack
+from time import monotonic
+from typing import Any, Generic, Literal, Self, TypeVar, Unpack, overload
 
+from . import _catalog
+from ._catalog import Index, TableInfo
 from ._client import BaseClient
 from ._config import Config, ConnectOptions
+from ._consumers import LOCK_WAIT_SECONDS, TICK_SECONDS, BaseConsumer, Delivery, Run
 from ._errors import GamutError
 from ._http import AsyncPool
 from ._iterators import AsyncioIterator
+from ._keys import Key
 from ._locks import Lease, Leases, Schedule
+from ._models import check_model
 from ._responses import Response
 from ._retry import Cluster, Session
-from ._steps import Attempt, NoResponse, Operation, Race
-from ._tables import TableOperations, create_table
-from ._transactions import NamedTable, Retries, TransactionBuffer
+from ._steps import Attempt, NoResponse, Operation, Race, Step
+from ._tables import NamedTable, Stop, TableOperations, read_all
+from ._transactions import Retries, TransactionBuffer
 from ._values import (
     BatchOptions,
     Change,
     Changed,
     ChangeEvent,
     ChangePage,
+    CountOptions,
     Item,
-    Key,
     Number,
     Page,
+    QueryCountOptions,
     QueryOptions,
+    RangeOptions,
+    Returning,
     ScanOptions,
+    Ttl,
+    V,
     WriteOptions,
 )
 
 T = TypeVar("T")
+
+_HANDLER_GRACE_SECONDS = 5
 
 # An event loop has only weak references to its tasks.
 _cleanups: set[asyncio.Task[None]] = set()
@@ -85,19 +108,55 @@ class AsyncClient(BaseClient):
         self._lock = asyncio.Lock()
         self._loop: asyncio.AbstractEventLoop | None = None
 
-    def table(self, name: str) -> "AsyncTable":
-        """Returns a handle for a table, without checking that it exists."""
-        return AsyncTable(self, name)
+    @overload
+    def table(self, name: str) -> "AsyncTable": ...
+    @overload
+    def table(self, name: str, *, model: type[T]) -> "AsyncTable[T]": ...
+    def table(self, name: str, *, model: type | None = None) -> "AsyncTable":
+        """Returns a handle for a table, without checking that it exists.
+
+        With `model`, a dataclass or Pydantic model, the handle returns values of that type.
+        """
+        return AsyncTable(self, name, model)
 
     async def create_table(
         self, name: str, *, exist_ok: bool = False, **options: Any
     ) -> "AsyncTable":
         """Creates a table with options of `gamut table create`, such as `strategy="leaderless"`.
 
-        With `exist_ok`, an existing table is returned unchanged, whatever its options are.
+        With `exist_ok`, an existing table is returned unchanged, and a warning is logged if it
+        differs from the given options.
         """
-        await self._run(create_table(self._cluster, name, exist_ok, options))
+        await self._run(_catalog.create_table(self._cluster, name, exist_ok, options))
         return self.table(name)
+
+    async def tables(self) -> list[TableInfo]:
+        """Returns the definitions of all tables."""
+        return await self._run(_catalog.tables(self._cluster))
+
+    async def alter_table(self, name: str, **options: Any) -> None:
+        """Changes options that need no online migration, such as `changes="7d"` or `ttl`."""
+        await self._run(_catalog.alter_table(self._cluster, name, options))
+
+    async def drop_table(self, name: str, *, missing_ok: bool = False) -> None:
+        """Drops a table with its items and indexes."""
+        await self._run(_catalog.drop_table(self._cluster, name, missing_ok))
+
+    async def read_all(self, items: Iterable[tuple[NamedTable | str, Key]]) -> list[Item | None]:
+        """Reads 1 to 500 items, given as `(table, key)`, as one consistent snapshot.
+
+        Unlike a transaction, it does not fail under contention. The tables must support
+        transactions.
+        """
+        return await self._run(read_all(self._cluster, self._session, items))
+
+    def consumer(self, name: str, *, start: str = "start", lease: float = 10) -> "AsyncConsumer":
+        """Returns a member of the consumer group with this name.
+
+        Without a saved position, it starts at `start`: `"start"`, `"now"` or a position. Other
+        members take over its partitions if it is unresponsive for `lease` seconds.
+        """
+        return AsyncConsumer(self, name, start, lease)
 
     def session(self, token: str | None = None) -> "AsyncClient":
         """Returns a view of this client whose calls read their own writes on any node."""
@@ -183,38 +242,82 @@ class AsyncClient(BaseClient):
                 except StopIteration as end:
                     value: T = end.value
                     return value
-                if isinstance(step, Attempt):
-                    result = await self._pool.send(step)
-                elif isinstance(step, Race):
-                    result = await self._pool.race(step)
-                else:
-                    await asyncio.sleep(step)
+                result = await self._perform(step)
+
+    async def _perform(self, step: Step) -> Response | NoResponse | None:
+        if isinstance(step, Attempt):
+            return await self._pool.send(step)
+        if isinstance(step, Race):
+            return await self._pool.race(step)
+        await asyncio.sleep(step)
+        return None
 
 
-class AsyncTable:
+class AsyncTable(Generic[V]):
     """A table. A write returns if it was applied, and otherwise raises `RejectedError` or
     `UnknownOutcomeError`."""
 
-    def __init__(self, client: AsyncClient, name: str):
+    def __init__(self, client: AsyncClient, name: str, model: type | None = None):
+        if model is not None:
+            check_model(model)
         self.name = name
         self._client = client
-        self._operations = TableOperations(client._cluster, name, client._session)
+        self._model = model
+        self._operations = TableOperations(client._cluster, name, client._session, model)
 
-    async def get(self, key: Key, *, level: str | None = None) -> Item | None:
+    async def get(self, key: Key, *, level: str | None = None) -> Item[V] | None:
         """Returns an item, or None if it does not exist."""
         return await self._client._run(self._operations.get(key, level))
 
-    async def put(self, key: Key, value: Any, **options: Unpack[WriteOptions]) -> str:
-        """Stores `bytes` unchanged and any other value as JSON. Returns the new version."""
-        return await self._client._run(self._operations.put(key, value, options))
+    @overload
+    async def put(
+        self, key: Key, value: V, *, returning: None = None, **options: Unpack[WriteOptions]
+    ) -> str: ...
+    @overload
+    async def put(
+        self, key: Key, value: V, *, returning: Returning, **options: Unpack[WriteOptions]
+    ) -> Changed[V]: ...
+    async def put(
+        self,
+        key: Key,
+        value: V,
+        *,
+        returning: Returning | None = None,
+        **options: Unpack[WriteOptions],
+    ) -> str | Changed[V]:
+        """Stores `bytes` unchanged and any other value as JSON. Returns the new version.
 
-    async def delete(self, key: Key, **options: Unpack[WriteOptions]) -> str:
-        """Deletes an item if it exists. Returns the version of the deletion."""
-        return await self._client._run(self._operations.delete(key, options))
+        With `returning`, the result also has the `"old"` or `"new"` item.
+        """
+        return await self._client._run(self._operations.put(key, value, options, returning))
 
-    async def change(self, key: Key, change: Change, **options: Unpack[WriteOptions]) -> Changed:
-        """Updates fields of a document atomically."""
-        return await self._client._run(self._operations.change(key, change, options))
+    @overload
+    async def delete(
+        self, key: Key, *, returning: None = None, **options: Unpack[WriteOptions]
+    ) -> str: ...
+    @overload
+    async def delete(
+        self, key: Key, *, returning: Returning, **options: Unpack[WriteOptions]
+    ) -> Changed[V]: ...
+    async def delete(
+        self, key: Key, *, returning: Returning | None = None, **options: Unpack[WriteOptions]
+    ) -> str | Changed[V]:
+        """Deletes an item if it exists. Returns the version of the deletion.
+
+        With `returning`, the result also has the `"old"` or `"new"` item.
+        """
+        return await self._client._run(self._operations.delete(key, options, returning))
+
+    async def change(
+        self,
+        key: Key,
+        change: Change,
+        *,
+        returning: Returning | None = None,
+        **options: Unpack[WriteOptions],
+    ) -> Changed[V]:
+        """Updates fields of a document atomically. `returning` adds the old or new item."""
+        return await self._client._run(self._operations.change(key, change, options, returning))
 
     async def increment(
         self,
@@ -223,52 +326,115 @@ class AsyncTable:
         *,
         at_least: Number = -inf,
         at_most: Number = inf,
+        ttl: Ttl | None = None,
     ) -> Number | None:
         """Adds to a number or counter. Returns the result if the table's strategy knows it."""
-        return await self._client._run(self._operations.increment(key, amount, at_least, at_most))
+        operation = self._operations.increment(key, amount, at_least, at_most, ttl)
+        return await self._client._run(operation)
 
     async def get_many(
         self, keys: Iterable[Key], *, level: str | None = None
-    ) -> list[Item | None | GamutError]:
-        """Reads a batch. Each key has its own result, which can be an error."""
+    ) -> list[Item[V] | None | GamutError]:
+        """Reads a batch of any size. Each key has its own result, which can be an error."""
         return await self._client._run(self._operations.get_many(keys, level))
 
     async def put_many(
-        self, items: Mapping[Any, Any], **options: Unpack[BatchOptions]
+        self, items: Mapping[Any, V], **options: Unpack[BatchOptions]
     ) -> list[str | GamutError]:
-        """Writes a batch, not atomically. Check each result: it is a version or an error."""
+        """Writes a batch of any size, not atomically. Each result is a version or an error."""
         return await self._client._run(self._operations.put_many(items, options))
 
-    def scan(self, **options: Unpack[ScanOptions]) -> AsyncIterator[Item]:
-        """Iterates over all matching items, fetching them page by page."""
-        return AsyncioIterator(self._operations.scan(options), self._client._run)
+    def scan(
+        self, *, limit: int | None = None, **options: Unpack[ScanOptions]
+    ) -> AsyncIterator[Item[V]]:
+        """Iterates over the matching items, or the first `limit`, fetching them page by page."""
+        return AsyncioIterator(self._operations.scan(limit, options), self._client._run)
 
     async def scan_page(
         self, *, limit: int = 100, token: str | None = None, **options: Unpack[ScanOptions]
-    ) -> Page:
+    ) -> Page[V]:
         """Returns one page of a scan. Pass its `token` to read the next page."""
         return await self._client._run(self._operations.scan_page(limit, token, options))
 
-    def query(self, index: str, **options: Unpack[QueryOptions]) -> AsyncIterator[Item]:
+    async def count(self, **options: Unpack[CountOptions]) -> int:
+        """Counts the items of a scan on the nodes. The count is not a snapshot."""
+        return await self._client._run(self._operations.count(options))
+
+    async def delete_range(
+        self, *, all: bool = False, token: str | None = None, **options: Unpack[RangeOptions]
+    ) -> int:
+        """Deletes the items of a scan, not atomically, and returns their number.
+
+        The whole table requires `all=True`. After an `IncompleteRangeDeleteError`, pass its `token`
+        to resume.
+        """
+        return await self._client._run(self._operations.delete_range(all, token, options))
+
+    def query(
+        self, index: str, *, limit: int | None = None, **options: Unpack[QueryOptions]
+    ) -> AsyncIterator[Item[V]]:
         """Iterates over the items that an index finds. Use a tuple for several fields."""
-        return AsyncioIterator(self._operations.query(index, options), self._client._run)
+        return AsyncioIterator(self._operations.query(index, limit, options), self._client._run)
+
+    async def query_page(
+        self,
+        index: str,
+        *,
+        limit: int = 100,
+        token: str | None = None,
+        **options: Unpack[QueryOptions],
+    ) -> Page[V]:
+        """Returns one page of a query. Pass its `token` to read the next page."""
+        return await self._client._run(self._operations.query_page(index, limit, token, options))
+
+    async def query_count(self, index: str, **options: Unpack[QueryCountOptions]) -> int:
+        """Counts the items of a query on the nodes. The count is not a snapshot."""
+        return await self._client._run(self._operations.query_count(index, options))
+
+    async def create_index(
+        self,
+        name: str,
+        fields: str | Sequence[str],
+        *,
+        scope: Literal["local", "global"] = "local",
+        exist_ok: bool = False,
+    ) -> None:
+        """Creates an index of one or more dotted paths.
+
+        `exist_ok` accepts an existing index only if it has the same fields and scope.
+        """
+        cluster = self._client._cluster
+        operation = _catalog.create_index(cluster, self.name, name, fields, scope, exist_ok)
+        await self._client._run(operation)
+
+    async def indexes(self) -> list[Index]:
+        """Returns the definitions of the table's indexes."""
+        return await self._client._run(_catalog.indexes(self._client._cluster, self.name))
+
+    async def drop_index(self, name: str, *, missing_ok: bool = False) -> None:
+        """Drops an index."""
+        operation = _catalog.drop_index(self._client._cluster, self.name, name, missing_ok)
+        await self._client._run(operation)
 
     async def read_changes(
         self, start: str, *, wait: float = 0, partition: int | None = None
-    ) -> ChangePage:
+    ) -> ChangePage[V]:
         """Returns the changes after `"start"`, `"now"` or a position, waiting up to `wait`."""
         operation = self._operations.read_changes(start, wait, partition)
         return await self._client._run_concurrently(operation)
 
-    def changes(self, start: str, *, partition: int | None = None) -> AsyncIterator[ChangeEvent]:
+    def changes(
+        self, start: str, *, partition: int | None = None, stop: Stop | None = None
+    ) -> AsyncIterator[ChangeEvent[V]]:
         """Follows the change feed indefinitely. Once it has a position, it waits through outages.
 
-        `"now"` is the time at which the iteration begins.
+        `"now"` is the time at which the iteration begins. After the event `stop` is set, the
+        iteration ends with the changes that it has already requested.
 
         After a cancellation, iterating again resumes the feed. It raises `ChangesGoneError` if the
         changes are no longer retained.
         """
-        cursor = self._operations.changes(start, partition)
+        cursor = self._operations.changes(start, partition, stop)
         return AsyncioIterator(cursor, self._client._run_concurrently)
 
 
@@ -279,9 +445,21 @@ class AsyncTransaction(TransactionBuffer):
         super().__init__(client._cluster, client._session)
         self._client = client
 
+    @overload
+    async def get(self, table: AsyncTable[T], key: Key) -> Item[T] | None: ...
+    @overload
+    async def get(self, table: NamedTable | str, key: Key) -> Item | None: ...
     async def get(self, table: NamedTable | str, key: Key) -> Item | None:
-        """Reads an item. The transaction commits only if the item is still unchanged."""
+        """Reads an item, including own writes. The transaction commits only if it is unchanged."""
         return await self._client._run(self._get(table, key))
+
+    @overload
+    async def get_many(self, table: AsyncTable[T], keys: Iterable[Key]) -> list[Item[T] | None]: ...
+    @overload
+    async def get_many(self, table: NamedTable | str, keys: Iterable[Key]) -> list[Item | None]: ...
+    async def get_many(self, table: NamedTable | str, keys: Iterable[Key]) -> list[Item | None]:
+        """Reads several items as `get` does, in one batch."""
+        return await self._client._run(self._get_many(table, keys))
 
     async def _execute(self, body: Callable[["AsyncTransaction"], Awaitable[T]]) -> T:
         try:
@@ -343,3 +521,97 @@ class AsyncLock(Lease):
         self._keeper.cancel()
         await self._withdraw()
         self._report_loss(was_held, error)
+
+
+class AsyncConsumer(BaseConsumer):
+    """A member of a consumer group. Consumers with the same name, in any process or language,
+    divide a table's partitions among themselves."""
+
+    def __init__(self, client: AsyncClient, name: str, start: str, lease: float):
+        super().__init__(client._cluster, name, start, lease)
+        self._client = client
+
+    async def run(
+        self,
+        table: AsyncTable[T] | str,
+        handler: Callable[[ChangeEvent[T]], object],
+        *,
+        stop: Stop | None = None,
+    ) -> None:
+        """Passes each change to the handler, until the event `stop` is set or it is cancelled.
+
+        Delivery is at least once, and in order for each key. The handler can be a coroutine
+        function, and runs in one task for each partition. Stopping cancels it after five seconds.
+
+        If the handler raises an exception, the same change is retried after a backoff. After a
+        `SiblingsError`, the partition continues, but saves no later position until the siblings
+        are merged.
+
+        Positions are saved twice a second and at the end, but not after the client is closed. The
+        consumer waits through outages. It raises `ChangesGoneError` if unprocessed changes are no
+        longer retained.
+        """
+        execute = self._client._run_concurrently
+        while run := await execute(self._next_run(table, stop)):
+            partitions = range(run.stage.partition_count)
+            workers = {_start(self._work(run, each, handler)) for each in partitions}
+            try:
+                await execute(run.supervise())
+            finally:
+                run.end()
+                await _complete(partial(self._join, run, workers))
+            if run.failure:
+                raise run.failure
+
+    async def restart(self, table: NamedTable | str, position: str) -> None:
+        """Replaces the saved position. Call it only while no consumer with this name is running.
+
+        The position of a consumer's change or error covers one partition.
+        """
+        await self._client._run_concurrently(self._restart(table, position))
+
+    async def _join(self, run: Run, workers: set[asyncio.Task[None]]) -> None:
+        cancel_at = monotonic() + _HANDLER_GRACE_SECONDS
+        while workers := {each for each in workers if not each.done()}:
+            await self._client._run_concurrently(run.stop_waiting())
+            await asyncio.wait(workers, timeout=TICK_SECONDS)
+            if monotonic() >= cancel_at:
+                cancel_at = inf
+                for each in workers:
+                    each.cancel()
+
+    async def _work(
+        self, run: Run, partition: int, handler: Callable[[ChangeEvent], object]
+    ) -> None:
+        while run.wants(partition):
+            name = f"{run.lock_prefix}{partition}"
+            lock = run.locks[partition] = AsyncLock(
+                self._client, name, self._lease, LOCK_WAIT_SECONDS, run.owner
+            )
+            try:
+                async with lock:
+                    await self._read(run, partition, handler)
+            except Exception as error:
+                run.report(error)
+            await self._client._run_concurrently(run.pause(partition))
+
+    async def _read(
+        self, run: Run, partition: int, handler: Callable[[ChangeEvent], object]
+    ) -> None:
+        result: object = None
+        with closing(run.read(partition)) as reading, suppress(StopIteration):
+            while True:
+                step = reading.send(result)
+                if not isinstance(step, Delivery):
+                    result = await self._client._perform(step)
+                    continue
+                try:
+                    await asyncio.sleep(0)  # The lock is renewed on the same event loop.
+                    result, returned = None, handler(step.event())
+                    if inspect.isawaitable(returned):
+                        await returned
+                except (Exception, asyncio.CancelledError) as error:
+                    # A cancelled handler has failed too, and the position before it is saved.
+                    result = error
+                    if (task := asyncio.current_task()) and task.cancelling():
+                        run.end()

@@ -4,9 +4,10 @@ import os
 import ssl
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TypedDict
+from typing import Literal, TypedDict
 from urllib.parse import urlsplit
 
+from . import _json
 from ._errors import is_interruption
 
 
@@ -22,6 +23,11 @@ class ConnectOptions(TypedDict, total=False):
     decimals: bool
     """Whether all fractions in documents are decoded as `Decimal`. A number whose exponent is
     beyond the range of `Decimal` always becomes `Decimal("NaN")`, which cannot be written."""
+    fractions: Literal["float", "decimal"]
+    """The type of every number that is stored with a fraction or exponent. By default, it is a
+    `float` unless that would lose digits. `"decimal"` is the same as `decimals=True`."""
+    integers: Literal["int", "float", "decimal"]
+    """The type of every other number. Set both options to the same type to get only that type."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,7 +55,12 @@ class Config:
         self.attempt_timeout = options.get("attempt_timeout", 2.0)
         if not (0 < self.timeout <= 300 and self.attempt_timeout > 0):
             raise ValueError("timeouts must be positive and at most 300 seconds")
-        self.decimals = options.get("decimals", False)
+        self.fractions = options.get("fractions", "decimal" if options.get("decimals") else None)
+        self.integers = options.get("integers", "int")
+        if self.fractions not in (None, *_json.FRACTIONS) or self.integers not in _json.INTEGERS:
+            raise ValueError('fractions must be "float" or "decimal"; integers can also be "int"')
+        if options.get("decimals") and self.fractions != "decimal":
+            raise ValueError("decimals=True contradicts fractions; specify only one of them")
         self.tls: ssl.SSLContext | None = None
         self.credentials = options.get("credentials")
         if self.credentials is not None:

@@ -22,12 +22,37 @@ class UnknownOutcomeError(GamutError):
     """The write may have been applied, or may still be applied, at most once."""
 
 
+class IncompleteRangeDeleteError(UnknownOutcomeError):
+    """A range delete has stopped after it may have deleted some items."""
+
+    @property
+    def deleted(self) -> int:
+        """A lower bound on the number of items that the call has deleted."""
+        return int(self.details["deleted"])
+
+    @property
+    def token(self) -> str | None:
+        """The token with which `delete_range` resumes, or None to start from the beginning."""
+        return self.details.get("token")
+
+
 class UnavailableError(RejectedError):
     """The request could not be executed before its timeout. A later retry may succeed."""
 
 
 class ConditionError(RejectedError):
     """A condition or bound of the write is not satisfied."""
+
+    table: str | None = None
+    """The name of the table of the item that failed."""
+    key: Any = None
+    """The key of that item, as the application specified it."""
+
+    @property
+    def reason(self) -> str:
+        """Why the write failed: `exists`, `missing`, `version`, `value`, `fields`, `bound`, `type`,
+        `size` or `conflict`. It is `other` for any other cause, or if the node reports none."""
+        return str(self.details.get("cause", "other"))
 
     @property
     def current_version(self) -> str | None:
@@ -82,6 +107,13 @@ def from_json(error: Mapping[str, Any]) -> GamutError:
     default = UnknownOutcomeError if error.get("outcome") == "unknown" else RejectedError
     message = "; ".join(str(error[part]) for part in ("reason", "advice") if error.get(part))
     return _CLASSES.get(code, default)(message, code, error)
+
+
+def locate(error: GamutError, table: str, key: Any) -> GamutError:
+    """Records which item a failed condition belongs to, and returns the error."""
+    if isinstance(error, ConditionError):
+        error.table, error.key = table, key
+    return error
 
 
 def is_retryable(error: GamutError) -> bool:

@@ -5,7 +5,11 @@ from collections.abc import Callable
 from decimal import Decimal, InvalidOperation
 from typing import Any
 
-_encode = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(",", ":")).encode
+from . import _models
+
+_encode = json.JSONEncoder(
+    ensure_ascii=False, allow_nan=False, separators=(",", ":"), default=_models.to_json
+).encode
 
 
 def _decimal(text: str) -> Decimal:
@@ -31,9 +35,13 @@ def _integer(text: str) -> int | Decimal:
         return Decimal(text)
 
 
-def decoder(decimals: bool) -> Callable[[bytes], Any]:
-    parse_float = _decimal if decimals else _number
-    fast = json.JSONDecoder(parse_float=parse_float).decode
+FRACTIONS: dict[str, Callable[[str], Any]] = {"float": float, "decimal": _decimal}
+INTEGERS: dict[str, Callable[[str], Any]] = {"int": int, "float": float, "decimal": Decimal}
+
+
+def decoder(fractions: str | None = None, integers: str = "int") -> Callable[[bytes], Any]:
+    parse_float = FRACTIONS[fractions] if fractions else _number
+    fast = json.JSONDecoder(parse_float=parse_float, parse_int=INTEGERS[integers]).decode
     slow = json.JSONDecoder(parse_float=parse_float, parse_int=_integer).decode
 
     def decode(data: bytes) -> Any:
@@ -43,6 +51,12 @@ def decoder(decimals: bool) -> Callable[[bytes], Any]:
             return slow(data.decode())
 
     return decode
+
+
+loads = decoder()
+"""Decodes the fields of the protocol, whose types do not depend on the options of a client."""
+
+loads_exactly = decoder("decimal")
 
 
 def dumps(value: Any) -> bytes:
@@ -59,9 +73,15 @@ def _with_decimals(value: Any) -> str:
         return str(value)
     if isinstance(value, dict):
         # Encoding each name on its own applies the rules for names that are not strings.
-        names = (_encode({name: 0})[1:-2] for name in value)
+        names = (_encode({_name(name): 0})[1:-2] for name in value)
         members = (n + _with_decimals(v) for n, v in zip(names, value.values(), strict=True))
         return "{" + ",".join(members) + "}"
     if isinstance(value, list | tuple):
         return "[" + ",".join(map(_with_decimals, value)) + "]"
-    return _encode(value)
+    if isinstance(value, str | int | float | None):
+        return _encode(value)
+    return _with_decimals(_models.to_json(value))
+
+
+def _name(name: Any) -> Any:
+    return name if isinstance(name, str | int | float | None) else _models.to_json(name)

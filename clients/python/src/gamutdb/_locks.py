@@ -16,7 +16,6 @@ from . import _json
 from ._errors import GamutError, LockLostError, RejectedError, UnavailableError
 from ._retry import Cluster, Request
 from ._steps import Operation
-from ._values import to_bytes
 
 # A renewal guarantees the lock for this part of the lease, from when it was sent.
 _GUARANTEED = 7 / 8
@@ -86,11 +85,12 @@ class Lease:
         self._lease = lease
         self._wait = wait
         self._owner = owner or f"{socket.gethostname()}/{os.getpid()}"
-        self._encoded_name = to_bytes(name)
+        self._encoded_name = name if isinstance(name, bytes) else str.encode(name)
         self._pid = os.getpid()
         self._claim = ""
         self._token: int | None = None
         self._valid_until = 0.0
+        self._is_wanted = True
 
     @property
     def token(self) -> int:
@@ -143,19 +143,28 @@ class Lease:
 
         def prepare(request: Request) -> None:
             nonlocal sent_at
+            if not self._is_wanted:
+                raise UnavailableError(f"stopped waiting for lock {self.name}", "unavailable")
             sent_at = monotonic()
             wait = max(0, int(min(wait_until - sent_at, _WAIT_MAX) * 1000))
             request.body = _json.dumps({**claim, "waitMillis": wait})
 
         request = Request("POST", self._target(), wait_until=wait_until, prepare=prepare)
         request.probe = lambda: self._extend(self._cluster.timeout)
-        held = self._cluster.loads((yield from self._cluster.send(request)).body)
+        held = _json.loads((yield from self._cluster.send(request)).body)
         self._token = held["fencingToken"]
         # The response may have been delayed, so its validity counts from the request.
         self._valid_until = sent_at + held["validMillis"] / 1000
         if self._valid_until - monotonic() < self._lease / 2:
             self._valid_until = yield from self._extend(self._lease * _GUARANTEED)
         return self.is_held
+
+    def _stop_waiting(self) -> Operation[None]:
+        """Makes a concurrent `_acquire` fail. Repeat it in case it overtakes that request."""
+        self._is_wanted = False
+        if self._claim:
+            request = Request("DELETE", self._target("/" + self._claim), timeout=1)
+            yield from _try_release(self._cluster, request)
 
     def _waiting_renewals(self) -> Schedule:
         """The renewals to run while `_acquire` waits."""

@@ -1,5 +1,6 @@
 """Failover and exactly-once retries."""
 
+import logging
 import os
 import random
 import ssl
@@ -30,6 +31,7 @@ from ._responses import Response
 from ._steps import Attempt, NoResponse, Operation, Race
 from ._values import plain
 
+_LOG = logging.getLogger("gamutdb")
 _CLIENT_ID_SECONDS = 3600
 # Partitions keep every outcome after the lowest unfinished write, so a stuck write ends the ID.
 _SPREAD_RENEWED = 16_384
@@ -69,6 +71,10 @@ class Request:
     body: bytes = b""
     session: Session | None = None
     is_write: bool = False
+    is_repeatable: bool = True
+    """Whether a write is sent again after an attempt that may have been applied."""
+    tolerated: str | None = None
+    """An error code that the caller treats as success, also after a lost response."""
     is_release: bool = False
     """Whether the request releases a lock, which a closed client still does."""
     timeout: float | None = None
@@ -140,7 +146,8 @@ class Cluster:
 
     def __init__(self, config: Config):
         self.config = config
-        self.loads = _json.decoder(config.decimals)
+        self.loads = _json.decoder(config.fractions, config.integers)
+        """Decodes JSON that contains the application's values."""
         self._nodes = Nodes(len(config.addresses))
         self._site = _sites.Site()
         self._id: _ClientId | None = None
@@ -215,7 +222,7 @@ class Cluster:
         except GeneratorExit:
             self._granting_until = 0  # Other writes must not wait for a cancelled request.
             raise
-        self._id = _ClientId(self.loads(response.body)["client"], requested_at)
+        self._id = _ClientId(_json.loads(response.body)["client"], requested_at)
         self._granting_until = 0
 
     def send(self, request: Request, start: float | None = None) -> Operation[Response]:
@@ -283,6 +290,8 @@ class Cluster:
             if error is None:
                 assert isinstance(result, Response)
                 return result
+            if error.code == request.tolerated:
+                raise error
             deadline = max(deadline, start + (request.timeout or self.timeout))
             is_timeout = isinstance(result, NoResponse) and monotonic() - now >= timeout * 0.9
             if probe and is_timeout:
@@ -293,6 +302,9 @@ class Cluster:
                     raise _final(error, is_lost)
                 continue
             is_lost |= request.is_write and isinstance(error, UnknownOutcomeError)
+            if is_lost and not request.is_repeatable:
+                self._nodes.leave(node, is_silent=isinstance(result, NoResponse))
+                raise error
             is_partial = isinstance(result, Response) and result.status == 200
             if effective_at is None and (is_lost or is_partial):
                 effective_at = now
@@ -315,6 +327,8 @@ class Cluster:
             if error.code == "unauthenticated" and reload_pauses:
                 is_retried, pause = True, reload_pauses.pop(0)
             if is_retried:
+                authority = addresses[node].authority
+                _LOG.debug("a %s request to %s failed: %s", request.method, authority, error.code)
                 node = self._nodes.leave(node, is_silent=isinstance(result, NoResponse))
             if not is_retried or monotonic() + pause >= deadline:
                 raise _final(error, is_lost)
@@ -367,12 +381,15 @@ class Cluster:
             if result.media_type == "text/html":
                 message = f"{address.authority} returned a web page; check the address and proxy"
                 return UnknownOutcomeError(message, "unknown_outcome")
+            if ignored := result.headers.get("gamut-ignored-parameters"):
+                message = f"{address.authority} does not support {ignored}; upgrade the node"
+                return RejectedError(message, "invalid_request")
             return request.check(result, is_lost) if request.check else None
         return self._error(address, result)
 
     def _error(self, address: Address, response: Response) -> GamutError:
         try:
-            body: Any = self.loads(response.body)
+            body: Any = _json.loads(response.body)
             if body["outcome"] in ("refused", "unknown"):
                 return from_json(body)
         except (ValueError, KeyError, TypeError):

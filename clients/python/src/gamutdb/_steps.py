@@ -40,4 +40,5 @@ class NoResponse:
 
 
 T = TypeVar("T")
-Operation = Generator[Attempt | Race | float, Response | NoResponse | None, T]
+Step = Attempt | Race | float
+Operation = Generator[Step, Response | NoResponse | None, T]

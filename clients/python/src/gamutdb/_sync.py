@@ -4,34 +4,44 @@ import inspect
 import os
 import threading
 import time
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager, closing, nullcontext, suppress
 from math import inf
-from typing import Any, Self, TypeVar, Unpack
+from typing import Any, Generic, Literal, Self, TypeVar, Unpack, overload
 
+from . import _catalog
+from ._catalog import Index, TableInfo
 from ._client import BaseClient
 from ._config import Config, ConnectOptions
+from ._consumers import LOCK_WAIT_SECONDS, TICK_SECONDS, BaseConsumer, Delivery, Reading, Run
 from ._errors import GamutError
 from ._http import Pool
 from ._iterators import BlockingIterator
+from ._keys import Key
 from ._locks import Lease, Leases, Schedule
+from ._models import check_model
 from ._responses import Response
 from ._retry import Cluster, Session
-from ._steps import Attempt, NoResponse, Operation, Race
-from ._tables import TableOperations, create_table
-from ._transactions import NamedTable, Retries, TransactionBuffer
+from ._steps import Attempt, NoResponse, Operation, Race, Step
+from ._tables import NamedTable, Stop, TableOperations, read_all
+from ._transactions import Retries, TransactionBuffer
 from ._values import (
     BatchOptions,
     Change,
     Changed,
     ChangeEvent,
     ChangePage,
+    CountOptions,
     Item,
-    Key,
     Number,
     Page,
+    QueryCountOptions,
     QueryOptions,
+    RangeOptions,
+    Returning,
     ScanOptions,
+    Ttl,
+    V,
     WriteOptions,
 )
 
@@ -71,17 +81,53 @@ class Client(BaseClient):
         self._pool = pool
         self._turns: dict[int, threading.Lock] = {}
 
-    def table(self, name: str) -> "Table":
-        """Returns a handle for a table, without checking that it exists."""
-        return Table(self, name)
+    @overload
+    def table(self, name: str) -> "Table": ...
+    @overload
+    def table(self, name: str, *, model: type[T]) -> "Table[T]": ...
+    def table(self, name: str, *, model: type | None = None) -> "Table":
+        """Returns a handle for a table, without checking that it exists.
+
+        With `model`, a dataclass or Pydantic model, the handle returns values of that type.
+        """
+        return Table(self, name, model)
 
     def create_table(self, name: str, *, exist_ok: bool = False, **options: Any) -> "Table":
         """Creates a table with options of `gamut table create`, such as `strategy="leaderless"`.
 
-        With `exist_ok`, an existing table is returned unchanged, whatever its options are.
+        With `exist_ok`, an existing table is returned unchanged, and a warning is logged if it
+        differs from the given options.
         """
-        self._run(create_table(self._cluster, name, exist_ok, options))
+        self._run(_catalog.create_table(self._cluster, name, exist_ok, options))
         return self.table(name)
+
+    def tables(self) -> list[TableInfo]:
+        """Returns the definitions of all tables."""
+        return self._run(_catalog.tables(self._cluster))
+
+    def alter_table(self, name: str, **options: Any) -> None:
+        """Changes options that need no online migration, such as `changes="7d"` or `ttl`."""
+        self._run(_catalog.alter_table(self._cluster, name, options))
+
+    def drop_table(self, name: str, *, missing_ok: bool = False) -> None:
+        """Drops a table with its items and indexes."""
+        self._run(_catalog.drop_table(self._cluster, name, missing_ok))
+
+    def read_all(self, items: Iterable[tuple[NamedTable | str, Key]]) -> list[Item | None]:
+        """Reads 1 to 500 items, given as `(table, key)`, as one consistent snapshot.
+
+        Unlike a transaction, it does not fail under contention. The tables must support
+        transactions.
+        """
+        return self._run(read_all(self._cluster, self._session, items))
+
+    def consumer(self, name: str, *, start: str = "start", lease: float = 10) -> "Consumer":
+        """Returns a member of the consumer group with this name.
+
+        Without a saved position, it starts at `start`: `"start"`, `"now"` or a position. Other
+        members take over its partitions if it is unresponsive for `lease` seconds.
+        """
+        return Consumer(self, name, start, lease)
 
     def session(self, token: str | None = None) -> "Client":
         """Returns a view of this client whose calls read their own writes on any node."""
@@ -166,38 +212,82 @@ class Client(BaseClient):
                 except StopIteration as end:
                     value: T = end.value
                     return value
-                if isinstance(step, Attempt):
-                    result = self._pool.send(step)
-                elif isinstance(step, Race):
-                    result = self._pool.race(step)
-                else:
-                    time.sleep(step)
+                result = self._perform(step)
+
+    def _perform(self, step: Step) -> Response | NoResponse | None:
+        if isinstance(step, Attempt):
+            return self._pool.send(step)
+        if isinstance(step, Race):
+            return self._pool.race(step)
+        time.sleep(step)
+        return None
 
 
-class Table:
+class Table(Generic[V]):
     """A table. A write returns if it was applied, and otherwise raises `RejectedError` or
     `UnknownOutcomeError`."""
 
-    def __init__(self, client: Client, name: str):
+    def __init__(self, client: Client, name: str, model: type | None = None):
+        if model is not None:
+            check_model(model)
         self.name = name
         self._client = client
-        self._operations = TableOperations(client._cluster, name, client._session)
+        self._model = model
+        self._operations = TableOperations(client._cluster, name, client._session, model)
 
-    def get(self, key: Key, *, level: str | None = None) -> Item | None:
+    def get(self, key: Key, *, level: str | None = None) -> Item[V] | None:
         """Returns an item, or None if it does not exist."""
         return self._client._run(self._operations.get(key, level))
 
-    def put(self, key: Key, value: Any, **options: Unpack[WriteOptions]) -> str:
-        """Stores `bytes` unchanged and any other value as JSON. Returns the new version."""
-        return self._client._run(self._operations.put(key, value, options))
+    @overload
+    def put(
+        self, key: Key, value: V, *, returning: None = None, **options: Unpack[WriteOptions]
+    ) -> str: ...
+    @overload
+    def put(
+        self, key: Key, value: V, *, returning: Returning, **options: Unpack[WriteOptions]
+    ) -> Changed[V]: ...
+    def put(
+        self,
+        key: Key,
+        value: V,
+        *,
+        returning: Returning | None = None,
+        **options: Unpack[WriteOptions],
+    ) -> str | Changed[V]:
+        """Stores `bytes` unchanged and any other value as JSON. Returns the new version.
 
-    def delete(self, key: Key, **options: Unpack[WriteOptions]) -> str:
-        """Deletes an item if it exists. Returns the version of the deletion."""
-        return self._client._run(self._operations.delete(key, options))
+        With `returning`, the result also has the `"old"` or `"new"` item.
+        """
+        return self._client._run(self._operations.put(key, value, options, returning))
 
-    def change(self, key: Key, change: Change, **options: Unpack[WriteOptions]) -> Changed:
-        """Updates fields of a document atomically."""
-        return self._client._run(self._operations.change(key, change, options))
+    @overload
+    def delete(
+        self, key: Key, *, returning: None = None, **options: Unpack[WriteOptions]
+    ) -> str: ...
+    @overload
+    def delete(
+        self, key: Key, *, returning: Returning, **options: Unpack[WriteOptions]
+    ) -> Changed[V]: ...
+    def delete(
+        self, key: Key, *, returning: Returning | None = None, **options: Unpack[WriteOptions]
+    ) -> str | Changed[V]:
+        """Deletes an item if it exists. Returns the version of the deletion.
+
+        With `returning`, the result also has the `"old"` or `"new"` item.
+        """
+        return self._client._run(self._operations.delete(key, options, returning))
+
+    def change(
+        self,
+        key: Key,
+        change: Change,
+        *,
+        returning: Returning | None = None,
+        **options: Unpack[WriteOptions],
+    ) -> Changed[V]:
+        """Updates fields of a document atomically. `returning` adds the old or new item."""
+        return self._client._run(self._operations.change(key, change, options, returning))
 
     def increment(
         self,
@@ -206,52 +296,115 @@ class Table:
         *,
         at_least: Number = -inf,
         at_most: Number = inf,
+        ttl: Ttl | None = None,
     ) -> Number | None:
         """Adds to a number or counter. Returns the result if the table's strategy knows it."""
-        return self._client._run(self._operations.increment(key, amount, at_least, at_most))
+        operation = self._operations.increment(key, amount, at_least, at_most, ttl)
+        return self._client._run(operation)
 
     def get_many(
         self, keys: Iterable[Key], *, level: str | None = None
-    ) -> list[Item | None | GamutError]:
-        """Reads a batch. Each key has its own result, which can be an error."""
+    ) -> list[Item[V] | None | GamutError]:
+        """Reads a batch of any size. Each key has its own result, which can be an error."""
         return self._client._run(self._operations.get_many(keys, level))
 
     def put_many(
-        self, items: Mapping[Any, Any], **options: Unpack[BatchOptions]
+        self, items: Mapping[Any, V], **options: Unpack[BatchOptions]
     ) -> list[str | GamutError]:
-        """Writes a batch, not atomically. Check each result: it is a version or an error."""
+        """Writes a batch of any size, not atomically. Each result is a version or an error."""
         return self._client._run(self._operations.put_many(items, options))
 
-    def scan(self, **options: Unpack[ScanOptions]) -> Iterator[Item]:
-        """Iterates over all matching items, fetching them page by page."""
-        return BlockingIterator(self._operations.scan(options), self._client._run)
+    def scan(
+        self, *, limit: int | None = None, **options: Unpack[ScanOptions]
+    ) -> Iterator[Item[V]]:
+        """Iterates over the matching items, or the first `limit`, fetching them page by page."""
+        return BlockingIterator(self._operations.scan(limit, options), self._client._run)
 
     def scan_page(
         self, *, limit: int = 100, token: str | None = None, **options: Unpack[ScanOptions]
-    ) -> Page:
+    ) -> Page[V]:
         """Returns one page of a scan. Pass its `token` to read the next page."""
         return self._client._run(self._operations.scan_page(limit, token, options))
 
-    def query(self, index: str, **options: Unpack[QueryOptions]) -> Iterator[Item]:
+    def count(self, **options: Unpack[CountOptions]) -> int:
+        """Counts the items of a scan on the nodes. The count is not a snapshot."""
+        return self._client._run(self._operations.count(options))
+
+    def delete_range(
+        self, *, all: bool = False, token: str | None = None, **options: Unpack[RangeOptions]
+    ) -> int:
+        """Deletes the items of a scan, not atomically, and returns their number.
+
+        The whole table requires `all=True`. After an `IncompleteRangeDeleteError`, pass its `token`
+        to resume.
+        """
+        return self._client._run(self._operations.delete_range(all, token, options))
+
+    def query(
+        self, index: str, *, limit: int | None = None, **options: Unpack[QueryOptions]
+    ) -> Iterator[Item[V]]:
         """Iterates over the items that an index finds. Use a tuple for several fields."""
-        return BlockingIterator(self._operations.query(index, options), self._client._run)
+        return BlockingIterator(self._operations.query(index, limit, options), self._client._run)
+
+    def query_page(
+        self,
+        index: str,
+        *,
+        limit: int = 100,
+        token: str | None = None,
+        **options: Unpack[QueryOptions],
+    ) -> Page[V]:
+        """Returns one page of a query. Pass its `token` to read the next page."""
+        return self._client._run(self._operations.query_page(index, limit, token, options))
+
+    def query_count(self, index: str, **options: Unpack[QueryCountOptions]) -> int:
+        """Counts the items of a query on the nodes. The count is not a snapshot."""
+        return self._client._run(self._operations.query_count(index, options))
+
+    def create_index(
+        self,
+        name: str,
+        fields: str | Sequence[str],
+        *,
+        scope: Literal["local", "global"] = "local",
+        exist_ok: bool = False,
+    ) -> None:
+        """Creates an index of one or more dotted paths.
+
+        `exist_ok` accepts an existing index only if it has the same fields and scope.
+        """
+        cluster = self._client._cluster
+        operation = _catalog.create_index(cluster, self.name, name, fields, scope, exist_ok)
+        self._client._run(operation)
+
+    def indexes(self) -> list[Index]:
+        """Returns the definitions of the table's indexes."""
+        return self._client._run(_catalog.indexes(self._client._cluster, self.name))
+
+    def drop_index(self, name: str, *, missing_ok: bool = False) -> None:
+        """Drops an index."""
+        operation = _catalog.drop_index(self._client._cluster, self.name, name, missing_ok)
+        self._client._run(operation)
 
     def read_changes(
         self, start: str, *, wait: float = 0, partition: int | None = None
-    ) -> ChangePage:
+    ) -> ChangePage[V]:
         """Returns the changes after `"start"`, `"now"` or a position, waiting up to `wait`."""
         operation = self._operations.read_changes(start, wait, partition)
         return self._client._run_concurrently(operation)
 
-    def changes(self, start: str, *, partition: int | None = None) -> Iterator[ChangeEvent]:
+    def changes(
+        self, start: str, *, partition: int | None = None, stop: Stop | None = None
+    ) -> Iterator[ChangeEvent[V]]:
         """Follows the change feed indefinitely. Once it has a position, it waits through outages.
 
-        `"now"` is the time at which the iteration begins.
+        `"now"` is the time at which the iteration begins. After the event `stop` is set, the
+        iteration ends with the changes that it has already requested.
 
         After a cancellation, iterating again resumes the feed. It raises `ChangesGoneError` if the
         changes are no longer retained.
         """
-        cursor = self._operations.changes(start, partition)
+        cursor = self._operations.changes(start, partition, stop)
         return BlockingIterator(cursor, self._client._run_concurrently)
 
 
@@ -262,9 +415,21 @@ class Transaction(TransactionBuffer):
         super().__init__(client._cluster, client._session)
         self._client = client
 
+    @overload
+    def get(self, table: Table[T], key: Key) -> Item[T] | None: ...
+    @overload
+    def get(self, table: NamedTable | str, key: Key) -> Item | None: ...
     def get(self, table: NamedTable | str, key: Key) -> Item | None:
-        """Reads an item. The transaction commits only if the item is still unchanged."""
+        """Reads an item, including own writes. The transaction commits only if it is unchanged."""
         return self._client._run(self._get(table, key))
+
+    @overload
+    def get_many(self, table: Table[T], keys: Iterable[Key]) -> list[Item[T] | None]: ...
+    @overload
+    def get_many(self, table: NamedTable | str, keys: Iterable[Key]) -> list[Item | None]: ...
+    def get_many(self, table: NamedTable | str, keys: Iterable[Key]) -> list[Item | None]:
+        """Reads several items as `get` does, in one batch."""
+        return self._client._run(self._get_many(table, keys))
 
     def _execute(self, body: Callable[["Transaction"], T]) -> T:
         try:
@@ -329,3 +494,88 @@ class Lock(Lease):
         was_held = self.is_held
         _complete(self._withdraw)
         self._report_loss(was_held, error)
+
+
+class Consumer(BaseConsumer):
+    """A member of a consumer group. Consumers with the same name, in any process or language,
+    divide a table's partitions among themselves."""
+
+    def __init__(self, client: Client, name: str, start: str, lease: float):
+        super().__init__(client._cluster, name, start, lease)
+        self._client = client
+
+    def run(
+        self,
+        table: Table[T] | str,
+        handler: Callable[[ChangeEvent[T]], object],
+        *,
+        stop: Stop | None = None,
+    ) -> None:
+        """Passes each change to the handler, until the event `stop` is set or it is interrupted.
+
+        Delivery is at least once, and in order for each key. The handler runs on one thread for
+        each partition, so it must be thread-safe. Stopping waits for the calls in progress.
+
+        If the handler raises an exception, the same change is retried after a backoff. After a
+        `SiblingsError`, the partition continues, but saves no later position until the siblings
+        are merged.
+
+        Positions are saved twice a second and at the end, but not after the client is closed. The
+        consumer waits through outages. It raises `ChangesGoneError` if unprocessed changes are no
+        longer retained.
+        """
+        if inspect.iscoroutinefunction(handler):
+            raise TypeError("an asynchronous handler requires connect_async")
+        execute = self._client._run_concurrently
+        while run := execute(self._next_run(table, stop)):
+            workers: list[threading.Thread] = []
+            try:
+                for partition in range(run.stage.partition_count):
+                    name = f"gamut-{run.lock_prefix}{partition}"
+                    worker = threading.Thread(None, self._work, name, (run, partition, handler))
+                    worker.daemon = True
+                    worker.start()
+                    workers.append(worker)
+                execute(run.supervise())
+            finally:
+                run.end()
+                while workers := [each for each in workers if each.is_alive()]:
+                    execute(run.stop_waiting())
+                    workers[0].join(TICK_SECONDS)
+            if run.failure:
+                raise run.failure
+
+    def restart(self, table: NamedTable | str, position: str) -> None:
+        """Replaces the saved position. Call it only while no consumer with this name is running.
+
+        The position of a consumer's change or error covers one partition.
+        """
+        self._client._run_concurrently(self._restart(table, position))
+
+    def _work(self, run: Run, partition: int, handler: Callable[[ChangeEvent], object]) -> None:
+        while run.wants(partition):
+            name = f"{run.lock_prefix}{partition}"
+            lock = run.locks[partition] = Lock(
+                self._client, name, self._lease, LOCK_WAIT_SECONDS, run.owner
+            )
+            try:
+                with lock:
+                    self._read(run.read(partition), handler)
+            except BaseException as error:
+                run.report(error)
+            self._client._run_concurrently(run.pause(partition))
+
+    def _read(self, reading: Reading, handler: Callable[[ChangeEvent], object]) -> None:
+        result: object = None
+        with closing(reading), suppress(StopIteration):
+            while True:
+                step = reading.send(result)
+                if not isinstance(step, Delivery):
+                    result = self._client._perform(step)
+                    continue
+                try:
+                    result, returned = None, handler(step.event())
+                except Exception as error:
+                    result, returned = error, None
+                if inspect.isawaitable(returned):
+                    raise TypeError("an asynchronous handler requires connect_async")

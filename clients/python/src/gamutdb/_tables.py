@@ -2,24 +2,18 @@
 
 import logging
 import re
-from base64 import urlsafe_b64encode
 from collections.abc import Callable, Iterable, Mapping
 from time import monotonic
-from typing import Any
+from typing import Any, Protocol
 from urllib.parse import quote, urlencode
 
-from . import _json
-from ._errors import (
-    GamutError,
-    RejectedError,
-    UnavailableError,
-    UnknownOutcomeError,
-    after_lost_attempt,
-    from_json,
-    is_retryable,
-)
+from . import _json, _ranges
+from ._batches import Batch
+from ._catalog import table_path
+from ._errors import GamutError, IncompleteRangeDeleteError, RejectedError, UnavailableError, locate
+from ._filters import filter_json
 from ._iterators import Cursor
-from ._responses import Response
+from ._keys import Key, split_key
 from ._retry import SILENCE_SECONDS, Cluster, Request, Session
 from ._steps import Operation
 from ._values import (
@@ -29,15 +23,21 @@ from ._values import (
     Changed,
     ChangeEvent,
     ChangePage,
+    CountOptions,
     Item,
-    Key,
     Number,
     Page,
+    QueryCountOptions,
     QueryOptions,
+    RangeOptions,
+    Returning,
     ScanOptions,
     Sibling,
+    Ttl,
     WriteOptions,
+    as_model,
     bounds,
+    change_as_model,
     change_json,
     check_options,
     condition_json,
@@ -48,8 +48,6 @@ from ._values import (
     parse_time,
     plain,
     present,
-    split_key,
-    to_bytes,
     ttl_text,
     value_json,
 )
@@ -57,34 +55,32 @@ from ._values import (
 _LOG = logging.getLogger("gamutdb")
 _PLAIN_KEY = re.compile(r"[A-Za-z0-9_:@-][A-Za-z0-9_:@.-]*")
 _JSON = "application/json"
-_SCAN_PARAMETERS = {
-    "prefix": "prefix",
-    "start": "from",
-    "end": "to",
-    "within": "within",
-    "sort_prefix": "sort",
-}
-_QUERY_PARAMETERS = {"equal": "equal", "start": "from", "end": "to"}
+_PAGE_COUNT = 1000
+STOP_SECONDS = 1
+"""The longest wait for changes of a reader that can be stopped."""
 
 
-def _base64url(part: str | bytes) -> str:
-    return urlsafe_b64encode(to_bytes(part)).decode().rstrip("=")
+class NamedTable(Protocol):
+    @property
+    def name(self) -> str: ...
+
+
+class Stop(Protocol):
+    """A `threading.Event` or an `asyncio.Event`."""
+
+    def is_set(self) -> bool: ...
+
+
+def name_of(table: NamedTable | str) -> str:
+    return str(plain(table if isinstance(table, str) else table.name))
+
+
+def model_of(table: NamedTable | str) -> type | None:
+    return getattr(table, "_model", None)
 
 
 def _target(path: str, query: Mapping[str, Any]) -> str:
     return f"{path}?{urlencode(query, quote_via=quote)}" if query else path
-
-
-def _index_values(name: str, given: Any) -> bytes:
-    values = given if isinstance(given, list | tuple) else [given]
-    if name == "equal":
-        return _json.dumps(values)
-    if len(values) != 1 or not isinstance(values[0], str | Number):
-        raise ValueError(
-            f"{name} must be one string, number or boolean, not {given!r};"
-            " specify the fields before the range with equal"
-        )
-    return _json.dumps(values[0])
 
 
 def _fence(options: BatchOptions) -> str | None:
@@ -92,34 +88,25 @@ def _fence(options: BatchOptions) -> str | None:
     return None if lock is None else f"{plain(lock.name)}:{plain(lock.token)}"
 
 
-def create_table(
-    cluster: Cluster, name: str, exist_ok: bool, options: Mapping[str, Any]
-) -> Operation[None]:
-    camel_case = {re.sub("_(.)", lambda m: m[1].upper(), k): v for k, v in options.items()}
-    request = Request("POST", "/v1/tables", body=_json.dumps({**camel_case, "name": name}))
-    if exist_ok:
-        try:
-            # Unlike an attempt to create the table, this needs no administrator.
-            yield from cluster.send(Request("GET", "/v1/tables/" + quote(name, safe="")))
-            return
-        except RejectedError as error:
-            if error.code != "no_such_table":
-                raise
-    request.is_write = not exist_ok
-    request.timeout = request.attempt_timeout = max(15, cluster.timeout)
-    try:
-        yield from cluster.send(request)
-    except GamutError as error:
-        if not (exist_ok and error.code == "table_exists"):
-            raise
+def read_all(
+    cluster: Cluster, session: Session | None, items: Iterable[tuple[NamedTable | str, Key]]
+) -> Operation[list[Item | None]]:
+    items = list(items)
+    body = _json.dumps({"items": [{"table": name_of(t), **key_json(key)} for t, key in items]})
+    response = yield from cluster.send(Request("POST", "/v1/read-all", body=body, session=session))
+    results = zip(items, cluster.loads(response.body)["results"], strict=True)
+    return [as_model(_found(key, each), model_of(table)) for (table, key), each in results]
 
 
 class TableOperations:
-    def __init__(self, cluster: Cluster, name: str, session: Session | None):
+    def __init__(
+        self, cluster: Cluster, name: str, session: Session | None, model: type | None = None
+    ):
         self._cluster = cluster
-        self._name = name
-        self._path = "/v1/tables/" + quote(name, safe="")
+        self._name = plain(name)
+        self._path = table_path(name)
         self._session = session
+        self._model = model
 
     def _item(self, key: Key, query: dict[str, Any]) -> str:
         if type(key) is str and _PLAIN_KEY.fullmatch(key):
@@ -127,10 +114,13 @@ class TableOperations:
         partition, sort = split_key(key)
         if not partition:
             raise ValueError("a partition key must not be empty")
-        query.update(encoding="base64url", sort=_base64url(sort))
-        return _target(f"{self._path}/items/{_base64url(partition)}", query)
+        query.update(encoding="base64url", sort=_ranges.base64url(sort))
+        return _target(f"{self._path}/items/{_ranges.base64url(partition)}", query)
 
     def get(self, key: Key, level: str | None) -> Operation[Item | None]:
+        return as_model((yield from self._get(key, level)), self._model)
+
+    def _get(self, key: Key, level: str | None) -> Operation[Item | None]:
         target = self._item(key, present(level=level) if level else {})
         try:
             response = yield from self._cluster.send(Request("GET", target, session=self._session))
@@ -148,52 +138,78 @@ class TableOperations:
         return Item(key, (sibling,), headers.get("gamut-context"))
 
     def _write(
-        self, method: str, key: Key, options: WriteOptions, body: bytes = b"", kind: str = _JSON
+        self,
+        method: str,
+        key: Key,
+        options: WriteOptions,
+        returning: Returning | None,
+        body: bytes = b"",
+        kind: str = _JSON,
     ) -> Operation[Any]:
         headers = {"Content-Type": kind} if method != "DELETE" else {}
-        query = {}
+        query = {} if returning is None else present(returning=returning)
         if options:
             check_options(options, WriteOptions.__optional_keys__)
             ttl = None if method == "PATCH" else ttl_text(options.get("ttl"))
-            query = present(**{"ttl": ttl, "fenced-by": _fence(options)})
+            query.update(present(**{"ttl": ttl, "fenced-by": _fence(options)}))
+            if "if_fields" in options:
+                query["if-fields"] = _json.dumps(filter_json("if_fields", options["if_fields"]))
             headers.update(_condition_headers(options))
         request = Request(method, self._item(key, query), headers, body, self._session)
-        response = yield from self._cluster.write(request)
+        try:
+            response = yield from self._cluster.write(request)
+        except RejectedError as error:
+            locate(error, self._name, key)
+            raise
         return self._cluster.loads(response.body)
 
-    def put(self, key: Key, value: Any, options: WriteOptions) -> Operation[str]:
+    def _changed(self, key: Key, result: Mapping[str, Any]) -> Changed:
+        item = parse_item(key, result["item"]) if result.get("item") else None
+        numbers = result.get("numbers", {})
+        for each in result.get("sums", ()):
+            if not isinstance(each["field"], str):
+                numbers[tuple(each["field"])] = each["number"]
+        return Changed(result["version"], numbers, as_model(item, self._model))
+
+    def put(
+        self, key: Key, value: Any, options: WriteOptions, returning: Returning | None = None
+    ) -> Operation[str | Changed]:
         if isinstance(value, BINARY):
             body, kind = bytes(value), "application/octet-stream"
         else:
             body, kind = _json.dumps(value), _JSON
-        return str((yield from self._write("PUT", key, options, body, kind))["version"])
+        result = yield from self._write("PUT", key, options, returning, body, kind)
+        return self._changed(key, result) if returning else str(result["version"])
 
-    def delete(self, key: Key, options: WriteOptions) -> Operation[str]:
-        return str((yield from self._write("DELETE", key, options))["version"])
+    def delete(
+        self, key: Key, options: WriteOptions, returning: Returning | None = None
+    ) -> Operation[str | Changed]:
+        result = yield from self._write("DELETE", key, options, returning)
+        return self._changed(key, result) if returning else str(result["version"])
 
-    def change(self, key: Key, change: Change, options: WriteOptions) -> Operation[Changed]:
+    def change(
+        self, key: Key, change: Change, options: WriteOptions, returning: Returning | None
+    ) -> Operation[Changed]:
         body = _json.dumps(change_json(change, options.get("ttl")))
-        result = yield from self._write("PATCH", key, options, body)
-        return Changed(result["version"], result.get("numbers", {}))
+        return self._changed(key, (yield from self._write("PATCH", key, options, returning, body)))
 
     def increment(
-        self, key: Key, amount: Number, at_least: Number, at_most: Number
+        self, key: Key, amount: Number, at_least: Number, at_most: Number, ttl: Ttl | None
     ) -> Operation[Number | None]:
-        body = _json.dumps({"add": amount, **bounds(at_least, at_most)})
-        number: Number | None = (yield from self._write("PATCH", key, {}, body)).get("number")
+        change = {"add": amount, **bounds(at_least, at_most), **present(ttl=ttl_text(ttl))}
+        result = yield from self._write("PATCH", key, {}, None, _json.dumps(change))
+        number: Number | None = result.get("number")
         return number
 
     def get_many(
         self, keys: Iterable[Key], level: str | None
     ) -> Operation[list[Item | None | GamutError]]:
-        if isinstance(keys, str | bytes | bytearray):
-            raise TypeError("get_many takes a collection of keys; use get for a single key")
-        keys = list(keys)
+        keys = key_list(keys)
         target = _target(f"{self._path}/batch/get", present(level=level))
-        request = Request("POST", target, body=_json.dumps({"keys": list(map(key_json, keys))}))
-        results = yield from self._batch(request, len(keys), self._cluster.send)
+        entries = [_json.dumps(key_json(key)) for key in keys]
+        results = yield from Batch(self._cluster, self._session, target).read(entries)
         return [
-            each if isinstance(each, GamutError) else _found(key, each)
+            each if isinstance(each, GamutError) else as_model(_found(key, each), self._model)
             for key, each in zip(keys, results, strict=True)
         ]
 
@@ -203,91 +219,111 @@ class TableOperations:
         check_options(options, BatchOptions.__optional_keys__)
         shared = condition_json(options)
         shared.update(present(ttl=ttl_text(options.get("ttl")), fencedBy=_fence(options)))
-        entries = [{**key_json(key), **value_json(value), **shared} for key, value in items.items()]
-        request = Request("POST", f"{self._path}/batch/put", body=_json.dumps({"items": entries}))
-        count = len(entries)
-        results = yield from self._batch(request, count, lambda r: self._cluster.write(r, count))
-        return [each if isinstance(each, GamutError) else each["version"] for each in results]
+        keys = list(items)
+        entries = [_json.dumps({**key_json(k), **value_json(items[k]), **shared}) for k in keys]
+        batch = Batch(self._cluster, self._session, f"{self._path}/batch/put")
+        return [
+            locate(each, self._name, key) if isinstance(each, GamutError) else each["version"]
+            for key, each in zip(keys, (yield from batch.write(entries)), strict=True)
+        ]
 
-    def _batch(
-        self, request: Request, count: int, send: Callable[[Request], Operation[Response]]
-    ) -> Operation[list[Any]]:
-        """Repeats a batch until each item has a conclusive result, and keeps the first of them."""
-        self._cluster.check_open()
-        settled: dict[int, Any] = {}
+    def scan(self, limit: int | None, options: ScanOptions) -> Cursor[Item]:
+        return self._items(limit, lambda count, token: self.scan_page(count, token, options))
 
-        def check(response: Response, is_lost: bool) -> GamutError | None:
-            again = None
-            for i, result in enumerate(self._cluster.loads(response.body)["results"]):
-                error = None if result["outcome"] == "done" else from_json(result)
-                if error is None:
-                    settled.setdefault(i, result)
-                elif not is_retryable(error):
-                    settled.setdefault(i, after_lost_attempt(error) if is_lost else error)
-                elif i not in settled and not isinstance(again, UnknownOutcomeError):
-                    again = error
-            return again
+    def query(self, index: str, limit: int | None, options: QueryOptions) -> Cursor[Item]:
+        return self._items(limit, lambda size, token: self.query_page(index, size, token, options))
 
-        request.session, request.check = self._session, check
-        try:
-            if count:
-                yield from send(request)
-        except GamutError as error:
-            if not settled:
-                raise
-            return [settled.get(i, error) for i in range(count)]
-        return [settled[i] for i in range(count)]
+    def _items(
+        self, limit: int | None, read_page: Callable[[int, str | None], Operation[Page]]
+    ) -> Cursor[Item]:
+        if limit is not None and limit < 1:
+            raise ValueError(f"limit must be positive, not {limit}")
+        left = limit
 
-    def scan(self, options: ScanOptions) -> Cursor[Item]:
-        return self._items(lambda token: self.scan_page(1000, token, options))
-
-    def query(self, index: str, options: QueryOptions) -> Cursor[Item]:
-        return self._items(lambda token: self.query_page(index, options, 1000, token))
-
-    def _items(self, read_page: Callable[[str | None], Operation[Page]]) -> Cursor[Item]:
         def read(token: str | None) -> Operation[tuple[list[Item], str | None]]:
-            page = yield from read_page(token)
-            return page.items, page.token
+            nonlocal left
+            page = yield from read_page(min(left or _PAGE_COUNT, _PAGE_COUNT), token)
+            if left is not None:
+                left -= len(page.items)
+            return page.items, None if left == 0 else page.token
 
         return Cursor(self._cluster, read)
 
     def scan_page(self, limit: int, token: str | None, options: ScanOptions) -> Operation[Page]:
         check_options(options, ScanOptions.__optional_keys__)
-        given: Mapping[str, Any] = options
-        if "sort_prefix" in given and "within" not in given:
-            raise ValueError("sort_prefix applies to one partition key; specify it with within")
-        if given.get("end") in ("", b""):
-            raise ValueError("end must not be empty; omit it to scan to the last key")
-        query = {
-            parameter: _base64url(given[name])
-            for name, parameter in _SCAN_PARAMETERS.items()
-            if name in given
-        }
-        query.update(present(limit=limit, token=token, level=options.get("level")))
-        return self._page(_target(f"{self._path}/items", {**query, "encoding": "base64url"}))
+        return self._page(f"{self._path}/items", _ranges.scan_parameters(options), limit, token)
 
     def query_page(
-        self, index: str, options: QueryOptions, limit: int, token: str | None
+        self, index: str, limit: int, token: str | None, options: QueryOptions
     ) -> Operation[Page]:
         check_options(options, QueryOptions.__optional_keys__)
-        query = {
-            _QUERY_PARAMETERS[name]: _index_values(name, each) for name, each in options.items()
-        }
-        if not query:
-            raise ValueError("specify equal, start or end")
-        path = f"{self._path}/indexes/{quote(index, safe='')}/items"
-        return self._page(_target(path, present(**query, limit=limit, token=token)))
+        return self._page(self._index(index), _ranges.query_parameters(options), limit, token)
 
-    def _page(self, target: str) -> Operation[Page]:
+    def _index(self, name: str) -> str:
+        return f"{self._path}/indexes/{quote(name, safe='')}/items"
+
+    def _page(
+        self, path: str, query: dict[str, Any], limit: int, token: str | None
+    ) -> Operation[Page]:
+        if self._model and "select" in query:
+            raise ValueError("select returns partial documents; use a table without a model")
+        target = _target(path, query | present(limit=limit, token=token))
         response = yield from self._cluster.send(Request("GET", target, session=self._session))
         page = self._cluster.loads(response.body)
-        return Page([parse_item(parse_key(each), each) for each in page["items"]], page["token"])
+        items = [as_model(parse_item(parse_key(each), each), self._model) for each in page["items"]]
+        return Page(items, page["token"])
 
-    def changes(self, start: str, partition: int | None) -> Cursor[ChangeEvent]:
+    def count(self, options: CountOptions) -> Operation[int]:
+        check_options(options, CountOptions.__optional_keys__)
+        return self._count(f"{self._path}/items", _ranges.scan_parameters(options))
+
+    def query_count(self, index: str, options: QueryCountOptions) -> Operation[int]:
+        check_options(options, QueryCountOptions.__optional_keys__)
+        return self._count(self._index(index), _ranges.query_parameters(options))
+
+    def _count(self, path: str, query: dict[str, Any]) -> Operation[int]:
+        total, token = 0, None
+        while True:
+            target = _target(path, query | present(count="true", token=token))
+            response = yield from self._cluster.send(Request("GET", target, session=self._session))
+            page = _json.loads(response.body)
+            total += int(page["count"])
+            if (token := page["token"]) is None:
+                return total
+
+    def delete_range(
+        self, everything: bool, token: str | None, options: RangeOptions
+    ) -> Operation[int]:
+        check_options(options, RangeOptions.__optional_keys__)
+        query = _ranges.scan_parameters(options) | present(all="true" if everything else None)
+        total = 0
+        while True:
+            target = _target(f"{self._path}/delete-range", query | present(token=token))
+            request = Request("POST", target, session=self._session, is_write=True)
+            # The request has no operation ID, so a second attempt would miscount.
+            request.is_repeatable, request.attempt_timeout = False, self._cluster.timeout
+            try:
+                page = _json.loads((yield from self._cluster.send(request)).body)
+            except GamutError as error:
+                if isinstance(error, RejectedError) and not total:
+                    raise
+                total += int(error.details.get("deleted", 0))
+                message = f"the range delete stopped after at least {total} items: {error}"
+                details = {"deleted": total, "token": error.details.get("token", token)}
+                raise IncompleteRangeDeleteError(message, "unknown_outcome", details) from error
+            total += int(page["deleted"])
+            if (token := page["token"]) is None:
+                return total
+
+    def changes(self, start: str, partition: int | None, stop: Stop | None) -> Cursor[ChangeEvent]:
+        wait = SILENCE_SECONDS if stop is None else STOP_SECONDS
+
         def read(position: str | None) -> Operation[tuple[list[ChangeEvent], str | None]]:
             position = position or start
+            if stop is not None and stop.is_set():
+                return [], None
             try:
-                page = yield from self.read_changes(position, SILENCE_SECONDS, partition)
+                page = yield from self.read_changes(position, wait, partition)
                 return page.changes, page.position
             except UnavailableError as error:
                 if position in ("start", "now"):
@@ -317,7 +353,14 @@ class TableOperations:
         request = Request("GET", _target(f"{self._path}/changes", query))
         request.wait_until = monotonic() + wait
         page = self._cluster.loads((yield from self._cluster.send(request)).body)
-        return ChangePage(list(map(parse_change, page["changes"])), page["position"])
+        changes = [change_as_model(parse_change(each), self._model) for each in page["changes"]]
+        return ChangePage(changes, page["position"])
+
+
+def key_list(keys: Iterable[Key]) -> list[Key]:
+    if isinstance(keys, str | bytes | bytearray):
+        raise TypeError("get_many takes a collection of keys; use get for a single key")
+    return list(keys)
 
 
 def _found(key: Key, result: Mapping[str, Any]) -> Item | None:

@@ -1,22 +1,33 @@
 """The data types of the API, and their form in JSON."""
 
 from base64 import b64decode, b64encode
-from collections.abc import Mapping
-from dataclasses import dataclass
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from decimal import Decimal
 from math import ceil, inf
-from typing import Any, Literal, Protocol, TypedDict
+from typing import TYPE_CHECKING, Any, Generic, Literal, Protocol, TypedDict, TypeVar, overload
 
+from . import _models
 from ._errors import SiblingsError
+from ._filters import Field, Filter, filter_json
+from ._keys import Key, KeyPart, split_key
 
-Key = str | bytes | tuple[str | bytes, str | bytes]
-"""A partition key, or a partition key and a sort key."""
+if TYPE_CHECKING:
+    import typing_extensions
+
+    V = typing_extensions.TypeVar("V", default=Any)
+    """The type of a table's values: its model, or else anything."""
+else:
+    V = TypeVar("V")
 
 BINARY = (bytes, bytearray, memoryview)
 """The types of values that are stored as bytes."""
 
+_BOUNDS = ("prefix", "sort_prefix", "equal", "start", "end", "sort_start", "sort_end")
+
 Number = int | float | Decimal
+Returning = Literal["old", "new"]
 Ttl = float | timedelta | Literal["never"]
 
 
@@ -33,6 +44,7 @@ class Condition(TypedDict, total=False):
     if_absent: bool
     if_present: bool
     if_version: str
+    if_fields: Filter
 
 
 class BatchOptions(TypedDict, total=False):
@@ -44,20 +56,36 @@ class BatchOptions(TypedDict, total=False):
 
 class WriteOptions(BatchOptions, total=False):
     if_version: str
+    if_fields: Filter
     context: str | None
 
 
-class ScanOptions(TypedDict, total=False):
-    prefix: str | bytes
-    start: str | bytes
-    end: str | bytes
-    within: str | bytes
-    sort_prefix: str | bytes
+class RangeOptions(TypedDict, total=False):
+    prefix: KeyPart
+    start: KeyPart
+    end: KeyPart
+    within: KeyPart
+    """One partition key. The options for sort keys require it."""
+    sort_prefix: KeyPart
+    sort_start: KeyPart
+    """The inclusive lower bound of the sort keys, in either direction."""
+    sort_end: KeyPart
+    """The exclusive upper bound of the sort keys."""
+    where: Filter
+
+
+class CountOptions(RangeOptions, total=False):
     level: str
 
 
-class QueryOptions(TypedDict, total=False):
-    """Values of the indexed fields: strings, numbers or booleans."""
+class ScanOptions(CountOptions, total=False):
+    descending: bool
+    select: Sequence[Field]
+    """The fields to return of each document."""
+
+
+class QueryCountOptions(TypedDict, total=False):
+    """Values of the indexed fields: strings, numbers, booleans, dates, times or UUIDs."""
 
     equal: Any
     """The value of the first field, or a tuple with the values of the leading fields."""
@@ -65,23 +93,31 @@ class QueryOptions(TypedDict, total=False):
     """The inclusive lower bound of the next field."""
     end: Any
     """The exclusive upper bound of the next field."""
+    where: Filter
+    level: str
+
+
+class QueryOptions(QueryCountOptions, total=False):
+    descending: bool
+    select: Sequence[Field]
+    """The fields to return of each document."""
 
 
 @dataclass(frozen=True, slots=True)
-class Sibling:
+class Sibling(Generic[V]):
     """One value of an item: `bytes`, or a decoded JSON document."""
 
-    value: Any
+    value: V
     version: str
     expires: datetime | None = None
 
 
 @dataclass(frozen=True, slots=True)
-class Item:
+class Item(Generic[V]):
     """An item with its values. Only leaderless and multi-leader tables have several."""
 
     key: Key
-    siblings: tuple[Sibling, ...]
+    siblings: tuple[Sibling[V], ...]
     context: str | None = None
     """Pass this to a write to replace exactly these siblings."""
 
@@ -91,7 +127,7 @@ class Item:
         return split_key(self.key)
 
     @property
-    def value(self) -> Any:
+    def value(self) -> V:
         """The only value. Raises `SiblingsError` if there are several."""
         return self._single().value
 
@@ -104,7 +140,7 @@ class Item:
     def expires(self) -> datetime | None:
         return self._single().expires
 
-    def _single(self) -> Sibling:
+    def _single(self) -> Sibling[V]:
         if len(self.siblings) != 1:
             raise SiblingsError(
                 f"{self.key!r} has {len(self.siblings)} concurrent values;"
@@ -114,33 +150,37 @@ class Item:
 
 
 @dataclass(frozen=True, slots=True)
-class Page:
+class Page(Generic[V]):
     """A page of a scan or query. It can be empty although more items follow."""
 
-    items: list[Item]
+    items: list[Item[V]]
     token: str | None
     """The token for the next page, or None after the last."""
 
 
 @dataclass(frozen=True, slots=True)
-class Changed:
-    """The result of a `Change`."""
+class Changed(Generic[V]):
+    """The result of a `Change`, or of a write with `returning`."""
 
     version: str
-    numbers: Mapping[str, Number]
-    """The new values of the fields that were added to."""
+    numbers: Mapping[Any, Number]
+    """The new values of the fields that were added to. A path of segments is a tuple here."""
+    item: Item[V] | None = None
+    """With `returning`, the item before or after the write, or None if it does not exist."""
 
 
 @dataclass(frozen=True, slots=True)
-class ChangeEvent:
+class ChangeEvent(Generic[V]):
     """A change to one item. `after` is None if the item was deleted or has expired."""
 
     key: Key
-    before: Item | None
-    after: Item | None
+    before: Item[V] | None
+    after: Item[V] | None
     version: str
     time: datetime
     position: str
+    lock: Fence | None = field(default=None, compare=False, repr=False)
+    """In a consumer's handler, the lock of the change's partition, for `fenced_by`."""
 
     @property
     def key_bytes(self) -> tuple[bytes, bytes]:
@@ -149,10 +189,10 @@ class ChangeEvent:
 
 
 @dataclass(frozen=True, slots=True)
-class ChangePage:
+class ChangePage(Generic[V]):
     """Changes in feed order. The reader has caught up if there are none."""
 
-    changes: list[ChangeEvent]
+    changes: list[ChangeEvent[V]]
     position: str
 
 
@@ -166,7 +206,7 @@ class Change:
 
     def add(
         self,
-        field: str,
+        field: Field,
         amount: Number,
         *,
         at_least: Number = -inf,
@@ -175,13 +215,13 @@ class Change:
         """Adds to a number. The write is rejected if the result would be out of bounds."""
         return self._then({"add": field, "amount": amount, **bounds(at_least, at_most)})
 
-    def set(self, field: str, value: Any) -> "Change":
+    def set(self, field: Field, value: Any) -> "Change":
         return self._then({"set": field, "value": value})
 
-    def append(self, field: str, value: Any) -> "Change":
+    def append(self, field: Field, value: Any) -> "Change":
         return self._then({"append": field, "value": value})
 
-    def remove(self, field: str) -> "Change":
+    def remove(self, field: Field) -> "Change":
         return self._then({"remove": field})
 
     def _then(self, step: Mapping[str, Any]) -> "Change":
@@ -213,9 +253,11 @@ def check_options(options: Mapping[str, Any], allowed: frozenset[str]) -> None:
     for name, value in options.items():
         if name not in allowed:
             raise TypeError(f"unknown option {name!r}; expected one of {sorted(allowed)}")
-        if name in ("if_version", "fenced_by", "within") and not value:
+        if name in ("if_version", "fenced_by") and not value:
             raise ValueError(f"{name} must not be {value!r}")
-        if name in ("prefix", "sort_prefix", "equal", "start", "end") and value in (None, [], ()):
+        if name == "within" and value in (None, "", b"", ()):
+            raise ValueError(f"{name} must not be {value!r}")
+        if name in _BOUNDS and value in (None, [], ()):
             raise ValueError(f"{name} must not be {value!r}; omit it to select without it")
 
 
@@ -223,19 +265,6 @@ def ttl_text(ttl: Ttl | None) -> str | None:
     if ttl is None or isinstance(ttl, str):
         return ttl
     return f"{ceil(1000 * (ttl.total_seconds() if isinstance(ttl, timedelta) else ttl))}ms"
-
-
-def to_bytes(part: str | bytes) -> bytes:
-    if isinstance(part, str):
-        return str.encode(part)
-    if isinstance(part, bytes):
-        return part
-    raise TypeError(f"a key must be str or bytes, not {type(part).__name__}")
-
-
-def split_key(key: Key) -> tuple[bytes, bytes]:
-    partition, sort = key if isinstance(key, tuple) else (key, b"")
-    return to_bytes(partition), to_bytes(sort)
 
 
 def key_json(key: Key) -> dict[str, Any]:
@@ -258,6 +287,7 @@ def condition_json(options: Mapping[str, Any]) -> dict[str, Any]:
         ifAbsent=options.get("if_absent") or None,
         ifPresent=options.get("if_present") or None,
         ifVersion=options.get("if_version"),
+        ifFields=filter_json("if_fields", options["if_fields"]) if "if_fields" in options else None,
     )
 
 
@@ -274,6 +304,25 @@ def parse_key(json: Mapping[str, Any]) -> Key:
 def parse_item(key: Key, json: Mapping[str, Any]) -> Item:
     siblings = tuple(map(_parse_sibling, json.get("siblings") or [json]))
     return Item(key, siblings, json.get("context"))
+
+
+@overload
+def as_model(item: Item, model: type | None) -> Item: ...
+@overload
+def as_model(item: Item | None, model: type | None) -> Item | None: ...
+def as_model(item: Item | None, model: type | None) -> Item | None:
+    """Returns an item whose documents are converted to a model, if there is one."""
+    if item is None or model is None:
+        return item
+    siblings = (replace(each, value=_models.from_json(each.value, model)) for each in item.siblings)
+    return replace(item, siblings=tuple(siblings))
+
+
+def change_as_model(change: ChangeEvent, model: type | None) -> ChangeEvent:
+    if model is None:
+        return change
+    before, after = as_model(change.before, model), as_model(change.after, model)
+    return replace(change, before=before, after=after)
 
 
 def _parse_sibling(json: Mapping[str, Any]) -> Sibling:

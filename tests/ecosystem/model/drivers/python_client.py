@@ -4,11 +4,16 @@ import asyncio
 import inspect
 import json
 import re
+import socket
 import sys
+import threading
 import traceback
+from collections.abc import Callable
+from decimal import Decimal
 from itertools import islice
 from pathlib import Path
 from types import SimpleNamespace
+from typing import Any
 
 import gamutdb
 
@@ -24,9 +29,12 @@ CONVERSIONS = {
     "ttl": to.ttl,
     "equal": to.index_values,
     **dict.fromkeys(["amount", "at_least", "at_most"], to.document),
-    **dict.fromkeys(["prefix", "within", "sort_prefix"], to.part),
+    **dict.fromkeys(["prefix", "within", "sort_prefix", "sort_start", "sort_end"], to.part),
+    **dict.fromkeys(["where", "if_fields"], to.conditions),
+    "select": to.paths,
     **dict.fromkeys(["limit", "partition"], to.integer),
     **dict.fromkeys(["table", "index", "level", "name", "owner", "if_version", "context"], to.text),
+    **dict.fromkeys(["returning", "token"], to.text),
 }
 ERROR_TYPES = {
     "condition_not_met": gamutdb.ConditionError,
@@ -137,6 +145,9 @@ def error_of(error):
     response = {"error": error.code, "message": str(error)}
     if isinstance(error, gamutdb.ConditionError):
         response["current_version"] = error.current_version
+        response["cause"] = error.reason
+        response["table"] = error.table
+        response["key"] = [each.hex() for each in gamutdb.Item(error.key, ()).key_bytes]
     if isinstance(error, gamutdb.ChangesGoneError):
         response["position"] = error.position
     return response
@@ -150,7 +161,7 @@ def responses(results, convert):
 def build_change(steps, initial=None):
     change = gamutdb.Change(initial=to.document(initial)) if initial else gamutdb.Change()
     for step in map(dict, steps):
-        method, field = getattr(change, step.pop("op")), to.text(step.pop("field"))
+        method, field = getattr(change, step.pop("op")), to.path(step.pop("field"))
         change = method(field, **{name: to.document(each) for name, each in step.items()})
     assert len(change.steps) == len(steps) and (change.initial is None) == (initial is None)
     return change
@@ -158,6 +169,54 @@ def build_change(steps, initial=None):
 
 def with_bounds(options, convert):
     return options | {name: convert(options[name]) for name in ("start", "end") if name in options}
+
+
+def snake_case(options: dict[str, Any]) -> dict[str, Any]:
+    return {re.sub("([A-Z])", r"_\1", name).lower(): each for name, each in options.items()}
+
+
+def written(returned: str | gamutdb.Changed) -> Any:
+    if isinstance(returned, str):
+        return returned
+    return {"version": returned.version, "item": item_of(returned.item)}
+
+
+def record_of(item: gamutdb.Item[to.Record] | None) -> dict[str, Any] | None:
+    return item and {name: to.tagged(each) for name, each in vars(item.value).items()}
+
+
+def number_types(value: Any) -> set[type]:
+    if isinstance(value, dict | list):
+        return set().union(*map(number_types, value.values() if isinstance(value, dict) else value))
+    return {type(value)} & {int, float, Decimal}
+
+
+async def pages(read: Callable[..., Any], options: dict[str, Any]) -> list[list[Any]]:
+    found = []
+    while True:
+        page = await result(read(options))
+        found.append(list(map(item_of, page.items)))
+        if page.token is None:
+            return found
+        options["token"] = to.text(page.token)
+
+
+def connect(*addresses: str, **options: Any) -> Any:
+    return (gamutdb.connect_async if IS_ASYNC else gamutdb.connect)(*addresses, **options)
+
+
+async def interrupted_range_delete(token: str | None) -> str | None:
+    """Loses the response to a range delete, and returns the token that resumes it."""
+    with socket.create_server(("127.0.0.1", 0)) as silent:
+        db = connect(f"127.0.0.1:{silent.getsockname()[1]}", timeout=0.2)
+        try:
+            await result(db.table("t").delete_range(all=True, token=token))
+        except gamutdb.IncompleteRangeDeleteError as error:
+            assert error.deleted == 0
+            return error.token
+        finally:
+            await result(db.close())
+    raise AssertionError("the range delete has succeeded without a response")
 
 
 class Driver:
@@ -186,12 +245,16 @@ class Driver:
             return {"failure": traceback.format_exc()}
 
     def arguments(self, call):
+        if call["op"].startswith("typed_") or call["op"] == "list_tables":
+            return {name: each for name, each in call.items() if name != "op"}
         found = {
             name: CONVERSIONS[name](each) if name in CONVERSIONS else each
             for name, each in call.items()
         }
         if found.pop("op") == "change":
             found["change"] = build_change(found.pop("steps"), found.pop("initial", None))
+        if "keys" in found:
+            found["keys"] = random.choice([list, iter])(map(to.key, found["keys"]))
         if fence := found.get("fenced_by"):
             copy = SimpleNamespace(name=to.text(fence["name"]), token=int(fence["token"]))
             held = self.locks.get(fence["name"], copy)
@@ -209,8 +272,8 @@ class Driver:
         if "credentials" in options:
             options["credentials"] = random.choice([str, Path])(options["credentials"])
         addresses = random.choice([[to.text(http)], [http, http], [f"{http}, {http}"]])
-        connect = gamutdb.connect_async if IS_ASYNC else gamutdb.connect
-        client = connect(*addresses, decimals=random.random() < 0.5, **seconds(options))
+        self.reconnect = lambda **more: connect(*addresses, **seconds(options), **more)
+        client = self.reconnect(decimals=random.random() < 0.5)
         self.client = await enter(client)
 
     def open_session(self, name, resume=None):
@@ -219,29 +282,32 @@ class Driver:
         assert token in ([], [session.session_token])
 
     async def create_table(self, table, options, **exist_ok):
-        options = {re.sub("([A-Z])", r"_\1", name).lower(): each for name, each in options.items()}
+        options = snake_case(options)
         assert (await result(self.db.create_table(table, **exist_ok, **options))).name == table
 
     async def get(self, table, **options):
         return item_of(await result(self.db.table(table).get(**options)))
 
-    def put(self, table, **options):
-        return self.db.table(table).put(**options)
+    async def put(self, table, **options):
+        return written(await result(self.db.table(table).put(**options)))
 
-    def delete(self, table, **options):
-        return self.db.table(table).delete(**options)
+    async def delete(self, table, **options):
+        return written(await result(self.db.table(table).delete(**options)))
 
     async def change(self, table, **options):
         changed = await result(self.db.table(table).change(**options))
-        numbers = {name: dumps(each) for name, each in changed.numbers.items()}
-        return {"version": changed.version, "numbers": numbers}
+        numbers = {name: dumps(it) for name, it in changed.numbers.items() if isinstance(name, str)}
+        response = {"version": changed.version, "numbers": numbers}
+        if len(numbers) < len(changed.numbers):
+            added = [step["add"] for step in options["change"].steps if "add" in step]
+            response["sums"] = [dumps(changed.numbers[field]) for field in added]
+        return response | (written(changed) if "returning" in options else {})
 
     async def increment(self, table, **options):
         number = await result(self.db.table(table).increment(**options))
         return None if number is None else dumps(number)
 
     async def get_many(self, table, keys, **options):
-        keys = random.choice([list, iter])(map(to.key, keys))
         return responses(await result(self.db.table(table).get_many(keys, **options)), item_of)
 
     async def put_many(self, table, items, **options):
@@ -252,20 +318,107 @@ class Driver:
         items = self.db.table(table).scan(**with_bounds(options, to.part))
         return list(map(item_of, await collect(items)))
 
-    async def scan_pages(self, table, **options):
-        options, pages = with_bounds(options, to.part), []
-        while True:
-            page = await result(self.db.table(table).scan_page(**options))
-            pages.append(list(map(item_of, page.items)))
-            if page.token is None:
-                return pages
-            options["token"] = to.text(page.token)
+    def scan_pages(self, table, **options):
+        return pages(lambda it: self.db.table(table).scan_page(**it), with_bounds(options, to.part))
+
+    def count(self, table: str, **options: Any) -> Any:
+        return self.db.table(table).count(**with_bounds(options, to.part))
+
+    async def delete_range(self, table: str, **options: Any) -> int:
+        if "token" in options:
+            options["token"] = await interrupted_range_delete(options["token"])
+        return await result(self.db.table(table).delete_range(**with_bounds(options, to.part)))
 
     async def query(self, table, **options):
-        if "level" in options:
-            raise Unsupported
         items = self.db.table(table).query(**with_bounds(options, to.index_bound))
         return list(map(item_of, await collect(items)))
+
+    def query_pages(self, table: str, **options: Any) -> Any:
+        return pages(
+            lambda it: self.db.table(table).query_page(**it), with_bounds(options, to.index_bound)
+        )
+
+    def query_count(self, table: str, **options: Any) -> Any:
+        return self.db.table(table).query_count(**with_bounds(options, to.index_bound))
+
+    async def read_all(self, items: list[dict[str, Any]]) -> list[Any]:
+        table = random.choice([to.text, self.db.table])
+        keys = ((table(each["table"]), to.key(each["key"])) for each in items)
+        return list(map(item_of, await result(self.db.read_all(keys))))
+
+    async def list_tables(self, prefix: str) -> list[dict[str, Any]]:
+        return [
+            {"name": table.name}
+            | {re.sub("_(.)", lambda m: m[1].upper(), k): v for k, v in table.options.items()}
+            for table in await result(self.db.tables())
+            if table.name.startswith(prefix)
+        ]
+
+    def alter_table(self, table: str, options: dict[str, Any]) -> Any:
+        return self.db.alter_table(table, **snake_case(options))
+
+    def drop_table(self, table: str, **options: Any) -> Any:
+        return self.db.drop_table(table, **options)
+
+    def create_index(self, table: str, index: str, fields: list[str], **options: Any) -> Any:
+        given = to.text(fields[0]) if len(fields) == 1 else to.paths(fields)
+        return self.db.table(table).create_index(index, given, **options)
+
+    def create_global_index(self, **options: Any) -> Any:
+        return self.create_index(scope=to.text("global"), **options)
+
+    def drop_index(self, table: str, index: str, **options: Any) -> Any:
+        return self.db.table(table).drop_index(index, **options)
+
+    async def list_indexes(self, table: str) -> list[dict[str, Any]]:
+        found = await result(self.db.table(table).indexes())
+        return [{"name": it.name, "fields": it.fields, "scope": it.scope} for it in found]
+
+    async def typed_put(self, table: str, key: list[Any], record: dict[str, Any]) -> None:
+        fields = {name: to.typed(each) for name, each in record.items()}
+        value = random.choice([fields, to.Record(**fields)])
+        await result(self.db.table(table).put(tuple(map(to.typed, key)), value))
+
+    async def typed_get(self, table: str, key: list[Any]) -> Any:
+        records = self.db.table(table, model=to.Record)
+        return record_of(await result(records.get(tuple(map(to.typed, key)))))
+
+    async def typed_scan(self, table: str, sort_type: str | list[str], **given: Any) -> list[Any]:
+        types = to.TYPES.get(str(sort_type)) or tuple(to.TYPES[each] for each in sort_type)
+        options = {k: (to.conditions if k == "where" else to.typed)(v) for k, v in given.items()}
+        items = await collect(self.db.table(table).scan(**options))
+        return [to.tagged(gamutdb.decode_key(item.key[1], types)) for item in items]
+
+    async def typed_query(self, table: str, index: str, **bounds: Any) -> list[Any]:
+        options = {name: to.typed(each) for name, each in bounds.items()}
+        items = self.db.table(table, model=to.Record).query(index, **options)
+        return list(map(record_of, await collect(items)))
+
+    async def read_numbers(self, table: str, key: Any, is_exact: bool) -> str:
+        name, kind = ("decimal", Decimal) if is_exact else ("float", float)
+        db = self.reconnect(fractions=name, integers=name)
+        try:
+            value = (await result(db.table(table).get(key))).value
+        finally:
+            await result(db.close())
+        assert number_types(value) <= {kind}
+        return dumps(value)
+
+    async def consumer_run(self, table: str, name: str, start: str, count: int) -> list[Any]:
+        events, stop = [], threading.Event()
+
+        def handle(event: gamutdb.ChangeEvent) -> None:
+            assert event.lock.token > 0
+            events.append(event_of(event))
+            if len(events) >= count:
+                stop.set()
+
+        consumer = self.db.consumer(name, start=to.text(start), lease=30)
+        await result(consumer.run(random.choice([table, self.db.table(table)]), handle, stop=stop))
+        return events
+
+    def consumer_restart(self, table: str, name: str, start: str) -> Any:
+        return self.db.consumer(name).restart(table, to.text(start))
 
     def transaction(self, steps, abort=False):
         async def body(tx):
@@ -278,6 +431,8 @@ class Driver:
                 if step["op"] == "get":
                     assert item is None or key_of(item) == step["key"]
                     reads.append(item and value_of(item))
+                if step["op"] == "get_many":
+                    reads.append([each and value_of(each) for each in item])
             if abort:
                 raise Aborted
             return reads
@@ -294,6 +449,7 @@ class Driver:
                 return {"changes": changes, "position": start}
 
     async def follow_changes(self, table, start, count, **options):
+        options |= random.choice([{}, {"stop": threading.Event()}])
         events = self.db.table(table).changes(to.text(start), **options)
         return list(map(event_of, await collect(events, count)))
 

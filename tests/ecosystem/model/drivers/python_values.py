@@ -1,15 +1,28 @@
 """Converts arguments to the types that Python applications pass, chosen at random."""
 
 from collections import OrderedDict, namedtuple
-from datetime import timedelta
+from dataclasses import dataclass
+from datetime import date, datetime, timedelta
 from decimal import Decimal
 from enum import Enum, IntEnum, StrEnum
 from random import Random
+from typing import Any
+from uuid import UUID
 
 from ..documents import loads
 
 random = Random()
 Pair = namedtuple("Pair", "partition sort")
+TYPES = {"string": str, "integer": int, "date": date, "instant": datetime, "uuid": UUID}
+
+
+@dataclass
+class Record:
+    name: str
+    count: int
+    day: date
+    at: datetime
+    id: UUID
 
 
 class Masked(str):
@@ -108,3 +121,44 @@ def index_values(texts):
 
 def index_bound(json):
     return document(json) if json.startswith("[") else index_values([json])
+
+
+def path(field: str | list[str | int]) -> Any:
+    if isinstance(field, str):
+        return text(field)
+    return tuple(text(each) if isinstance(each, str) else integer(each) for each in field)
+
+
+def paths(fields: list[Any]) -> Any:
+    return random.choice([list, tuple])(map(path, fields))
+
+
+def conditions(comparisons: list[dict[str, Any]]) -> dict[Any, Any]:
+    fields: dict[Any, Any] = {}
+    for each in comparisons:
+        operand = (document if isinstance(each["value"], str) else typed)(each["value"])
+        name = random.choice([each["op"], each["op"].replace("notIn", "not_in")])
+        field = each["field"] if isinstance(each["field"], str) else path(each["field"])
+        fields.setdefault(field, {})[name] = operand
+    for field, operators in fields.items():
+        is_equality = list(operators) == ["eq"] and not isinstance(operators["eq"], dict)
+        if is_equality and random.random() < 0.5:
+            fields[field] = operators["eq"]
+    return fields
+
+
+def typed(tagged: dict[str, Any]) -> Any:
+    if tagged["type"] == "tuple":
+        return tuple(map(typed, tagged["value"]))
+    kind = TYPES[tagged["type"]]
+    return native(getattr(kind, "fromisoformat", kind)(tagged["value"]))
+
+
+def tagged(value: Any) -> dict[str, Any]:
+    """Reverses `typed`."""
+    if isinstance(value, tuple):
+        return {"type": "tuple", "value": list(map(tagged, value))}
+    [name] = (name for name, kind in TYPES.items() if type(value) is kind)
+    if name == "instant":
+        value = value.isoformat(timespec="milliseconds").replace("+00:00", "Z")
+    return {"type": name, "value": str(value)}
