@@ -3,6 +3,7 @@ package dev.gamut.gateway;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.gamut.base.Text;
 import dev.gamut.client.core.Reply;
+import dev.gamut.model.Limits;
 import dev.gamut.model.Refusal;
 import io.netty.util.AttributeKey;
 import java.util.Objects;
@@ -110,6 +111,14 @@ public final class RequestMemoryLimiter {
     /// @throws ApiException if the memory limit is reached
     public void answers(Reply reply) {
       hold(2 * CallPayloadSizes.of(reply));
+    }
+
+    /// Reserves memory for the item that a write returns. Call it before the write is sent, because
+    /// an applied write must not be reported as rejected for lack of memory.
+    ///
+    /// @throws ApiException if the memory limit is reached
+    public void expectReturnedItem() {
+      hold(2L * Limits.RETURNED_VALUE_SIZE_MAX);
     }
 
     /// Releases the memory that [#answers] reserved for a reply, after it was sent as one part of a

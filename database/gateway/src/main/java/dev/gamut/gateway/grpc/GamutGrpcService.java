@@ -263,7 +263,12 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
   public void writeItem(WriteItemRequest request, StreamObserver<WriteItemResponse> observer) {
     unary(
         observer,
-        () -> GrpcExtendedWrites.call(request, timeout()),
+        () -> {
+          if (request.getReturning() != WriteItemRequest.Returning.RETURNING_UNSPECIFIED) {
+            RequestMemoryLimiter.placeOf(ServiceRequestContext.current()).expectReturnedItem();
+          }
+          return GrpcExtendedWrites.call(request, timeout());
+        },
         Reply.class,
         reply -> GrpcExtendedWrites.response(request, reply));
   }

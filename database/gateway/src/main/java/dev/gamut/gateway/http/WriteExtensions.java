@@ -22,6 +22,9 @@ record WriteExtensions(@Nullable Filter fields, Returning returning) {
   static WriteExtensions of(ReceivedHttpRequest exchange) {
     String fields = exchange.given(IF_FIELDS);
     String returning = exchange.given(RETURNING);
+    if (returning != null) {
+      exchange.place().expectReturnedItem();
+    }
     return new WriteExtensions(
         fields == null
             ? null

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 ///     outcomes   01 · table u32 · 04 · partition u64 · client u64 · chunk u64
 ///     state      01 · table u32 · 04 · partition u64 · FF · name        state machine records
 ///     fence      01 · table u32 · 04 · partition u64 · FF · fence/ · lock
+///     reply      01 · table u32 · 04 · partition u64 · FF · reply/ · write   see ReturnedValues
 ///     acceptor   01 · table u32 · 04 · partition u64 · FF · 00 · key    Paxos state
 ///     conflicts  01 · table u32 · 04 · partition u64 · FF · 01 · u64    lost values, newest first
 ///     changes    01 · table u32 · 04 · partition u64 · FF · 02 · u64    by log index; later

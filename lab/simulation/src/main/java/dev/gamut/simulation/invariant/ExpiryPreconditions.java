@@ -52,7 +52,7 @@ final class ExpiryPreconditions {
 
   void tookEffect(CommittedCommand step, Operation.Write write) {
     Place place = new Place(step.partition(), write.encodedKey());
-    if (!(write instanceof Operation.Delete)) {
+    if (!write.deletes()) {
       written.put(place, step.entry().time());
       return;
     }

@@ -33,9 +33,11 @@ import dev.gamut.simulation.workload.RunParameters;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.wire.CatalogChange;
+import dev.gamut.wire.ExtendedWrite;
 import dev.gamut.wire.FencePage;
 import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.RestoreStep;
+import dev.gamut.wire.Returning;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -158,5 +160,18 @@ final class RetriesAcrossUpgradeTest {
     assertFalse(new SessionMarks(session.token()).causalPast().isEmpty());
     var cached = (Reply.CatalogIs) idle.await(new Call.RecallCatalog(TIMEOUT_NANOS));
     assertEquals(ClusterVersion.V0_6, cached.catalog().clusterVersion());
+  }
+
+  @Test
+  void aWriteReturnsItsItemOnlyAfterTheUpgrade() {
+    startBeforeUpgrade();
+    change(new CatalogChange.CreateTable(TABLE));
+    WriteTerms terms = WriteTerms.within(TIMEOUT_NANOS).returning(Returning.OLD);
+    Call delete = new Call.Delete("t", Key.of("k"), new Condition.Always(), terms);
+    Reply.Failed rejected = assertInstanceOf(Reply.Failed.class, client.await(delete));
+    assertEquals("not sent: " + ExtendedWrite.UPGRADE_REQUIRED, rejected.failure().message());
+    upgrade();
+    Reply.Written written = assertInstanceOf(Reply.Written.class, client.await(delete));
+    assertInstanceOf(Outcome.Changed.class, written.outcome());
   }
 }

@@ -46,7 +46,7 @@ final class WriteOutput {
       fields.put("item", itemFields);
       text = Replies.shown(item.single().value());
     } else if (requested != Returning.NOTHING) {
-      fields.put("item", null);
+      fields.putAll(JsonFields.of("item", null));
     }
     if (receipt != null) {
       fields.put("receipt", Replies.map(receipt));
