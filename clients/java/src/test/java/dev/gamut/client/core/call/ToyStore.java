@@ -114,14 +114,16 @@ final class ToyStore {
     Bytes next = null;
     int looked = 0;
     long size = 0;
-    for (Map.Entry<Bytes, Item> entry : items.tailMap(scan.from()).entrySet()) {
+    NavigableMap<Bytes, Item> tail = items.tailMap(scan.from(), true);
+    for (Map.Entry<Bytes, Item> entry :
+        (scan.selection().isDescending() ? tail.descendingMap() : tail).entrySet()) {
       Bytes encodedKey = entry.getKey();
       Bytes to = ScanPlan.earlier(scan.to(), partition.to());
       if (to != null && encodedKey.compareTo(to) >= 0) {
-        break;
+        continue;
       }
       if (looked == Math.min(pageCountMax, scan.countMax()) || size >= scan.sizeMax()) {
-        next = encodedKey;
+        next = scan.selection().positionAt(encodedKey);
         break;
       }
       looked++;
