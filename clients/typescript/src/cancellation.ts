@@ -1,9 +1,46 @@
 // Pauses and iterators that end as soon as they are cancelled.
-import { setTimeout } from "node:timers/promises";
+import { clearTimeout, setTimeout } from "node:timers";
 
-/** Waits, or rejects with the signal's own reason, which Node.js would wrap in an AbortError. */
+const callbacks = new WeakMap<AbortSignal, Set<() => void>>();
+
+/**
+ * Calls a function when a signal aborts, or immediately if it has. Returns a function that cancels
+ * this. All callbacks of a signal share one listener, because Node.js warns about more than ten.
+ */
+export function onAbort(signal: AbortSignal | undefined, callback: () => void): () => void {
+  if (signal?.aborted) callback();
+  if (!signal || signal.aborted) return () => undefined;
+  const all = callbacks.get(signal) ?? new Set();
+  if (all.size === 0) signal.addEventListener("abort", runCallbacks);
+  callbacks.set(signal, all.add(callback));
+  return () => {
+    if (all.delete(callback) && all.size === 0) signal.removeEventListener("abort", runCallbacks);
+  };
+}
+
+function runCallbacks(this: AbortSignal): void {
+  for (const callback of callbacks.get(this) ?? []) callback();
+}
+
+/** Waits for a promise, or rejects with the signal's reason. The work of the promise continues. */
+export async function abortable<R>(promise: Promise<R>, signal?: AbortSignal): Promise<R> {
+  if (!signal) return await promise;
+  let forget: (() => void) | undefined;
+  try {
+    return await new Promise<R>((resolve, reject) => {
+      promise.then(resolve, reject);
+      forget = onAbort(signal, () => reject(signal.reason as Error));
+    });
+  } finally {
+    forget?.();
+  }
+}
+
+/** Waits, or rejects with the signal's reason. */
 export async function sleep(ms: number, signal?: AbortSignal): Promise<void> {
-  await setTimeout(ms, undefined, { signal }).catch(() => signal?.throwIfAborted());
+  let timer: NodeJS.Timeout | undefined;
+  const elapsed = new Promise((resolve) => (timer = setTimeout(resolve, ms)));
+  await abortable(elapsed, signal).finally(() => clearTimeout(timer));
 }
 
 /** Returns the elements at a token, which is undefined at first, and the next token if any. */
@@ -29,12 +66,11 @@ export function iterate<T>(
   signal?: AbortSignal,
 ): AsyncGenerator<T> {
   const stop = new AbortController();
-  const abort = () => stop.abort(signal?.reason);
   let hasReturned = false;
 
   async function* elements(): AsyncGenerator<T> {
     signal?.throwIfAborted();
-    signal?.addEventListener("abort", abort);
+    const forget = onAbort(signal, () => stop.abort(signal?.reason));
     try {
       let token: string | undefined;
       do {
@@ -49,7 +85,7 @@ export function iterate<T>(
     } catch (error) {
       if (!hasReturned) throw error;
     } finally {
-      signal?.removeEventListener("abort", abort);
+      forget();
     }
   }
 

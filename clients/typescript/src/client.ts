@@ -1,21 +1,23 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { isGeneratorObject } from "node:util/types";
-import { isClientIterator } from "./cancellation.js";
-import { hasCode, UnavailableError } from "./errors.js";
+import type { ResultJson } from "./batches.js";
+import { abortable, isClientIterator, sleep } from "./cancellation.js";
+import {
+  changeCatalog,
+  differences,
+  type DropOptions,
+  type TableInfo,
+  type TableOptions,
+  tablePath,
+} from "./catalog.js";
+import { Consumer, type ConsumerOptions } from "./consumer.js";
+import { UnavailableError } from "./errors.js";
 import { type ConnectOptions, Pool } from "./http.js";
-import { stringify } from "./json.js";
+import { type Key, keyJson, storedKey, type TypedKey } from "./keys.js";
 import { Lock, type LockOptions } from "./lock.js";
-import { backoff, Cluster, Session } from "./retry.js";
+import { backoff, Cluster, json, Session } from "./retry.js";
 import { Table } from "./table.js";
 import { Transaction } from "./transaction.js";
-import { checkOptions } from "./values.js";
-
-/** Options of `gamut table create` in camel case, such as `strategy` and `readQuorum`. */
-export interface TableOptions {
-  /** Returns an existing table unchanged, whatever its options are. */
-  existOk?: boolean;
-  [option: string]: unknown;
-}
+import { type CallOptions, checkOptions, type Item, parseItem } from "./values.js";
 
 /**
  * Returns a client that fails over between nodes, given as HOST:PORT of their HTTP ports.
@@ -25,7 +27,16 @@ export function connect(
   addresses: string | readonly string[],
   options: ConnectOptions = {},
 ): Client {
-  checkOptions(options, ["credentials", "token", "timeoutMs", "attemptTimeoutMs"]);
+  checkOptions(options, [
+    "credentials",
+    "token",
+    "timeoutMs",
+    "attemptTimeoutMs",
+    "logger",
+    "integers",
+    "fractions",
+    "sortableTimes",
+  ]);
   return new Client(new Cluster(new Pool(addresses, options), options));
 }
 
@@ -52,39 +63,85 @@ export class Client {
   }
 
   async createTable<T = unknown>(name: string, options: TableOptions = {}): Promise<Table<T>> {
-    const { existOk = false, ...definition } = options;
-    if (existOk && (await this.exists(name))) return this.table(name);
-    const timeoutMs = Math.max(15_000, this.cluster.timeoutMs);
-    const body = stringify({ ...definition, name });
-    try {
-      await this.cluster.send({
-        method: "POST",
-        path: "/v1/tables",
-        headers: {},
-        body,
-        isWrite: !existOk,
-        timeoutMs,
-        attemptTimeoutMs: timeoutMs,
-      });
-    } catch (error) {
-      if (!(existOk && hasCode(error, "table_exists"))) throw error;
+    const { existOk = false, signal, ...definition } = options;
+    const acceptedCode = existOk ? "table_exists" : undefined;
+    const request = { method: "POST", path: "/v1/tables", signal, acceptedCode, isWrite: !existOk };
+    while (!(existOk && (await this.exists(name, definition, signal)))) {
+      if (await changeCatalog(this.cluster, request, { ...definition, name })) break;
     }
     return this.table(name);
   }
 
   /** Unlike an attempt to create the table, this needs no administrator. */
-  private async exists(name: string): Promise<boolean> {
-    try {
-      await this.cluster.send({
-        method: "GET",
-        path: `/v1/tables/${encodeURIComponent(name)}`,
-        headers: {},
-      });
-      return true;
-    } catch (error) {
-      if (hasCode(error, "no_such_table")) return false;
-      throw error;
+  private async exists(
+    name: string,
+    wanted: Record<string, unknown>,
+    signal?: AbortSignal,
+  ): Promise<boolean> {
+    const request = { method: "GET", path: tablePath(name), headers: {}, signal };
+    const response = await this.cluster.send({ ...request, acceptedCode: "no_such_table" });
+    if (response.status !== 200) return false;
+    const found = Object.keys(wanted).length > 0 ? differences(wanted, json(response)) : [];
+    if (found.length > 0) {
+      const remedy = "change it with alterTable or `gamut table alter`";
+      this.cluster.log.warn(`table ${name} already exists, and ${found.join(", ")}; ${remedy}`);
     }
+    return true;
+  }
+
+  async tables(options: CallOptions = {}): Promise<TableInfo[]> {
+    checkOptions(options, ["signal"]);
+    const request = { method: "GET", path: "/v1/tables", headers: {}, ...options };
+    const { tables } = json<{ tables: { name: string }[] }>(await this.cluster.send(request));
+    return tables.map(({ name, ...fields }) => ({ name, options: fields }));
+  }
+
+  /**
+   * Changes options of a table atomically, such as `ttl` and `changes`. For those that need an
+   * online migration, use `gamut table alter`.
+   */
+  async alterTable(name: string, options: CallOptions & Record<string, unknown>): Promise<void> {
+    const { signal, ...changes } = options;
+    await changeCatalog(this.cluster, { method: "PATCH", path: tablePath(name), signal }, changes);
+  }
+
+  /** Drops a table with its items and indexes. */
+  async dropTable(name: string, options: DropOptions = {}): Promise<void> {
+    checkOptions(options, ["missingOk", "signal"]);
+    const [path, acceptedCode] = [tablePath(name), options.missingOk ? "no_such_table" : undefined];
+    await changeCatalog(this.cluster, {
+      method: "DELETE",
+      path,
+      signal: options.signal,
+      acceptedCode,
+    });
+  }
+
+  /**
+   * Reads 1 to 500 items at one point in time. Unlike a transaction, this does not conflict with
+   * concurrent writes. The tables must support transactions.
+   */
+  async readAll<V extends unknown[]>(
+    items: readonly [...{ [I in keyof V]: readonly [Table<V[I]>, TypedKey] }],
+    options: CallOptions = {},
+  ): Promise<{ [I in keyof V]: Item<V[I]> | undefined }> {
+    checkOptions(options, ["signal"]);
+    const keys = items.map(([, key]) => storedKey(key));
+    const body = JSON.stringify({
+      items: items.map(([{ name }, key]) => ({ table: name, ...keyJson(key) })),
+    });
+    const request = { method: "POST", path: "/v1/read-all", headers: {}, body, ...options };
+    const response = await this.cluster.read({ ...request, session: this.currentSession });
+    const { results } = json<{ results: ResultJson[] }>(response, this.cluster.format);
+    const found = results.map((each, i) =>
+      each.found ? parseItem(keys[i] as Key, each) : undefined,
+    );
+    return found as { [I in keyof V]: Item<V[I]> | undefined };
+  }
+
+  /** Returns a member of the consumer group with this name. It is not part of a session. */
+  consumer(name: string, options: ConsumerOptions = {}): Consumer {
+    return new Consumer(name, new Client(this.cluster), this.cluster, options);
   }
 
   /** Returns a view of this client whose calls read their own writes on any node. */
@@ -107,13 +164,20 @@ export class Client {
    * the transaction once the reads are known to be unchanged. A commit that an unavailable
    * partition aborts is retried.
    *
-   * Scans and queries are not part of the transaction, and neither are calls on a table.
+   * Scans and queries are not part of the transaction, and neither are calls on a table. The
+   * signal ends the transaction's reads and its commit, but does not interrupt `body`.
    */
-  async transaction<R>(body: (tx: Transaction) => R | Promise<R>): Promise<R> {
+  async transaction<R>(
+    body: (tx: Transaction) => R | Promise<R>,
+    options: CallOptions = {},
+  ): Promise<R> {
+    checkOptions(options, ["signal"]);
+    const { signal } = options;
     const deadline = performance.now() + this.cluster.timeoutMs;
     for (let failures = 0; ; failures++) {
+      signal?.throwIfAborted();
       this.cluster.checkOpen();
-      const transaction = new Transaction(this.cluster, this.currentSession);
+      const transaction = new Transaction(this.cluster, this.currentSession, signal);
       let finished: { result: R } | undefined;
       try {
         finished = { result: await executed(body(transaction)) };
@@ -127,7 +191,7 @@ export class Client {
           "every attempt was aborted by concurrent writes or an unavailable partition";
         throw new UnavailableError(message, "transaction_conflict");
       }
-      await sleep(pause);
+      await sleep(pause, signal);
     }
   }
 
@@ -157,10 +221,11 @@ export class Client {
   }
 
   /**
-   * Releases this client's locks and closes its connections, which ends the calls in progress.
-   * Closing a session has no effect.
+   * Stops this client's consumers, releases its locks and closes its connections, which ends the
+   * calls in progress. If the signal aborts, this continues in the background. Closing a session
+   * has no effect.
    */
-  async close(): Promise<void> {
-    if (this.currentSession === undefined) await this.cluster.close();
+  async close(options?: CallOptions): Promise<void> {
+    if (this.currentSession === undefined) await abortable(this.cluster.close(), options?.signal);
   }
 }

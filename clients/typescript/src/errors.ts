@@ -1,3 +1,18 @@
+import type { TypedKey } from "./keys.js";
+
+/** Why a write or transaction was not applied. Later releases may add reasons. */
+export type FailureReason =
+  | "exists"
+  | "missing"
+  | "version"
+  | "value"
+  | "fields"
+  | "bound"
+  | "type"
+  | "size"
+  | "conflict"
+  | "other";
+
 /** An error object of the HTTP API. */
 export interface ErrorDetails {
   outcome?: string;
@@ -7,6 +22,10 @@ export interface ErrorDetails {
   item?: number;
   position?: string;
   currentVersion?: string | null;
+  cause?: FailureReason;
+  /** How many items an interrupted request of a range delete is known to have deleted. */
+  deleted?: number;
+  token?: string | null;
 }
 
 /** The base class of all errors. `code` is one of the error codes in the manual. */
@@ -27,14 +46,47 @@ export class RejectedError extends GamutError {}
 /** The write may have been applied, or may still be applied, at most once. */
 export class UnknownOutcomeError extends GamutError {}
 
+/** A range delete ended early, and may have deleted more items than it has counted. */
+export class IncompleteRangeDeleteError extends UnknownOutcomeError {
+  /** @internal */
+  constructor(
+    /** The number of items that are known to be deleted. */
+    readonly deleted: number,
+    /** The `token` with which `deleteRange` resumes; undefined to start from the beginning. */
+    readonly token: string | undefined,
+    cause: unknown,
+  ) {
+    const reason =
+      cause instanceof GamutError ? (cause.details.reason ?? cause.message) : String(cause);
+    const progress = `the range delete ended after at least ${deleted} items`;
+    super(`${progress}: ${reason}; resume it with this error's token`, "unknown_outcome");
+    this.cause = cause;
+  }
+}
+
 /** The request could not be executed before its timeout. A later retry may succeed. */
 export class UnavailableError extends RejectedError {}
 
 /** A condition or bound of the write is not satisfied. */
 export class ConditionError extends RejectedError {
+  /** The table of the item that failed a single write or a transaction. */
+  declare readonly table?: string;
+  /** The key of that item, as the application specified it. */
+  declare readonly key?: TypedKey;
+
   /** The version of the item, or undefined if it does not exist. */
   get currentVersion(): string | undefined {
     return this.details.currentVersion ?? undefined;
+  }
+
+  /** Why the write failed. It is "other" if the node does not report a reason. */
+  get reason(): FailureReason {
+    return this.details.cause ?? "other";
+  }
+
+  /** @internal */
+  about(table: string, key: TypedKey): this {
+    return Object.assign(this, { table, key });
   }
 }
 
@@ -89,6 +141,12 @@ export function isRetryable(error: GamutError): boolean {
 /** No error code identifies this case. */
 export function isClientIdExpired(error: unknown): boolean {
   return error instanceof GamutError && error.message.includes("its client id has expired");
+}
+
+/** Returns the outcome of a write that a signal has ended after it may have reached a node. */
+export function afterAbort(cause: unknown): GamutError {
+  const message = "the write may have been applied; its signal aborted before the response";
+  return Object.assign(new UnknownOutcomeError(message, "unknown_outcome"), { cause });
 }
 
 /** Returns the outcome of a write of which an earlier attempt may have been applied. */

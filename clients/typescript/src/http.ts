@@ -5,9 +5,12 @@ import http from "node:http";
 import https from "node:https";
 import { join } from "node:path";
 import type { TLSSocket } from "node:tls";
+import { onAbort } from "./cancellation.js";
+import type { JsonOptions } from "./json.js";
+import type { Logger } from "./log.js";
 import { decode, replaceHeaderTabs, type Response } from "./response.js";
 
-export interface ConnectOptions {
+export interface ConnectOptions extends JsonOptions {
   /** A directory from `gamut user create --save`, with `ca.crt` and `token`. Enables TLS. */
   credentials?: string;
   /** A token that replaces the one in `credentials`. Enables TLS. */
@@ -16,6 +19,8 @@ export interface ConnectOptions {
   timeoutMs?: number;
   /** The time after which the client first tries another node. The default is 2,000. */
   attemptTimeoutMs?: number;
+  /** By default, warnings are process warnings, and `NODE_DEBUG=gamutdb` prints the rest. */
+  logger?: Logger;
 }
 
 export interface Address {
@@ -152,12 +157,12 @@ export class Pool {
       method,
       path,
       headers,
-      signal,
       agent: this.#agent,
       maxHeaderSize: HEADER_BYTES_MAX,
     };
     const request = (this.isSecure ? https : http).request(options);
-    return new Promise((resolve) => {
+    let forget: (() => void) | undefined;
+    return new Promise<Response | NoResponse>((resolve) => {
       let wasSent = request.reusedSocket;
       const timer = setTimeout(() => {
         fail(new Error("timed out"));
@@ -192,7 +197,11 @@ export class Pool {
         });
       });
       request.end(body);
-    });
+      forget = onAbort(signal, () => {
+        fail(new Error("aborted"));
+        request.destroy();
+      });
+    }).finally(() => forget?.());
   }
 
   close(): void {

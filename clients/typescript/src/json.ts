@@ -1,8 +1,31 @@
 // JSON without rounding: a number that a double cannot represent is a bigint or an ExactNumber.
 import { randomUUID } from "node:crypto";
 import { isBoxedPrimitive, isDate, isNativeError } from "node:util/types";
+import { instantText } from "./keys.js";
+
+/** The representation of numbers and times in documents. */
+export interface JsonOptions {
+  /**
+   * The type of every number that is stored without a fraction or exponent. "exact" selects
+   * ExactNumber, and "number" may round. The default is number, and bigint beyond 2⁵³.
+   */
+  integers?: "number" | "bigint" | "exact";
+  /**
+   * The type of all other numbers. The default is number, and ExactNumber if that would round.
+   * JavaScript writes the number 2.0 as 2, which is an integer; an ExactNumber retains its digits.
+   */
+  fractions?: "number" | "exact";
+  /**
+   * Writes each Date in documents, filters and index values with nine fractional digits instead of
+   * three, so that it sorts correctly among the sortable times of the other clients.
+   */
+  sortableTimes?: boolean;
+}
+
+export const EXACT: JsonOptions = { integers: "exact", fractions: "exact" };
 
 const NUMBER = /^-?(0|[1-9]\d*)(?:\.(\d+))?(?:[eE]([-+]?\d+))?$/;
+const INTEGER = /^-?\d+$/;
 const MAY_BE_INEXACT = /[\d.]{16}|\d[eE][-+]?\d{3}/;
 const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 
@@ -55,24 +78,38 @@ function canonical(text: string): string {
 
 function isExact(text: string): boolean {
   const rounded = Number(text);
-  if (/^-?\d+$/.test(text)) return Number.isSafeInteger(rounded);
+  if (INTEGER.test(text)) return Number.isSafeInteger(rounded);
   return Number.isFinite(rounded) && canonical(String(rounded)) === canonical(text);
 }
 
-export function parse<T>(json: string): T {
-  if (!MAY_BE_INEXACT.test(json)) return JSON.parse(json) as T;
+export function checkJsonOptions({ integers, fractions, sortableTimes }: JsonOptions): JsonOptions {
+  if (![undefined, "number", "bigint", "exact"].includes(integers)) {
+    throw new TypeError('integers must be "number", "bigint" or "exact"');
+  }
+  if (![undefined, "number", "exact"].includes(fractions)) {
+    throw new TypeError('fractions must be "number" or "exact"');
+  }
+  return { integers, fractions, sortableTimes };
+}
+
+export function parse<T>(json: string, { integers, fractions }: JsonOptions = {}): T {
+  if (!(integers ?? fractions) && !MAY_BE_INEXACT.test(json)) return JSON.parse(json) as T;
+  const isNumber = (text: string) => {
+    const type = INTEGER.test(text) ? integers : fractions;
+    return type ? type === "number" : isExact(text);
+  };
   const marked = json.replace(STRING_OR_NUMBER, (token) =>
-    token.startsWith('"') || isExact(token) ? token : `"${MARK}${token}"`,
+    token.startsWith('"') || isNumber(token) ? token : `"${MARK}${token}"`,
   );
   if (marked.length === json.length) return JSON.parse(json) as T;
   return JSON.parse(marked, (_, value: unknown) => {
     if (typeof value !== "string" || !value.startsWith(MARK)) return value;
     const text = value.slice(MARK.length);
-    return /^-?\d+$/.test(text) ? BigInt(text) : new ExactNumber(text);
+    return INTEGER.test(text) && integers !== "exact" ? BigInt(text) : new ExactNumber(text);
   }) as T;
 }
 
-export function stringify(document: unknown): string {
+export function stringify(document: unknown, { sortableTimes }: JsonOptions = {}): string {
   let isMarked = false;
   const json = JSON.stringify(
     document,
@@ -83,6 +120,7 @@ export function stringify(document: unknown): string {
         throw new RangeError(`JSON cannot represent ${value}`);
       if (value === null && isDate(original))
         throw new RangeError("JSON cannot represent an invalid Date");
+      if (sortableTimes && isDate(original)) return instantText(original);
       if (ArrayBuffer.isView(original) || isOpaque(value)) {
         throw new TypeError(
           `JSON cannot represent ${Object.prototype.toString.call(original)}; convert it first`,

@@ -1,8 +1,10 @@
 import { randomBytes } from "node:crypto";
 import { hostname } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
+import { abortable } from "./cancellation.js";
 import { hasCode, LockLostError, UnavailableError } from "./errors.js";
 import { type Cluster, json } from "./retry.js";
+import type { CallOptions } from "./values.js";
 
 export interface LockOptions {
   /** The time after which the lock of a failed holder is released. The default is 10,000. */
@@ -23,6 +25,31 @@ const LEASE_MIN_MS = 500;
 // A failover restarts every lease, so a release must outlast the outage that failed it.
 const RELEASE_RETRY_MS = 300_000;
 const RELEASE_PAUSE_MS = 500;
+
+export interface LockJson {
+  lock: string;
+  holders: { owner: string; claim: string }[];
+  waiters: LockJson["holders"];
+}
+
+/** Lists the locks whose names extend a prefix. */
+export async function* listLocks(
+  cluster: Cluster,
+  prefix: string,
+  signal?: AbortSignal,
+): AsyncGenerator<LockJson> {
+  for (let after: string | undefined = prefix; after !== undefined; ) {
+    const path = after ? `/v1/locks?after=${encodeURIComponent(after)}` : "/v1/locks";
+    const page: { locks: LockJson[]; after?: string } = json(
+      await cluster.send({ method: "GET", path, headers: {}, signal }),
+    );
+    for (const each of page.locks) {
+      if (!each.lock.startsWith(prefix)) return;
+      yield each;
+    }
+    after = page.after;
+  }
+}
 
 /** A held distributed lock, which is renewed in the background until it is released or lost. */
 export class Lock {
@@ -66,11 +93,17 @@ export class Lock {
     return this.lost.signal;
   }
 
-  /** Releases the lock. If the cluster is unreachable, the client retries in the background. */
-  async release(): Promise<void> {
+  /**
+   * Releases the lock. If the cluster is unreachable or the signal aborts, the release continues in
+   * the background.
+   */
+  async release(options?: CallOptions): Promise<void> {
     this.released.abort();
-    await (this.releasing ??= this.abandon());
-    this.cluster.locks.delete(this);
+    const releasing = (this.releasing ??= this.abandon());
+    await abortable(
+      releasing.then(() => this.cluster.locks.delete(this)),
+      options?.signal,
+    );
   }
 
   /**

@@ -1,6 +1,7 @@
 // Failover and exactly-once retries.
-import { sleep } from "./cancellation.js";
+import { abortable, onAbort, sleep } from "./cancellation.js";
 import {
+  afterAbort,
   afterLostAttempt,
   type ErrorDetails,
   fromJson,
@@ -12,7 +13,8 @@ import {
   UnknownOutcomeError,
 } from "./errors.js";
 import type { Address, Attempt, ConnectOptions, NoResponse, Pool } from "./http.js";
-import { parse } from "./json.js";
+import { checkJsonOptions, type JsonOptions, parse } from "./json.js";
+import { type Logger, safeLogger } from "./log.js";
 import { Nodes, Round } from "./nodes.js";
 import { type Response, retryAfterMs } from "./response.js";
 import { Semaphore } from "./semaphore.js";
@@ -57,6 +59,10 @@ export class Session {
 export interface Request extends Attempt {
   session?: Session;
   isWrite?: boolean;
+  /** Whether a write ends at its first unknown outcome, instead of being retried. */
+  isOnce?: boolean;
+  /** The code of an error whose response is returned like a successful one. */
+  acceptedCode?: string;
   /** Whether the request releases a lock, which a closed client still does. */
   isRelease?: boolean;
   timeoutMs?: number;
@@ -97,14 +103,18 @@ export function backoff(failures: number): number {
   return (0.5 + Math.random() / 2) * Math.min(500, 5 * 2 ** failures);
 }
 
-export function json<T>(response: Response): T {
-  return parse<T>(response.body.toString());
+export function json<T>(response: Response, format?: JsonOptions): T {
+  return parse<T>(response.body.toString(), format);
 }
 
 /** The state that the operations of one client share. */
 export class Cluster {
   private readonly givenTimeoutMs: number | undefined;
   readonly attemptTimeoutMs: number;
+  readonly format: JsonOptions;
+  readonly log: Logger;
+  /** For each running consumer, a function that stops it, and makes it fail with the error. */
+  readonly consumers = new Set<(error?: Error) => Promise<void>>();
   /** The locks that are held or awaited. */
   readonly locks = new Set<{ revoke(): Promise<void> }>();
   /** Failed lock releases are retried one at a time. */
@@ -126,6 +136,8 @@ export class Cluster {
     if (!(this.timeoutMs > 0 && this.timeoutMs <= 300_000 && this.attemptTimeoutMs > 0)) {
       throw new RangeError("timeouts must be positive and at most 300,000 ms");
     }
+    this.format = checkJsonOptions(options);
+    this.log = safeLogger(options.logger);
     this.nodes = new Nodes(pool.addresses.length);
   }
 
@@ -136,10 +148,10 @@ export class Cluster {
 
   /** Throws if the client is closed. `isLost` is whether a write may have been applied. */
   checkOpen(isLost = false): void {
-    if (this.isClosed)
-      throw final(new RejectedError("the client is closed", "unavailable"), isLost);
+    if (this.isClosed) throw final(closedError(), isLost);
   }
 
+  /** Sends a request without an operation ID, in the turn of its session. */
   read(request: Request): Promise<Response> {
     return this.inTurn(request, () => this.send(request));
   }
@@ -148,7 +160,7 @@ export class Cluster {
   write(request: Request, count = 1): Promise<Response> {
     return this.inTurn(request, async () => {
       const start = performance.now();
-      const [id, first] = await this.number(count, start + this.timeoutMs);
+      const [id, first] = await this.number(count, start + this.timeoutMs, request.signal);
       const { headers } = request;
       headers["gamut-operation-id"] = `${id.text}.${first}`;
       request.prepare = () => (headers["gamut-lowest-unfinished"] = String(lowestUnfinished(id)));
@@ -165,15 +177,21 @@ export class Cluster {
     });
   }
 
-  private inTurn({ session }: Request, call: () => Promise<Response>): Promise<Response> {
-    return session ? session.turn.run(() => this.calls.run(call)) : this.calls.run(call);
+  private inTurn({ session, signal }: Request, call: () => Promise<Response>): Promise<Response> {
+    const run = () => this.calls.run(call, signal);
+    return session ? session.turn.run(run, signal) : run();
   }
 
   /** Waits for a client ID with room, and returns it with the first of `count` numbers. */
-  private async number(count: number, deadline: number): Promise<[ClientId, number]> {
+  private async number(
+    count: number,
+    deadline: number,
+    signal?: AbortSignal,
+  ): Promise<[ClientId, number]> {
     for (;;) {
+      signal?.throwIfAborted();
       this.checkOpen();
-      const id = this.usableId() ?? (await this.grant());
+      const id = this.usableId() ?? (await abortable(this.grant(), signal));
       const isFull = spread(id) >= SPREAD_MAX;
       const isDue = spread(id) > SPREAD_RENEWED || Date.now() > id.requestedAt + CLIENT_ID_MS / 2;
       if (isDue && performance.now() >= id.renewedAt + (isFull ? 1_000 : 30_000)) {
@@ -232,7 +250,7 @@ export class Cluster {
     const untrusted = new Set<number>();
     const round = new Round(addresses.length);
     for (;;) {
-      request.signal?.throwIfAborted();
+      checkSignal(request, isLost);
       if (!request.isRelease) this.checkOpen(isLost);
       const address = addresses[node] as Address;
       const distance = request.attemptTimeoutMs ? 0 : ROUND_TRIPS_PER_ATTEMPT * this.roundTripMs;
@@ -249,10 +267,12 @@ export class Cluster {
         ? await this.ping(targets, timeout, request.signal)
         : [node, await this.pool.send(address, request, timeout)];
       node = responder;
-      if (request.signal?.aborted) {
+      // The response to a write is used even if it arrives together with the abort.
+      if (request.signal?.aborted && (isPing || !request.isWrite || "cause" in result)) {
         const isSlow = performance.now() - now >= wait + SLOW_MS;
         if (isSlow && this.nodes.preferred === node) this.nodes.leave(node, true);
-        throw request.signal.reason;
+        const wasSent = !isPing && "cause" in result && result.wasSent;
+        checkSignal(request, isLost || (wasSent && request.isWrite === true));
       }
       if (!request.isWrite && !request.isRelease) this.checkOpen();
       if ("headers" in result) {
@@ -270,7 +290,9 @@ export class Cluster {
       }
       const outcome = isPing ? { ...result, wasSent: false } : result;
       const error = failure(request, address, outcome, isLost);
-      if (error === undefined) return result as Response;
+      if (error === undefined || error.code === request.acceptedCode) return result as Response;
+      this.log.debug(`${request.method} to ${address.authority} failed: ${error.code}`);
+      if (request.isOnce && error instanceof UnknownOutcomeError) throw error;
       const isTimedOut = "cause" in result && performance.now() - now >= timeout * 0.9;
       if (probe && isTimedOut) {
         await probe().catch(() => undefined);
@@ -305,7 +327,10 @@ export class Cluster {
       node = this.nodes.leave(node, "cause" in result);
       if (performance.now() + pause >= deadline) throw final(error, isLost);
       if (performance.now() - now >= wait + budget * 0.9) limit *= 2;
-      do await sleep(Math.min(pause, PAUSE_SLICE_MS), request.signal);
+      do
+        await sleep(Math.min(pause, PAUSE_SLICE_MS), request.signal).catch(() =>
+          checkSignal(request, isLost),
+        );
       while ((pause -= PAUSE_SLICE_MS) > 0 && !this.isClosed);
       if (reloadPause !== undefined) this.pool.refreshCredentials();
       now = performance.now();
@@ -323,7 +348,7 @@ export class Cluster {
     const abort = () => {
       for (const each of pending) each.abort();
     };
-    signal?.addEventListener("abort", abort);
+    const forget = onAbort(signal, abort);
     const pings = nodes.map(async (node): Promise<NodeResult> => {
       const [address, controller] = [this.pool.addresses[node] as Address, new AbortController()];
       pending.add(controller);
@@ -333,15 +358,29 @@ export class Cluster {
       if ("headers" in result) abort();
       return [node, result];
     });
-    const all = await Promise.all(pings).finally(() => signal?.removeEventListener("abort", abort));
+    const all = await Promise.all(pings).finally(forget);
     return all.find(([, result]) => "headers" in result) ?? (all[0] as NodeResult);
   }
 
+  async stopConsumers(error?: Error): Promise<void> {
+    await Promise.all([...this.consumers].map((stop) => stop(error)));
+  }
+
   async close(): Promise<void> {
+    // Consumers need the client to save their positions.
+    while (this.consumers.size > 0) await this.stopConsumers(closedError());
     this.isClosed = true;
     await Promise.all([...this.locks].map((lock) => lock.revoke()));
     this.pool.close();
   }
+}
+
+function closedError(): GamutError {
+  return new RejectedError("the client is closed", "unavailable");
+}
+
+function checkSignal({ signal }: Request, isLost: boolean): void {
+  if (signal?.aborted) throw isLost ? afterAbort(signal.reason) : signal.reason;
 }
 
 function prepare(request: Request, budgetMs: number, ageMs: number): void {
@@ -370,7 +409,8 @@ function failure(
   if (request.session)
     request.session.token = result.headers["gamut-session"] ?? request.session.token;
   if (result.status === 200 || result.status === 300) {
-    if (result.mediaType !== "text/html") return request.check?.(result, isLost);
+    if (result.mediaType !== "text/html")
+      return ignoredParameters(request, address, result) ?? request.check?.(result, isLost);
     const message = `${address.authority} returned a web page; check the address and proxy`;
     return new UnknownOutcomeError(message, "unknown_outcome");
   }
@@ -384,6 +424,22 @@ function failure(
   return result.status >= 500 || [408, 421, 429].includes(result.status)
     ? new UnknownOutcomeError(message, "unknown_outcome")
     : new RejectedError(`${message}; check that it is a node's HTTP port`, "invalid_request");
+}
+
+/** Rejects the result of a node that lacks an option. A proxy may add parameters of its own. */
+function ignoredParameters(
+  request: Request,
+  address: Address,
+  response: Response,
+): GamutError | undefined {
+  const header = response.headers["gamut-ignored-parameters"];
+  if (header === undefined) return undefined;
+  const sent = new URLSearchParams(request.path.split("?")[1]);
+  const ignored = header.split(/[\s,]+/).filter((name) => sent.has(name));
+  const isTruncated = header.endsWith("...");
+  if (ignored.length === 0 && !isTruncated) return undefined;
+  const message = `${address.authority} does not support the parameters ${header}; upgrade it`;
+  return new RejectedError(message, "invalid_request");
 }
 
 function final(error: GamutError, isLost: boolean): GamutError {

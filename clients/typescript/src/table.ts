@@ -1,77 +1,83 @@
 import { isUint8Array } from "node:util/types";
+import { inParts, readInParts, settle } from "./batches.js";
 import { iterate, sleep } from "./cancellation.js";
 import {
-  afterLostAttempt,
-  type ErrorDetails,
-  fromJson,
+  changeCatalog,
+  type DropOptions,
+  type Index,
+  type IndexOptions,
+  tablePath,
+} from "./catalog.js";
+import {
+  ConditionError,
   GamutError,
   hasCode,
-  isRetryable,
+  IncompleteRangeDeleteError,
+  RejectedError,
   UnavailableError,
   UnknownOutcomeError,
 } from "./errors.js";
-import { stringify } from "./json.js";
+import { type JsonOptions, stringify } from "./json.js";
+import {
+  type Key,
+  keyJson,
+  type KeyJson,
+  parseKey,
+  splitKey,
+  storedKey,
+  type TypedKey,
+} from "./keys.js";
+import { isRelative } from "./position.js";
+import {
+  base64url,
+  type DeleteRangeOptions,
+  filterText,
+  INDEX_RANGE,
+  indexQuery,
+  type IndexRangeOptions,
+  type PageOptions,
+  type Query,
+  type QueryOptions,
+  type QueryPageOptions,
+  RANGE,
+  type RangeOptions,
+  rangeQuery,
+  READ,
+  type ReadOptions,
+  RESULT,
+  resultQuery,
+  type ScanOptions,
+  target,
+} from "./ranges.js";
 import type { Response } from "./response.js";
 import { type Cluster, json, type Request, type Session, SILENCE_MS } from "./retry.js";
 import {
   type Bounds,
   BOUNDS,
+  type CallOptions,
   type Change,
   type Changed,
   type ChangeEvent,
   changeJson,
   type ChangePage,
+  checkKeys,
   checkOptions,
   conditionJson,
   CONDITIONS,
+  type FieldPath,
   Item,
   type ItemJson,
-  type Key,
-  keyJson,
-  type KeyJson,
-  type KeyPart,
   type Numeric,
   type Page,
   parseItem,
-  parseKey,
   parseTime,
-  splitKey,
-  toBuffer,
+  type Returned,
+  type ReturningOptions,
+  type Ttl,
   ttlText,
   valueJson,
   type WriteOptions,
 } from "./values.js";
-
-export interface ReadOptions {
-  /** A consistency level, such as "linearizable" or "eventual". */
-  level?: string;
-}
-
-export interface ScanOptions extends ReadOptions {
-  prefix?: KeyPart;
-  /** The first partition key, in a range-partitioned table. */
-  start?: KeyPart;
-  /** The partition key before which the scan ends, in a range-partitioned table. */
-  end?: KeyPart;
-  /** Selects the items of one partition key. */
-  within?: KeyPart;
-  sortPrefix?: KeyPart;
-}
-
-export interface PageOptions extends ScanOptions {
-  limit?: number;
-  token?: string;
-}
-
-/** Values of the indexed fields: strings, numbers or booleans. */
-export interface QueryOptions {
-  /** The value of the first field, or an array with the values of the leading fields. */
-  equal?: unknown;
-  /** The inclusive lower bound of the next field. */
-  start?: unknown;
-  /** The exclusive upper bound of the next field. */
-  end?: unknown;
-}
 
 export interface FeedOptions {
   /** The zero-based number of the only partition to read. */
@@ -79,43 +85,22 @@ export interface FeedOptions {
   signal?: AbortSignal;
 }
 
-type Query = Record<string, string | number | undefined>;
-type ResultJson = ErrorDetails & ItemJson & { found?: boolean };
-type WrittenJson = Changed & { number?: Numeric };
-type ChangeJson = KeyJson & { before?: ItemJson; after?: ItemJson } & Record<
+type AnyWriteOptions = WriteOptions & Partial<ReturningOptions>;
+type WrittenJson = Partial<Changed> & {
+  version: string;
+  number?: Numeric;
+  sums?: { field: FieldPath; number: Numeric }[];
+  item?: ItemJson | null;
+};
+type EventJson = KeyJson & { before?: ItemJson; after?: ItemJson } & Record<
     "version" | "time" | "position",
     string
   >;
 
 const PLAIN_KEY = /^[\w:@-][\w:@.-]*$/;
 const JSON_TYPE = "application/json";
-const WRITE_OPTIONS = [...CONDITIONS, "ttlMs", "context", "fencedBy"];
-const SCAN_OPTIONS = ["prefix", "start", "end", "within", "sortPrefix", "level"];
-
-function target(path: string, query: Query): string {
-  let separator = "?";
-  for (const name in query) {
-    const value = query[name];
-    if (value === undefined) continue;
-    path += `${separator}${name}=${encodeURIComponent(value)}`;
-    separator = "&";
-  }
-  return path;
-}
-
-function base64url(part: KeyPart | undefined): string | undefined {
-  return part === undefined ? undefined : toBuffer(part).toString("base64url");
-}
-
-function indexBound(name: string, given: unknown): string | undefined {
-  if (given === undefined) return undefined;
-  const bound = stringify(Array.isArray(given) && given.length === 1 ? given[0] : given);
-  if (!/^(null|[[{])/.test(bound)) return bound;
-  throw new TypeError(
-    `${name} must be one string, number or boolean, not ${bound};` +
-      " specify the fields before the range with equal",
-  );
-}
+const WRITE_OPTIONS = [...CONDITIONS, "ttlMs", "context", "fencedBy", "returning", "signal"];
+const PAGE_SIZE = 1_000;
 
 function fence({ fencedBy }: WriteOptions): string | undefined {
   return fencedBy && `${fencedBy.name}:${fencedBy.token}`;
@@ -133,149 +118,230 @@ export class Table<T = unknown> {
     readonly name: string,
     private readonly cluster: Cluster,
     private readonly session?: Session,
+    private readonly format: JsonOptions = cluster.format,
   ) {
-    this.path = `/v1/tables/${encodeURIComponent(name)}`;
+    this.path = tablePath(name);
   }
 
   /** Returns an item, or undefined if it does not exist. */
-  async get(key: Key, options: ReadOptions = {}): Promise<Item<T> | undefined> {
-    checkOptions(options, ["level"]);
-    const { level } = options;
+  async get(key: TypedKey, options: ReadOptions = {}): Promise<Item<T> | undefined> {
+    checkOptions(options, READ);
+    const { level, signal } = options;
+    const stored = storedKey(key);
     let response: Response;
     try {
-      response = await this.cluster.read(this.request("GET", this.item(key, { level })));
+      response = await this.cluster.read(this.request("GET", this.item(key, { level }), signal));
     } catch (error) {
       if (hasCode(error, "not_found")) return undefined;
       throw error;
     }
-    if (response.status === 300) return parseItem(key, json(response));
+    if (response.status === 300) return parseItem(stored, json(response, this.format));
     const { headers, body } = response;
-    const value = response.mediaType === JSON_TYPE ? json<T>(response) : (body as T);
+    const value = response.mediaType === JSON_TYPE ? json<T>(response, this.format) : (body as T);
     const version = headers.etag?.slice(headers.etag.indexOf('"') + 1, -1) ?? "";
     const sibling = { value, version, expires: parseTime(headers["gamut-expires"]) };
-    return new Item(key, [sibling], headers["gamut-context"]);
+    return new Item(stored, [sibling], headers["gamut-context"]);
   }
 
+  /** Stores a value, and returns the old or new item. */
+  put(key: TypedKey, value: T, options: ReturningOptions): Promise<Returned<T>>;
   /** Stores a Uint8Array unchanged and any other value as JSON. Returns the new version. */
-  async put(key: Key, value: T, options: WriteOptions = {}): Promise<string> {
-    const body = isUint8Array(value) ? Buffer.from(value) : stringify(value);
-    return (await this.write("PUT", key, options, body)).version;
+  put(key: TypedKey, value: T, options?: WriteOptions): Promise<string>;
+  async put(key: TypedKey, value: T, options: AnyWriteOptions = {}): Promise<string | Returned<T>> {
+    const body = isUint8Array(value) ? Buffer.from(value) : stringify(value, this.format);
+    const written = await this.write("PUT", key, options, body);
+    return options.returning ? returned(key, written) : written.version;
   }
 
+  /** Deletes an item if it exists, and returns the old item. */
+  delete(key: TypedKey, options: ReturningOptions): Promise<Returned<T>>;
   /** Deletes an item if it exists. Returns the version of the deletion. */
-  async delete(key: Key, options: WriteOptions = {}): Promise<string> {
-    return (await this.write("DELETE", key, options)).version;
+  delete(key: TypedKey, options?: WriteOptions): Promise<string>;
+  async delete(key: TypedKey, options: AnyWriteOptions = {}): Promise<string | Returned<T>> {
+    const written = await this.write("DELETE", key, options);
+    return options.returning ? returned(key, written) : written.version;
   }
 
+  /** Updates fields of a document atomically, and returns the old or new item. */
+  change(key: TypedKey, change: Change, options: ReturningOptions): Promise<Returned<T>>;
   /** Updates fields of a document atomically. */
-  async change(key: Key, change: Change, options: WriteOptions = {}): Promise<Changed> {
-    const body = stringify(changeJson(change, options.ttlMs));
-    const { version, numbers = {} } = await this.write("PATCH", key, options, body);
-    return { version, numbers };
+  change(key: TypedKey, change: Change, options?: WriteOptions): Promise<Changed>;
+  async change(key: TypedKey, change: Change, options: AnyWriteOptions = {}): Promise<Changed> {
+    const body = stringify(changeJson(change, options.ttlMs), this.format);
+    const written = await this.write("PATCH", key, options, body);
+    return options.returning ? returned(key, written) : changed(written);
   }
 
   /** Adds to a number or counter. Returns the result if the table's strategy knows it. */
   async increment(
-    key: Key,
+    key: TypedKey,
     amount: Numeric = 1,
-    bounds: Bounds = {},
+    options: Bounds & CallOptions & { ttlMs?: Ttl } = {},
   ): Promise<Numeric | undefined> {
-    checkOptions(bounds, BOUNDS);
-    return (await this.write("PATCH", key, {}, stringify({ add: amount, ...bounds }))).number;
+    checkOptions(options, [...BOUNDS, "ttlMs", "signal"]);
+    const { ttlMs, signal, ...bounds } = options;
+    const body = stringify({ add: amount, ...bounds, ttl: ttlText(ttlMs) });
+    return (await this.write("PATCH", key, { signal }, body)).number;
   }
 
-  /** Reads a batch. Each key has its own result, which can be an error. */
+  /** Reads any number of keys, not at one point in time. Each has a result, or an error. */
   async getMany(
-    keys: readonly Key[],
+    keys: readonly TypedKey[],
     options: ReadOptions = {},
   ): Promise<(Item<T> | undefined | GamutError)[]> {
-    checkOptions(options, ["level"]);
-    const { level } = options;
-    if (typeof keys === "string" || isUint8Array(keys)) {
-      throw new TypeError("getMany takes an array of keys; use get for a single key");
-    }
-    keys = keys.slice(); // The application may reuse its array during the call.
-    const body = stringify({ keys: keys.map(keyJson) });
-    const request = this.request("POST", target(`${this.path}/batch/get`, { level }), body);
+    checkOptions(options, READ);
+    checkKeys(keys);
+    const { level, signal } = options;
+    const stored = keys.map(storedKey);
+    const texts = stored.map((key) => JSON.stringify(keyJson(key)));
+    const path = target(`${this.path}/batch/get`, { level });
     this.cluster.checkOpen();
-    const results = await batch(request, keys.length, () => this.cluster.read(request));
-    return results.map((each, i) =>
-      each instanceof GamutError
-        ? each
-        : each.found
-          ? parseItem<T>(keys[i] as Key, each)
-          : undefined,
-    );
+    const results = await readInParts(texts, (part) => {
+      const request = this.request("POST", path, signal, `{"keys":[${part.join()}]}`);
+      return settle(request, part.length, this.format, () => this.cluster.read(request));
+    });
+    signal?.throwIfAborted();
+    return results.map((each, i) => {
+      if (each instanceof GamutError) return each;
+      return each.found ? parseItem<T>(stored[i] as Key, each) : undefined;
+    });
   }
 
-  /** Writes a batch, not atomically. Check each result: it is a version or an error. */
+  /** Writes any number of items, not atomically. Check each result: it is a version or an error. */
   async putMany(
-    entries: Iterable<readonly [Key, T]>,
-    options: Omit<WriteOptions, "context" | "ifVersion"> = {},
+    entries: Iterable<readonly [TypedKey, T]>,
+    options: Omit<WriteOptions, "context" | "ifVersion" | "ifFields"> = {},
   ): Promise<(string | GamutError)[]> {
-    checkOptions(options, ["ifAbsent", "ifPresent", "ttlMs", "fencedBy"]);
+    checkOptions(options, ["ifAbsent", "ifPresent", "ttlMs", "fencedBy", "signal"]);
     const shared = {
       ...conditionJson(options),
       ttl: ttlText(options.ttlMs),
       fencedBy: fence(options),
     };
-    const items = [...entries].map((entry) => {
+    const texts = [...entries].map((entry) => {
       if (typeof entry === "string") throw new TypeError("putMany takes [key, value] pairs");
       const [key, value] = entry;
-      return { ...keyJson(key), ...valueJson(value), ...shared };
+      return stringify({ ...keyJson(key), ...valueJson(value), ...shared }, this.format);
     });
-    const request = this.request("POST", `${this.path}/batch/put`, stringify({ items }));
+    const path = `${this.path}/batch/put`;
     this.cluster.checkOpen();
-    const results = await batch(request, items.length, () =>
-      this.cluster.write(request, items.length),
-    );
+    const results = await inParts(texts, (part) => {
+      const request = this.request("POST", path, options.signal, `{"items":[${part.join()}]}`);
+      return settle(request, part.length, {}, () => this.cluster.write(request, part.length));
+    });
     return results.map((each) => (each instanceof GamutError ? each : (each.version ?? "")));
   }
 
-  /** Iterates over all matching items, fetching them page by page. */
+  /** Iterates over the matching items, fetching them page by page. */
   scan(options: ScanOptions = {}): AsyncGenerator<Item<T>> {
-    return iterate(this.cluster, (token, signal) => {
-      checkOptions(options, SCAN_OPTIONS);
-      return this.readScan({ ...options, limit: 1000, token }, signal);
+    return this.items(`${this.path}/items`, options, () => {
+      checkOptions(options, [...RANGE, ...RESULT, ...READ]);
+      return { ...rangeQuery(options, this.format), ...resultQuery(options) };
     });
   }
 
   async scanPage(options: PageOptions = {}): Promise<Page<T>> {
-    checkOptions(options, [...SCAN_OPTIONS, "limit", "token"]);
-    return await this.readScan(options);
+    checkOptions(options, [...RANGE, ...RESULT, ...READ, "token"]);
+    const { limit, token, signal } = options;
+    const query = { ...rangeQuery(options, this.format), ...resultQuery(options), limit, token };
+    return await this.page(`${this.path}/items`, query, signal);
   }
 
-  private async readScan(options: PageOptions, signal?: AbortSignal): Promise<Page<T>> {
-    if (options.sortPrefix !== undefined && options.within === undefined) {
-      throw new TypeError("sortPrefix applies to one partition key; specify it with within");
-    }
-    if (options.end?.length === 0) {
-      throw new TypeError("end must not be empty; omit it to scan to the last key");
-    }
-    const { level, limit, token } = options;
-    return await this.page(`${this.path}/items`, signal, {
-      prefix: base64url(options.prefix),
-      from: base64url(options.start),
-      to: base64url(options.end),
-      within: base64url(options.within),
-      sort: base64url(options.sortPrefix),
-      encoding: "base64url",
-      level,
-      limit,
-      token,
-    });
+  /** Counts the matching items on the nodes, page by page. */
+  async count(options: RangeOptions & ReadOptions = {}): Promise<number> {
+    checkOptions(options, [...RANGE, ...READ]);
+    return await this.sum(`${this.path}/items`, rangeQuery(options, this.format), options);
   }
 
   /** Iterates over the items that an index finds. */
   query(index: string, options: QueryOptions): AsyncGenerator<Item<T>> {
-    checkOptions(options, ["equal", "start", "end"]);
-    const equal = options.equal === undefined ? undefined : stringify([options.equal].flat());
-    const [from, to] = [indexBound("start", options.start), indexBound("end", options.end)];
-    if ((equal ?? from ?? to) === undefined) throw new TypeError("specify equal, start or end");
-    const path = `${this.path}/indexes/${encodeURIComponent(index)}/items`;
-    return iterate(this.cluster, (token, signal) =>
-      this.page(path, signal, { equal, from, to, limit: 1000, token }),
+    checkOptions(options, [...INDEX_RANGE, ...RESULT, ...READ]);
+    const query = { ...indexQuery(options, this.format), ...resultQuery(options) };
+    return this.items(`${this.index(index)}/items`, options, () => query);
+  }
+
+  async queryPage(index: string, options: QueryPageOptions): Promise<Page<T>> {
+    checkOptions(options, [...INDEX_RANGE, ...RESULT, ...READ, "token"]);
+    const { limit, token, signal } = options;
+    const query = { ...indexQuery(options, this.format), ...resultQuery(options), limit, token };
+    return await this.page(`${this.index(index)}/items`, query, signal);
+  }
+
+  /** Counts the items that `query` would return. */
+  async queryCount(index: string, options: IndexRangeOptions & ReadOptions): Promise<number> {
+    checkOptions(options, [...INDEX_RANGE, ...READ]);
+    return await this.sum(`${this.index(index)}/items`, indexQuery(options, this.format), options);
+  }
+
+  /**
+   * Deletes the matching items page by page, not atomically, and returns their number. Rejects with
+   * an IncompleteRangeDeleteError if it fails after it may have deleted some.
+   */
+  async deleteRange(options: DeleteRangeOptions): Promise<number> {
+    checkOptions(options, [...RANGE, "all", "token", "signal"]);
+    const query = { ...rangeQuery(options, this.format), all: options.all ? true : undefined };
+    let [deleted, token] = [0, options.token];
+    try {
+      do {
+        const path = target(`${this.path}/delete-range`, { ...query, token });
+        const request = this.request("POST", path, options.signal);
+        // A retry is not deduplicated, so it would not count what a lost attempt has deleted.
+        const once = { isWrite: true, isOnce: true, attemptTimeoutMs: this.cluster.timeoutMs };
+        const page = json<{ deleted: number; token: string | null }>(
+          await this.cluster.read({ ...request, ...once }),
+        );
+        [deleted, token] = [deleted + page.deleted, page.token ?? undefined];
+      } while (token !== undefined);
+      return deleted;
+    } catch (error) {
+      const details = error instanceof UnknownOutcomeError ? error.details : undefined;
+      if (!details && deleted === 0) throw error;
+      deleted += details?.deleted ?? 0;
+      throw new IncompleteRangeDeleteError(deleted, details?.token ?? token, error);
+    }
+  }
+
+  /** Creates an index on dotted paths. Queries wait until it has been built in the background. */
+  async createIndex(
+    name: string,
+    fields: readonly string[],
+    options: IndexOptions = {},
+  ): Promise<void> {
+    checkOptions(options, ["scope", "existOk", "signal"]);
+    const { scope = "local", existOk, signal } = options;
+    const request = { method: "POST", path: `${this.path}/indexes`, signal };
+    const acceptedCode = existOk ? "index_exists" : undefined;
+    do {
+      // Unlike an attempt to create the index, listing needs no administrator.
+      const index = existOk && (await this.indexes({ signal })).find((each) => each.name === name);
+      if (!index) continue;
+      const actual = `${index.scope} on ${JSON.stringify(index.fields)}`;
+      if (actual === `${scope} on ${JSON.stringify(fields)}`) return;
+      const message = `index ${name} of table ${this.name} exists, and is ${actual}`;
+      throw new RejectedError(`${message}; drop it or use another name`, "index_exists");
+    } while (
+      !(await changeCatalog(this.cluster, { ...request, acceptedCode }, { name, fields, scope }))
     );
+  }
+
+  async indexes(options: CallOptions = {}): Promise<Index[]> {
+    checkOptions(options, ["signal"]);
+    const request = { method: "GET", path: `${this.path}/indexes`, headers: {}, ...options };
+    return json<{ indexes: Index[] }>(await this.cluster.send(request)).indexes;
+  }
+
+  async dropIndex(name: string, options: DropOptions = {}): Promise<void> {
+    checkOptions(options, ["missingOk", "signal"]);
+    const [path, acceptedCode] = [
+      this.index(name),
+      options.missingOk ? "no_such_index" : undefined,
+    ];
+    await changeCatalog(this.cluster, {
+      method: "DELETE",
+      path,
+      signal: options.signal,
+      acceptedCode,
+    });
   }
 
   /** Returns the changes after "start", "now" or a position, waiting up to `waitMs` for one. */
@@ -310,7 +376,7 @@ export class Table<T = unknown> {
       waitUntil,
       signal,
     });
-    const page = json<{ changes: ChangeJson[]; position: string }>(response);
+    const page = json<{ changes: EventJson[]; position: string }>(response, this.format);
     return { changes: page.changes.map(parseChange<T>), position: page.position };
   }
 
@@ -324,10 +390,9 @@ export class Table<T = unknown> {
         const page = await this.readChanges(position, { ...options, waitMs: SILENCE_MS, signal });
         return { items: page.changes, token: page.position };
       } catch (error) {
-        if (!(error instanceof UnavailableError) || ["start", "now"].includes(position))
-          throw error;
+        if (!(error instanceof UnavailableError) || isRelative(position)) throw error;
         const message = `cannot read the change feed of ${this.name}, retrying: ${error.message}`;
-        process.emitWarning(message, "GamutWarning");
+        this.cluster.log.warn(message);
         await sleep(500, signal);
         return { items: [], token: position };
       }
@@ -335,11 +400,20 @@ export class Table<T = unknown> {
     return iterate(this.cluster, read, options.signal);
   }
 
-  private request(method: string, path: string, body?: string | Uint8Array): Request {
-    return { method, path, body, headers: {}, session: this.session };
+  private request(
+    method: string,
+    path: string,
+    signal?: AbortSignal,
+    body?: string | Uint8Array,
+  ): Request {
+    return { method, path, body, headers: {}, session: this.session, signal };
   }
 
-  private item(key: Key, query: Query): string {
+  private index(name: string): string {
+    return `${this.path}/indexes/${encodeURIComponent(name)}`;
+  }
+
+  private item(key: TypedKey, query: Query): string {
     if (typeof key === "string" && PLAIN_KEY.test(key))
       return target(`${this.path}/items/${key}`, query);
     const [partition, sort] = splitKey(key);
@@ -350,17 +424,18 @@ export class Table<T = unknown> {
 
   private async write(
     method: string,
-    key: Key,
-    options: WriteOptions,
+    key: TypedKey,
+    options: AnyWriteOptions,
     body?: string | Uint8Array,
   ): Promise<WrittenJson> {
     checkOptions(options, WRITE_OPTIONS);
-    const ttl = method === "PATCH" ? undefined : ttlText(options.ttlMs);
-    const request = this.request(
-      method,
-      this.item(key, { ttl, "fenced-by": fence(options) }),
-      body,
-    );
+    const path = this.item(key, {
+      ttl: method === "PATCH" ? undefined : ttlText(options.ttlMs),
+      "fenced-by": fence(options),
+      "if-fields": filterText(options.ifFields, this.format),
+      returning: options.returning,
+    });
+    const request = this.request(method, path, options.signal, body);
     const { headers } = request;
     if (body !== undefined)
       headers["content-type"] = typeof body === "string" ? JSON_TYPE : "application/octet-stream";
@@ -368,19 +443,46 @@ export class Table<T = unknown> {
     if (options.ifPresent) headers["if-match"] = "*";
     if (options.ifVersion) headers["if-match"] = `"${options.ifVersion}"`;
     if (options.context) headers["gamut-context"] = options.context;
-    return json(await this.cluster.write(request));
+    try {
+      return json(await this.cluster.write(request), this.format);
+    } catch (error) {
+      throw error instanceof ConditionError ? error.about(this.name, key) : error;
+    }
   }
 
-  private async page(
+  private items(
     path: string,
-    signal: AbortSignal | undefined,
-    query: Query,
-  ): Promise<Page<T>> {
-    const response = await this.cluster.read({
-      ...this.request("GET", target(path, query)),
-      signal,
-    });
-    const page = json<{ items: ItemJson[]; token: string | null }>(response);
+    options: ScanOptions | QueryOptions,
+    query: () => Query,
+  ): AsyncGenerator<Item<T>> {
+    let left = options.limit ?? Infinity;
+    const read = async (token: string | undefined, signal: AbortSignal) => {
+      const page = await this.page(
+        path,
+        { ...query(), limit: Math.min(left, PAGE_SIZE), token },
+        signal,
+      );
+      left -= page.items.length;
+      return left > 0 ? page : { items: page.items };
+    };
+    return iterate(this.cluster, read, options.signal);
+  }
+
+  private async sum(path: string, query: Query, { level, signal }: ReadOptions): Promise<number> {
+    let [total, token]: [number, string?] = [0];
+    do {
+      const url = target(path, { ...query, count: true, level, token });
+      const page = json<{ count: number; token: string | null }>(
+        await this.cluster.read(this.request("GET", url, signal)),
+      );
+      [total, token] = [total + page.count, page.token ?? undefined];
+    } while (token !== undefined);
+    return total;
+  }
+
+  private async page(path: string, query: Query, signal?: AbortSignal): Promise<Page<T>> {
+    const response = await this.cluster.read(this.request("GET", target(path, query), signal));
+    const page = json<{ items: ItemJson[]; token: string | null }>(response, this.format);
     return {
       items: page.items.map((each) => parseItem(parseKey(each), each)),
       token: page.token ?? undefined,
@@ -388,35 +490,19 @@ export class Table<T = unknown> {
   }
 }
 
-/** Repeats a batch until each item has a conclusive result, and keeps the first of them. */
-async function batch(
-  request: Request,
-  count: number,
-  send: () => Promise<Response>,
-): Promise<(ResultJson | GamutError)[]> {
-  const settled = new Map<number, ResultJson | GamutError>();
-  request.check = (response, isLost) => {
-    let again: GamutError | undefined;
-    json<{ results: ResultJson[] }>(response).results.forEach((result, i) => {
-      if (settled.has(i)) return;
-      const error = result.outcome === "done" ? undefined : fromJson(result);
-      if (error === undefined) settled.set(i, result);
-      else if (!isRetryable(error)) settled.set(i, isLost ? afterLostAttempt(error) : error);
-      else if (!(again instanceof UnknownOutcomeError)) again = error;
-    });
-    return again;
-  };
-  let failure: GamutError | undefined;
-  try {
-    if (count > 0) await send();
-  } catch (error) {
-    if (settled.size === 0 || !(error instanceof GamutError)) throw error;
-    failure = error;
+function changed({ version, numbers = {}, sums = [] }: WrittenJson): Changed {
+  for (const { field, number } of sums) {
+    if (typeof field !== "string") numbers[stringify(field)] = number;
   }
-  return Array.from({ length: count }, (_, i) => settled.get(i) ?? (failure as GamutError));
+  return { version, numbers };
 }
 
-function parseChange<T>(change: ChangeJson): ChangeEvent<T> {
+function returned<T>(key: TypedKey, written: WrittenJson): Returned<T> {
+  const item = written.item ? parseItem<T>(storedKey(key), written.item) : undefined;
+  return { ...changed(written), item };
+}
+
+function parseChange<T>(change: EventJson): ChangeEvent<T> {
   const key = parseKey(change);
   const event = {
     key,

@@ -1,20 +1,24 @@
-import { ConditionError, GamutError, hasCode } from "./errors.js";
-import { parse, stringify } from "./json.js";
+import { abortable } from "./cancellation.js";
+import { applyChange } from "./editor.js";
+import { ConditionError, type FailureReason, GamutError, hasCode } from "./errors.js";
+import { filterJson } from "./filter.js";
+import { EXACT, parse, stringify } from "./json.js";
+import { type Key, keyJson, parseKey, storedKey, type TypedKey } from "./keys.js";
 import type { Cluster, Session } from "./retry.js";
 import { Table } from "./table.js";
 import {
+  type CallOptions,
   type Change,
+  type ChangeJson,
   changeJson,
+  checkKeys,
   checkOptions,
   type Condition,
   conditionJson,
   CONDITIONS,
   type Item,
   type ItemJson,
-  type Key,
-  keyJson,
   parseItem,
-  parseKey,
   type Ttl,
   ttlText,
   valueJson,
@@ -22,83 +26,147 @@ import {
 
 const PATH = "/v1/transactions";
 
-type Action = ItemJson & { ttl?: string; delete?: boolean; change?: object };
+/** A buffered write. Its numbers are ExactNumbers, so that a change on the client rounds none. */
+type Action = ItemJson & { ttl?: string; delete?: boolean; change?: ChangeJson };
 
 /** What a transaction has done with one key. */
 interface Slot {
   table: string;
   key: Key;
+  /** The key as the application first specified it, for errors. */
+  givenKey: TypedKey;
   read?: Promise<Item<unknown> | undefined>;
   /** The version that was read; null if the item did not exist. */
   version?: string | null;
   action?: Action;
-  condition: Condition;
+  /** The condition of the first write. */
+  condition: Omit<Condition, "ifFields"> & { ifFields?: object };
+  /** A change that a later put or delete has replaced. It must still be possible. */
+  replaced?: ChangeJson;
 }
 
-/** One run of a transaction. Its writes take effect at the commit. */
+/**
+ * One run of a transaction. Its writes take effect at the commit, and its reads see them.
+ *
+ * A condition of the first write to a key refers to the item as it was before the transaction. A
+ * later write can have only `ifAbsent` or `ifPresent`, which refer to the earlier write.
+ */
 export class Transaction {
   private readonly slots = new Map<string, Slot>();
+  /** The failed conditions that this client has detected itself. */
+  private readonly failures = new Set<unknown>();
   private isFinished = false;
 
   /** @internal */
   constructor(
     private readonly cluster: Cluster,
     private readonly session?: Session,
+    private readonly signal?: AbortSignal,
   ) {}
 
   /** Reads an item. The transaction commits only if the item is still unchanged. */
-  get<T>(table: Table<T>, key: Key): Promise<Item<T> | undefined> {
-    const item = this.lookUp(table, key);
-    // A function may return without awaiting a read that it no longer needs.
-    item.catch(() => undefined);
-    return item;
+  get<T>(table: Table<T>, key: TypedKey, options: CallOptions = {}): Promise<Item<T> | undefined> {
+    return start(options, () => this.lookUp(this.slot(table.name, key), key));
   }
 
-  private async lookUp<T>(table: Table<T>, key: Key): Promise<Item<T> | undefined> {
-    const slot = this.slot(table.name, key);
-    const { action } = slot;
-    if (action?.change)
-      throw new Error("a key cannot be read after a change in the same transaction");
-    if (action) return action.delete ? undefined : parseItem(key, parse(stringify(action)));
-    slot.read ??= this.read(slot);
-    const item = await slot.read;
-    this.checkActive();
-    slot.version = item?.version ?? null;
-    return (
-      item &&
-      parseItem(key, {
-        ...parse<ItemJson>(stringify(valueJson(item.value))),
-        version: item.version,
-        expires: item.expires?.toISOString(),
-      })
-    );
+  /** Reads several items in one batch, as `get` does. Rejects if any of the reads fails. */
+  getMany<T>(
+    table: Table<T>,
+    keys: readonly TypedKey[],
+    options: CallOptions = {},
+  ): Promise<(Item<T> | undefined)[]> {
+    return start(options, () => {
+      checkKeys(keys);
+      const slots = keys.map((key) => this.slot(table.name, key));
+      const unread = [...new Set(slots)].filter((slot) => !slot.read && dependsOnItem(slot.action));
+      const batch = this.table(table.name).getMany(
+        unread.map((slot) => slot.key),
+        { level: "linearizable", signal: this.signal },
+      );
+      unread.forEach((slot, i) => {
+        slot.read = batch.then(({ [i]: item }) => {
+          if (item instanceof GamutError) throw item;
+          return item;
+        });
+      });
+      return Promise.all(slots.map((slot, i) => this.lookUp<T>(slot, keys[i] as TypedKey)));
+    });
   }
 
-  /** Stores a value. A condition refers to the item as it was before the transaction. */
-  put<T>(table: Table<T>, key: Key, value: T, options: Condition & { ttlMs?: Ttl } = {}): void {
+  put<T>(
+    table: Table<T>,
+    key: TypedKey,
+    value: T,
+    options: Condition & { ttlMs?: Ttl } = {},
+  ): void {
     const { ttlMs, ...condition } = options;
     this.write(table.name, key, { ...valueJson(value), ttl: ttlText(ttlMs) }, condition);
   }
 
-  delete<T>(table: Table<T>, key: Key, condition: Condition = {}): void {
+  delete<T>(table: Table<T>, key: TypedKey, condition: Condition = {}): void {
     this.write(table.name, key, { delete: true }, condition);
   }
 
-  /** Changes a document without reading it. It must be the only write to its key. */
-  change<T>(table: Table<T>, key: Key, change: Change): void {
-    this.write(table.name, key, { change: changeJson(change) }, {});
+  /**
+   * Changes a document without reading it. Several changes to a key are applied in order. After a
+   * put or delete of the key, an impossible change throws a ConditionError immediately.
+   */
+  change<T>(
+    table: Table<T>,
+    key: TypedKey,
+    change: Change,
+    options: Condition & { ttlMs?: Ttl } = {},
+  ): void {
+    const { ttlMs, ...condition } = options;
+    this.write(table.name, key, { change: changeJson(change, ttlMs) }, condition);
   }
 
-  private read({ table, key }: Slot): Promise<Item<unknown> | undefined> {
-    return new Table(table, this.cluster, this.session).get(key, { level: "linearizable" });
+  private async lookUp<T>(slot: Slot, key: TypedKey): Promise<Item<T> | undefined> {
+    const { action } = slot;
+    let item: ItemJson | undefined = action?.delete ? undefined : action;
+    if (dependsOnItem(action)) {
+      const found = await this.read(slot);
+      this.checkActive();
+      item = record(slot, found);
+      // The change is still sent, because only the node knows the item's remaining TTL.
+      if (action?.change) item = { document: this.apply(slot, item, action.change) };
+    }
+    return item && parseItem(storedKey(key), parse(stringify(item), this.cluster.format));
+  }
+
+  private table(name: string): Table {
+    return new Table(name, this.cluster, this.session, EXACT);
+  }
+
+  private read(slot: Slot): Promise<Item<unknown> | undefined> {
+    const options = { level: "linearizable", signal: this.signal };
+    return (slot.read ??= this.table(slot.table).get(slot.key, options));
+  }
+
+  private apply(slot: Slot, item: ItemJson | undefined, change: ChangeJson): unknown {
+    try {
+      return applyChange(item, change);
+    } catch (error) {
+      throw error instanceof ConditionError
+        ? this.failure(slot, error.reason, error.message)
+        : error;
+    }
+  }
+
+  private failure(slot: Slot, cause: FailureReason, reason: string): ConditionError {
+    const message = `transaction aborted by an item of table ${slot.table}: ${reason}`;
+    const details = { cause, reason, currentVersion: slot.version };
+    const error = new ConditionError(message, "condition_not_met", details);
+    this.failures.add(error);
+    return error.about(slot.table, slot.givenKey);
   }
 
   /** Returns whether a failed condition may be due to an item that changed after its read. */
-  private async isStale(error: unknown, slots: Slot[]): Promise<boolean> {
-    const reads = slots.filter((slot) => slot.version !== undefined);
+  private async isStale(error: unknown, slot?: Slot): Promise<boolean> {
+    const reads = this.reads();
     if (!(error instanceof ConditionError) || reads.length === 0) return false;
-    const slot = slots[error.details.item ?? -1];
-    if (slot?.version !== undefined && !slot.action?.change) return true;
+    const hasOtherCauses = slot?.action?.change ?? slot?.condition.ifFields;
+    if (slot?.version !== undefined && !hasOtherCauses) return true;
     // The error reports only one item, whose write may have been computed from any of the reads.
     return await this.hasChanged(reads);
   }
@@ -109,16 +177,22 @@ export class Transaction {
    */
   async runsAgain(error: unknown): Promise<boolean> {
     this.isFinished = true;
-    const reads = [...this.slots.values()].filter((slot) => slot.version !== undefined);
-    if (error instanceof GamutError || reads.length < 2) return false;
+    const reads = this.reads();
+    if ((error instanceof GamutError && !this.failures.has(error)) || reads.length < 2)
+      return false;
     return await this.hasChanged(reads).catch(() => false);
+  }
+
+  private reads(): Slot[] {
+    return [...this.slots.values()].filter((slot) => slot.version !== undefined);
   }
 
   /** Returns whether an item may have changed after it was read. */
   private async hasChanged(reads: Slot[]): Promise<boolean> {
+    const { signal } = this;
     const body = stringify({ items: reads.map(checkJson) });
     try {
-      await this.cluster.send({ method: "POST", path: PATH, headers: {}, body });
+      await this.cluster.send({ method: "POST", path: PATH, headers: {}, body, signal });
       return false;
     } catch (check) {
       if (check instanceof ConditionError || hasCode(check, "transaction_conflict")) return true;
@@ -131,25 +205,57 @@ export class Transaction {
     this.cluster.checkOpen();
   }
 
-  private slot(table: string, key: Key): Slot {
+  private slot(table: string, givenKey: TypedKey): Slot {
     this.checkActive();
-    const encoded = keyJson(key);
+    const encoded = keyJson(givenKey);
     const id = JSON.stringify([table, encoded]);
     // The key is a copy, so that the application can reuse its buffer.
-    const slot = this.slots.get(id) ?? { table, key: parseKey(encoded), condition: {} };
+    const slot = this.slots.get(id) ?? { table, key: parseKey(encoded), givenKey, condition: {} };
     this.slots.set(id, slot);
     return slot;
   }
 
-  private write(table: string, key: Key, action: Action, condition: Condition): void {
+  private write(table: string, key: TypedKey, given: Action, condition: Condition): void {
     checkOptions(condition, CONDITIONS);
     const slot = this.slot(table, key);
-    if (slot.action === undefined) slot.condition = conditionJson(condition);
-    else if (slot.action.change || action.change || Object.keys(condition).length > 0) {
-      throw new Error("the key is already written; combine the writes into one");
+    // A copy, so that the application can continue to modify its objects.
+    const copy = <V>(value: V) => parse<V>(stringify(value, this.cluster.format), EXACT);
+    const action = copy(given);
+    if (slot.action) {
+      this.checkLaterWrite(slot, condition);
+      slot.action = this.merge(slot, slot.action, action);
+    } else {
+      const ifFields = condition.ifFields && copy(filterJson(condition.ifFields));
+      slot.condition = { ...conditionJson(condition), ifFields };
+      slot.action = action;
     }
-    // A copy, so that the application can go on modifying its object.
-    slot.action = parse(stringify(action));
+  }
+
+  private checkLaterWrite(slot: Slot, condition: Condition): void {
+    if (condition.ifVersion ?? condition.ifFields) {
+      throw new TypeError("only the first write to a key can have ifVersion or ifFields");
+    }
+    if (slot.action?.delete && condition.ifPresent) {
+      throw this.failure(slot, "missing", "the transaction has already deleted this key");
+    }
+    if (!slot.action?.delete && condition.ifAbsent) {
+      throw this.failure(slot, "exists", "the transaction has already written this key");
+    }
+  }
+
+  /** Returns one write that has the effect of two. */
+  private merge(slot: Slot, first: Action, second: Action): Action {
+    const { change } = second;
+    if (!change) {
+      slot.replaced ??= first.change;
+      return second;
+    }
+    if (first.change) {
+      const steps = [...first.change.steps, ...change.steps];
+      return { change: { ...first.change, steps, ttl: change.ttl ?? first.change.ttl } };
+    }
+    const document = this.apply(slot, first.delete ? undefined : first, change);
+    return { document, ttl: change.ttl ?? first.ttl };
   }
 
   /**
@@ -158,39 +264,61 @@ export class Transaction {
    */
   async commit(): Promise<boolean> {
     this.isFinished = true;
-    const all = [...this.slots.values()];
-    const slots = [
-      ...all.filter((slot) => slot.action),
-      ...all.filter((slot) => !slot.action && slot.version !== undefined),
-    ];
+    const writes = [...this.slots.values()].filter((slot) => slot.action);
+    const slots = [...writes, ...this.reads().filter((slot) => !slot.action)];
     if (slots.length === 0) return true;
     try {
-      const body = stringify({ items: slots.map(itemJson) });
-      await this.cluster.write({
-        method: "POST",
-        path: PATH,
-        headers: {},
-        body,
-        session: this.session,
-      });
+      for (const slot of writes) {
+        if (slot.replaced) this.apply(slot, record(slot, await this.read(slot)), slot.replaced);
+      }
+      const body = stringify({ items: slots.map((slot) => this.itemJson(slot)) });
+      const { session, signal } = this;
+      await this.cluster.write({ method: "POST", path: PATH, headers: {}, body, session, signal });
       return true;
     } catch (error) {
-      if (hasCode(error, "transaction_conflict") || (await this.isStale(error, slots)))
-        return false;
-      throw error;
+      const slot = error instanceof ConditionError ? slots[error.details.item ?? -1] : undefined;
+      if (hasCode(error, "transaction_conflict") || (await this.isStale(error, slot))) return false;
+      throw slot ? (error as ConditionError).about(slot.table, slot.givenKey) : error;
     }
+  }
+
+  private itemJson(slot: Slot): object {
+    const { table, key, version, action, condition } = slot;
+    if (version === undefined) return { table, ...keyJson(key), ...condition, ...action };
+    if ((condition.ifVersion ?? version) !== version) {
+      throw this.failure(slot, "version", "it does not have the expected version");
+    }
+    if (version === null && condition.ifPresent) {
+      throw this.failure(slot, "missing", "it does not exist");
+    }
+    if (version !== null && condition.ifAbsent) {
+      throw this.failure(slot, "exists", "it already exists");
+    }
+    return { ...checkJson(slot), ifFields: condition.ifFields, ...action };
   }
 }
 
-function itemJson(slot: Slot): object {
-  const { table, key, version, action, condition } = slot;
-  if (version === undefined) return { table, ...keyJson(key), ...condition, ...action };
-  const isMet = (condition.ifVersion ?? version) === version;
-  if (!isMet || (version === null ? condition.ifPresent : condition.ifAbsent)) {
-    const message = `the condition on a key of table ${table} is not satisfied`;
-    throw new ConditionError(message, "condition_not_met", { currentVersion: version });
-  }
-  return { ...checkJson(slot), ...action };
+/** Starts a read, which a function may leave unawaited if it no longer needs the result. */
+function start<R>(options: CallOptions, read: () => Promise<R>): Promise<R> {
+  const result = (async () => {
+    checkOptions(options, ["signal"]);
+    options.signal?.throwIfAborted();
+    return await abortable(read(), options.signal);
+  })();
+  result.catch(() => undefined);
+  return result;
+}
+
+/** Returns whether the value of a key, after its buffered write, depends on the stored item. */
+function dependsOnItem(action: Action | undefined): boolean {
+  return action === undefined || action.change !== undefined;
+}
+
+/** Makes the commit depend on an item that was read, and returns the item as JSON. */
+function record(slot: Slot, item: Item<unknown> | undefined): ItemJson | undefined {
+  slot.version = item?.version ?? null;
+  const expires = item?.expires?.toISOString();
+  return item && { ...valueJson(item.value), version: item.version, expires };
 }
 
 /** Returns an item that requires a key to be as it was read. */

@@ -1,27 +1,47 @@
 // The data types of the API, and their form in JSON.
 import { isUint8Array } from "node:util/types";
 import { SiblingsError } from "./errors.js";
+import type { Filter } from "./filter.js";
 import type { ExactNumber } from "./json.js";
+import { type Key, type KeyJson, splitKey, toBuffer } from "./keys.js";
 
-export type KeyPart = string | Uint8Array;
-/** A partition key, or a partition key and a sort key. */
-export type Key = KeyPart | readonly [KeyPart, KeyPart];
 export type Numeric = number | bigint | ExactNumber;
 /** Milliseconds, or "never" to override the table's TTL. */
 export type Ttl = number | "never";
+
+/**
+ * Names separated by dots, or the names and array indexes that lead to a field, such as
+ * `["lines", 0, "count"]`. A change is rejected if the latter matches nothing.
+ */
+export type FieldPath = string | readonly (string | number)[];
+
+export interface CallOptions {
+  /**
+   * Ends the call, which then rejects with the signal's reason. A write that may have reached a
+   * node rejects with an UnknownOutcomeError instead, whose `cause` is that reason.
+   */
+  signal?: AbortSignal;
+}
 
 export interface Condition {
   ifAbsent?: boolean;
   ifPresent?: boolean;
   ifVersion?: string;
+  /** Requires that the item is a document that matches a filter. */
+  ifFields?: Filter;
 }
 
-export interface WriteOptions extends Condition {
+export interface WriteOptions extends Condition, CallOptions {
   ttlMs?: Ttl;
   /** Replaces exactly the siblings of the read that returned this context. */
   context?: string;
   /** Rejects the write if a later holder of the lock has written to the partition. */
   fencedBy?: { readonly name: string; readonly token: number | bigint };
+}
+
+export interface ReturningOptions extends WriteOptions {
+  /** Returns the item as it was before or after the write. Its value can have up to 64 KiB. */
+  returning: "old" | "new";
 }
 
 export interface Bounds {
@@ -82,7 +102,7 @@ export class Item<T> {
   }
 }
 
-/** A page of a scan. It can be empty although more items follow. */
+/** A page of a scan or query. It can be empty although more items follow. */
 export interface Page<T> {
   items: Item<T>[];
   /** The token for the next page; undefined after the last. */
@@ -91,8 +111,14 @@ export interface Page<T> {
 
 export interface Changed {
   version: string;
-  /** The new values of the fields that were added to. */
+  /** The new values of the fields that were added to. A path of segments is named by its JSON. */
   numbers: Record<string, Numeric>;
+}
+
+/** The result of a write with `returning`. */
+export interface Returned<T> extends Changed {
+  /** The old or new item, or undefined if there is none. */
+  item: Item<T> | undefined;
 }
 
 /** A change to one item. `after` is undefined if the item was deleted or has expired. */
@@ -125,20 +151,20 @@ export class Change {
   ) {}
 
   /** Adds to a number. The write is rejected if the result would be out of bounds. */
-  add(field: string, amount: Numeric, bounds: Bounds = {}): Change {
+  add(field: FieldPath, amount: Numeric, bounds: Bounds = {}): Change {
     checkOptions(bounds, BOUNDS);
     return this.with({ add: field, amount, ...bounds });
   }
 
-  set(field: string, value: unknown): Change {
+  set(field: FieldPath, value: unknown): Change {
     return this.with({ set: field, value });
   }
 
-  append(field: string, value: unknown): Change {
+  append(field: FieldPath, value: unknown): Change {
     return this.with({ append: field, value });
   }
 
-  remove(field: string): Change {
+  remove(field: FieldPath): Change {
     return this.with({ remove: field });
   }
 
@@ -147,11 +173,10 @@ export class Change {
   }
 }
 
-export interface KeyJson {
-  key?: string;
-  keyBase64?: string;
-  sort?: string;
-  sortBase64?: string;
+export interface ChangeJson {
+  steps: readonly object[];
+  initial?: object;
+  ttl?: string;
 }
 
 export interface ItemJson extends KeyJson {
@@ -165,8 +190,9 @@ export interface ItemJson extends KeyJson {
 }
 
 export const BOUNDS = ["atLeast", "atMost"];
-export const CONDITIONS = ["ifAbsent", "ifPresent", "ifVersion"];
-const FILTERS = ["prefix", "sortPrefix", "equal", "start", "end"];
+export const CONDITIONS = ["ifAbsent", "ifPresent", "ifVersion", "ifFields"];
+const NOT_EMPTY = ["ifVersion", "ifFields", "fencedBy", "within"];
+const FILTERS = ["prefix", "sortPrefix", "sortStart", "sortEnd", "equal", "start", "end", "where"];
 
 /** Rejects options that would otherwise drop the condition of a write or scan. */
 export function checkOptions(options: object, allowed: readonly string[]): void {
@@ -174,7 +200,8 @@ export function checkOptions(options: object, allowed: readonly string[]): void 
     if (!allowed.includes(name)) {
       throw new TypeError(`unknown option ${name}; expected one of ${allowed.join(", ")}`);
     }
-    if (!value && (name === "ifVersion" || name === "fencedBy" || name === "within")) {
+    const isZeroKey = name === "within" && (value === 0 || value === 0n);
+    if (!value && !isZeroKey && NOT_EMPTY.includes(name)) {
       throw new TypeError(`${name} must not be empty or undefined`);
     }
     if (BOUNDS.includes(name) && (value === undefined || value === null)) {
@@ -189,30 +216,14 @@ export function checkOptions(options: object, allowed: readonly string[]): void 
   }
 }
 
+export function checkKeys(keys: unknown): void {
+  if (typeof keys === "string" || isUint8Array(keys)) {
+    throw new TypeError("getMany takes an array of keys; use get for a single key");
+  }
+}
+
 export function ttlText(ttl: Ttl | undefined): string | undefined {
   return typeof ttl === "number" ? `${Math.ceil(ttl)}ms` : ttl;
-}
-
-export function toBuffer(part: KeyPart): Buffer {
-  if (isUint8Array(part)) return Buffer.from(part.buffer, part.byteOffset, part.length);
-  if (typeof part !== "string" || /\p{Surrogate}/u.test(part)) {
-    throw new TypeError("a key must be a Uint8Array or a string without unpaired surrogates");
-  }
-  return Buffer.from(part);
-}
-
-export function splitKey(key: Key): [Buffer, Buffer] {
-  const parts: unknown[] = Array.isArray(key) ? key : [key, ""];
-  if (parts.length !== 2) {
-    throw new TypeError(`a key has a partition key and a sort key, not ${parts.length} parts`);
-  }
-  const [partition, sort] = parts as [KeyPart, KeyPart];
-  return [toBuffer(partition), toBuffer(sort)];
-}
-
-export function keyJson(key: Key): KeyJson {
-  const [partition, sort] = splitKey(key);
-  return { keyBase64: partition.toString("base64"), sortBase64: sort.toString("base64") };
 }
 
 export function valueJson(value: unknown): ItemJson {
@@ -223,7 +234,7 @@ export function valueJson(value: unknown): ItemJson {
   return isUint8Array(value) ? { base64: toBuffer(value).toString("base64") } : { document: value };
 }
 
-export function changeJson(change: Change, ttl?: Ttl): object {
+export function changeJson(change: Change, ttl?: Ttl): ChangeJson {
   return { steps: change.steps, initial: change.initial, ttl: ttlText(ttl) };
 }
 
@@ -233,12 +244,6 @@ export function conditionJson({ ifAbsent, ifPresent, ifVersion }: Condition): Co
 
 export function parseTime(text: string | undefined): Date | undefined {
   return text === undefined ? undefined : new Date(text);
-}
-
-export function parseKey(json: KeyJson): Key {
-  const key = json.key ?? Buffer.from(json.keyBase64 ?? "", "base64");
-  const sort = json.sortBase64 ? Buffer.from(json.sortBase64, "base64") : json.sort;
-  return sort ? [key, sort] : key;
 }
 
 export function parseItem<T>(key: Key, json: ItemJson): Item<T> {

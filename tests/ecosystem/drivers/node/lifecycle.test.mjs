@@ -15,33 +15,44 @@ const [letters, scratch] = [direct.table("letters"), direct.table("scratch")];
 const change = new Change({}).set("n", 1);
 
 const ITERATORS = {
-  "Table.scan": (db) => db.table("letters").scan(),
-  "Table.query": (db) => db.table("letters").query("by-n", { equal: 1 }),
+  "Table.scan": (db, signal) => db.table("letters").scan({ signal }),
+  "Table.query": (db, signal) => db.table("letters").query("by-n", { equal: 1, signal }),
   "Table.changes": (db, signal) => db.table("letters").changes("start", { signal }),
 };
-const ABORTABLE = {
+const READS = {
   "Client.lock": (db, signal) => db.lock(randomUUID(), { ...LEASE, signal }),
   "Client.withLock": (db, signal) => db.withLock(randomUUID(), assert.fail, { ...LEASE, signal }),
+  "Client.createTable": (db, signal) => db.createTable("letters", { existOk: true, signal }),
+  "Client.tables": (db, signal) => db.tables({ signal }),
+  "Client.readAll": (db, signal) => db.readAll([[letters, "a"]], { signal }),
+  "Consumer.restart": (db, signal) => db.consumer("c").restart(letters, "now", { signal }),
+  "Table.get": (db, signal) => db.table("letters").get("a", { signal }),
+  "Table.getMany": (db, signal) => db.table("letters").getMany(["a"], { signal }),
+  "Table.scanPage": (db, signal) => db.table("letters").scanPage({ signal }),
+  "Table.count": (db, signal) => db.table("letters").count({ signal }),
+  "Table.queryPage": (db, signal) => db.table("letters").queryPage("by-n", { equal: 1, signal }),
+  "Table.queryCount": (db, signal) => db.table("letters").queryCount("by-n", { equal: 1, signal }),
+  "Table.indexes": (db, signal) => db.table("letters").indexes({ signal }),
   "Table.readChanges": (db, signal) => db.table("letters").readChanges("start", { signal }),
+  "Table.scan": (db, signal) => ITERATORS["Table.scan"](db, signal).next(),
+  "Table.query": (db, signal) => ITERATORS["Table.query"](db, signal).next(),
   "Table.changes": (db, signal) => ITERATORS["Table.changes"](db, signal).next(),
-};
-const READS = {
-  ...ABORTABLE,
-  "Client.createTable": (db) => db.createTable("letters", { existOk: true }),
-  "Table.get": (db) => db.table("letters").get("a"),
-  "Table.getMany": (db) => db.table("letters").getMany(["a"]),
-  "Table.scanPage": (db) => db.table("letters").scanPage(),
-  "Table.scan": (db) => ITERATORS["Table.scan"](db).next(),
-  "Table.query": (db) => ITERATORS["Table.query"](db).next(),
-  "Transaction.get": (db) => db.transaction((tx) => tx.get(letters, "a")),
+  "Transaction.get": (db, signal) => db.transaction((tx) => tx.get(letters, "a"), { signal }),
+  "Transaction.getMany": (db, signal) =>
+    db.transaction((tx) => tx.getMany(letters, ["a"], { signal })),
 };
 const WRITES = {
-  "Client.transaction": (db) => db.transaction((tx) => tx.put(scratch, "k", 1)),
-  "Table.put": (db) => db.table("scratch").put("k", 1),
-  "Table.putMany": (db) => db.table("scratch").putMany([["k", 1]]),
-  "Table.delete": (db) => db.table("scratch").delete("k"),
-  "Table.change": (db) => db.table("scratch").change("d", change),
-  "Table.increment": (db) => db.table("scratch").increment("n"),
+  "Client.transaction": (db, signal) => db.transaction((tx) => tx.put(scratch, "k", 1), { signal }),
+  "Client.alterTable": (db, signal) => db.alterTable("scratch", { ttl: "never", signal }),
+  "Client.dropTable": (db, signal) => db.dropTable("none", { signal }),
+  "Table.put": (db, signal) => db.table("scratch").put("k", 1, { signal }),
+  "Table.putMany": (db, signal) => db.table("scratch").putMany([["k", 1]], { signal }),
+  "Table.delete": (db, signal) => db.table("scratch").delete("k", { signal }),
+  "Table.change": (db, signal) => db.table("scratch").change("d", change, { signal }),
+  "Table.increment": (db, signal) => db.table("scratch").increment("n", 1, { signal }),
+  "Table.deleteRange": (db, signal) => db.table("scratch").deleteRange({ within: "k", signal }),
+  "Table.createIndex": (db, signal) => db.table("none").createIndex("i", ["n"], { signal }),
+  "Table.dropIndex": (db, signal) => db.table("none").dropIndex("i", { signal }),
 };
 const STEPS = {
   "Transaction.get": (tx) => tx.get(letters, "a"),
@@ -49,8 +60,15 @@ const STEPS = {
   "Transaction.delete": (tx) => tx.delete(scratch, "k"),
   "Transaction.change": (tx) => tx.change(scratch, "d", change),
 };
-// The tests of locks cover the first two. The others neither block nor change anything.
-const OTHERS = ["Client.close", "Lock.release", "Client.table", "Client.session"];
+// The tests of locks and consumers cover the first three. The others do not block.
+const OTHERS = [
+  "Client.close",
+  "Lock.release",
+  "Consumer.run",
+  "Client.consumer",
+  "Client.table",
+  "Client.session",
+];
 
 /**
  * Defines a test with a client behind a relay. `stall()` resolves when the next request arrives,
@@ -83,7 +101,7 @@ async function assertFree(name) {
 }
 
 test("every method is listed", () => {
-  const declared = ["Client", "Table", "Transaction", "Lock"].flatMap((type) => {
+  const declared = ["Client", "Consumer", "Table", "Transaction", "Lock"].flatMap((type) => {
     const file = new URL(`${type.toLowerCase()}.d.ts`, import.meta.resolve("gamutdb"));
     const methods = readFileSync(file, "utf8").matchAll(/^ {4}(?!constructor)(\w+)[<(]/gm);
     return [...methods].map(([, method]) => `${type}.${method}`);
@@ -101,7 +119,7 @@ for (const [name, call] of Object.entries({ ...READS, ...WRITES })) {
   });
 }
 
-for (const [name, call] of Object.entries(ABORTABLE)) {
+for (const [name, call] of Object.entries(READS)) {
   relayed(`a signal ends ${name} with its reason`, async (db, stall) => {
     const [stop, reason] = [new AbortController(), new Error("stopped")];
     stall().then(() => stop.abort(reason));
@@ -110,6 +128,33 @@ for (const [name, call] of Object.entries(ABORTABLE)) {
     assert.ok(await db.table("letters").get("a"));
   });
 }
+
+for (const [name, call] of Object.entries(WRITES)) {
+  relayed(
+    `a signal leaves the outcome of ${name} unknown only once it is sent`,
+    async (db, stall) => {
+      const [stop, reason] = [new AbortController(), new Error("stopped")];
+      stall().then(() => stop.abort(reason));
+      await assert.rejects(call(db, stop.signal), UnknownOutcomeError);
+      await assert.rejects(call(db, stop.signal), (error) => error === reason);
+    },
+  );
+}
+
+relayed("a signal ends calls that wait for their turn, without a warning", async (db, stall) => {
+  const [session, stop] = [db.session(), new AbortController()];
+  const table = session.table("scratch");
+  process.once("warning", assert.fail);
+  const [arrived, first] = [stall(), table.put("k", 1)];
+  const waiting = Array.from({ length: 50 }, () => table.put("k", 2, { signal: stop.signal }));
+  const forward = await arrived;
+  stop.abort();
+  await Promise.all(waiting.map((each) => assert.rejects(each, { name: "AbortError" })));
+  forward();
+  await first;
+  assert.equal((await table.get("k")).value, 1);
+  process.off("warning", assert.fail);
+});
 
 for (const [name, start] of Object.entries(ITERATORS)) {
   relayed(`${name} delivers no more of its page after close`, async (db) => {

@@ -16,7 +16,10 @@ const ERROR_TYPES = {
 };
 const sessions = new Map();
 const locks = new Map();
-let client, db;
+const RECORD = { name: "string", count: "integer", day: "date", at: "instant", id: "uuid" };
+const { signal } = new AbortController();
+const logger = { debug() {}, warn() {} };
+let client, db, connection;
 
 const CONVERSIONS = {
   table: (name) => db.table(name),
@@ -28,6 +31,10 @@ const CONVERSIONS = {
   prefix: to.part,
   within: to.part,
   sort_prefix: to.part,
+  sort_start: to.part,
+  sort_end: to.part,
+  where: to.filter,
+  if_fields: to.filter,
   equal: (texts) => (texts.length === 1 ? indexBound(texts[0]) : texts.map(to.document)),
   fenced_by({ name, token }) {
     const held = locks.get(name)?.lock;
@@ -35,10 +42,16 @@ const CONVERSIONS = {
   },
 };
 
+function camelCase(name) {
+  return name === "ttl" ? "ttlMs" : name.replace(/_(.)/g, (_, c) => c.toUpperCase());
+}
+
 function convert(call) {
-  const camelCase = (name) => (name === "ttl" ? "ttlMs" : name.replace(/_(.)/g, (_, c) => c.toUpperCase()));
   return Object.fromEntries(
-    Object.entries(call).map(([name, each]) => [camelCase(name), name in CONVERSIONS ? CONVERSIONS[name](each) : each]),
+    Object.entries(call).map(([name, each]) => [
+      camelCase(name),
+      name in CONVERSIONS ? CONVERSIONS[name](each) : each,
+    ]),
   );
 }
 
@@ -47,12 +60,13 @@ function indexBound(json) {
 }
 
 function withBounds(options, conversion) {
-  for (const name of ["start", "end"]) if (name in options) options[name] = conversion(options[name]);
+  for (const name of ["start", "end"])
+    if (name in options) options[name] = conversion(options[name]);
   return options;
 }
 
-function withSignal(options) {
-  return choose(options, { ...options, signal: new AbortController().signal });
+function withSignal(options = {}) {
+  return choose(options, { ...options, signal });
 }
 
 function buildChange(steps, initial) {
@@ -63,15 +77,53 @@ function buildChange(steps, initial) {
   );
 }
 
+/** Calls a function with another client of the same node. */
+async function withClient(options, body) {
+  const other = gamutdb.connect(connection.addresses, { ...connection.options, ...options });
+  try {
+    return await body(other);
+  } finally {
+    await other.close({ signal });
+  }
+}
+
+function withSortableTimes(table, body) {
+  return withClient({ sortableTimes: true }, (other) => body(other.table(table)));
+}
+
+function mapValues(object, conversion) {
+  return Object.fromEntries(
+    Object.entries(object).map(([name, each]) => [name, conversion(each, name)]),
+  );
+}
+
+function typedPart(part) {
+  return choose(to.typed, (each) => gamutdb.encodeKey(to.typed(each)))(part);
+}
+
+function recordOf(item) {
+  return item ? mapValues(item.value, (each, name) => to.fromTyped(RECORD[name], each)) : null;
+}
+
+function writtenOf(result) {
+  return typeof result === "string"
+    ? result
+    : { version: result.version, item: itemOf(result.item) };
+}
+
 function keyOf(owner) {
-  const parts = (Array.isArray(owner.key) ? owner.key : [owner.key, ""]).map((part) => Buffer.from(part));
+  const parts = (Array.isArray(owner.key) ? owner.key : [owner.key, ""]).map((part) =>
+    Buffer.from(part),
+  );
   assert.deepEqual(owner.keyBytes, parts);
   return parts.map((part) => part.toString("hex"));
 }
 
 function valueOf(owner) {
   if (owner === undefined) return null;
-  return Buffer.isBuffer(owner.value) ? { bytes: owner.value.toString("hex") } : { json: to.json(owner.value) };
+  return Buffer.isBuffer(owner.value)
+    ? { bytes: owner.value.toString("hex") }
+    : { json: to.json(owner.value) };
 }
 
 function itemOf(item) {
@@ -90,16 +142,34 @@ function itemOf(item) {
 
 function eventOf(event) {
   const { before, after, version, time, position } = event;
-  return { key: keyOf(event), before: valueOf(before), after: valueOf(after), version, time: +time, position };
+  return {
+    key: keyOf(event),
+    before: valueOf(before),
+    after: valueOf(after),
+    version,
+    time: +time,
+    position,
+  };
 }
 
 function errorOf(error) {
   if (error === UNSUPPORTED) return { unsupported: true };
   if (error === ABORTED) return { error: "aborted" };
   if (error instanceof TypeError) return { error: "invalid_request", message: error.message };
-  if (!(error instanceof (ERROR_TYPES[error.code] ?? gamutdb.RejectedError))) return { failure: error.stack };
-  const { code, message, currentVersion = null, position } = error;
-  return { error: code, message, current_version: currentVersion, position };
+  if (!(error instanceof (ERROR_TYPES[error.code] ?? gamutdb.RejectedError)))
+    return { failure: error.stack };
+  const { code, message, currentVersion = null, position, reason, table } = error;
+  const parts = error.key === undefined || Array.isArray(error.key) ? error.key : [error.key, ""];
+  const key = parts?.map((part) => Buffer.from(part).toString("hex"));
+  return {
+    error: code,
+    message,
+    current_version: currentVersion,
+    position,
+    cause: reason,
+    table,
+    key,
+  };
 }
 
 function responses(results, conversion) {
@@ -112,18 +182,63 @@ async function collect(iterator, conversion, count) {
   return all;
 }
 
+async function pagesOf(read, options) {
+  const pages = [];
+  do {
+    const page = await read(withSignal(options));
+    pages.push(page.items.map(itemOf));
+    options.token = page.token;
+  } while (options.token !== undefined);
+  return pages;
+}
+
+function createIndex({ table, index, fields, ...options }) {
+  return table.createIndex(index, fields, withSignal(options));
+}
+
 /** Acquires a lock with one of the two methods. Returns it with a function that releases it. */
 async function acquire(name, options) {
   if (choose(true, false)) {
     const lock = await db.lock(name, options);
-    return { lock, release: () => lock.release() };
+    return { lock, release: () => lock.release(withSignal()) };
   }
   return await new Promise((resolve, reject) => {
-    const hold = (lock) => new Promise((end) => resolve({ lock, release: () => (end(), finished) }));
+    const hold = (lock) =>
+      new Promise((end) => resolve({ lock, release: () => (end(), finished) }));
     const finished = db.withLock(name, hold, options);
     finished.catch(reject);
   });
 }
+
+// CONVERSIONS does not apply to the parameters of these calls.
+const unconverted = {
+  async list_tables({ prefix }) {
+    const tables = await db.tables({ signal });
+    return tables
+      .filter(({ name }) => name.startsWith(prefix))
+      .map(({ name, options }) => ({ name, ...options }));
+  },
+  async typed_put({ table, key, record }) {
+    await withSortableTimes(table, (each) =>
+      each.put(key.map(typedPart), mapValues(record, to.typed)),
+    );
+  },
+  typed_get: async ({ table, key }) => recordOf(await db.table(table).get(key.map(typedPart))),
+  typed_scan({ table, sort_type: type, where, ...bounds }) {
+    const options = Object.fromEntries(
+      Object.entries(bounds).map(([name, each]) => [camelCase(name), typedPart(each)]),
+    );
+    if (where) options.where = to.filter(where, to.typed);
+    const wide = (name) => (name === "integer" ? "bigint" : name);
+    const types = Array.isArray(type) ? type.map(wide) : wide(type);
+    const sortKeyOf = (item) => to.fromTyped(type, gamutdb.decodeKey(item.keyBytes[1], types));
+    return withSortableTimes(table, (each) => collect(each.scan(options), sortKeyOf));
+  },
+  typed_query: ({ table, index, ...bounds }) =>
+    withSortableTimes(table, (each) =>
+      collect(each.query(index, mapValues(bounds, to.typed)), recordOf),
+    ),
+};
 
 const operations = {
   unused: () => [...unused],
@@ -132,7 +247,11 @@ const operations = {
     for (const { lock } of locks.values()) assert(lock.signal.aborted && !lock.isHeld);
     locks.clear();
     const addresses = choose(http, [http, http], `${http}, ${http}`);
-    client = gamutdb.connect(addresses, { credentials, token, timeoutMs, attemptTimeoutMs });
+    connection = {
+      addresses,
+      options: { credentials, token, timeoutMs, attemptTimeoutMs, logger },
+    };
+    client = gamutdb.connect(addresses, connection.options);
   },
   open_session({ name, resume }) {
     const token = sessions.get(resume)?.sessionToken;
@@ -140,48 +259,99 @@ const operations = {
     if (resume) assert.equal(sessions.get(name).sessionToken, token);
   },
   async create_table({ table, options, existOk }) {
-    assert.equal((await db.createTable(table.name, { ...options, existOk })).name, table.name);
+    assert.equal(
+      (await db.createTable(table.name, withSignal({ ...options, existOk }))).name,
+      table.name,
+    );
   },
-  get: async ({ table, key, ...options }) => itemOf(await table.get(key, options)),
-  put: ({ table, key, value, ...options }) => table.put(key, value, options),
-  delete: ({ table, key, ...options }) => table.delete(key, options),
+  alter_table: ({ table, options }) => db.alterTable(table.name, { ...options, signal }),
+  drop_table: ({ table, ...options }) => db.dropTable(table.name, { ...options, signal }),
+  create_index: createIndex,
+  create_global_index: (call) => createIndex({ ...call, scope: "global" }),
+  list_indexes: ({ table }) => table.indexes({ signal }),
+  drop_index: ({ table, index, ...options }) => table.dropIndex(index, { ...options, signal }),
+  get: async ({ table, key, ...options }) => itemOf(await table.get(key, withSignal(options))),
+  put: async ({ table, key, value, ...options }) =>
+    writtenOf(await table.put(key, value, withSignal(options))),
+  delete: async ({ table, key, ...options }) =>
+    writtenOf(await table.delete(key, withSignal(options))),
   async change({ table, key, steps, initial, ...options }) {
-    const { version, numbers } = await table.change(key, buildChange(steps, initial), options);
-    return { version, numbers: Object.fromEntries(Object.entries(numbers).map(([name, n]) => [name, to.json(n)])) };
+    const result = await table.change(key, buildChange(steps, initial), withSignal(options));
+    const numbers = mapValues(result.numbers, (each) => to.json(each));
+    const added = steps.filter(({ op }) => op === "add").map(({ field }) => field);
+    const sums = added.map(
+      (field) => numbers[Array.isArray(field) ? JSON.stringify(field) : field],
+    );
+    for (const field of added.filter(Array.isArray)) delete numbers[JSON.stringify(field)];
+    const item = options.returning && itemOf(result.item);
+    return {
+      version: result.version,
+      numbers,
+      sums: added.some(Array.isArray) ? sums : undefined,
+      item,
+    };
   },
-  increment: async ({ table, key, amount, ...bounds }) => to.json(await table.increment(key, amount, bounds)),
-  get_many: async ({ table, keys, ...options }) => responses(await table.getMany(keys.map(to.key), options), itemOf),
+  increment: async ({ table, key, amount, ...options }) =>
+    to.json(await table.increment(key, amount, withSignal(options))),
+  get_many: async ({ table, keys, ...options }) =>
+    responses(await table.getMany(keys.map(to.key), withSignal(options)), itemOf),
   async put_many({ table, items, ...options }) {
     const entries = items.map(({ key, value }) => [to.key(key), to.value(value)]);
-    return responses(await table.putMany(choose(entries, new Map(entries), entries.values()), options), String);
+    const iterable = choose(entries, new Map(entries), entries.values());
+    return responses(await table.putMany(iterable, withSignal(options)), String);
   },
-  scan: ({ table, ...options }) => collect(table.scan(withBounds(options, to.part)), itemOf),
-  async scan_pages({ table, ...options }) {
-    const pages = [];
-    withBounds(options, to.part);
-    do {
-      const page = await table.scanPage(options);
-      pages.push(page.items.map(itemOf));
-      options.token = page.token;
-    } while (options.token !== undefined);
-    return pages;
+  async read_all({ items }) {
+    const pairs = items.map(convert).map(({ table, key }) => [table, key]);
+    return (await db.readAll(pairs, withSignal())).map(itemOf);
   },
-  query({ table, index, ...options }) {
-    if (options.level) throw UNSUPPORTED;
-    return collect(table.query(index, withBounds(options, indexBound)), itemOf);
+  async read_numbers({ table, key, isExact }) {
+    const type = isExact ? "exact" : "number";
+    const { value } = await withClient({ integers: type, fractions: type }, (other) =>
+      other.table(table.name).get(key),
+    );
+    for (const each of Object.values(value))
+      assert.equal(each.constructor, isExact ? gamutdb.ExactNumber : Number);
+    return to.json(value);
   },
+  scan: ({ table, ...options }) =>
+    collect(table.scan(withSignal(withBounds(options, to.part))), itemOf),
+  scan_pages: ({ table, ...options }) =>
+    pagesOf((each) => table.scanPage(each), withBounds(options, to.part)),
+  count: ({ table, ...options }) => table.count(withSignal(withBounds(options, to.part))),
+  delete_range: ({ table, ...options }) =>
+    table.deleteRange(withSignal(withBounds(options, to.part))),
+  query: ({ table, index, ...options }) =>
+    collect(table.query(index, withSignal(withBounds(options, indexBound))), itemOf),
+  query_pages: ({ table, index, ...options }) =>
+    pagesOf((each) => table.queryPage(index, each), withBounds(options, indexBound)),
+  query_count: ({ table, index, ...options }) =>
+    table.queryCount(index, withSignal(withBounds(options, indexBound))),
   transaction: ({ steps: calls, abort }) =>
     db.transaction(async (tx) => {
       const reads = [];
-      for (const { op, table, key, value, steps, initial, ...options } of calls.map(convert)) {
-        if (op === "get") reads.push(valueOf(await tx.get(table, key)));
+      for (const { op, table, key, keys, value, steps, initial, ...options } of calls.map(
+        convert,
+      )) {
+        if (op === "get") reads.push(valueOf(await tx.get(table, key, withSignal())));
+        if (op === "get_many")
+          reads.push((await tx.getMany(table, keys.map(to.key), withSignal())).map(valueOf));
         if (op === "put") tx.put(table, key, value, options);
         if (op === "delete") tx.delete(table, key, options);
-        if (op === "change") tx.change(table, key, buildChange(steps, initial));
+        if (op === "change") tx.change(table, key, buildChange(steps, initial), options);
       }
       if (abort) throw ABORTED;
       return reads;
-    }),
+    }, withSignal()),
+  async consumer_run({ table, name, start, count }) {
+    const [events, stop] = [[], new AbortController()];
+    const handle = (event) => {
+      assert(event.lock.isHeld);
+      if (events.push(eventOf(event)) === count) stop.abort();
+    };
+    await db.consumer(name, { start, leaseMs: 20_000 }).run(table, handle, { signal: stop.signal });
+    return events;
+  },
+  consumer_restart: ({ table, name, start }) => db.consumer(name).restart(table, start, { signal }),
   async read_changes({ table, start, ...options }) {
     for (const changes = []; ; ) {
       const page = await table.readChanges(start, withSignal(options));
@@ -212,8 +382,9 @@ for await (const line of createInterface({ input: process.stdin })) {
   db = session ? sessions.get(session) : client;
   let response;
   try {
-    if (!(op in operations)) throw UNSUPPORTED;
-    response = { ok: (await operations[op](convert(call))) ?? null };
+    if (!(op in operations || op in unconverted)) throw UNSUPPORTED;
+    const result = op in operations ? operations[op](convert(call)) : unconverted[op](call);
+    response = { ok: (await result) ?? null };
   } catch (error) {
     response = errorOf(error);
   }

@@ -16,7 +16,9 @@ const program = ts.createProgram([declarations], {
 const checker = program.getTypeChecker();
 
 function isOwn(symbol) {
-  return symbol.declarations?.some((each) => !program.isSourceFileDefaultLibrary(each.getSourceFile()));
+  return symbol.declarations?.some(
+    (each) => !program.isSourceFileDefaultLibrary(each.getSourceFile()),
+  );
 }
 
 /** Returns a test for each parameter, and for each property of an options object. */
@@ -24,20 +26,31 @@ function parameterTests(label, declaration) {
   return declaration.parameters.flatMap((parameter, i) => {
     const name = parameter.name.getText();
     const type = checker.getTypeAtLocation(parameter).getNonNullableType();
-    const options = type.getProperties().filter((each) => isOwn(each) && ts.isPropertySignature(each.declarations[0]));
+    const options = type
+      .getProperties()
+      .filter((each) => isOwn(each) && ts.isPropertySignature(each.declarations[0]));
     return [
       [`${label}(${name})`, (passed) => passed[i] !== undefined],
-      ...options.map((each) => [`${label}(${name}.${each.name})`, (passed) => passed[i]?.[each.name] !== undefined]),
+      ...options.map((each) => [
+        `${label}(${name}.${each.name})`,
+        (passed) => passed[i]?.[each.name] !== undefined,
+      ]),
     ];
   });
 }
 
 function recording(label, declaration, target) {
-  const tests = [[label, () => true], ...parameterTests(label, declaration)];
+  const overloads = checker.getSymbolAtLocation(declaration.name)?.declarations ?? [declaration];
+  if (declaration !== overloads[0]) return target;
+  const tests = [[label, () => true], ...overloads.flatMap((each) => parameterTests(label, each))];
   for (const [name] of tests) unused.add(name);
   return function (...passed) {
     for (const [name, test] of tests) {
-      if (unused.has(name) && test(passed) && !new Error().stack.split("\n")[2].includes("node_modules")) {
+      if (
+        unused.has(name) &&
+        test(passed) &&
+        !new Error().stack.split("\n")[2].includes("node_modules")
+      ) {
         unused.delete(name);
       }
     }
@@ -45,17 +58,24 @@ function recording(label, declaration, target) {
   };
 }
 
-for (const alias of checker.getExportsOfModule(checker.getSymbolAtLocation(program.getSourceFile(declarations)))) {
+for (const alias of checker.getExportsOfModule(
+  checker.getSymbolAtLocation(program.getSourceFile(declarations)),
+)) {
   const { name } = alias;
   const [declaration] = checker.getAliasedSymbol(alias).declarations;
-  if (ts.isFunctionDeclaration(declaration)) gamutdb[name] = recording(name, declaration, original[name]);
+  if (ts.isFunctionDeclaration(declaration))
+    gamutdb[name] = recording(name, declaration, original[name]);
   for (const member of ts.isClassDeclaration(declaration) ? declaration.members : []) {
     const kind = ts.isMethodDeclaration(member) ? "value" : ts.isGetAccessor(member) && "get";
     const flags = ts.getCombinedModifierFlags(member);
     if (!kind || flags & ts.ModifierFlags.Private) continue;
     const owner = flags & ts.ModifierFlags.Static ? original[name] : original[name].prototype;
-    const key = ts.isComputedPropertyName(member.name) ? Symbol[member.name.expression.name.text] : member.name.text;
+    const key = ts.isComputedPropertyName(member.name)
+      ? Symbol[member.name.expression.name.text]
+      : member.name.text;
     const target = Object.getOwnPropertyDescriptor(owner, key)[kind];
-    Object.defineProperty(owner, key, { [kind]: recording(`${name}.${String(key)}`, member, target) });
+    Object.defineProperty(owner, key, {
+      [kind]: recording(`${name}.${String(key)}`, member, target),
+    });
   }
 }

@@ -44,11 +44,40 @@ export function document(json) {
   return JSON.parse(marked, (_, each) => {
     if (typeof each === "string") {
       if (new Date(each).toJSON() === each) return choose(each, new Date(each));
-      return each.startsWith("number:") ? number(each.slice(7)) : choose(each, each, new String(each));
+      return each.startsWith("number:")
+        ? number(each.slice(7))
+        : choose(each, each, new String(each));
     }
     const isObject = each?.constructor === Object;
     return isObject && choose(true, false, false) ? Object.setPrototypeOf(each, null) : each;
   });
+}
+
+export function filter(comparisons, operand = document) {
+  const list = comparisons.map(({ field, op, value }) => ({ field, [op]: operand(value) }));
+  if (comparisons.some(({ field }) => typeof field !== "string") || choose(true, false))
+    return list;
+  const byField = Object.create(null);
+  for (const { field, ...each } of list) byField[field] = { ...byField[field], ...each };
+  for (const [field, each] of Object.entries(byField)) {
+    if (Object.keys(each).join() === "eq" && typeof each.eq !== "object")
+      byField[field] = choose(each, each.eq);
+  }
+  return byField;
+}
+
+export function typed({ type, value }) {
+  if (type === "tuple") return value.map(typed);
+  if (type === "integer")
+    return Number.isSafeInteger(+value) ? choose(+value, BigInt(value)) : BigInt(value);
+  if (type === "uuid") return value.toLowerCase();
+  return type === "instant" ? new Date(value) : value;
+}
+
+export function fromTyped(type, value) {
+  if (Array.isArray(type))
+    return { type: "tuple", value: type.map((each, i) => fromTyped(each, value[i])) };
+  return { type, value: type === "instant" ? new Date(value).toISOString() : String(value) };
 }
 
 export function value({ json, bytes }) {
@@ -56,7 +85,8 @@ export function value({ json, bytes }) {
 }
 
 export function json(each) {
-  if (typeof each === "bigint" || each instanceof ExactNumber) return choose(each.toString(), `${each}`);
+  if (typeof each === "bigint" || each instanceof ExactNumber)
+    return choose(each.toString(), `${each}`);
   if (Array.isArray(each)) return `[${each.map(json)}]`;
   if (each === null || typeof each !== "object") return JSON.stringify(each);
   return `{${Object.entries(each).map(([name, member]) => `${json(name)}:${json(member)}`)}}`;
