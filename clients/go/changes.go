@@ -35,17 +35,18 @@ type ChangePage struct {
 // ReadChanges returns the changes after Start, Now or a position, and waits up to wait for one.
 func (t *Table) ReadChanges(ctx context.Context, from string, wait time.Duration) (ChangePage, error) {
 	for wait = min(wait, time.Minute); wait > silence && from != Now; wait -= silence {
-		page, err := t.pollChanges(ctx, from, silence, 0)
+		page, err := t.pollChanges(ctx, from, "", silence, 0)
 		if err != nil || len(page.Changes) > 0 {
 			return page, err
 		}
 		from = page.Position
 	}
-	return t.pollChanges(ctx, from, wait, 0)
+	return t.pollChanges(ctx, from, "", wait, 0)
 }
 
-// pollChanges sends one request. A nonzero timeout applies even if the context has a deadline.
-func (t *Table) pollChanges(ctx context.Context, from string, wait, timeout time.Duration) (ChangePage, error) {
+// pollChanges sends one request, for all partitions unless it is given the number of one. A nonzero
+// timeout applies even if the context has a deadline.
+func (t *Table) pollChanges(ctx context.Context, from, partition string, wait, timeout time.Duration) (ChangePage, error) {
 	switch from {
 	case "":
 		return ChangePage{}, invalid("specify Start, Now or a position", nil)
@@ -53,7 +54,7 @@ func (t *Table) pollChanges(ctx context.Context, from string, wait, timeout time
 		// A retry would skip the changes that were made during the lost attempt.
 		wait = 0
 	}
-	target := withQuery(t.path+"/changes", "from", from, "waitMillis", millis(wait))
+	target := withQuery(t.path+"/changes", "from", from, "partition", partition, "waitMillis", millis(wait))
 	var found struct {
 		Changes []struct {
 			keyJSON
@@ -80,7 +81,7 @@ func (t *Table) pollChanges(ctx context.Context, from string, wait, timeout time
 func (t *Table) Changes(ctx context.Context, from string) iter.Seq2[ChangeEvent, error] {
 	return func(yield func(ChangeEvent, error) bool) {
 		for position := from; ; {
-			page, err := t.pollChanges(ctx, position, silence, t.client.cluster.timeout())
+			page, err := t.pollChanges(ctx, position, "", silence, t.client.cluster.timeout())
 			if errors.Is(err, ErrUnavailable) && position != Start && position != Now && sleep(ctx, 500*time.Millisecond) {
 				slog.WarnContext(ctx, "gamut: cannot read the change feed, retrying", "table", t.name, "error", err)
 				continue

@@ -2,6 +2,9 @@
 //
 // It fails over between nodes and retries writes so that each is applied once. A write that returns
 // nil was applied. Any other result matches either ErrRejected or ErrUnknownOutcome.
+//
+// The client logs to the default logger of log/slog: failed attempts at the debug level, and
+// problems of change feeds, consumers and table definitions as warnings. It never logs credentials.
 package gamutdb
 
 import (
@@ -12,7 +15,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"maps"
 	"net"
 	"net/http"
 	"net/url"
@@ -159,31 +161,6 @@ func loadCredentials(directory, token string) (*tls.Config, string, error) {
 // Table returns a handle for a table, without checking that it exists.
 func (c *Client) Table(name string) *Table {
 	return &Table{client: c, name: name, path: "/v1/tables/" + url.PathEscape(name)}
-}
-
-// TableOptions are options of `gamut table create` in camel case, such as "strategy".
-type TableOptions map[string]any
-
-// OpenTable creates a table unless it exists. An existing table is returned unchanged, whatever its
-// options are.
-func (c *Client) OpenTable(ctx context.Context, name string, options TableOptions) (*Table, error) {
-	table := c.Table(name)
-	// Unlike an attempt to create the table, this needs no administrator.
-	_, err := c.cluster.send(ctx, &request{method: http.MethodGet, target: table.path})
-	if hasCode(err, "no_such_table") {
-		definition := TableOptions{}
-		maps.Copy(definition, options)
-		definition["name"] = name
-		create := &request{method: http.MethodPost, target: "/v1/tables", timeout: 15*time.Second + c.cluster.roundTrips(roundTripsPerCall)}
-		create.attemptTimeout = create.timeout
-		if create.body, err = marshal(definition); err == nil {
-			_, err = c.cluster.send(ctx, create)
-		}
-	}
-	if err != nil && !hasCode(err, "table_exists") {
-		return nil, err
-	}
-	return table, nil
 }
 
 // Session returns a view of this client whose calls read their own writes on any node. The token is

@@ -1,6 +1,7 @@
 package gamutdb
 
 import (
+	"cmp"
 	"errors"
 	"strings"
 )
@@ -55,8 +56,17 @@ type Error struct {
 	Position string `json:"position"`
 	// Item is the index of the item that aborted a transaction.
 	Item *int `json:"item"`
+	// Cause is why a write or transaction failed, if that is known: "exists", "missing", "version",
+	// "value", "fields", "bound", "type", "size", "conflict" or "other". It is never empty after
+	// ErrCondition.
+	Cause string `json:"cause,omitempty"`
+	// Table and Key identify the item whose condition is not satisfied, or that aborted a transaction.
+	Table string `json:"-"`
+	Key   Key    `json:"-"`
+	// ResumeToken continues a DeleteRange that is incomplete.
+	ResumeToken string `json:"-"`
 
-	cause error
+	wrapped error
 }
 
 func (e *Error) Error() string {
@@ -64,7 +74,7 @@ func (e *Error) Error() string {
 }
 
 // Unwrap returns the network or context error that caused e, if any.
-func (e *Error) Unwrap() error { return e.cause }
+func (e *Error) Unwrap() error { return e.wrapped }
 
 // Is reports whether e matches one of the Err values of this package.
 func (e *Error) Is(target error) bool {
@@ -94,26 +104,48 @@ func (e *Error) final(isLost bool) *Error {
 	switch {
 	case isLost && e.Code == "operation_id_reused":
 		// The node's reason advises a new number, which would repeat the write.
-		return unknown(mayBeApplied+"a table has changed since the first attempt", e.cause)
+		return unknown(mayBeApplied+"a table has changed since the first attempt", e.wrapped)
 	case isLost && !isConclusive:
-		return unknown(mayBeApplied+e.Reason, e.cause)
+		return unknown(mayBeApplied+e.Reason, e.wrapped)
 	case e.isUnknown():
-		return unavailable(e.Reason, e.cause)
+		return unavailable(e.Reason, e.wrapped)
 	}
 	return e
 }
 
 func unknown(reason string, cause error) *Error {
-	return &Error{Outcome: "unknown", Code: "unknown_outcome", Reason: reason, cause: cause}
+	return &Error{Outcome: "unknown", Code: "unknown_outcome", Reason: reason, wrapped: cause}
 }
 
 func unavailable(reason string, cause error) *Error {
-	return &Error{Outcome: "refused", Code: "unavailable", Reason: reason, cause: cause}
+	return &Error{Outcome: "refused", Code: "unavailable", Reason: reason, wrapped: cause}
 }
 
 func invalid(reason string, cause error) *Error {
-	return &Error{Outcome: "refused", Code: "invalid_request", Reason: reason, cause: cause}
+	return &Error{Outcome: "refused", Code: "invalid_request", Reason: reason, wrapped: cause}
 }
+
+func notFound() *Error {
+	return &Error{Outcome: "refused", Code: "not_found", Reason: "the item does not exist"}
+}
+
+// unmet returns the error for a condition that the client has evaluated itself.
+func unmet(cause, reason string) *Error {
+	return &Error{Outcome: "refused", Code: "condition_not_met", Cause: cause, Reason: reason}
+}
+
+// identify records the item whose condition has failed, if err reports such a failure.
+func identify(err error, table string, key Key) {
+	var failure *Error
+	if errors.As(err, &failure) && (failure.Code == "condition_not_met" || failure.Item != nil) {
+		failure.Table, failure.Key = table, key
+		if failure.Code == "condition_not_met" {
+			failure.Cause = cmp.Or(failure.Cause, "other")
+		}
+	}
+}
+
+func reasonOf(err error) string { return strings.TrimPrefix(err.Error(), "gamut: ") }
 
 func hasCode(err error, code string) bool {
 	var failure *Error

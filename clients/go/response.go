@@ -71,6 +71,9 @@ func (r *response) failure(base string) *Error {
 		if r.mediaType == "text/html" {
 			return unknown(base+" returned a web page; check the address and proxy", nil)
 		}
+		if ignored := r.header.Get("Gamut-Ignored-Parameters"); ignored != "" {
+			return invalid(fmt.Sprintf("%s does not support the parameters %s; upgrade the cluster", base, ignored), nil)
+		}
 		return nil
 	}
 	failure := new(Error)

@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"log/slog"
 	"math/rand/v2"
 	"net/http"
 	"net/http/httptrace"
@@ -72,6 +73,13 @@ type request struct {
 	isUrgent bool
 	// isRelease marks the release of a lock, which a closed client still sends.
 	isRelease bool
+	// hasEffect marks a write that has no operation ID.
+	hasEffect bool
+	// isUnrepeatable ends a write once an attempt may have been applied. The response is then
+	// returned together with the error.
+	isUnrepeatable bool
+	// tolerated is an error code that counts as success, because an earlier attempt can cause it.
+	tolerated string
 	// writeCount is the number of items that the request writes, each with an operation ID.
 	writeCount              int
 	id                      *clientID
@@ -86,6 +94,8 @@ type request struct {
 	// check finds failures in a successful response, given whether an earlier response was lost.
 	check func(r *response, isLost bool) *Error
 }
+
+func (r *request) isWrite() bool { return r.writeCount > 0 || r.hasEffect }
 
 // roundTrips returns the time of count round trips between the most distant nodes.
 func (c *cluster) roundTrips(count int64) time.Duration {
@@ -135,7 +145,7 @@ func (c *cluster) call(ctx context.Context, r *request, result any) error {
 		return err
 	}
 	if err := json.Unmarshal(received.body, result); err != nil {
-		return unknown("invalid response: "+err.Error(), err).final(r.writeCount > 0)
+		return unknown("invalid response: "+err.Error(), err).final(r.isWrite())
 	}
 	return nil
 }
@@ -194,7 +204,7 @@ func (c *cluster) retry(ctx context.Context, r *request, start time.Time) (*resp
 	defer cancel()
 	if r.isRelease {
 		pauseCtx = ctx
-	} else if r.writeCount == 0 {
+	} else if !r.isWrite() {
 		ctx = pauseCtx
 	}
 	for {
@@ -218,7 +228,7 @@ func (c *cluster) retry(ctx context.Context, r *request, start time.Time) (*resp
 		targets, isPing := []int{node}, false
 		if c.nodes.mayBeFrozen(node) {
 			targets = tried.candidates(node)
-			isPing = len(targets) > 1 || (r.writeCount > 0 && !isLost)
+			isPing = len(targets) > 1 || (r.isWrite() && !isLost)
 		}
 		var received *response
 		var failure *Error
@@ -245,13 +255,13 @@ func (c *cluster) retry(ctx context.Context, r *request, start time.Time) (*resp
 			}
 			return nil, unavailable("timed out", context.DeadlineExceeded).final(isLost)
 		}
-		if c.open.Err() != nil && r.writeCount == 0 && !r.isRelease {
+		if c.open.Err() != nil && !r.isWrite() && !r.isRelease {
 			return nil, c.ended(ctx)
 		}
 		if failure == nil && r.check != nil {
 			failure = r.check(received, isLost)
 		}
-		if failure == nil {
+		if failure == nil || (r.tolerated != "" && failure.Code == r.tolerated) {
 			return received, nil
 		}
 		deadline = c.deadline(ctx, r, start)
@@ -263,13 +273,14 @@ func (c *cluster) retry(ctx context.Context, r *request, start time.Time) (*resp
 				continue
 			}
 		}
-		if received == nil && errors.Is(failure.cause, context.DeadlineExceeded) && time.Since(now) >= wait+slow {
+		if received == nil && errors.Is(failure.wrapped, context.DeadlineExceeded) && time.Since(now) >= wait+slow {
 			c.transport.CloseIdleConnections() // They may be dead too.
 		}
 		failures++
 		isTimeout := received == nil && time.Since(now) >= timeout/10*9
 		tried.failed(targets, isTimeout)
-		isLost = isLost || (!isPing && r.writeCount > 0 && failure.isUnknown())
+		isLost = isLost || (!isPing && r.isWrite() && failure.isUnknown())
+		slog.DebugContext(ctx, "gamut: an attempt failed", "method", r.method, "node", c.bases[node], "code", failure.Code)
 		if isLost && effectiveAt.IsZero() && received == nil && !isTimeout {
 			origin = node
 		}
@@ -277,7 +288,7 @@ func (c *cluster) retry(ctx context.Context, r *request, start time.Time) (*resp
 			effectiveAt = cmp.Or(effectiveAt, now)
 		}
 		var verification *tls.CertificateVerificationError
-		if errors.As(failure.cause, &verification) {
+		if errors.As(failure.wrapped, &verification) {
 			untrusted[node] = true
 		}
 		if len(untrusted) == len(c.bases) {
@@ -300,6 +311,12 @@ func (c *cluster) retry(ctx context.Context, r *request, start time.Time) (*resp
 			return nil, c.ended(ctx).final(isLost)
 		}
 		node = c.nodes.leave(node, received == nil)
+		if isLost && r.isUnrepeatable {
+			if !time.Now().Before(deadline) {
+				failure.wrapped = errors.Join(failure.wrapped, context.DeadlineExceeded)
+			}
+			return received, failure.final(isLost)
+		}
 		if time.Since(now) >= wait+budget/10*9 {
 			limit = min(2*limit, attemptMax)
 		}
@@ -315,7 +332,7 @@ func (c *cluster) retry(ctx context.Context, r *request, start time.Time) (*resp
 			}
 		}
 		if time.Until(deadline) <= pause || (!sleep(pauseCtx, pause) && c.open.Err() == nil) {
-			failure.cause = errors.Join(failure.cause, cmp.Or(ctx.Err(), context.DeadlineExceeded))
+			failure.wrapped = errors.Join(failure.wrapped, cmp.Or(ctx.Err(), context.DeadlineExceeded))
 			return nil, failure.final(isLost)
 		}
 		if isReloaded {
@@ -348,7 +365,7 @@ func (c *cluster) attempt(ctx context.Context, base string, r *request, timeout 
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	var wasSent atomic.Bool
-	if r.writeCount > 0 {
+	if r.isWrite() {
 		trace := &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { wasSent.Store(true) }}
 		ctx = httptrace.WithClientTrace(ctx, trace)
 	}

@@ -3,9 +3,6 @@ package gamutdb
 import (
 	"context"
 	"iter"
-	"net/http"
-	"net/url"
-	"strconv"
 )
 
 // Range selects the keys of a scan. The zero value selects all of them.
@@ -14,11 +11,28 @@ type Range struct {
 	// Start (inclusive) and End (exclusive) bound the partition keys of a range-partitioned table.
 	Start, End string
 
-	within *Key
+	within             *Key
+	sortStart, sortEnd string
+	hasSortEnd, isAll  bool
 }
+
+// All selects all keys. Unlike the zero Range, it is valid for DeleteRange.
+func All() Range { return Range{isAll: true} }
 
 // Within selects the items of one partition key whose sort keys begin with sortPrefix.
 func Within(partition, sortPrefix string) Range { return Range{within: &Key{partition, sortPrefix}} }
+
+// SortStart narrows a range from Within to the sort keys that are at least start.
+func (r Range) SortStart(start string) Range {
+	r.sortStart = start
+	return r
+}
+
+// SortEnd narrows a range from Within to the sort keys that are less than end.
+func (r Range) SortEnd(end string) Range {
+	r.sortEnd, r.hasSortEnd = end, true
+	return r
+}
 
 // IndexRange selects items by the values of the indexed fields: strings, numbers or booleans.
 type IndexRange struct {
@@ -28,7 +42,7 @@ type IndexRange struct {
 	Start, End []any
 }
 
-// Page is a page of a scan. It can be empty although more items follow.
+// Page is a page of a scan or query. It can be empty although more items follow.
 type Page struct {
 	Items []*Item
 	// Token requests the next page. It is empty after the last.
@@ -39,88 +53,87 @@ const pageLimit = 1000
 
 // Scan iterates over all matching items, fetching them page by page. An error ends the iteration.
 func (t *Table) Scan(ctx context.Context, keys Range) iter.Seq2[*Item, error] {
-	return t.items(ctx, func(token string) (Page, error) { return t.ScanPage(ctx, keys, pageLimit, token) })
+	return t.all().Scan(ctx, keys)
 }
 
 // ScanPage returns up to limit items. The token is empty for the first page.
 func (t *Table) ScanPage(ctx context.Context, keys Range, limit int, token string) (Page, error) {
-	var within Key
-	if keys.within != nil {
-		if within = *keys.within; within.Partition == "" {
-			return Page{}, invalid("a partition key must not be empty", nil)
-		}
-	}
-	return t.page(ctx, t.path+"/items", limit, token, "encoding", "base64url",
-		"prefix", base64URL(keys.Prefix), "from", base64URL(keys.Start), "to", base64URL(keys.End),
-		"within", base64URL(within.Partition), "sort", base64URL(within.Sort))
+	return t.all().ScanPage(ctx, keys, limit, token)
+}
+
+// Count returns the number of items in a range. The nodes count them page by page.
+func (t *Table) Count(ctx context.Context, keys Range) (int64, error) {
+	return t.all().Count(ctx, keys)
 }
 
 // Query iterates over the items that an index finds. An error ends the iteration.
 func (t *Table) Query(ctx context.Context, index string, values IndexRange) iter.Seq2[*Item, error] {
-	return t.items(ctx, func(token string) (Page, error) {
-		var query []string
-		for name, fields := range map[string][]any{"equal": values.Equal, "from": values.Start, "to": values.End} {
-			if fields == nil {
-				continue
-			}
-			if len(fields) == 0 {
-				return Page{}, invalid("Equal, Start and End must not be empty; use nil to select without one", nil)
-			}
-			encoded, err := marshal(fields)
-			if err != nil {
-				return Page{}, err
-			}
-			if name != "equal" {
-				encoded = encoded[1 : len(encoded)-1]
-				if len(fields) > 1 || encoded[0] == '[' || encoded[0] == '{' || string(encoded) == "null" {
-					return Page{}, invalid("Start and End must each be one string, number or boolean; specify the fields before the range with Equal", nil)
-				}
-			}
-			query = append(query, name, string(encoded))
-		}
-		if query == nil {
-			return Page{}, invalid("specify Equal, Start or End", nil)
-		}
-		return t.page(ctx, t.path+"/indexes/"+url.PathEscape(index)+"/items", pageLimit, token, query...)
-	})
+	return t.all().Query(ctx, index, values)
 }
 
-func (t *Table) page(ctx context.Context, path string, limit int, token string, query ...string) (Page, error) {
-	query = append(query, "limit", strconv.Itoa(limit), "token", token, "level", t.level)
-	var found struct {
-		Items []*itemJSON
-		Token string
-	}
-	if err := t.client.cluster.call(ctx, t.request(http.MethodGet, withQuery(path, query...), nil), &found); err != nil {
-		return Page{}, err
-	}
-	page := Page{Token: found.Token}
-	for _, each := range found.Items {
-		page.Items = append(page.Items, each.item(each.key()))
-	}
-	return page, nil
+// QueryPage returns up to limit items that an index finds. The token is empty for the first page.
+func (t *Table) QueryPage(ctx context.Context, index string, values IndexRange, limit int, token string) (Page, error) {
+	return t.all().QueryPage(ctx, index, values, limit, token)
 }
 
-func (t *Table) items(ctx context.Context, read func(token string) (Page, error)) iter.Seq2[*Item, error] {
-	return func(yield func(*Item, error) bool) {
-		for token := ""; ; {
-			page, err := read(token)
-			if err != nil {
-				yield(nil, err)
-				return
-			}
-			for _, item := range page.Items {
-				if failure := t.client.cluster.ended(ctx); failure != nil {
-					yield(nil, failure)
-					return
-				}
-				if !yield(item, nil) {
-					return
-				}
-			}
-			if token = page.Token; token == "" {
-				return
+// QueryCount returns the number of items that an index finds.
+func (t *Table) QueryCount(ctx context.Context, index string, values IndexRange) (int64, error) {
+	return t.all().QueryCount(ctx, index, values)
+}
+
+// source is a range of a table or index. Its parameters are pairs of names and values.
+type source struct {
+	path       string
+	parameters func() ([]string, error)
+}
+
+func (t *Table) scanSource(keys Range) source { return source{t.path + "/items", keys.parameters} }
+
+func (t *Table) querySource(index string, values IndexRange) source {
+	return source{t.indexPath(index) + "/items", values.parameters}
+}
+
+func (r Range) parameters() ([]string, error) {
+	var within Key
+	if r.within != nil {
+		if within = *r.within; within.Partition == "" {
+			return nil, invalid("a partition key must not be empty", nil)
+		}
+	} else if r.sortStart != "" || r.hasSortEnd {
+		return nil, invalid("SortStart and SortEnd apply to one partition key; specify it with Within", nil)
+	}
+	if r.hasSortEnd && r.sortEnd == "" {
+		return nil, invalid("SortEnd must not be empty; omit it to continue to the last sort key", nil)
+	}
+	return []string{
+		"encoding", "base64url", "prefix", base64URL(r.Prefix), "from", base64URL(r.Start), "to", base64URL(r.End),
+		"within", base64URL(within.Partition), "sort", base64URL(within.Sort),
+		"sort-from", base64URL(r.sortStart), "sort-to", base64URL(r.sortEnd),
+	}, nil
+}
+
+func (r IndexRange) parameters() (query []string, _ error) {
+	for name, fields := range map[string][]any{"equal": r.Equal, "from": r.Start, "to": r.End} {
+		if fields == nil {
+			continue
+		}
+		if len(fields) == 0 {
+			return nil, invalid("Equal, Start and End must not be empty; use nil to select without one", nil)
+		}
+		encoded, err := marshal(fields)
+		if err != nil {
+			return nil, err
+		}
+		if name != "equal" {
+			encoded = encoded[1 : len(encoded)-1]
+			if len(fields) > 1 || encoded[0] == '[' || encoded[0] == '{' || string(encoded) == "null" {
+				return nil, invalid("Start and End must each be one string, number or boolean; specify the fields before the range with Equal", nil)
 			}
 		}
+		query = append(query, name, string(encoded))
 	}
+	if query == nil {
+		return nil, invalid("specify Equal, Start or End", nil)
+	}
+	return query, nil
 }

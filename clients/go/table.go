@@ -1,6 +1,7 @@
 package gamutdb
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"net/http"
@@ -79,28 +80,53 @@ func (t *Table) Delete(ctx context.Context, key Key, options ...WriteOption) (st
 // Changed is the result of Change.
 type Changed struct {
 	Version string
-	// Numbers are the new values of the fields that were added to.
+	// Numbers are the new values of the fields that were added to, by FieldPath.String.
 	Numbers map[string]json.Number
 }
 
 type written struct {
 	Changed
 	Number json.Number
+	Sums   []struct {
+		Field  any
+		Number json.Number
+	}
+	Item *itemJSON
 }
 
 // Change updates fields of a document atomically.
 func (t *Table) Change(ctx context.Context, key Key, steps []Step, options ...WriteOption) (Changed, error) {
 	o := applyOptions(options)
-	change := changeJSON{steps, o.initial, o.TTL}
-	o.TTL = ""
+	change, err := encodeChange(steps, &o)
+	if err != nil {
+		return Changed{}, err
+	}
 	result, err := t.patch(ctx, key, o, change)
+	if result.Sums != nil {
+		result.Numbers = map[string]json.Number{}
+	}
+	for _, sum := range result.Sums {
+		result.Numbers[FieldPath{sum.Field}.String()] = sum.Number
+	}
 	return result.Changed, err
 }
 
 // Increment adds to a number or counter. It returns the result if the table's strategy knows it,
 // and otherwise an empty number.
 func (t *Table) Increment(ctx context.Context, key Key, amount int64) (json.Number, error) {
-	result, err := t.patch(ctx, key, writeOptions{}, map[string]int64{"add": amount})
+	return t.IncrementWith(ctx, key, amount)
+}
+
+// IncrementWith is Increment with options, such as WithTTL.
+func (t *Table) IncrementWith(ctx context.Context, key Key, amount int64, options ...WriteOption) (json.Number, error) {
+	o, change := applyOptions(options), map[string]any{"add": amount}
+	if o.initial != nil {
+		return "", invalid("WithInitial does not apply to an increment, which starts from 0", nil)
+	}
+	if o.TTL != "" {
+		change["ttl"], o.TTL = o.TTL, ""
+	}
+	result, err := t.patch(ctx, key, o, change)
 	return result.Number, err
 }
 
@@ -113,7 +139,11 @@ func (t *Table) patch(ctx context.Context, key Key, o writeOptions, change any) 
 }
 
 func (t *Table) write(ctx context.Context, method string, key Key, o writeOptions, body []byte, kind string) (result written, err error) {
-	target, err := t.itemTarget(key, "ttl", o.TTL, "fenced-by", o.FencedBy)
+	fields, err := o.fields.encode()
+	if err = cmp.Or(o.err, err); err != nil {
+		return result, err
+	}
+	target, err := t.itemTarget(key, "ttl", o.TTL, "fenced-by", o.FencedBy, "if-fields", string(fields), "returning", o.returning)
 	if err != nil {
 		return result, err
 	}
@@ -134,6 +164,9 @@ func (t *Table) write(ctx context.Context, method string, key Key, o writeOption
 		r.header.Set("Gamut-Context", o.Context)
 	}
 	err = t.client.cluster.call(ctx, r, &result)
+	if identify(err, t.name, key); err == nil && o.returned != nil {
+		*o.returned = result.Item.item(key)
+	}
 	return result, err
 }
 

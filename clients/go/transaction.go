@@ -1,9 +1,11 @@
 package gamutdb
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"net/http"
 	"slices"
 	"sync/atomic"
@@ -11,14 +13,20 @@ import (
 )
 
 // Tx is one run of a transaction. Its writes take effect at the commit, and an invalid write fails
-// the commit. It is not safe for concurrent use. After its function has returned, Get fails, and
+// the commit. It is not safe for concurrent use. After its function has returned, reads fail, and
 // Put, Delete and Change panic, because the write would be lost.
+//
+// A key can be written several times. The condition of its first write refers to the item as it was
+// before the transaction. A later write can have IfAbsent or IfPresent, which refer to the result of
+// the earlier ones, but no other condition.
 type Tx struct {
-	client   *Client
-	slots    []*slot
-	byKey    map[slotKey]*slot
-	err      error
-	hasEnded atomic.Bool
+	client *Client
+	slots  []*slot
+	byKey  map[slotKey]*slot
+	err    error
+	// failedChange is the last error of a read that evaluated a change.
+	failedChange *Error
+	hasEnded     atomic.Bool
 }
 
 const txEnded = "the transaction has ended; use it only inside its function"
@@ -34,12 +42,15 @@ type slot struct {
 	keyJSON
 	valueJSON
 	writeOptions
-	Delete bool            `json:"delete,omitempty"`
-	Change json.RawMessage `json:"change,omitempty"`
+	Delete   bool            `json:"delete,omitempty"`
+	Change   *encodedChange  `json:"change,omitempty"`
+	IfFields json.RawMessage `json:"ifFields,omitempty"`
 
 	isRead, isWritten bool
 	// read is nil if the item did not exist.
 	read *Sibling
+	// replaced is a change that a later write has overwritten. It must still be applicable.
+	replaced *encodedChange
 }
 
 // Transact runs body in a serializable transaction. If body returns an error, nothing is written.
@@ -75,7 +86,7 @@ func (c *Client) Transact(ctx context.Context, body func(*Tx) error) error {
 		}
 		if pause := backoff(failures); time.Until(deadline) < pause || !sleep(ctx, pause) {
 			reason := "every attempt was aborted by concurrent writes or an unavailable partition"
-			return &Error{Outcome: "refused", Code: "transaction_conflict", Reason: reason, cause: ctx.Err()}
+			return &Error{Outcome: "refused", Code: "transaction_conflict", Cause: "conflict", Reason: reason, wrapped: ctx.Err()}
 		}
 	}
 }
@@ -85,60 +96,128 @@ func (tx *Tx) execute(body func(*Tx) error) error {
 	return body(tx)
 }
 
-// Get reads an item, or returns an error that matches ErrNotFound. The transaction commits only if
-// the item is still unchanged.
+// Get reads an item, or returns an error that matches ErrNotFound. The result includes the
+// transaction's own writes. The transaction commits only if the item is still unchanged.
 func (tx *Tx) Get(ctx context.Context, table *Table, key Key) (*Item, error) {
+	items, err := tx.GetMany(ctx, table, []Key{key})
+	if err != nil {
+		return nil, err
+	}
+	if items[0] == nil {
+		return nil, notFound()
+	}
+	return items[0], nil
+}
+
+// GetMany is Get for several keys, which it reads in one batch. It returns the items in the given
+// order, with nil for an item that does not exist.
+func (tx *Tx) GetMany(ctx context.Context, table *Table, keys []Key) ([]*Item, error) {
 	if tx.hasEnded.Load() {
 		return nil, invalid(txEnded, nil)
 	}
 	if failure := tx.client.cluster.ended(ctx); failure != nil {
 		return nil, failure
 	}
-	s := tx.slot(table, key)
-	if s.Change != nil {
-		return nil, invalid("a key cannot be read after a change in the same transaction", nil)
-	}
-	if !s.isRead && !s.isWritten {
-		var err error
-		if s.read, err = tx.read(ctx, s); err != nil {
-			return nil, err
+	var unread []Key
+	for _, key := range keys {
+		if s := tx.slot(table, key); !s.isRead && (!s.isWritten || s.Change != nil) {
+			unread = append(unread, key)
 		}
-		if tx.hasEnded.Load() {
-			return nil, invalid(txEnded, nil)
-		}
-		s.isRead = true
 	}
+	found, err := tx.read(ctx, table.name, unread)
+	if err != nil {
+		return nil, err
+	}
+	if tx.hasEnded.Load() {
+		return nil, invalid(txEnded, nil)
+	}
+	for i, key := range unread {
+		s := tx.slot(table, key)
+		s.read, s.isRead = found[i], true
+	}
+	items := make([]*Item, len(keys))
+	for i, key := range keys {
+		value, failure := tx.slot(table, key).value()
+		if failure != nil {
+			tx.failedChange = failure
+			return nil, failure
+		}
+		if value != nil {
+			items[i] = &Item{Key: key, Siblings: []Sibling{*value}}
+		}
+	}
+	return items, nil
+}
+
+// value returns a copy of the value that the key has in the transaction, or nil if it has none.
+func (s *slot) value() (*Sibling, *Error) {
 	switch {
+	case s.Change != nil:
+		document, failure := s.Change.applyTo(s.read)
+		return &Sibling{Data: slices.Clone(document), IsDocument: true}, s.blame(failure)
 	case s.isWritten && !s.Delete:
-		return &Item{Key: key, Siblings: []Sibling{s.sibling()}}, nil
+		value := s.sibling()
+		return &value, nil
 	case s.isWritten || s.read == nil:
-		return nil, &Error{Outcome: "refused", Code: "not_found", Reason: "the item does not exist"}
+		return nil, nil
 	}
 	value := *s.read
 	value.Data = slices.Clone(value.Data)
-	return &Item{Key: key, Siblings: []Sibling{value}}, nil
+	return &value, nil
 }
 
-// Put stores a value. A condition refers to the item as it was before the transaction.
+// blame adds the item to an error that the client has detected, if there is one.
+func (s *slot) blame(failure *Error) *Error {
+	if failure != nil {
+		failure.Table, failure.Key = s.Table, s.key()
+		failure.Reason = fmt.Sprintf("transaction aborted: key %q of table %s: %s", failure.Key, s.Table, failure.Reason)
+	}
+	return failure
+}
+
+// Put stores a value.
 func (tx *Tx) Put(table *Table, key Key, value any, options ...WriteOption) {
 	encoded, err := encodeValue(value)
-	tx.err = errors.Join(tx.err, err)
-	tx.write(table, key, applyOptions(options), nil).valueJSON = encoded
+	s := tx.write(table, key, applyOptions(options), err)
+	s.valueJSON, s.Delete, s.Change, s.replaced = encoded, false, nil, cmp.Or(s.Change, s.replaced)
 }
 
 // Delete deletes an item if it exists.
 func (tx *Tx) Delete(table *Table, key Key, options ...WriteOption) {
-	tx.write(table, key, applyOptions(options), nil).Delete = true
+	s := tx.write(table, key, applyOptions(options), nil)
+	s.valueJSON, s.Delete, s.Change, s.replaced = valueJSON{}, true, nil, cmp.Or(s.Change, s.replaced)
 }
 
-// Change updates a document without reading it. It must be the only write to its key.
+// Change updates a document. It does not read the item, unless the transaction later reads or
+// replaces it.
 func (tx *Tx) Change(table *Table, key Key, steps []Step, options ...WriteOption) {
+	tx.requireActive()
 	o := applyOptions(options)
-	// Encoded now, so that the application can go on modifying its values.
-	change, err := marshal(changeJSON{steps, o.initial, o.TTL})
-	tx.err = errors.Join(tx.err, err)
-	o.TTL = ""
-	tx.write(table, key, o, change)
+	change, err := encodeChange(steps, &o)
+	earlier := *tx.slot(table, key)
+	switch s := tx.write(table, key, o, err); {
+	case err != nil:
+	case !earlier.isWritten:
+		s.Change = change
+	case s.Change != nil:
+		s.Change.Steps, s.Change.TTL = append(s.Change.Steps, change.Steps...), cmp.Or(change.TTL, s.Change.TTL)
+	default: // The earlier write determines the document, so the change is applied here.
+		current, _ := s.value() // Only a change can fail.
+		document, failure := change.applyTo(current)
+		if failure != nil {
+			tx.fail(s.blame(failure))
+			return
+		}
+		s.valueJSON, s.Delete, s.TTL = valueJSON{Document: document}, false, cmp.Or(change.TTL, earlier.TTL)
+	}
+}
+
+func (tx *Tx) fail(err error) { tx.err = cmp.Or(tx.err, err) }
+
+func (tx *Tx) requireActive() {
+	if tx.hasEnded.Load() {
+		panic("gamut: " + txEnded)
+	}
 }
 
 func (tx *Tx) slot(table *Table, key Key) *slot {
@@ -151,48 +230,68 @@ func (tx *Tx) slot(table *Table, key Key) *slot {
 	return s
 }
 
-func (tx *Tx) write(table *Table, key Key, o writeOptions, change json.RawMessage) *slot {
-	if tx.hasEnded.Load() {
-		panic("gamut: " + txEnded)
+// write records the options of a write, and the error of encoding it. The caller sets its action.
+func (tx *Tx) write(table *Table, key Key, o writeOptions, err error) *slot {
+	tx.requireActive()
+	tx.fail(err)
+	if o.returning != "" {
+		tx.fail(invalid("ReturningOld and ReturningNew do not apply to a transaction; use Get", nil))
 	}
 	s := tx.slot(table, key)
-	if s.isWritten {
-		if s.Change != nil || change != nil || o.condition != (condition{}) {
-			tx.err = errors.Join(tx.err, invalid("the key is already written; combine the writes into one", nil))
-		}
-		o.condition = s.condition
+	switch {
+	case !s.isWritten:
+		s.IfFields, err = o.fields.encode()
+		tx.fail(err)
+		s.condition = o.condition
+	case o.IfVersion != nil || o.fields != nil:
+		tx.fail(s.blame(invalid("only the first write to a key can have IfVersion or IfFields", nil)))
+	case o.IfAbsent && !s.Delete:
+		tx.fail(s.blame(unmet("exists", "the transaction has already written the item")))
+	case o.IfPresent && s.Delete:
+		tx.fail(s.blame(unmet("missing", "the transaction has deleted the item")))
 	}
-	s.isWritten, s.writeOptions, s.Change, s.valueJSON, s.Delete = true, o, change, valueJSON{}, false
+	o.condition = s.condition
+	s.isWritten, s.writeOptions = true, o
 	return s
 }
 
-// read returns the current value of a key, or nil if it has none.
-func (tx *Tx) read(ctx context.Context, s *slot) (*Sibling, error) {
-	item, err := tx.client.Table(s.Table).AtLevel("linearizable").Get(ctx, s.key())
-	if errors.Is(err, ErrNotFound) {
-		return nil, nil
-	} else if err != nil {
+// read returns the current value of each key, or nil if it has none.
+func (tx *Tx) read(ctx context.Context, table string, keys []Key) (_ []*Sibling, err error) {
+	handle, results := tx.client.Table(table).AtLevel("linearizable"), make([]ReadResult, len(keys))
+	if len(keys) == 1 {
+		results[0].Item, results[0].Err = handle.Get(ctx, keys[0])
+	} else if results, err = handle.GetMany(ctx, keys); err != nil {
 		return nil, err
 	}
-	return &item.Siblings[0], nil
-}
-
-func versionOf(value *Sibling) string {
-	if value == nil {
-		return ""
+	values := make([]*Sibling, len(keys))
+	for i, result := range results {
+		if result.Err == nil {
+			values[i] = &result.Item.Siblings[0]
+		} else if !errors.Is(result.Err, ErrNotFound) {
+			return nil, result.Err
+		}
 	}
-	return value.Version
+	return values, nil
 }
 
 // requireUnchanged replaces the condition of a key that was read with one on its version.
-func (s *slot) requireUnchanged() error {
-	version := versionOf(s.read)
-	if (s.IfVersion != nil && *s.IfVersion != version) || (s.IfAbsent && s.read != nil) || (s.IfPresent && s.read == nil) {
-		reason := "the condition on a key of table " + s.Table + " is not satisfied"
-		return &Error{Outcome: "refused", Code: "condition_not_met", Reason: reason, CurrentVersion: version}
+func (s *slot) requireUnchanged() *Error {
+	var failure *Error
+	switch {
+	case s.IfVersion != nil && (s.read == nil || *s.IfVersion != s.read.Version):
+		failure = unmet("version", "the item does not have the required version")
+	case s.IfAbsent && s.read != nil:
+		failure = unmet("exists", "the item exists")
+	case s.IfPresent && s.read == nil:
+		failure = unmet("missing", "the item does not exist")
+	case s.replaced != nil:
+		_, failure = s.replaced.applyTo(s.read)
+	}
+	if failure != nil && s.read != nil {
+		failure.CurrentVersion = s.read.Version
 	}
 	s.condition = s.unchanged()
-	return nil
+	return s.blame(failure)
 }
 
 // unchanged returns the condition that a key is as it was read.
@@ -206,8 +305,17 @@ func (s *slot) unchanged() condition {
 func (tx *Tx) commit(ctx context.Context) error {
 	var writes, reads []*slot
 	for _, s := range tx.slots {
+		if s.replaced != nil && !s.isRead && tx.err == nil {
+			found, err := tx.read(ctx, s.Table, []Key{s.key()})
+			if err != nil {
+				return err
+			}
+			s.read, s.isRead = found[0], true
+		}
 		if s.isRead {
-			tx.err = errors.Join(tx.err, s.requireUnchanged())
+			if failure := s.requireUnchanged(); failure != nil {
+				tx.fail(failure)
+			}
 		}
 		if s.isWritten {
 			writes = append(writes, s)
@@ -218,7 +326,22 @@ func (tx *Tx) commit(ctx context.Context) error {
 	if tx.slots = slices.Concat(writes, reads); tx.err != nil || len(tx.slots) == 0 {
 		return tx.err
 	}
-	return tx.post(ctx, tx.slots, &request{session: tx.client.session, writeCount: 1})
+	err := tx.post(ctx, tx.slots, &request{session: tx.client.session, writeCount: 1})
+	if s := tx.failedSlot(err); s != nil {
+		identify(err, s.Table, s.key())
+	} else {
+		identify(err, "", Key{})
+	}
+	return err
+}
+
+// failedSlot returns the slot that the error of a commit identifies, or nil.
+func (tx *Tx) failedSlot(err error) *slot {
+	var failure *Error
+	if errors.As(err, &failure) && failure.Item != nil && 0 <= *failure.Item && *failure.Item < len(tx.slots) {
+		return tx.slots[*failure.Item]
+	}
+	return nil
 }
 
 func (tx *Tx) post(ctx context.Context, items []*slot, r *request) (err error) {
@@ -233,7 +356,7 @@ func (tx *Tx) post(ctx context.Context, items []*slot, r *request) (err error) {
 func (tx *Tx) runsAgain(ctx context.Context, err error) bool {
 	var ofCall *Error
 	checks := tx.checks()
-	if len(checks) < 2 || (errors.As(err, &ofCall) && ofCall.Code != "not_found") {
+	if len(checks) < 2 || (errors.As(err, &ofCall) && ofCall.Code != "not_found" && ofCall != tx.failedChange) {
 		return false
 	}
 	err = tx.post(ctx, checks, &request{})
@@ -252,22 +375,19 @@ func (tx *Tx) checks() (checks []*slot) {
 
 // confirm returns the error of a failed condition if all reads are still current, and a conflict
 // if an item changed after it was read.
-func (tx *Tx) confirm(ctx context.Context, unmet error) error {
+func (tx *Tx) confirm(ctx context.Context, failed error) error {
 	conflict := &Error{Outcome: "refused", Code: "transaction_conflict"}
-	var failure *Error
-	if errors.As(unmet, &failure) && failure.Item != nil {
-		if s := tx.slots[*failure.Item]; s.isRead && s.Change == nil {
-			return conflict
-		}
+	if s := tx.failedSlot(failed); s != nil && s.isRead && s.Change == nil && s.IfFields == nil {
+		return conflict
 	}
 	// The error reports only one item, whose write may have been computed from any of the reads.
 	checks := tx.checks()
 	if len(checks) == 0 {
-		return unmet
+		return failed
 	}
 	switch err := tx.post(ctx, checks, &request{}); {
 	case err == nil:
-		return unmet
+		return failed
 	case hasCode(err, "condition_not_met"):
 		return conflict
 	default:

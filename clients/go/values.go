@@ -2,6 +2,7 @@ package gamutdb
 
 import (
 	"bytes"
+	"cmp"
 	"encoding"
 	"encoding/base64"
 	"encoding/json"
@@ -74,7 +75,7 @@ func (t Timestamp) MarshalJSON() ([]byte, error) {
 	if _, err := t.UTC().MarshalJSON(); err != nil { // The year is out of range.
 		return nil, err
 	}
-	return t.UTC().AppendFormat(nil, `"2006-01-02T15:04:05.000000000Z"`), nil
+	return t.UTC().AppendFormat(nil, `"`+instantLayout+`"`), nil
 }
 
 // Step is an atomic update to a field of a document. Numbers can have any type that encoding/json
@@ -82,18 +83,16 @@ func (t Timestamp) MarshalJSON() ([]byte, error) {
 type Step struct{ fields map[string]any }
 
 // Add returns a step that adds to a number.
-func Add(field string, amount any) Step { return Step{map[string]any{"add": field, "amount": amount}} }
+func Add(field string, amount any) Step { return Field(field).Add(amount) }
 
 // Set returns a step that replaces a field.
-func Set(field string, value any) Step { return Step{map[string]any{"set": field, "value": value}} }
+func Set(field string, value any) Step { return Field(field).Set(value) }
 
 // Append returns a step that appends to an array.
-func Append(field string, value any) Step {
-	return Step{map[string]any{"append": field, "value": value}}
-}
+func Append(field string, value any) Step { return Field(field).Append(value) }
 
 // Remove returns a step that removes a field.
-func Remove(field string) Step { return Step{map[string]any{"remove": field}} }
+func Remove(field string) Step { return Field(field).Remove() }
 
 // AtLeast makes an Add step reject the write if its result would be below the bound.
 func (s Step) AtLeast(bound any) Step { return s.with("atLeast", bound) }
@@ -129,6 +128,11 @@ type writeOptions struct {
 	Context  string `json:"context,omitempty"`
 	FencedBy string `json:"fencedBy,omitempty"`
 	initial  any
+	fields   filter
+	// returning is "old" or "new" if the write stores an item in returned.
+	returning string
+	returned  **Item
+	err       error
 }
 
 // IfAbsent applies a write only if the item does not exist.
@@ -219,10 +223,25 @@ func (j *itemJSON) item(key Key) *Item {
 	return item
 }
 
-type changeJSON struct {
-	Steps   []Step `json:"steps"`
-	Initial any    `json:"initial,omitempty"`
-	TTL     string `json:"ttl,omitempty"`
+// encodedChange is a change in the form of the HTTP API. It shares no memory with the application.
+type encodedChange struct {
+	Steps   []json.RawMessage `json:"steps"`
+	Initial json.RawMessage   `json:"initial,omitempty"`
+	TTL     string            `json:"ttl,omitempty"`
+}
+
+// encodeChange moves the TTL from the options to the change.
+func encodeChange(steps []Step, o *writeOptions) (_ *encodedChange, err error) {
+	change := &encodedChange{TTL: o.TTL}
+	o.TTL = ""
+	if o.initial != nil {
+		change.Initial, err = marshal(o.initial)
+	}
+	for _, step := range steps {
+		encoded, stepErr := marshal(step.fields)
+		change.Steps, err = append(change.Steps, encoded), cmp.Or(err, stepErr)
+	}
+	return change, err
 }
 
 func marshal(value any) ([]byte, error) {

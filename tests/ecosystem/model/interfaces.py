@@ -1,21 +1,21 @@
 """The interfaces that have each group of features."""
 
-CATALOG = ()
+CATALOG = ("go",)
 
-TRANSACTIONS = ("java",)
+TRANSACTIONS = ("java", "go")
 
-CONSUMERS = ("java",)
+CONSUMERS = ("java", "go")
 
-TYPES = ("java",)
+TYPES = ("java", "go")
 
-NUMBERS = ()
+NUMBERS = ("go",)
 
-BATCHES = ()
+BATCHES = ("go",)
 
-READS = ()
+READS = ("go",)
 
-WRITES = ()
+WRITES = ("go",)
 
-CAUSES = ()
+CAUSES = ("go",)
 
-MULTI = ()
+MULTI = ("go",)

@@ -11,6 +11,7 @@ import (
 	"net"
 	"os"
 	"reflect"
+	"strings"
 	"testing"
 	"time"
 
@@ -20,9 +21,12 @@ import (
 type blockingCall func(context.Context, *gamutdb.Client) error
 
 var (
-	keyA      = gamutdb.K("a")
-	setField  = []gamutdb.Step{gamutdb.Set("n", 1)}
-	longLease = gamutdb.LockOptions{Lease: 10 * time.Minute}
+	keyA         = gamutdb.K("a")
+	setField     = []gamutdb.Step{gamutdb.Set("n", 1)}
+	longLease    = gamutdb.LockOptions{Lease: 10 * time.Minute}
+	isOne        = gamutdb.IndexRange{Equal: []any{1}}
+	byN          = gamutdb.Index{Name: "by-n", Fields: []string{"n"}}
+	onePartition = gamutdb.TableOptions{"partitions": 1}
 )
 
 var iterators = map[string]func(context.Context, *gamutdb.Client, func()) error{
@@ -30,7 +34,7 @@ var iterators = map[string]func(context.Context, *gamutdb.Client, func()) error{
 		return consume(db.Table("letters").Scan(ctx, gamutdb.Range{}), each)
 	},
 	"Table.Query": func(ctx context.Context, db *gamutdb.Client, each func()) error {
-		return consume(db.Table("letters").Query(ctx, "by-n", gamutdb.IndexRange{Equal: []any{1}}), each)
+		return consume(db.Table("letters").Query(ctx, "by-n", isOne), each)
 	},
 	"Table.Changes": func(ctx context.Context, db *gamutdb.Client, each func()) error {
 		return consume(db.Table("letters").Changes(ctx, gamutdb.Start), each)
@@ -56,6 +60,32 @@ var reads = map[string]blockingCall{
 	"Table.ReadChanges": func(ctx context.Context, db *gamutdb.Client) error {
 		return errorOf(db.Table("letters").ReadChanges(ctx, gamutdb.Start, time.Minute))
 	},
+	"Client.Tables": func(ctx context.Context, db *gamutdb.Client) error {
+		return errorOf(db.Tables(ctx))
+	},
+	"Client.ReadAll": func(ctx context.Context, db *gamutdb.Client) error {
+		return errorOf(db.ReadAll(ctx, gamutdb.TableKey{Table: db.Table("letters"), Key: keyA}))
+	},
+	"Table.Indexes": func(ctx context.Context, db *gamutdb.Client) error {
+		return errorOf(db.Table("letters").Indexes(ctx))
+	},
+	"Table.CreateIndexIfAbsent": func(ctx context.Context, db *gamutdb.Client) error {
+		return db.Table("letters").CreateIndexIfAbsent(ctx, byN)
+	},
+	"Table.Count": func(ctx context.Context, db *gamutdb.Client) error {
+		return errorOf(db.Table("letters").Count(ctx, gamutdb.All()))
+	},
+	"Table.QueryPage": func(ctx context.Context, db *gamutdb.Client) error {
+		return errorOf(db.Table("letters").QueryPage(ctx, "by-n", isOne, 10, ""))
+	},
+	"Table.QueryCount": func(ctx context.Context, db *gamutdb.Client) error {
+		return errorOf(db.Table("letters").QueryCount(ctx, "by-n", isOne))
+	},
+	"Tx.GetMany": func(ctx context.Context, db *gamutdb.Client) error {
+		return db.Transact(context.Background(), func(tx *gamutdb.Tx) error {
+			return errorOf(tx.GetMany(ctx, db.Table("letters"), []gamutdb.Key{keyA, gamutdb.K("b")}))
+		})
+	},
 	"Tx.Get": func(ctx context.Context, db *gamutdb.Client) error {
 		return db.Transact(context.Background(), func(tx *gamutdb.Tx) error {
 			return errorOf(tx.Get(ctx, db.Table("letters"), keyA))
@@ -79,6 +109,33 @@ var writes = map[string]blockingCall{
 	"Table.Change": func(ctx context.Context, db *gamutdb.Client) error {
 		return errorOf(db.Table("scratch").Change(ctx, gamutdb.K("d"), setField, gamutdb.WithInitial(struct{}{})))
 	},
+	"Client.CreateTable": func(ctx context.Context, db *gamutdb.Client) error {
+		return errorOf(db.CreateTable(ctx, newName(), onePartition))
+	},
+	"Client.AlterTable": func(ctx context.Context, db *gamutdb.Client) error {
+		return db.AlterTable(ctx, "scratch", gamutdb.TableOptions{"maxValueSize": "1MiB"})
+	},
+	"Client.DropTable": func(ctx context.Context, db *gamutdb.Client) error {
+		return db.DropTable(ctx, spareTable(false))
+	},
+	"Client.DropTableIfExists": func(ctx context.Context, db *gamutdb.Client) error {
+		return db.DropTableIfExists(ctx, newName())
+	},
+	"Table.CreateIndex": func(ctx context.Context, db *gamutdb.Client) error {
+		return db.Table(spareTable(false)).CreateIndex(ctx, byN)
+	},
+	"Table.DropIndex": func(ctx context.Context, db *gamutdb.Client) error {
+		return db.Table(spareTable(true)).DropIndex(ctx, byN.Name)
+	},
+	"Table.DropIndexIfExists": func(ctx context.Context, db *gamutdb.Client) error {
+		return db.Table("scratch").DropIndexIfExists(ctx, newName())
+	},
+	"Table.DeleteRange": func(ctx context.Context, db *gamutdb.Client) error {
+		return errorOf(db.Table("scratch").DeleteRange(ctx, gamutdb.Within("a", ""), ""))
+	},
+	"Table.IncrementWith": func(ctx context.Context, db *gamutdb.Client) error {
+		return errorOf(db.Table("scratch").IncrementWith(ctx, gamutdb.K("n"), 1, gamutdb.WithoutTTL()))
+	},
 	"Table.Increment": func(ctx context.Context, db *gamutdb.Client) error {
 		return errorOf(db.Table("scratch").Increment(ctx, gamutdb.K("n"), 1))
 	},
@@ -94,6 +151,26 @@ func init() {
 	for name, iterate := range iterators {
 		reads[name] = func(ctx context.Context, db *gamutdb.Client) error { return iterate(ctx, db, func() {}) }
 	}
+}
+
+func newName() string { return "t" + strings.ToLower(rand.Text()) }
+
+// spareTable returns a table that exists, with or without an index. Its requests are never stalled.
+func spareTable(isIndexed bool) string {
+	ctx := context.Background()
+	db, err := gamutdb.Connect(gamutdb.Config{Addresses: []string{os.Getenv("GAMUT_ADDRESS")}, Timeout: time.Minute})
+	if err != nil {
+		panic(err)
+	}
+	defer db.Close()
+	table, err := db.CreateTable(ctx, newName(), onePartition)
+	if err == nil && isIndexed {
+		err = table.CreateIndex(ctx, byN)
+	}
+	if err != nil {
+		panic(err)
+	}
+	return table.Name()
 }
 
 func errorOf[T any](_ T, err error) error { return err }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"reflect"
 	"strconv"
 	"strings"
 	"time"
@@ -14,7 +15,6 @@ type call struct {
 	Op, Session, Table, Index, Name, Resume, Owner, Level, Context string
 	HTTP, Credentials, Token, Prefix, Start, End, Within, Initial  string
 
-	Seed             uint64
 	Key              [2]string
 	Keys             [][2]string
 	Value            map[string]string
@@ -36,6 +36,16 @@ type call struct {
 	AttemptTimeoutMs int64                         `json:"attempt_timeout_ms"`
 	LeaseMs          int64                         `json:"lease_ms"`
 	WaitMs           *int64                        `json:"wait_ms"`
+	SortStart        string                        `json:"sort_start"`
+	SortEnd          *string                       `json:"sort_end"`
+	MissingOK        bool                          `json:"missing_ok"`
+	IsExact          bool                          `json:"is_exact"`
+	IfFields         []comparison                  `json:"if_fields"`
+	Where            []comparison
+	Select           []any
+	Fields           []string
+	Returning        string
+	Descending, All  bool
 	addition
 }
 
@@ -46,7 +56,8 @@ type addition struct {
 }
 
 type changeStep struct {
-	Op, Field, Value string
+	Op, Value string
+	Field     any
 	addition
 }
 
@@ -91,6 +102,9 @@ func (c call) writeOptions() (options []gamutdb.WriteOption) {
 	if c.IfVersion != "" {
 		options = append(options, gamutdb.IfVersion(c.IfVersion))
 	}
+	if c.IfFields != nil {
+		options = append(options, gamutdb.IfFields(convert(c.IfFields, toComparison)...))
+	}
 	if c.Context != "" {
 		options = append(options, gamutdb.WithContext(c.Context))
 	}
@@ -115,31 +129,51 @@ func (c call) writeOptions() (options []gamutdb.WriteOption) {
 
 func (c call) changeSteps() []gamutdb.Step {
 	return convert(parse[[]changeStep](c.Steps), func(each changeStep) gamutdb.Step {
-		switch each.Op {
-		case "set":
-			return gamutdb.Set(each.Field, toDocument(each.Value))
-		case "append":
-			return gamutdb.Append(each.Field, toDocument(each.Value))
-		case "remove":
-			return gamutdb.Remove(each.Field)
-		}
-		step := gamutdb.Add(each.Field, toDocument(each.Amount))
+		step := each.step()
 		if each.AtLeast != "" {
 			step = step.AtLeast(toDocument(each.AtLeast))
 		}
 		if each.AtMost != "" {
 			step = step.AtMost(toDocument(each.AtMost))
 		}
-		require(parse[object](must(step.MarshalJSON()))["add"] == each.Field, step)
+		field := parse[map[string]json.RawMessage](must(step.MarshalJSON()))[each.Op]
+		require(reflect.DeepEqual(parse[any](field), each.Field), step)
 		return step
 	})
 }
 
-func (c call) keyRange() gamutdb.Range {
-	if c.Within != "" {
-		return gamutdb.Within(unhex(c.Within), unhex(c.SortPrefix))
+func (s changeStep) step() gamutdb.Step {
+	name, isDotted := s.Field.(string)
+	switch isShort := isDotted && choose(true, true, false); {
+	case s.Op == "set" && isShort:
+		return gamutdb.Set(name, toDocument(s.Value))
+	case s.Op == "set":
+		return toPath(s.Field).Set(toDocument(s.Value))
+	case s.Op == "append" && isShort:
+		return gamutdb.Append(name, toDocument(s.Value))
+	case s.Op == "append":
+		return toPath(s.Field).Append(toDocument(s.Value))
+	case s.Op == "remove" && isShort:
+		return gamutdb.Remove(name)
+	case s.Op == "remove":
+		return toPath(s.Field).Remove()
+	case isShort:
+		return gamutdb.Add(name, toDocument(s.Amount))
 	}
-	return gamutdb.Range{Prefix: unhex(c.Prefix), Start: unhex(c.Start), End: unhex(c.End)}
+	return toPath(s.Field).Add(toDocument(s.Amount))
+}
+
+func (c call) keyRange() gamutdb.Range {
+	keys := gamutdb.Range{Prefix: unhex(c.Prefix), Start: unhex(c.Start), End: unhex(c.End)}
+	if c.All {
+		keys = gamutdb.All()
+	} else if c.Within != "" {
+		keys = gamutdb.Within(unhex(c.Within), unhex(c.SortPrefix))
+	}
+	if c.SortEnd != nil {
+		keys = keys.SortEnd(unhex(*c.SortEnd))
+	}
+	return keys.SortStart(unhex(c.SortStart))
 }
 
 func (c call) indexRange() (values gamutdb.IndexRange) {

@@ -12,6 +12,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"strconv"
+	"strings"
 	"time"
 
 	"gamutdb"
@@ -29,10 +30,20 @@ func main() {
 	lines := bufio.NewScanner(os.Stdin)
 	lines.Buffer(nil, 64<<20)
 	for lines.Scan() {
-		c := parse[call](lines.Bytes())
-		random = rand.New(rand.NewPCG(c.Seed, 0))
-		fmt.Printf("%s\n", must(json.Marshal(response(execute(c)))))
+		fmt.Printf("%s\n", must(json.Marshal(respond(lines.Bytes()))))
 	}
+}
+
+func respond(line []byte) object {
+	head := parse[struct {
+		Op   string
+		Seed uint64
+	}](line)
+	random = rand.New(rand.NewPCG(head.Seed, 0))
+	if strings.HasPrefix(head.Op, "typed_") {
+		return response(executeTyped(parse[typedCall](line)))
+	}
+	return response(execute(parse[call](line)))
 }
 
 func execute(c call) (any, error) {
@@ -51,12 +62,10 @@ func execute(c call) (any, error) {
 	case "get":
 		item, err := c.table().Get(ctx, toKey(c.Key))
 		return itemOf(item), err
-	case "put":
-		return c.table().Put(ctx, toKey(c.Key), toValue(c.Value), c.writeOptions()...)
-	case "delete":
-		return c.table().Delete(ctx, toKey(c.Key), c.writeOptions()...)
-	case "change":
-		return change(c)
+	case "list_tables", "alter_table", "drop_table", "list_indexes", "create_index", "create_global_index", "drop_index":
+		return manageCatalog(c)
+	case "put", "delete", "change":
+		return write(c)
 	case "increment":
 		return increment(c)
 	case "get_many":
@@ -66,12 +75,17 @@ func execute(c call) (any, error) {
 		entry := func(each call) gamutdb.Entry { return gamutdb.Entry{Key: toKey(each.Key), Value: toValue(each.Value)} }
 		results, err := c.table().PutMany(ctx, convert(c.Items, entry), c.writeOptions()...)
 		return convert(results, func(r gamutdb.WriteResult) object { return response(r.Version, r.Err) }), err
-	case "scan":
-		return collect(c.table().Scan(ctx, c.keyRange()), itemOf, 0)
-	case "scan_pages":
-		return scanPages(c)
-	case "query":
-		return collect(c.table().Query(ctx, c.Index, c.indexRange()), itemOf, 0)
+	case "scan", "scan_pages", "count", "query", "query_pages", "query_count", "delete_range":
+		if selected := c.selection(); selected != nil {
+			return readSelection(c, selected)
+		}
+		return readTable(c)
+	case "read_all":
+		return readAll(c)
+	case "read_numbers":
+		return readNumbers(c)
+	case "consumer_run", "consumer_restart":
+		return consume(c)
 	case "transaction":
 		return transaction(c)
 	case "read_changes", "follow_changes":
@@ -112,27 +126,68 @@ func connect(c call) (err error) {
 }
 
 func createTable(c call) error {
-	if !c.ExistOK {
-		return errors.ErrUnsupported
+	create := c.client().CreateTable
+	if c.ExistOK {
+		create = c.client().OpenTable
 	}
-	table, err := c.client().OpenTable(ctx, c.Table, c.Options)
+	table, err := create(ctx, c.Table, c.Options)
 	require(err != nil || table.Name() == c.Table, table)
 	return err
 }
 
-func change(c call) (any, error) {
-	changed, err := c.table().Change(ctx, toKey(c.Key), c.changeSteps(), c.writeOptions()...)
-	numbers := object{}
+func write(c call) (any, error) {
+	var item *gamutdb.Item
+	options := c.writeOptions()
+	switch c.Returning {
+	case "old":
+		options = append(options, gamutdb.ReturningOld(&item))
+	case "new":
+		options = append(options, gamutdb.ReturningNew(&item))
+	}
+	var err error
+	result := object{}
+	switch c.Op {
+	case "put":
+		result["version"], err = c.table().Put(ctx, toKey(c.Key), toValue(c.Value), options...)
+	case "delete":
+		result["version"], err = c.table().Delete(ctx, toKey(c.Key), options...)
+	default:
+		result, err = change(c, options)
+	}
+	if c.Returning != "" {
+		result["item"] = itemOf(item)
+	} else if c.Op != "change" {
+		return result["version"], err
+	}
+	return result, err
+}
+
+func change(c call, options []gamutdb.WriteOption) (object, error) {
+	changed, err := c.table().Change(ctx, toKey(c.Key), c.changeSteps(), options...)
+	numbers, sums := object{}, []string{}
+	result := object{"version": changed.Version, "numbers": numbers}
 	for name, number := range changed.Numbers {
 		numbers[name] = number.String()
 	}
-	return object{"version": changed.Version, "numbers": numbers}, err
+	for _, step := range parse[[]changeStep](c.Steps) {
+		if _, isDotted := step.Field.(string); step.Op == "add" {
+			sums = append(sums, changed.Numbers[toPath(step.Field).String()].String())
+			if !isDotted || result["sums"] != nil {
+				result["sums"] = sums
+			}
+		}
+	}
+	return result, err
 }
 
 func increment(c call) (any, error) {
 	amount, err := strconv.ParseInt(cmp.Or(c.Amount, "1"), 10, 64)
 	if err != nil || c.AtLeast != "" || c.AtMost != "" {
 		return nil, errors.ErrUnsupported
+	}
+	if options := c.writeOptions(); options != nil {
+		number, err := c.table().IncrementWith(ctx, toKey(c.Key), amount, options...)
+		return orNull(number.String()), err
 	}
 	number, err := c.table().Increment(ctx, toKey(c.Key), amount)
 	return orNull(number.String()), err
@@ -152,17 +207,6 @@ func collect[T any](elements iter.Seq2[T, error], each func(T) any, count int) (
 	return all, nil
 }
 
-func scanPages(c call) (any, error) {
-	var pages []any
-	for token := ""; ; {
-		page, err := c.table().ScanPage(ctx, c.keyRange(), cmp.Or(c.Limit, 100), token)
-		pages = append(pages, convert(page.Items, itemOf))
-		if token = page.Token; token == "" {
-			return pages, err
-		}
-	}
-}
-
 func transaction(c call) (any, error) {
 	var reads []any
 	err := c.client().Transact(ctx, func(tx *gamutdb.Tx) error {
@@ -175,6 +219,12 @@ func transaction(c call) (any, error) {
 					return err
 				}
 				reads = append(reads, onlyValueOf(item))
+			case "get_many":
+				items, err := tx.GetMany(ctx, table, convert(step.Keys, toKey))
+				if err != nil {
+					return err
+				}
+				reads = append(reads, convert(items, onlyValueOf))
 			case "put":
 				tx.Put(table, key, toValue(step.Value), step.writeOptions()...)
 			case "delete":

@@ -37,10 +37,21 @@ func unused() []string {
 	members, skipped := exported(must(packages.Import("gamutdb"))), skippedBlocks()
 	for use, member := range info.Uses {
 		if !slices.ContainsFunc(skipped, func(b block) bool { return b.contains(files.Position(use.Pos())) }) {
-			delete(members, member)
+			delete(members, origin(member))
 		}
 	}
 	return append([]string{}, slices.Sorted(maps.Values(members))...)
+}
+
+// origin returns the declaration of a member of a generic type.
+func origin(member types.Object) types.Object {
+	switch member := member.(type) {
+	case *types.Func:
+		return member.Origin()
+	case *types.Var:
+		return member.Origin()
+	}
+	return member
 }
 
 func exported(client *types.Package) map[types.Object]string {
@@ -52,7 +63,7 @@ func exported(client *types.Package) map[types.Object]string {
 			continue
 		}
 		for method := range types.NewMethodSet(types.NewPointer(declared.Type())).Methods() {
-			members[method.Obj()] = name + "." + method.Obj().Name()
+			members[origin(method.Obj())] = name + "." + method.Obj().Name()
 		}
 		if structure, ok := declared.Type().Underlying().(*types.Struct); ok {
 			for field := range structure.Fields() {

@@ -178,9 +178,11 @@ func response(result any, err error) object {
 	require(failure.Is(gamutdb.ErrRejected) && failure.Outcome == "refused", err)
 	require(strings.Contains(message, failure.Reason) && strings.Contains(message, failure.Advice), err)
 	require(failure.Code != "unavailable" || failure.Unwrap() != nil, err)
-	require(failure.Item == nil || failure.Code == "condition_not_met", err)
+	require(failure.Item == nil || failure.Table != "", err)
+	require(failure.ResumeToken == "", err)
 	return object{
 		"error": failure.Code, "message": message,
 		"current_version": orNull(failure.CurrentVersion), "position": failure.Position,
+		"cause": failure.Cause, "table": failure.Table, "key": keyOf(failure.Key),
 	}
 }
