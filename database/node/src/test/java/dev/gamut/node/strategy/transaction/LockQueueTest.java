@@ -101,6 +101,17 @@ final class LockQueueTest {
   }
 
   @Test
+  void aConsistentReadWaitsForTheWritesThatAnEarlierReadBlocks() {
+    List<KeyUse> shared = List.of(new KeyUse(KEY, false, false));
+    queue.locking(transaction(1), shared);
+    put("put", KEY);
+    await(2, shared);
+    expect();
+    queue.locked(transaction(1));
+    expect("put goes on", "2 freed");
+  }
+
+  @Test
   void whoeverWaitsInVainHearsInTimeThatNothingWasDone() {
     lock(KEY);
     put("put", KEY);
