@@ -10,7 +10,10 @@ import picocli.CommandLine.Option;
 
 /// The options that specify a range of keys.
 final class KeyRangeOptions {
-  @Option(names = "--prefix", paramLabel = "TEXT", description = "Read only keys with this prefix.")
+  @Option(
+      names = "--prefix",
+      paramLabel = "TEXT",
+      description = "Include only keys with this prefix.")
   private @Nullable String prefix;
 
   @Option(names = "--from", paramLabel = "KEY", description = "Lower bound on the key, inclusive.")
@@ -22,7 +25,7 @@ final class KeyRangeOptions {
   @Option(
       names = "--key",
       paramLabel = "KEY",
-      description = "Read all items with this partition key.")
+      description = "Include all items with this partition key.")
   private @Nullable String key;
 
   @Option(

@@ -13,6 +13,7 @@ import dev.gamut.model.DocumentChange;
 import dev.gamut.model.ExactNumbers;
 import dev.gamut.model.FieldPath;
 import dev.gamut.model.JsonSyntax;
+import dev.gamut.model.Key;
 import dev.gamut.model.Value;
 import dev.gamut.model.internal.StepFields;
 import java.io.IOException;
@@ -31,7 +32,6 @@ import picocli.CommandLine.Spec;
 
 /// A command that writes one item.
 public abstract class WriteCommand extends DataCommand {
-  @Mixin KeyOptions key = new KeyOptions();
   @Mixin ConditionOptions condition = new ConditionOptions();
   @Mixin DocumentWriteOptions documentWrite = new DocumentWriteOptions();
   @Mixin WriteCommandOptions write = new WriteCommandOptions();
@@ -68,6 +68,8 @@ public abstract class WriteCommand extends DataCommand {
             + " applied."
       })
   public static final class Put extends WriteCommand {
+    @Mixin private KeyOptions key = new KeyOptions();
+
     @Parameters(
         index = "2",
         paramLabel = "VALUE",
@@ -114,9 +116,13 @@ public abstract class WriteCommand extends DataCommand {
   @Command(
       name = "delete",
       description = {
-        "Delete an item.",
+        "Delete an item, or the items of a key range.",
         "",
-        "Deleting an item that does not exist succeeds, unless you specify --if-present."
+        "Deleting an item that does not exist succeeds, unless you specify --if-present.",
+        "",
+        "With --range, the items are deleted page by page, not atomically, and the command prints"
+            + " their number. Each item is deleted as it was read. If the command fails, it prints"
+            + " a token for --resume; it is also safe to run it again."
       },
       footer = {
         "",
@@ -125,17 +131,42 @@ public abstract class WriteCommand extends DataCommand {
         "  gamut delete stock apples --if-value '{\"count\": 0}'",
         "  gamut delete cities XX-1 --if-present",
         "  gamut delete carts u1 -W 3 --receipt",
+        "  gamut delete cities --range --prefix XX-",
+        "  gamut delete stock --range --all --where '{\"count\": 0}'",
         "",
         "Exit codes: 0 deleted; 1 the condition failed, the fencing token is stale, or the table"
             + " was not found; 3 the outcome is unknown; 4 not applied."
       })
   public static final class Delete extends WriteCommand {
+    @Parameters(index = "0", paramLabel = "TABLE", description = "The table name.")
+    private String table = "";
+
+    @Parameters(
+        index = "1",
+        arity = "0..1",
+        paramLabel = "KEY",
+        description = "The partition key, as text. Required without --range.")
+    private @Nullable String key;
+
+    @Option(names = "--sort", paramLabel = "KEY", description = "The sort key. Default: none.")
+    private String sort = "";
+
+    @Mixin private RangeDeleteOptions range = new RangeDeleteOptions();
+    @Spec private CommandSpec command = CommandSpec.create();
 
     @Override
     public ExitCode run(TcpClient client) throws IOException, InterruptedException {
+      range.check(command.commandLine().getParseResult(), key != null);
+      if (key == null) {
+        try {
+          return range.delete(client, table, write.terms(connection.timeoutNanos()), output);
+        } finally {
+          write.tell(output);
+        }
+      }
       Call.Delete delete =
           new Call.Delete(
-              key.table(), key.key(), condition.condition(TypedValues.As.LOOKS), terms());
+              table, Key.of(key, sort), condition.condition(TypedValues.As.LOOKS), terms());
       return write.write(client, delete, output, "removed");
     }
   }
@@ -167,6 +198,8 @@ public abstract class WriteCommand extends DataCommand {
             + " item or table was not found; 3 the outcome is unknown; 4 not applied."
       })
   public static final class Update extends WriteCommand {
+    @Mixin private KeyOptions key = new KeyOptions();
+
     @Spec private CommandSpec command = CommandSpec.create();
 
     @Option(
