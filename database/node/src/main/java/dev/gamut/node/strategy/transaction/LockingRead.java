@@ -44,6 +44,9 @@ final class LockingRead {
   /// delay of writes if one of the partitions fails.
   private static final long LOCKED_NANOS = 3_000_000_000L;
 
+  /// The timeout of a request to lock or read, so that a lost one leaves time for another attempt.
+  private static final long REQUEST_NANOS = 1_000_000_000;
+
   private static final long RELEASE_RETRY_NANOS = 200_000_000;
   private static final int RELEASE_RETRY_COUNT_MAX = 3;
   private static final Outcome.Aborted TIMED_OUT =
@@ -88,13 +91,21 @@ final class LockingRead {
     return coordinator.host.monotonicNanos();
   }
 
+  private long remainingNanos() {
+    return Math.max(1, untilNanos - now());
+  }
+
+  private long requestNanos() {
+    return Math.min(remainingNanos(), coordinator.host.withRoundTrips(REQUEST_NANOS, 6));
+  }
+
   void start(TransactionRequest.Submitted request) {
     coordinator.reading.put(id, this);
     if (!coordinator.host.clusterVersion().isAtLeast(ClusterVersion.V0_6)) {
       end(NOT_UPGRADED);
       return;
     }
-    expireAt(now() + (call.deadlineNanos() - now()) / 4 * 3);
+    expireAt(now() + (call.deadlineNanos() - now()) / 2);
     coordinator.others.locate(request, this::located);
   }
 
@@ -130,7 +141,8 @@ final class LockingRead {
   }
 
   private void lockAll() {
-    expireAt(Math.min(untilNanos, now() + coordinator.host.withRoundTrips(LOCKED_NANOS, 40)));
+    long lockedNanos = coordinator.host.withRoundTrips(LOCKED_NANOS, 40);
+    expireAt(now() + Math.min(lockedNanos, (call.deadlineNanos() - now()) / 2));
     unlockedCount = parts.size();
     holders.clear();
     parts.forEach(
@@ -148,7 +160,7 @@ final class LockingRead {
         partition,
         operation(),
         request,
-        Math.max(1, untilNanos - now()),
+        request instanceof TransactionRequest.AwaitTurn ? remainingNanos() : requestNanos(),
         result -> {
           if (isEnded) {
             release(partition, RELEASE_RETRY_COUNT_MAX);
@@ -172,7 +184,7 @@ final class LockingRead {
   /// Reads one of the locked keys. Does nothing if this attempt has ended.
   void get(PartitionId partition, Step step, Consumer<Result> done) {
     if (!isEnded) {
-      coordinator.others.get(partition, step.encodedKey(), Math.max(1, untilNanos - now()), done);
+      coordinator.others.get(partition, step.encodedKey(), requestNanos(), done);
     }
   }
 
