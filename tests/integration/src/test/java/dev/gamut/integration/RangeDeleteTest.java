@@ -10,6 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
+import dev.gamut.api.v1.DeleteRangeRequest;
+import dev.gamut.api.v1.DeleteRangeResponse;
 import dev.gamut.client.Changes;
 import dev.gamut.client.EmbeddedCluster;
 import dev.gamut.client.Gamut;
@@ -35,6 +38,7 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.testkit.GamutCluster;
 import dev.gamut.testkit.NewTable;
+import io.grpc.Status;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.HashSet;
@@ -154,6 +158,17 @@ final class RangeDeleteTest extends GrpcTests {
         "{\"outcome\":\"done\",\"deleted\":10,\"token\":null}\n",
         post("within=ann&token=" + field(first, "token")).body());
     assertEquals("2", field(post("all=true&where=%7B%22odd%22:true%7D"), "deleted"));
+  }
+
+  @Test
+  void grpcDeletesARangeOfSortKeys() {
+    fill(orders, "ann", 5);
+    var request = DeleteRangeRequest.newBuilder().setTable(table);
+    assertStatus(Status.Code.INVALID_ARGUMENT, () -> gamut.deleteRange(request.build()));
+    request.getWithinBuilder().setPartitionKey(ByteString.copyFromUtf8("ann"));
+    request.setSortTo(ByteString.copyFromUtf8(KeyEncoding.encode(3)));
+    assertEquals(
+        DeleteRangeResponse.newBuilder().setDeleted(3).build(), gamut.deleteRange(request.build()));
   }
 
   /// Deletes a page of four items, and passes its deletes to `deletes`.

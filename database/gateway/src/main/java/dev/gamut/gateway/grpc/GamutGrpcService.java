@@ -16,6 +16,8 @@ import dev.gamut.api.v1.CreateIndexRequest;
 import dev.gamut.api.v1.CreateIndexResponse;
 import dev.gamut.api.v1.CreateTableRequest;
 import dev.gamut.api.v1.CreateTableResponse;
+import dev.gamut.api.v1.DeleteRangeRequest;
+import dev.gamut.api.v1.DeleteRangeResponse;
 import dev.gamut.api.v1.DeleteRequest;
 import dev.gamut.api.v1.DescribeTableRequest;
 import dev.gamut.api.v1.DescribeTableResponse;
@@ -303,6 +305,17 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
               RequestMemoryLimiter.placeOf(ServiceRequestContext.current()));
         },
         reply -> GrpcBatchResponse.of(replies(reply).toList()));
+  }
+
+  @Override
+  public void deleteRange(
+      DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> observer) {
+    String token = request.getToken().isEmpty() ? null : request.getToken();
+    GatewayRequest caller = GatewayRequest.of(ServiceRequestContext.current());
+    answer(
+        observer,
+        () -> GrpcRangeDelete.of(request).page(client, caller, token, timeout()),
+        GrpcRangeDelete::response);
   }
 
   @Override
