@@ -346,14 +346,9 @@ final class RequestRouter {
     if (isReplaced && !isForReplaced(call, descriptor)) {
       return ReplicaErrorResponses.REPLACED;
     }
-    if (!shard.clusterVersion().isAtLeast(ClusterVersion.V0_6)) {
-      if (LongTtlCompatibility.areWrittenBy(call.request().operation())) {
-        return Result.Refused.forNow(
-            Result.Reason.RECOVERING, "a TTL above ten years requires that all nodes are upgraded");
-      }
-      if (ExtendedWrite.isIn(call.request().operation())) {
-        return Result.Refused.forNow(Result.Reason.RECOVERING, ExtendedWrite.UPGRADE_REQUIRED);
-      }
+    Result.Refused premature = checkUpgraded(call.request().operation(), shard.clusterVersion());
+    if (premature != null) {
+      return premature;
     }
     boolean spansTables =
         call.request().operation()
@@ -392,6 +387,21 @@ final class RequestRouter {
           forCatalog ? wrongPartition() : checkTransaction(request, replica, shard);
       case Operation.NodeRead _ -> null;
     };
+  }
+
+  /// Rejects a write that some nodes may be unable to apply until the upgrade has finished.
+  private static Result.@Nullable Refused checkUpgraded(
+      Operation operation, ClusterVersion version) {
+    if (version.isAtLeast(ClusterVersion.V0_6)) {
+      return null;
+    }
+    if (LongTtlCompatibility.areWrittenBy(operation)) {
+      return Result.Refused.forNow(
+          Result.Reason.RECOVERING, "a TTL above ten years requires that all nodes are upgraded");
+    }
+    return ExtendedWrite.isIn(operation)
+        ? Result.Refused.forNow(Result.Reason.RECOVERING, ExtendedWrite.UPGRADE_REQUIRED)
+        : null;
   }
 
   /// Returns whether a request may still be served by a table that a migration has replaced. Such a

@@ -100,49 +100,15 @@ final class ItemRoutes {
                 HttpWritePrecondition.MATCH,
                 HttpWritePrecondition.NONE_MATCH)
             .withAnswer(READ_BYTES),
-        write(HttpMethod.PUT, this::put)
-            .withQuery(
-                "sort",
-                "encoding",
-                "fenced-by",
-                "ttl",
-                WriteExtensions.IF_FIELDS,
-                WriteExtensions.RETURNING)
-            .withBody(BODY_MAX),
+        write(HttpMethod.PUT, this::put).withQuery(writeQuery("ttl")).withBody(BODY_MAX),
         write(HttpMethod.PATCH, this::change).withBody(BODY_MAX),
         write(HttpMethod.DELETE, this::delete),
         HttpEndpoint.of(HttpMethod.POST, ITEM + "/compare-and-set", this::compareAndSet)
-            .withQuery(
-                "sort",
-                "encoding",
-                "fenced-by",
-                WriteExtensions.IF_FIELDS,
-                WriteExtensions.RETURNING)
+            .withQuery(writeQuery())
             .withHeaders(WRITE_HEADERS)
             .withBody(SWAP_BODY_MAX)
             .withAnswer(WRITTEN_BYTES),
-        HttpEndpoint.of(HttpMethod.GET, "/v1/tables/{table}/items", this::scan)
-            .withQuery(
-                "prefix",
-                "from",
-                "to",
-                "within",
-                "sort",
-                "sort-from",
-                "sort-to",
-                "encoding",
-                "descending",
-                "where",
-                "select",
-                "count",
-                "limit",
-                "token",
-                "level")
-            .withHeaders(
-                ReceivedHttpRequest.TIMEOUT,
-                ReceivedHttpRequest.PRIORITY,
-                ReceivedHttpRequest.SESSION)
-            .withAnswer(Limits.PAGE_SIZE_MAX),
+        scanEndpoint(),
         HttpEndpoint.of(HttpMethod.POST, "/v1/tables/{table}/batch/get", this::batchGet)
             .withQuery("level")
             .withHeaders(
@@ -163,6 +129,29 @@ final class ItemRoutes {
             .withAnswer(WRITTEN_BYTES));
   }
 
+  private HttpEndpoint scanEndpoint() {
+    return HttpEndpoint.of(HttpMethod.GET, "/v1/tables/{table}/items", this::scan)
+        .withQuery(
+            "prefix",
+            "from",
+            "to",
+            "within",
+            "sort",
+            "sort-from",
+            "sort-to",
+            "encoding",
+            "descending",
+            "where",
+            "select",
+            "count",
+            "limit",
+            "token",
+            "level")
+        .withHeaders(
+            ReceivedHttpRequest.TIMEOUT, ReceivedHttpRequest.PRIORITY, ReceivedHttpRequest.SESSION)
+        .withAnswer(Limits.PAGE_SIZE_MAX);
+  }
+
   /// Returns the endpoints that [FastPath] serves too. Their handlers must not use
   /// [ReceivedHttpRequest#context].
   List<HttpEndpoint> fastEndpoints() {
@@ -173,8 +162,7 @@ final class ItemRoutes {
 
   private static HttpEndpoint write(HttpMethod method, HttpRoutePipeline.Handler handler) {
     return HttpEndpoint.of(method, ITEM, handler)
-        .withQuery(
-            "sort", "encoding", "fenced-by", WriteExtensions.IF_FIELDS, WriteExtensions.RETURNING)
+        .withQuery(writeQuery())
         .withHeaders(
             writeHeaders(
                 SiteConfinementHeader.HEADER,
@@ -182,6 +170,14 @@ final class ItemRoutes {
                 HttpWritePrecondition.MATCH,
                 HttpWritePrecondition.NONE_MATCH))
         .withAnswer(WRITTEN_BYTES);
+  }
+
+  private static String[] writeQuery(String... additional) {
+    Stream<String> common = Stream.of("sort", "encoding", "fenced-by");
+    Stream<String> extensions = Stream.of(WriteExtensions.IF_FIELDS, WriteExtensions.RETURNING);
+    return Stream.of(common, Stream.of(additional), extensions)
+        .flatMap(names -> names)
+        .toArray(String[]::new);
   }
 
   private static String[] writeHeaders(String... additional) {
