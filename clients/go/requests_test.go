@@ -55,9 +55,12 @@ func captureLog(t *testing.T) *bytes.Buffer {
 }
 
 func TestAParameterThatTheNodeIgnoresIsAnError(t *testing.T) {
-	db := scripted(t, http.Header{"Gamut-Ignored-Parameters": {"where"}}, `{"items":[{"key":"a"}]}`)
+	db := scripted(t, http.Header{"Gamut-Ignored-Parameters": {"via, where"}}, `{"items":[]}`, `{"items":[]}`)
+	if _, err := db.Table("t").ScanPage(t.Context(), All(), 1, ""); err != nil {
+		t.Errorf("a parameter that a proxy has added caused %v", err)
+	}
 	_, err := db.Table("t").Where(Field("n").Eq(1)).ScanPage(t.Context(), All(), 1, "")
-	expectRejection(t, err, "does not support the parameters where")
+	expectRejection(t, err, "does not support the parameter where")
 }
 
 func TestACatalogChangeWithALostResponseIsNotReportedAsRejected(t *testing.T) {

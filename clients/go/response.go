@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
 	"slices"
 	"strconv"
 	"strings"
@@ -66,13 +67,16 @@ func decompress(coding string, body []byte) (_ []byte, err error) {
 	return io.ReadAll(reader)
 }
 
-func (r *response) failure(base string) *Error {
+func (r *response) failure(base string, target *url.URL) *Error {
 	if r.status == http.StatusOK || r.status == http.StatusMultipleChoices {
 		if r.mediaType == "text/html" {
 			return unknown(base+" returned a web page; check the address and proxy", nil)
 		}
-		if ignored := r.header.Get("Gamut-Ignored-Parameters"); ignored != "" {
-			return invalid(fmt.Sprintf("%s does not support the parameters %s; upgrade the cluster", base, ignored), nil)
+		// The list can also have parameters that a proxy has added.
+		for name := range strings.SplitSeq(r.header.Get("Gamut-Ignored-Parameters"), ",") {
+			if name = strings.TrimSpace(name); name != "" && target.Query().Has(name) {
+				return invalid(fmt.Sprintf("%s does not support the parameter %s; upgrade the cluster", base, name), nil)
+			}
 		}
 		return nil
 	}

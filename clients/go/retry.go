@@ -392,7 +392,7 @@ func (c *cluster) attempt(ctx context.Context, base string, r *request, timeout 
 	if token := received.header["Gamut-Session"]; r.session != nil && len(token) > 0 {
 		r.session.token.Store(token[0])
 	}
-	return received, received.failure(base)
+	return received, received.failure(base, sent.URL)
 }
 
 func (c *cluster) roundTrip(sent *http.Request) (*response, error) {
