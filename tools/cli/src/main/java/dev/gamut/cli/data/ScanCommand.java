@@ -67,7 +67,8 @@ public final class ScanCommand extends DataCommand.OfTable {
       names = "--resume",
       paramLabel = "TOKEN",
       description =
-          "Continue an earlier scan from the token that it printed, with the same range, order and filter.")
+          "Continue an earlier scan from the token that it printed, with the same range, order"
+              + " and filter.")
   private @Nullable String resume;
 
   @Option(names = "--skip-missing", description = MissingPartitions.SKIP)
@@ -130,7 +131,8 @@ public final class ScanCommand extends DataCommand.OfTable {
         "Count the items of a table or of a key range.",
         "",
         "Without --where, the nodes scan up to eight partitions in parallel and return no values."
-            + " The time grows with the size of the range. Concurrent writes may or may not be counted."
+            + " The time grows with the size of the range. Concurrent writes may or may not be"
+            + " counted."
       },
       footer = {
         "",
