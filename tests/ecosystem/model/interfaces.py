@@ -1,21 +1,21 @@
 """The interfaces that have each group of features."""
 
-CATALOG = ("go",)
+CATALOG = ("go", "typescript")
 
-TRANSACTIONS = ("java", "go")
+TRANSACTIONS = ("java", "go", "typescript")
 
-CONSUMERS = ("java", "go")
+CONSUMERS = ("java", "go", "typescript")
 
-TYPES = ("java", "go")
+TYPES = ("java", "go", "typescript")
 
-NUMBERS = ("go",)
+NUMBERS = ("go", "typescript")
 
-BATCHES = ("go",)
+BATCHES = ("go", "typescript")
 
-READS = ("go",)
+READS = ("go", "typescript")
 
-WRITES = ("go",)
+WRITES = ("go", "typescript")
 
-CAUSES = ("go",)
+CAUSES = ("go", "typescript")
 
-MULTI = ("go",)
+MULTI = ("go", "typescript")
