@@ -102,7 +102,7 @@ enum ExpectedFeatureSupport {
     if (mutation.action() == Request.Action.RESTORE || table.isTooLarge(mutation.value())) {
       return UNSPECIFIED;
     }
-    if (mutation.action() == Request.Action.CHANGE) {
+    if (mutation.action() == Request.Action.CHANGE || mutation.isExtended()) {
       return when(table.isOrdered());
     }
     if (table.policy().equals("counter")) {
@@ -113,7 +113,7 @@ enum ExpectedFeatureSupport {
       case NONE -> when(!table.isConditionalOnly());
       case CONTEXT -> table.policy().equals("ordered") ? UNSPECIFIED : SUPPORTED;
       case ABSENT, PRESENT, VERSION, VALUE -> when(!table.isMultiLeader());
-      case FENCE -> when(table.isOrdered());
+      case FIELDS, FENCE -> when(table.isOrdered());
     };
   }
 }

@@ -50,6 +50,7 @@ final class KeyRules {
       } else if (access.isConditional() && (access.isOk() || access.failedCondition())) {
         checkCondition(access, new PermittedResults(views, access));
       }
+      ReturnedValueRules.check(access, table, findings);
       if (isViolated) {
         return Map.of();
       }
@@ -186,6 +187,9 @@ final class KeyRules {
     findings.coveredIf(
         !used.isEmpty() && access.guard() == Request.Guard.VALUE,
         ContractCoverageCase.VALUE_CONDITION);
+    findings.coveredIf(
+        !used.isEmpty() && access.guard() == Request.Guard.FIELDS,
+        ContractCoverageCase.FIELD_CONDITION);
     if (!used.isEmpty() && access.call.request() instanceof Request.Read read) {
       findings.count("checks." + Text.label(bounds.policy) + "." + Text.label(read.path()));
       new ContractCoverage(timeline, findings).count(access, read, used);

@@ -4,6 +4,7 @@ import dev.gamut.checker.history.History;
 import dev.gamut.checker.linearizability.Limits;
 import dev.gamut.checker.linearizability.LinearizabilityChecker;
 import dev.gamut.checker.linearizability.model.Model;
+import dev.gamut.contract.driver.ContractResult;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.history.ContractEnvironment;
 import java.util.Arrays;
@@ -86,6 +87,11 @@ final class OrderRules {
       return history.invoke(process, operation.start, null, "get", null);
     }
     String value = operation.hasValue() ? operation.value() : null;
+    List<ContractResult.Value> old = ReturnedValueRules.oldValues(operation);
+    if (old != null) {
+      String expected = old.isEmpty() ? null : old.getFirst().text();
+      return history.invoke(process, operation.start, null, "cas", Arrays.asList(expected, value));
+    }
     if (operation.guard() == Request.Guard.ABSENT
         || (operation.guard().isComparison() && operation.basis != null)) {
       return history.invoke(

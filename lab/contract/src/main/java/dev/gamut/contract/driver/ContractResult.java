@@ -39,7 +39,7 @@ public record ContractResult(
 
   /// The outcome for one key. `context` is empty if the response has none. A successful put or
   /// delete has one value, with an empty text and the new version. `before` has the values that a
-  /// change of a feed replaced, if the driver reports them.
+  /// change of a feed replaced, if the driver reports them, or the value that a write returned.
   public record Item(
       String key,
       ContractStatus status,

@@ -150,17 +150,49 @@ public sealed interface Request {
     PRESENT,
     VERSION,
     VALUE,
+    /// Requires that the field `v` equals that of the document in the token. A change with this
+    /// guard addresses its field by a path of segments.
+    FIELDS,
     FENCE;
 
     /// Returns whether the item must be the one that an earlier read returned.
     public boolean isComparison() {
-      return this == VERSION || this == VALUE;
+      return this == VERSION || this == VALUE || this == FIELDS;
     }
+  }
+
+  /// The state of its item that a single write returns, as [ContractResult.Item#before].
+  enum Returns {
+    NOTHING,
+    OLD,
+    NEW
   }
 
   /// A write of one key. A `ttlMillis` of 0 selects the table's TTL.
   record Mutation(
-      String key, Action action, String value, Guard guard, String token, long ttlMillis) {}
+      String key,
+      Action action,
+      String value,
+      Guard guard,
+      String token,
+      long ttlMillis,
+      Returns returns) {
+    /// Creates a write that returns nothing.
+    public Mutation(
+        String key, Action action, String value, Guard guard, String token, long ttlMillis) {
+      this(key, action, value, guard, token, ttlMillis, Returns.NOTHING);
+    }
+
+    /// Returns a copy that returns the given state of its item.
+    public Mutation returning(Returns state) {
+      return new Mutation(key, action, value, guard, token, ttlMillis, state);
+    }
+
+    /// Returns whether it has a field condition or returns its item.
+    public boolean isExtended() {
+      return guard == Guard.FIELDS || returns != Returns.NOTHING;
+    }
+  }
 
   /// An attempt with the operation ID `client.sequence`. `ageMillis` is 0 for the first attempt,
   /// and -1 if the age is omitted.

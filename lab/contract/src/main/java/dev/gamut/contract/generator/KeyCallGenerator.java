@@ -369,7 +369,7 @@ final class KeyCallGenerator {
       return "";
     }
     ContractResult.Value only = item.values().getFirst();
-    return guard == Guard.VALUE ? only.text() : only.version();
+    return guard == Guard.VERSION ? only.version() : only.text();
   }
 
   private Guard guard(Slot slot) {
@@ -430,11 +430,17 @@ final class KeyCallGenerator {
             attempt(),
             table.witnesses.draw(draws));
       }
-      if (first.action() == Action.PUT && second.action() == Action.PUT) {
+      if (first.action() == Action.PUT && second.action() == Action.PUT && !first.isExtended()) {
         return new Request.Write(name(), Form.BATCH, List.of(first, second), quorum(), token, null);
       }
     }
-    return new Request.Write(name(), Form.SINGLE, List.of(first), quorum(), token, attempt());
+    return new Request.Write(
+        name(),
+        Form.SINGLE,
+        List.of(variants.sometimesReturning(first)),
+        quorum(),
+        token,
+        attempt());
   }
 
   private Request.@Nullable Attempt attempt() {
@@ -495,7 +501,13 @@ final class KeyCallGenerator {
       changed.set(
           0,
           new Request.Mutation(
-              first.key(), first.action(), value, first.guard(), first.token(), first.ttlMillis()));
+              first.key(),
+              first.action(),
+              value,
+              first.guard(),
+              first.token(),
+              first.ttlMillis(),
+              first.returns()));
     }
     return changed;
   }

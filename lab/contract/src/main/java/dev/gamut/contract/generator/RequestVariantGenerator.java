@@ -27,7 +27,21 @@ record RequestVariantGenerator(ScratchTable table, ContractRandomChoices draws) 
   }
 
   Guard comparison() {
+    if (chance(table.current.isOrdered() ? 0.3 : 0.02)) {
+      return Guard.FIELDS;
+    }
     return chance(0.4) ? Guard.VALUE : Guard.VERSION;
+  }
+
+  /// Sometimes makes a single write return its item. Only guarded writes do, because like a
+  /// condition, returning an item makes a write wait until it is committed.
+  Request.Mutation sometimesReturning(Request.Mutation write) {
+    return write.guard() != Guard.NONE
+            && write.guard() != Guard.CONTEXT
+            && !write.key().startsWith(TableCallHistory.COUNTER_PREFIX)
+            && chance(table.current.isOrdered() ? 0.5 : 0.02)
+        ? write.returning(draws.chance(0.7) ? Request.Returns.OLD : Request.Returns.NEW)
+        : write;
   }
 
   /// A field change yields a known document only if its guard requires an item.

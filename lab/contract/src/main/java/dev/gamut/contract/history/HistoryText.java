@@ -101,8 +101,11 @@ public final class HistoryText {
           case NONE -> "";
           case CONTEXT -> "with context";
           case FENCE -> "fenced by " + mutation.token();
-          case ABSENT, PRESENT, VERSION, VALUE -> "if " + Text.label(mutation.guard());
+          case ABSENT, PRESENT, VERSION, VALUE, FIELDS -> "if " + Text.label(mutation.guard());
         },
+        mutation.returns() == Request.Returns.NOTHING
+            ? ""
+            : "returning " + Text.label(mutation.returns()),
         mutation.ttlMillis() == 0 ? "" : "ttl=" + mutation.ttlMillis() + "ms");
   }
 

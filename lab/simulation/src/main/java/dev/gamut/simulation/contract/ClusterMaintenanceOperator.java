@@ -71,6 +71,10 @@ final class ClusterMaintenanceOperator {
               !List.of(Request.Verb.CREATE, Request.Verb.CREATE_INDEX, Request.Verb.DESCRIBE)
                   .contains(command.verb());
           case Request.Read read -> read.path() == Request.Path.SNAPSHOT;
+          // A cluster rejects these writes until the upgrade has ended.
+          case Request.Write write
+              when write.mutations().stream().anyMatch(Request.Mutation::isExtended) ->
+              true;
           // In the log format of 0.5.0, a failover can extend the TTL that a transaction sets.
           case Request.Write write when table.isOrdered() ->
               write.form() == Request.Form.TRANSACTION

@@ -14,6 +14,9 @@ import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Receipt;
+import dev.gamut.wire.ExtendedWrite;
+import dev.gamut.wire.ReturnedItem;
+import dev.gamut.wire.Returning;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -80,6 +83,8 @@ final class ContractReplyConverter {
     return switch (outcome) {
       case Outcome.Applied _, Outcome.Changed _ -> ContractStatus.OK;
       case Outcome.Rejected _ -> ContractStatus.CONDITION_FAILED;
+      case Outcome.Impossible(_, String why) when why.equals(ExtendedWrite.UNMET) ->
+          ContractStatus.CONDITION_FAILED;
       case Outcome.Impossible _ -> ContractStatus.REJECTED;
       case Outcome.Aborted aborted when aborted.isCollision() -> ContractStatus.CONFLICT;
       case Outcome.Aborted aborted when exceedsLimit(aborted) -> ContractStatus.REJECTED;
@@ -112,6 +117,24 @@ final class ContractReplyConverter {
     }
     return new ContractResult(
         keys.size() == 1 ? items.getFirst().status() : ContractStatus.OK, message, items, null, "");
+  }
+
+  /// Translates the reply to a write that returns its item.
+  static ContractResult ofReturning(String key, Reply reply, Returning requested) {
+    if (!(reply instanceof Reply.Written(Outcome.Changed sent, Receipt receipt))) {
+      return ofKeys(List.of(key), reply);
+    }
+    ReturnedItem returned = ReturnedItem.of(sent, requested);
+    Item item = returned.item();
+    ContractResult.Item written = item(key, new Reply.Written(returned.outcome(), receipt));
+    return ContractResult.ok(
+        List.of(returning(written, item == null ? List.of() : item.siblings())), "");
+  }
+
+  /// Returns the result of a write together with the value that it returned.
+  static ContractResult.Item returning(ContractResult.Item written, List<Item.Sibling> returned) {
+    return new ContractResult.Item(
+        written.key(), written.status(), written.values(), "", written.receipt(), values(returned));
   }
 
   private static ContractResult.Item item(String key, Reply reply) {

@@ -22,10 +22,13 @@ import dev.gamut.model.Change;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Context;
 import dev.gamut.model.DocumentChange;
+import dev.gamut.model.FieldPath;
+import dev.gamut.model.Filter;
 import dev.gamut.model.Key;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.SessionToken;
 import dev.gamut.model.Value;
+import dev.gamut.wire.Returning;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -145,6 +148,10 @@ public final class JavaDriver implements Driver {
           ? ContractResult.of(ContractStatus.OK, "")
           : ContractReplyConverter.failure(reply);
     }
+    Returning returning = returning(mutations.getFirst());
+    if (returning != Returning.NOTHING) {
+      return ContractReplyConverter.ofReturning(mutations.getFirst().key(), reply, returning);
+    }
     return ContractReplyConverter.ofKeys(
         mutations.stream().map(Request.Mutation::key).toList(), reply);
   }
@@ -176,8 +183,9 @@ public final class JavaDriver implements Driver {
         : new Call.Part(table, key, new Condition.Always(), single(table, mutation, terms));
   }
 
-  private static Call.ItemWrite single(String table, Request.Mutation mutation, WriteTerms terms) {
+  private static Call.ItemWrite single(String table, Request.Mutation mutation, WriteTerms common) {
     Key key = ContractKeyConverter.parse(mutation.key());
+    WriteTerms terms = common.ifFields(fields(mutation)).returning(returning(mutation));
     return switch (mutation.action()) {
       case PUT, RESTORE -> new Call.Put(table, key, value(mutation), condition(mutation), terms);
       case CHANGE -> new Call.Update(table, key, fieldChange(mutation), condition(mutation), terms);
@@ -189,9 +197,25 @@ public final class JavaDriver implements Driver {
     };
   }
 
+  private static Returning returning(Request.Mutation mutation) {
+    return Returning.valueOf(mutation.returns().name());
+  }
+
+  static @Nullable Filter fields(Request.Mutation mutation) {
+    return mutation.guard() == Request.Guard.FIELDS
+        ? Filter.eq("v", number(mutation.token()))
+        : null;
+  }
+
+  /// Returns the field `v` of a document.
+  private static long number(String document) {
+    return Long.parseLong(document.replaceAll(".*:|}", ""));
+  }
+
   static DocumentChange fieldChange(Request.Mutation mutation) {
-    DocumentChange change =
-        Change.set("v", Long.parseLong(mutation.value().replaceAll(".*:|}", "")));
+    FieldPath field =
+        mutation.guard() == Request.Guard.FIELDS ? FieldPath.of("v") : FieldPath.dotted("v");
+    DocumentChange change = Change.set(field, number(mutation.value()));
     return mutation.ttlMillis() == 0
         ? change
         : change.expiringAfter(Duration.ofMillis(mutation.ttlMillis()));
@@ -204,7 +228,7 @@ public final class JavaDriver implements Driver {
   static Condition condition(Request.Mutation mutation) {
     try {
       return switch (mutation.guard()) {
-        case NONE -> new Condition.Always();
+        case NONE, FIELDS -> new Condition.Always();
         case CONTEXT -> new Condition.Seen(Context.parse(mutation.token()));
         case ABSENT -> new Condition.Absent();
         case PRESENT -> new Condition.Present();

@@ -3,6 +3,7 @@ package dev.gamut.simulation.contract;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.client.ConditionalTable;
 import dev.gamut.client.Gamut;
 import dev.gamut.client.GamutException;
 import dev.gamut.client.KeyRange;
@@ -10,6 +11,8 @@ import dev.gamut.client.PerItem;
 import dev.gamut.client.Query;
 import dev.gamut.client.ReadOptions;
 import dev.gamut.client.ReadResult;
+import dev.gamut.client.Returned;
+import dev.gamut.client.ReturningTable;
 import dev.gamut.client.Row;
 import dev.gamut.client.Scan;
 import dev.gamut.client.Session;
@@ -176,6 +179,11 @@ public final class PublicApiDriver implements Driver {
   private static ContractResult write(Request.Mutation mutation, Table table, WriteOptions plain) {
     Key key = ContractKeyConverter.parse(mutation.key());
     WriteOptions options = plain.when(JavaDriver.condition(mutation));
+    if (mutation.isExtended()) {
+      return mutation.action() == Request.Action.PUT || mutation.action() == Request.Action.DELETE
+          ? single(extended(mutation, table, options))
+          : ContractResult.UNSUPPORTED;
+    }
     return switch (mutation.action()) {
       case PUT ->
           single(writtenItem(mutation.key(), table.put(key, JavaDriver.value(mutation), options)));
@@ -184,10 +192,38 @@ public final class PublicApiDriver implements Driver {
     };
   }
 
+  private static ContractResult.Item extended(
+      Request.Mutation mutation, Table table, WriteOptions options) {
+    Key key = ContractKeyConverter.parse(mutation.key());
+    boolean isPut = mutation.action() == Request.Action.PUT;
+    boolean isOld = mutation.returns() == Request.Returns.OLD;
+    Filter fields = JavaDriver.fields(mutation);
+    ReturningTable returning = isOld ? table.returningOld() : table.returningNew();
+    if (fields != null) {
+      ConditionalTable conditional = table.ifFields(fields);
+      if (mutation.returns() == Request.Returns.NOTHING) {
+        return writtenItem(
+            mutation.key(),
+            isPut
+                ? conditional.put(key, JavaDriver.value(mutation), options)
+                : conditional.delete(key, options));
+      }
+      returning = isOld ? conditional.returningOld() : conditional.returningNew();
+    }
+    Returned<WriteResult> returned =
+        isPut
+            ? returning.put(key, JavaDriver.value(mutation), options)
+            : returning.delete(key, options);
+    return ContractReplyConverter.returning(
+        writtenItem(mutation.key(), returned.result()), returned.item().siblings());
+  }
+
   private ContractResult transact(Request.Write write, Function<String, Table> tables) {
     if (write.mutations().stream()
         .anyMatch(
-            each -> EnumSet.of(Guard.CONTEXT, Guard.VERSION, Guard.FENCE).contains(each.guard()))) {
+            each ->
+                EnumSet.of(Guard.CONTEXT, Guard.VERSION, Guard.FIELDS, Guard.FENCE)
+                    .contains(each.guard()))) {
       return ContractResult.UNSUPPORTED;
     }
     return gamut.inTransaction(

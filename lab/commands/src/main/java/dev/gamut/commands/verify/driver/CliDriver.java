@@ -170,7 +170,7 @@ final class CliDriver implements Driver {
       case CONTEXT -> options.add("--context=" + mutation.token());
       case ABSENT -> options.add("--if-absent");
       case PRESENT -> options.add("--if-present");
-      case VALUE -> throw CallFailure.unsupported();
+      case VALUE, FIELDS -> throw CallFailure.unsupported();
       case VERSION -> options.add("--if-version=" + mutation.token());
       case FENCE -> options.add("--fenced-by=" + mutation.token());
     }

@@ -126,7 +126,7 @@ final class DriverItemConverter {
       case ABSENT -> entry.put("ifAbsent", true);
       case PRESENT -> entry.put("ifPresent", true);
       case VERSION -> entry.put("ifVersion", mutation.token());
-      case VALUE, FENCE -> throw CallFailure.unsupported();
+      case VALUE, FIELDS, FENCE -> throw CallFailure.unsupported();
     }
     if (mutation.ttlMillis() != 0) {
       entry.put("ttl", mutation.ttlMillis() + "ms");

@@ -153,7 +153,7 @@ final class GrpcMessages {
       case CONTEXT -> condition.setContext(token);
       case ABSENT -> condition.setAbsent(true);
       case PRESENT -> condition.setPresent(true);
-      case VALUE -> throw CallFailure.unsupported();
+      case VALUE, FIELDS -> throw CallFailure.unsupported();
       case VERSION -> condition.setVersion(token);
       case FENCE -> {
         int colon = token.lastIndexOf(':');

@@ -267,7 +267,7 @@ final class HttpDriver implements Driver {
       case CONTEXT -> http.header("Gamut-Context", mutation.token());
       case ABSENT -> http.header("If-None-Match", "*");
       case PRESENT -> http.header("If-Match", "*");
-      case VALUE -> throw CallFailure.unsupported();
+      case VALUE, FIELDS -> throw CallFailure.unsupported();
       case VERSION -> http.header("If-Match", '"' + mutation.token() + '"');
     }
     String fence = mutation.guard() == Guard.FENCE ? mutation.token() : "";
