@@ -4,6 +4,7 @@ import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.RandomSource;
 import dev.gamut.contract.driver.ContractFault;
+import dev.gamut.contract.driver.ReadSelection;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.history.ContractEnvironment;
 import dev.gamut.contract.history.ContractTableSettings;
@@ -70,6 +71,8 @@ final class ClusterMaintenanceOperator {
           case Request.Command command ->
               !List.of(Request.Verb.CREATE, Request.Verb.CREATE_INDEX, Request.Verb.DESCRIBE)
                   .contains(command.verb());
+          // A cluster rejects descending and filtered reads until the upgrade has ended.
+          case Request.Read read when !read.selection().equals(ReadSelection.ALL) -> true;
           case Request.Read read -> read.path() == Request.Path.SNAPSHOT;
           // A cluster rejects these writes until the upgrade has ended.
           case Request.Write write
