@@ -7,11 +7,10 @@ import sys
 from http_proxy import HttpProxy
 from testbed import Testbed, step
 
-from .generator import generate
+from .generator import HTTP_CLIENTS, generate
 from .runner import COMMANDS, Driver, run
 
 DEFAULT_SEEDS = range(1, 4)
-HTTP_CLIENTS = ("python", "asyncio", "typescript", "go")
 
 
 def seed_range(text):

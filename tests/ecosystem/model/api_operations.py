@@ -61,10 +61,10 @@ def check_value(table, key, expected):
 
 
 @operation
-def compare_and_set(db, table, key, expected, value, ttl=None, fenced_by=None):
+def compare_and_set(db, table, key, expected, value, fenced_by=None, **options):
     db.table(table).check(key, fenced_by=fenced_by)
     check_value(db.table(table), key, expected)
-    return database.put(db, table, key, value, ttl)
+    return database.put(db, table, key, value, **options)
 
 
 @operation
@@ -218,6 +218,7 @@ def monitor(db, endpoint):
         "metrics": {"gamut_node_uptime_seconds": "gauge"},
         "openapi": {"paths": {"/openapi.json": {"get": {"operationId": "openapi"}}}},
         "hotSpots": dict.fromkeys(["tables", "partitions", "keys", "advice"], Each({})),
+        "clusterHistory": {"intervalMillis": 30_000, "nodes": Each({"node": "n1"})},
         "slowRequests": {"requests": Each({"node": "n1"})},
     }[endpoint]
 

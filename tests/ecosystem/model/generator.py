@@ -5,10 +5,12 @@ import pkgutil
 from dataclasses import dataclass
 from random import Random
 
-from . import inputs, interfaces, scenarios
+from . import inputs, scenarios
 from .database import OPERATIONS, Database, outcome
 
 TIMEOUT_MS = 60_000
+HTTP_CLIENTS = ("python", "asyncio", "typescript", "go")
+CLIENTS = (*HTTP_CLIENTS, "java")
 TABLES = {
     "ranges": {"partitionBy": "range", "splitAt": ["b", "n"], "changes": "1d"},
     "hashed": {"partitions": 2, "ttl": "5h", "changes": "1d"},
@@ -25,7 +27,7 @@ INDEXES = {"by-n": ["n"], "by-kind": ["kind", "n"], "by-tag": ["tags"], "by-city
 SCENARIOS = []
 
 
-def scenario(times=1, only=None):
+def scenario(times=1, only=()):
     """Registers a function that each sequence runs so many times, in random order.
 
     A scenario that is `only` for some interfaces runs after those that all interfaces share.
@@ -129,16 +131,12 @@ def generate(seed, interface, is_secure):
             keys = dict.fromkeys(g.new_key() for _ in range(8))
             items = [{"key": key, "value": g.value()} for key in keys]
             g.call("put_many", table=g.table(kind), items=items)
-    shared = [function for function, only in SCENARIOS if only is None]
-    specific = [function for function, only in SCENARIOS if only and interface in only]
+    shared = [function for function, only in SCENARIOS if not only]
+    specific = [function for function, only in SCENARIOS if interface in only]
     for functions in (shared, specific):
         for function in g.random.sample(functions, len(functions)):
             function(g)
     for table in list(g.db.tables):
         g.observe("scan", table=table)
         g.call("drop_table", table=table)
-    for step in g.steps:
-        if interface not in interfaces.CAUSES:
-            for name in ("cause", "table", "key"):
-                step.expected.pop(name, None)
     return g.steps

@@ -4,7 +4,7 @@ from dataclasses import dataclass, replace
 
 from . import database
 from .database import Database, decode, operation, value_pattern
-from .documents import canonical, loads, reject_if
+from .documents import canonical, fail_if, loads, reject_if
 from .patterns import AnyOrder, Json, Pattern, Rows, Time, require
 
 TTL_MS_MAX = 3650 * 86_400_000
@@ -35,7 +35,7 @@ def item_put(db, table, key, value, quorum=0, if_value=None):
     check_quorum(db.table(table), quorum)
     current = db.table(table).current(key)
     fails = if_value and not (current and canonical(current.value) == canonical(decode(if_value)))
-    reject_if(fails, "condition_not_met", current_version=current and current.version)
+    fail_if(fails, "value" if current else "missing", current_version=current and current.version)
     return database.put(db, table, key, value)
 
 
@@ -228,6 +228,17 @@ def client_lose_responses(db, table):
     for key in (b"put", b"add"):
         database.put(db, table, (key, b""), {"json": "1"})
     return [{"error": "unknown_outcome"}] * 2
+
+
+@operation
+def client_interrupt_range_delete(db, table, key):
+    """Writes an item, loses the response when a range delete removes it, and resumes the delete.
+
+    Returns the number of items that each of the two calls is known to have deleted.
+    """
+    database.put(db, table, key, {"bytes": b""})
+    database.delete(db, table, key)
+    return [0, 0]
 
 
 @operation

@@ -34,7 +34,8 @@ def resume_other_scan(db, table, first, second):
 @operation
 def read_all(db, items):
     """Returns an item, or null, for each `table` and `key`."""
-    reject_if(not 1 <= len(items) <= READ_ALL_MAX)
+    reject_if(not items)
+    reject_if(len(items) > READ_ALL_MAX, "limit_exceeded")
     for item in items:
         reject_if(not db.table(item["table"]).has_transactions)
     return [database.get(db, **item) for item in items]

@@ -9,8 +9,9 @@ import grpc
 from testbed import HOME
 
 from ..documents import Rejected
+from ..patterns import UNREPORTED
 from . import grpc_values as to
-from .wire import Unsupported, WireDriver, coin
+from .wire import Unsupported, WireDriver, coin, random
 
 sys.path.append(str(HOME / "clients/grpc/src/main/proto"))
 messages, services = grpc.protos_and_services("gamut/v1/gamut.proto")
@@ -90,6 +91,10 @@ class GrpcDriver(WireDriver):
         code, item = trailers["gamut-code"], trailers.get("gamut-item")
         assert status == STATUSES.get(code, status), error
         details = {"current_version": trailers.get("gamut-current-version") or None}
+        details |= {"cause": trailers.get("gamut-cause"), "table": trailers.get("gamut-table")}
+        key = [trailers.get(f"gamut-{name}-bin", b"").hex() for name in ("key", "sort")]
+        # The trailers omit a long key.
+        details["key"] = key if key[0] else UNREPORTED
         return Rejected(code, message=error.details(), item=item and int(item), **details)
 
     def send(self, method, **fields):
@@ -138,13 +143,29 @@ class GrpcDriver(WireDriver):
             raise Unsupported  # An item has no expiration time.
         return to.item_of(key, self.send("Get", table=table, key=to.key(key), level=level))
 
+    def write_item(self, op, returning=None, **call):
+        state = returning and f"RETURNING_{returning.upper()}"
+        response = self.send("WriteItem", returning=state, **to.part(op, **call))
+        return {
+            "version": response.version,
+            "item": to.item_of(call["key"], response),
+            "numbers": {each.field: each.number for each in response.sums if each.field},
+            "sums": [each.number for each in response.sums],
+        }
+
+    def put_or_delete(self, op, **call):
+        if not to.is_extended(call):
+            return self.send(op.title(), **to.write(**call)).version
+        result = self.write_item(op, **call)
+        return result if "returning" in call else result["version"]
+
     def put(self, **call):
-        return self.send("Put", **to.write(**call)).version
+        return self.put_or_delete("put", **call)
 
     def delete(self, **call):
         if "ttl" in call:
             raise Unsupported
-        return self.send("Delete", **to.write(**call)).version
+        return self.put_or_delete("delete", **call)
 
     def compare_and_set(self, fenced_by=None, **call):
         return self.send("CompareAndSet", fenced_by=to.fence(fenced_by), **to.write(**call)).version
@@ -153,6 +174,8 @@ class GrpcDriver(WireDriver):
         return self.delete(if_value=to.value(expected), **item)
 
     def change(self, **call):
+        if to.is_extended(call):
+            return self.write_item("change", **call)
         response = self.send("Update", **to.write(**call))
         return {"version": response.version, "numbers": dict(response.numbers)}
 
@@ -176,31 +199,70 @@ class GrpcDriver(WireDriver):
         return [to.response_of(result, result.version) for result in results]
 
     def commit(self, parts):
-        return self.send("Transact", items=[to.part(**part) for part in parts]).version
+        method = "TransactItems" if any(map(to.is_extended, parts)) else "Transact"
+        return self.send(method, items=[to.part(**part) for part in parts]).version
 
-    def scan(self, **options):
-        [rows] = self.scan_pages(limit=0, **options)
-        return rows
+    def read_all(self, items):
+        sent = [{"table": it["table"], "key": to.key(it["key"])} for it in items]
+        pairs = zip(items, self.send("ReadAll", items=sent).results, strict=True)
+        return [to.item_of(item["key"], result) for item, result in pairs]
 
-    def scan_pages(self, table, limit=100, level=None, **bounds):
-        if level:
-            raise Unsupported
-        request, pages, token = {"table": table, "limit": limit} | to.scan_range(**bounds), [], None
-        while token or not pages:
-            responses = list(self.stream("Scan", resume_token=token, **request))
-            pages.append([row for response in responses for row in to.rows_of(response)])
-            token = responses[-1].resume_token
-        return pages
+    def pages(self, method, source, request, is_count=False):
+        """Follows the tokens of ScanPage or QueryPage. They belong in the field `source`."""
+        while True:
+            page = self.send(method, **request)
+            yield page.count if is_count else to.rows_of(page)
+            if not page.resume_token:
+                return
+            request[source]["resume_token"] = page.resume_token
 
-    def query_pages(self, equal=(), start=None, end=None, **request):
-        request["equal"] = list(map(to.field_value, equal))
-        request |= {"from": start and to.field_value(start), "to": end and to.field_value(end)}
-        pages, token = [], None
-        while token or not pages:
-            response = self.send("Query", resume_token=token, **request)
-            pages.append(to.rows_of(response))
-            token = response.resume_token
-        return pages
+    def read_range(self, table, limit=None, **options):
+        if options.keys() - to.SCAN_BOUNDS or random.random() < 0.2:
+            request = to.scan_page(table, limit, **options)
+            return self.pages("ScanPage", "scan", request, options.get("is_count"))
+        return self.stream_pages(table=table, limit=limit, **to.scan_range(**options))
+
+    def stream_pages(self, **request):
+        while True:
+            responses = list(self.stream("Scan", **request))
+            yield [row for response in responses for row in to.rows_of(response)]
+            if not responses[-1].resume_token:
+                return
+            request["resume_token"] = responses[-1].resume_token
+
+    def resume_other_scan(self, table, first, second):
+        request = to.scan_page(table, 1, **second)
+        page = self.send("ScanPage", **to.scan_page(table, 1, **first))
+        request["scan"]["resume_token"] = page.resume_token
+        self.send("ScanPage", **request)
+
+    def read_index(self, equal=(), start=None, end=None, **options):
+        query = {name: options.pop(name, None) for name in ("table", "index", "level", "limit")}
+        query["equal"] = list(map(to.field_value, equal))
+        query |= {"from": start and to.field_value(start), "to": end and to.field_value(end)}
+        if not options:
+            return self.query_rows(**query)
+        request = {"query": query, "selection": to.selection(**options)}
+        return self.pages("QueryPage", "query", request, options.get("is_count"))
+
+    def query_rows(self, **request):
+        while True:
+            page = self.send("Query", **request)
+            yield to.rows_of(page)
+            if not page.resume_token:
+                return
+            request["resume_token"] = page.resume_token
+
+    def delete_range(self, table, all=None, where=None, token=None, **bounds):
+        sorts = {name: bounds.pop(name) for name in bounds.keys() & {"sort_start", "sort_end"}}
+        request = to.scan_range(**bounds) | to.sort_range(**sorts)
+        request |= {"table": table, "all": all, "where": to.filter_text(where)}
+        deleted = 0
+        while True:
+            page = self.send("DeleteRange", token=token, **request)
+            deleted += page.deleted
+            if not (token := page.token):
+                return deleted
 
     def watch(self, start, **feed):
         feed["from"] = None if start == "now" and coin() else start

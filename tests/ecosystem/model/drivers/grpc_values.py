@@ -4,10 +4,13 @@ import re
 from decimal import Decimal
 
 from ..api_operations import in_millis
-from ..documents import loads
+from ..documents import dumps, loads
 from ..generator import given
 from ..patterns import UNREPORTED
+from .http_values import filter_text
 from .wire import Unsupported
+
+SCAN_BOUNDS = {"prefix", "start", "end", "within", "sort_prefix"}
 
 
 def key(parts):
@@ -29,7 +32,14 @@ def fence(fenced_by):
 
 
 def step(op, field, value=True, **addition):
-    return {"field": field, op: addition or value}
+    target = {"field": field} if isinstance(field, str) else {"path": dumps(field)}
+    return target | {op: addition or value}
+
+
+def is_extended(call):
+    """Returns whether only WriteItem or TransactItems accepts a write."""
+    has_path = any(not isinstance(each["field"], str) for each in call.get("steps", []))
+    return has_path or "if_fields" in call or "returning" in call
 
 
 def write(**call):
@@ -56,8 +66,8 @@ def write(**call):
     return fields | given(condition=given(**condition) or None)
 
 
-def part(op, **call):
-    return {"update" if op == "change" else op: write(**call)}
+def part(op, if_fields=None, **call):
+    return {"update" if op == "change" else op: write(**call), "if_fields": filter_text(if_fields)}
 
 
 def scan_range(**bounds):
@@ -68,6 +78,22 @@ def scan_range(**bounds):
     if bounds.keys() & {"start", "end"}:
         return {"between": {"from": bound("start"), "to": bound("end")}}
     return {"prefix": bound("prefix")}
+
+
+def selection(descending=False, where=None, select=None, is_count=False):
+    texts = {"where": filter_text(where), "select": None if select is None else dumps(select)}
+    return texts | {"descending": descending, "count": is_count}
+
+
+def sort_range(sort_start="", sort_end=""):
+    return {"sort_from": bytes.fromhex(sort_start), "sort_to": bytes.fromhex(sort_end)}
+
+
+def scan_page(table, limit, level=None, sort_start="", sort_end="", **options):
+    bounds = {name: options.pop(name) for name in options.keys() & SCAN_BOUNDS}
+    scan = {"table": table, "limit": limit} | scan_range(**bounds)
+    request = {"scan": scan, "selection": selection(**options), "level": level}
+    return request | sort_range(sort_start, sort_end)
 
 
 def field_value(text):

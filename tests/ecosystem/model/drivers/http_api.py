@@ -15,7 +15,7 @@ from ..documents import Rejected, dumps, loads
 from ..generator import given
 from . import http_values as to
 from .http_usage import Usage
-from .wire import WireDriver, coin, random
+from .wire import BOUNDS, WireDriver, coin, random
 
 JSON_TYPES = ["application/json", "Application/JSON; charset=utf-8", "text/json", "a/b+json"]
 OTHER_TYPES = [None, "application/octet-stream", "text/plain", "application/x-www-form-urlencoded"]
@@ -185,24 +185,29 @@ class HttpDriver(WireDriver):
             "gamut-context": options.pop("context", None),
         }
         query = to.url_key(key) | {"ttl": to.duration(ttl), "fenced-by": to.fence(fenced_by)}
+        query["if-fields"] = to.filter_text(options.pop("if_fields", None))
         return self.send(operation, body, headers, **query, **options)
 
     def put(self, value, **options):
         body = value["json"].encode() if "json" in value else bytes.fromhex(value["bytes"])
         content_type = random.choice(JSON_TYPES if "json" in value else OTHER_TYPES)
-        return self.write("put", body, content_type=content_type, **options)["version"]
+        return to.written(
+            options["key"], self.write("put", body, content_type=content_type, **options)
+        )
 
     def delete(self, **options):
-        return self.write("delete", None, **options)["version"]
+        return to.written(options["key"], self.write("delete", None, **options))
 
     def compare_and_set(self, expected, value, ttl=None, **options):
         values = {"expected": to.json_value(expected), "value": to.json_value(value)}
         body = values | given(ttl=to.duration(ttl))
-        return self.write("compareAndSet", body, **options)["version"]
+        return to.written(options["key"], self.write("compareAndSet", body, **options))
 
     def change(self, steps, initial=None, ttl=None, **options):
         result = self.write("change", to.change(steps, initial, ttl), **options)
-        return result | {"numbers": {name: dumps(it) for name, it in result["numbers"].items()}}
+        result["numbers"] = {name: dumps(it) for name, it in result["numbers"].items()}
+        result["sums"] = [dumps(it["number"]) for it in result.get("sums", [])]
+        return result | (to.written(options["key"], result) if "item" in result else {})
 
     def increment(self, table, key, amount="1", **bounds):
         body = to.operands(add=amount, **bounds)
@@ -226,22 +231,55 @@ class HttpDriver(WireDriver):
     def commit(self, parts):
         return self.send("transact", {"items": [to.entry(**part) for part in parts]})["version"]
 
-    def pages(self, operation, **query):
-        pages, token = [], None
-        while token or not pages:
+    def read_all(self, items):
+        sent = [{"table": it["table"], **to.json_key(it["key"])} for it in items]
+        pairs = zip(items, self.send("readAll", {"items": sent})["results"], strict=True)
+        return [to.item_of(item["key"], it) if it["found"] else None for item, it in pairs]
+
+    def pages(self, operation, query, token=None):
+        while True:
             page = self.send(operation, token=token, **query)
-            pages.append([to.item_of(to.key_of(each), each) for each in page["items"]])
-            token = page["token"]
-        return pages
+            yield page
+            if not (token := page["token"]):
+                return
 
-    def scan_pages(self, table, limit=None, level=None, **bounds):
-        names = {"start": "from", "end": "to", "sort_prefix": "sort"}
-        query = to.url_keys(**{names.get(name, name): each for name, each in bounds.items()})
-        return self.pages("scan", table=table, limit=limit, level=level, **query)
+    def read(self, operation, source, limit=None, level=None, is_count=False, **selection):
+        query = source | to.selection(**selection) | {"limit": limit, "level": level}
+        for page in self.pages(operation, query | ({"count": "true"} if is_count else {})):
+            yield (
+                page["count"]
+                if is_count
+                else [to.item_of(to.key_of(it), it) for it in page["items"]]
+            )
 
-    def query_pages(self, equal=(), start=None, end=None, **options):
-        bounds = {"from": to.index_value(start), "to": to.index_value(end)}
-        return self.pages("query", equal=to.index_values(equal), **bounds, **options)
+    def read_range(self, table, **options):
+        bounds = {name: options.pop(name) for name in BOUNDS if name in options}
+        return self.read("scan", {"table": table, **to.scan_range(**bounds)}, **options)
+
+    def read_index(self, table, index, equal=(), start=None, end=None, **options):
+        source = {"table": table, "index": index, "equal": to.index_values(equal)}
+        source |= {"from": to.index_value(start), "to": to.index_value(end)}
+        return self.read("query", source, **options)
+
+    def resume_other_scan(self, table, first, second):
+        def query(descending=False, where=None, **bounds):
+            return (
+                {"table": table, "limit": 1}
+                | to.scan_range(**bounds)
+                | to.selection(descending, where)
+            )
+
+        self.send("scan", token=self.send("scan", **query(**first))["token"], **query(**second))
+
+    def delete_pages(self, table, all=False, where=None, token=None, **bounds):
+        query = {"table": table, "all": "true" if all else None, "where": to.filter_text(where)}
+        return self.pages("deleteRange", query | to.scan_range(**bounds), token)
+
+    def delete_range(self, **options):
+        return int(sum(page["deleted"] for page in self.delete_pages(**options)))
+
+    def start_delete_range(self, **options):
+        return next(self.delete_pages(**options))
 
     def read_changes(self, start, wait_ms=None, **feed):
         changes = []

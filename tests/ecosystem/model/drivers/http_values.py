@@ -9,6 +9,13 @@ from ..generator import given
 from .wire import coin, random
 
 NOT_IN_PATH = re.compile(r"[\x00-\x1f\x7f]|(^|/)\.\.(/|$)")
+RANGE_PARAMETERS = {
+    "start": "from",
+    "end": "to",
+    "sort_prefix": "sort",
+    "sort_start": "sort-from",
+    "sort_end": "sort-to",
+}
 
 
 def text(part):
@@ -75,9 +82,35 @@ def change(steps, initial=None, ttl=None):
     return given(steps=[step(**it) for it in steps], ttl=duration(ttl)) | operands(initial=initial)
 
 
+def filter_of(comparisons):
+    """Returns a filter as an array or, if all its paths are dotted, sometimes as an object."""
+    parsed = [(it["field"], it["op"], loads(it["value"])) for it in comparisons]
+    if coin() or not all(isinstance(field, str) for field, _, _ in parsed):
+        return [{"field": field, op: operand} for field, op, operand in parsed]
+    found = {}
+    for field, op, operand in parsed:
+        found.setdefault(field, {})[op] = operand
+    return {name: it["eq"] if it.keys() == {"eq"} and coin() else it for name, it in found.items()}
+
+
+def filter_text(comparisons):
+    return None if comparisons is None else dumps(filter_of(comparisons))
+
+
+def selection(descending=False, where=None, select=None):
+    query = {"where": filter_text(where), "select": None if select is None else dumps(select)}
+    return query | {"descending": "true" if descending else random.choice([None, None, "false"])}
+
+
+def scan_range(**bounds):
+    return url_keys(**{RANGE_PARAMETERS.get(name, name): each for name, each in bounds.items()})
+
+
 def entry(key, op="put", value=None, steps=None, initial=None, ttl=None, fenced_by=None, **rest):
     """Returns an item of a batch or a transaction."""
     found = json_key(key) | {camel_case(name): each for name, each in rest.items()}
+    if "ifFields" in found:
+        found["ifFields"] = filter_of(found["ifFields"])
     match op:
         case "put":
             return found | json_value(value) | given(ttl=duration(ttl), fencedBy=fence(fenced_by))
@@ -130,6 +163,13 @@ def item_of(key, body):
     return {"key": key, "siblings": siblings, "context": body.get("context")}
 
 
+def written(key, body):
+    """Returns the version of a put or a delete, with the item if one was requested."""
+    if "item" not in body:
+        return body["version"]
+    return {"version": body["version"], "item": body["item"] and item_of(key, body["item"])}
+
+
 def event_of(body):
     event = {name: body.get(name) and value_of(body[name]) for name in ("before", "after")}
     event |= {name: body[name] for name in ("version", "position")}
@@ -148,4 +188,5 @@ def error_of(body):
     if "errorCode" in body:
         return {"error": body["errorCode"], "message": body["errorDetails"]}
     details = {"current_version": body.get("currentVersion"), "item": body.get("item")}
+    details |= {"cause": body.get("cause"), "table": body.get("table"), "key": key_of(body)}
     return {"error": body["code"], "message": body["reason"], **details}

@@ -4,6 +4,7 @@ import json
 import sys
 import time
 import traceback
+from itertools import chain, islice
 from math import ceil
 from pathlib import Path
 from random import Random
@@ -14,6 +15,7 @@ from ..database import outcome
 from ..documents import Rejected, reject_if
 
 CONDITIONS = ("if_absent", "if_present", "if_version")
+BOUNDS = ("prefix", "start", "end", "within", "sort_prefix", "sort_start", "sort_end")
 random = Random()
 
 
@@ -25,8 +27,15 @@ def coin():
     return random.random() < 0.5
 
 
+def count_limit():
+    return random.choice([None, 7])
+
+
 class WireDriver:
-    """A subclass adds a method for each operation, and `open`, `commit`, `acquire` and so on."""
+    """A subclass adds a method for each operation, and `open`, `commit`, `acquire` and so on.
+
+    Its `read_range` and `read_index` yield the rows of each page or, with `is_count`, its count.
+    """
 
     def __init__(self):
         self.claims, self.sessions, self.headers = {}, {}, {}
@@ -106,11 +115,23 @@ class WireDriver:
             if not (exist_ok and error.response["error"] == "table_exists"):
                 raise
 
-    def scan(self, **options):
-        return [row for page in self.scan_pages(**options) for row in page]
+    def scan(self, limit=None, **options):
+        return list(islice(chain.from_iterable(self.read_range(limit=limit, **options)), limit))
 
-    def query(self, **options):
-        return [row for page in self.query_pages(**options) for row in page]
+    def scan_pages(self, **options):
+        return list(self.read_range(**{"limit": 100} | options))
+
+    def count(self, **options):
+        return int(sum(self.read_range(is_count=True, limit=count_limit(), **options)))
+
+    def query(self, limit=None, **options):
+        return list(islice(chain.from_iterable(self.read_index(limit=limit, **options)), limit))
+
+    def query_pages(self, **options):
+        return list(self.read_index(**{"limit": 100} | options))
+
+    def query_count(self, **options):
+        return int(sum(self.read_index(is_count=True, limit=count_limit(), **options)))
 
     def transaction(self, steps, abort=False):
         """Commits the last write of each key, on the condition that what was read is unchanged."""

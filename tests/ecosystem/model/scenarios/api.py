@@ -106,6 +106,19 @@ def compare_and_set(g):
         g.observe("get", **item)
 
 
+@scenario(1, BOTH)
+def retry_extended_writes(g):
+    item = {"table": g.table(*ORDERED), "key": g.new_key()}
+    is_empty = [{"field": "count", "op": "exists", "value": "false"}]
+    for call in writes(g, **item, if_fields=is_empty, returning="old"):
+        if call["op"] in ("put", "delete", "change") or (call["op"], g.interface) == (
+            "compare_and_set",
+            "http",
+        ):
+            reset(g, **item)
+            g.call("with_operation_id", calls=[call, call])
+
+
 @scenario(2, BOTH)
 def transaction_with_checks(g):
     table, checked = g.table("ranges"), {"table": g.table("leader"), "key": g.new_key()}
@@ -244,7 +257,8 @@ def status(g):
 
 @scenario(1, HTTP)
 def monitoring(g):
-    for endpoint in "health readiness liveness metrics openapi hotSpots slowRequests".split():
+    endpoints = "health readiness liveness metrics openapi hotSpots clusterHistory slowRequests"
+    for endpoint in endpoints.split():
         g.call("monitor", endpoint=endpoint)
     for user in ("reader", None):
         g.connect(user=user)

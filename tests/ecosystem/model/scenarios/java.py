@@ -211,6 +211,7 @@ def diagnostics(g):
     g.call("client_trace", **item)
     g.call("client_loop", table=table)
     g.call("client_lose_responses", table=table)
+    g.call("client_interrupt_range_delete", table=table, key=(b"interrupted", b""))
     g.call("client_simulate", table=table, key=g.key(table))
 
 

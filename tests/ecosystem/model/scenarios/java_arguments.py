@@ -83,6 +83,25 @@ def changes_and_positions(g: Generator) -> None:
 
 
 @scenario(1, JAVA)
+def field_paths(g: Generator) -> None:
+    item = {"table": g.table("hashed"), "key": (b"paths", b"")}
+    is_present = [{"field": "tags", "op": "exists", "value": "true"}]
+    for step in (
+        {"op": "append", "field": ["tags"], "value": "1"},
+        {"op": "add", "field": ["tags", 0], "amount": "3"},
+        {"op": "set", "field": ["tags", 1], "value": "1"},
+        {"op": "remove", "field": ["tags", 0]},
+    ):
+        for _ in range(ALTERNATIVES_MAX):
+            g.call("change", **item, steps=[step], initial="{}")
+    for returning in (None, None, "old", "new"):
+        options = {"if_fields": is_present, "returning": returning}
+        g.call("put", **item, value={"json": '{"tags":[]}'}, **options)
+        g.call("change", **item, steps=[step], **options)
+        g.call("delete", **item, **options)
+
+
+@scenario(1, JAVA)
 def ttl_of_values_and_changes(g: Generator) -> None:
     item = {"table": g.table("hashed"), "key": text_key(g)}
     document = item | {"key": (b"expiring", b"")}

@@ -1,8 +1,8 @@
 """What client libraries add to the APIs of a node."""
 
-from .. import client_operations, inputs, interfaces  # noqa: F401 (it registers operations)
+from .. import client_operations, inputs  # noqa: F401 (it registers operations)
 from ..documents import dumps
-from ..generator import ORDERED, given, scenario
+from ..generator import CLIENTS, HTTP_CLIENTS, ORDERED, given, scenario
 from ..keys import text, typed
 from .items import change_arguments
 
@@ -21,7 +21,7 @@ VALUES = {
 RECORD = {"name": "string", "count": "integer", "day": "date", "at": "instant", "id": "uuid"}
 
 
-@scenario(1, interfaces.CATALOG)
+@scenario(1, HTTP_CLIENTS)
 def manage_tables(g):
     table = g.table("managed")
     g.call("create_table", table=table, options={"partitions": 1, "ttl": "2h"})
@@ -43,7 +43,7 @@ def manage_tables(g):
     g.call("alter_table", table=table, options=changes)
 
 
-@scenario(1, interfaces.CATALOG)
+@scenario(1, HTTP_CLIENTS)
 def expiring_number(g):
     item = {"table": g.table(*ORDERED), "key": (b"expiring", b"number")}
     for ttl in (inputs.TTLS[0], None, "never"):
@@ -68,14 +68,14 @@ def several_writes(g, table, key, changes):
     g.observe("get", **item)
 
 
-@scenario(10, interfaces.TRANSACTIONS)
+@scenario(10, CLIENTS)
 def several_changes_of_a_key(g):
     table = g.table("ranges", "hashed", "leader")
     changes = [change_arguments(g) for _ in range(g.random.randint(1, 2))]
     several_writes(g, table, g.key(table), changes)
 
 
-@scenario(1, interfaces.TRANSACTIONS)
+@scenario(1, CLIENTS)
 def batch_read_in_transaction(g):
     table, keys = g.table("ranges", "hashed", "leader"), [(b"a", b""), (b"unused", b"")]
     read = {"op": "get_many", "table": table, "keys": keys}
@@ -92,7 +92,17 @@ def batch_read_in_transaction(g):
     g.observe("get", table=table, key=keys[0])
 
 
-@scenario(1, interfaces.CONSUMERS)
+@scenario(1, ("python", "asyncio"))
+def conditional_change_in_transaction(g):
+    item = {"table": g.table("ranges", "hashed", "leader"), "key": g.new_key()}
+    version = g.call("put", **item, value={"json": "{}"}, complete=True)
+    change = {"op": "change", **item, "steps": [{"op": "add", "field": "n", "amount": "1"}]}
+    for condition in [{"if_version": version}] * 2 + [{"if_absent": True}, {"if_present": True}]:
+        g.call("transaction", steps=[change | condition])
+    g.observe("get", **item)
+
+
+@scenario(1, CLIENTS)
 def consumer(g):
     table = g.table("ranges", "hashed")
     start = g.call("read_changes", table=table, start="now", complete=True)["position"]
@@ -115,7 +125,7 @@ def typed_record(g, **fields):
     return {name: typed_value(g, kind) for name, kind in RECORD.items()} | fields
 
 
-@scenario(1, interfaces.TYPES)
+@scenario(1, CLIENTS)
 def typed_keys(g):
     table = g.table("typed")
     g.call("create_table", table=table, options={"partitions": 1})
@@ -133,7 +143,7 @@ def typed_keys(g):
     g.call("drop_table", table=table)
 
 
-@scenario(1, interfaces.TYPES)
+@scenario(1, CLIENTS)
 def typed_operands(g):
     table, within = g.table("times"), typed("string", "timeline")
     g.call("create_table", table=table, options={"partitions": 1})
@@ -145,15 +155,14 @@ def typed_operands(g):
     index = {"table": table, "index": "by-time"}
     g.call("create_index", **index, fields=["at"])
     g.call("typed_query", **index, start=start, end=end)
-    if g.interface in interfaces.READS:
-        g.call("typed_scan", **scan, sort_start=start, sort_end=end)
-        for field, kind in RECORD.items():
-            where = [{"field": field, "op": "gte", "value": typed_value(g, kind)}]
-            g.call("typed_scan", **scan, where=where)
+    g.call("typed_scan", **scan, sort_start=start, sort_end=end)
+    for field, kind in RECORD.items():
+        where = [{"field": field, "op": "gte", "value": typed_value(g, kind)}]
+        g.call("typed_scan", **scan, where=where)
     g.call("drop_table", table=table)
 
 
-@scenario(1, interfaces.NUMBERS)
+@scenario(1, HTTP_CLIENTS)
 def number_types(g):
     item = {"table": g.table(*ORDERED), "key": g.new_key()}
     numbers = '{"small":7,"integer":9007199254740993,"fraction":0.1234567890123456789}'
@@ -162,7 +171,7 @@ def number_types(g):
         g.call("read_numbers", **item, is_exact=is_exact)
 
 
-@scenario(1, interfaces.BATCHES)
+@scenario(1, HTTP_CLIENTS)
 def divided_batches(g):
     table = g.table("batches")
     g.call("create_table", table=table, options={"partitions": 1})

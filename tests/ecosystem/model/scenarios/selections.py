@@ -1,6 +1,6 @@
 """Sort key ranges, descending order, filters, projections, limits and counts."""
 
-from .. import inputs, interfaces, query_operations  # noqa: F401 (it registers operations)
+from .. import inputs, query_operations  # noqa: F401 (it registers operations)
 from ..documents import dumps
 from ..generator import INDEXED, INDEXES, TABLES, WITH_VALUES, given, scenario
 
@@ -48,7 +48,7 @@ def read_in_each_way(g, ops, is_reversible=True, **source):
     g.call(ops[2], **source, where=where, session=g.session())
 
 
-@scenario(1, interfaces.READS)
+@scenario()
 def scans(g):
     ops = "scan", "scan_pages", "count"
     for kind in WITH_VALUES:
@@ -66,7 +66,7 @@ def scans(g):
     read_in_each_way(g, ops, table=g.table("counters"), within=b"a")
 
 
-@scenario(1, interfaces.READS)
+@scenario()
 def queries(g):
     ops = "query", "query_pages", "query_count"
     for kind in INDEXED:
@@ -78,7 +78,7 @@ def queries(g):
     read_in_each_way(g, ops, **source, level="eventual")
 
 
-@scenario(1, interfaces.READS)
+@scenario()
 def each_operator(g):
     table = g.table(*WITH_VALUES)
     within = {"table": table, "within": fill(g, table)}
@@ -89,7 +89,7 @@ def each_operator(g):
         g.call("count", **within, where=[{"field": path, "op": "exists", "value": dumps(flag)}])
 
 
-@scenario(1, interfaces.READS)
+@scenario()
 def each_option(g):
     """Passes all options at once, with a filter that leaves more than one page."""
     table, where = g.table("ranges"), [{"field": "absent", "op": "eq", "value": "null"}]
@@ -109,7 +109,7 @@ def each_option(g):
             g.call("resume_other_scan", table=table, first=first, second=given(**first | other))
 
 
-@scenario(1, interfaces.READS)
+@scenario()
 def invalid_selections(g):
     table = g.table("ranges")
     for where in INVALID_FILTERS:

@@ -1,8 +1,8 @@
 """Field conditions, returned items, and paths of segments in changes."""
 
-from .. import filters, inputs, interfaces
+from .. import filters, inputs
 from ..documents import dumps
-from ..generator import ORDERED, given, scenario
+from ..generator import CLIENTS, ORDERED, given, scenario
 from .libraries import several_writes
 from .selections import INVALID_FILTERS, INVALID_PATHS
 
@@ -52,7 +52,7 @@ def writes(g):
     ]
 
 
-@scenario(1, interfaces.WRITES)
+@scenario()
 def conditional_writes(g):
     for kind in ORDERED:
         for write in writes(g):
@@ -64,7 +64,7 @@ def conditional_writes(g):
             g.observe("get", **item)
 
 
-@scenario(1, interfaces.WRITES)
+@scenario()
 def each_write_option(g):
     """Passes each option to each write, under conditions that are satisfied."""
     item = {"table": g.table("ranges", "leader"), "key": (b"order", g.maybe(b"1") or b"")}
@@ -91,7 +91,7 @@ def each_write_option(g):
         g.observe("get", **item)
 
 
-@scenario(4, interfaces.WRITES)
+@scenario(4)
 def field_conditions_in_transactions(g):
     items = [nested_item(g, kind) for kind in g.random.sample(["ranges", "hashed", "leader"], 2)]
     steps = [g.random.choice(writes(g)) | item for item in items]
@@ -101,15 +101,15 @@ def field_conditions_in_transactions(g):
         g.observe("get", **item)
 
 
-@scenario(6, interfaces.WRITES)
+@scenario(6)
 def paths_in_changes(g):
     item = nested_item(g, "ranges", "hashed", "leader")
     g.call("change", **item, steps=path_steps(g), returning="new")
-    if g.interface in interfaces.TRANSACTIONS:
+    if g.interface in CLIENTS:
         several_writes(g, **item, changes=[{"steps": path_steps(g)}])
 
 
-@scenario(1, interfaces.WRITES)
+@scenario()
 def invalid_writes(g):
     for kind in ("latest", "siblings"):
         for option in ({"if_fields": IS_OPEN}, {"returning": "old"}):

@@ -11,6 +11,7 @@ import dev.gamut.client.ChangeResult;
 import dev.gamut.client.ClientOptions;
 import dev.gamut.client.Gamut;
 import dev.gamut.client.GamutException;
+import dev.gamut.client.KeyRange;
 import dev.gamut.client.Table;
 import dev.gamut.client.WriteOptions;
 import dev.gamut.client.WriteResult;
@@ -21,6 +22,7 @@ import dev.gamut.io.ThreadSteps;
 import dev.gamut.model.Change;
 import dev.gamut.model.Priority;
 import dev.gamut.model.Receipt;
+import dev.gamut.model.Value;
 import dev.gamut.world.ClientWorld;
 import java.time.Duration;
 import java.util.List;
@@ -41,6 +43,7 @@ record DiagnosticCalls(Request call, Client client) {
       case "client_trace" -> trace();
       case "client_loop" -> loop();
       case "client_lose_responses" -> loseResponses();
+      case "client_interrupt_range_delete" -> interruptRangeDelete();
       case "client_simulate" -> simulate();
       default -> throw Responses.unsupported();
     };
@@ -172,12 +175,12 @@ record DiagnosticCalls(Request call, Client client) {
     }
   }
 
-  private Gamut connectLossy(AtomicBoolean isLosing) {
+  private Gamut connectLossy(ClientOptions options, AtomicBoolean isLosing) {
     ClientWorld world = client.openWorld();
     Connection.Dialer dialer =
         (address, handler) -> world.dialer().dial(address, new LossyHandler(handler, isLosing));
     return Gamut.connect(
-        client.options.withAttemptTimeout(Duration.ofMillis(200)),
+        options,
         new ClientWorld(
             world.loop(),
             world.clock(),
@@ -191,7 +194,8 @@ record DiagnosticCalls(Request call, Client client) {
     AtomicBoolean isLosing = new AtomicBoolean();
     CompletableFuture<WriteResult> put;
     CompletableFuture<ChangeResult> add;
-    try (Gamut gamut = connectLossy(isLosing)) {
+    try (Gamut gamut =
+        connectLossy(client.options.withAttemptTimeout(Duration.ofMillis(200)), isLosing)) {
       List.of("put", "add").forEach(table(gamut).as(ItemCalls.VALUES)::delete);
       Set<String> troubled = ConcurrentHashMap.newKeySet();
       AtomicBoolean hasContact = new AtomicBoolean(true);
@@ -211,6 +215,36 @@ record DiagnosticCalls(Request call, Client client) {
         ((WriteResult.Unknown) put.join()).cause(),
         ((GamutException.UnknownOutcomeException) add.exceptionNow()).outcomeCause());
     return List.of(Responses.of(() -> Responses.written(put.join())), Responses.of(add::join));
+  }
+
+  private record DeleteDetector(AtomicBoolean hasDeleted, CallObserver observer)
+      implements CallListener {
+    @Override
+    public CallObserver begin(Call call) {
+      hasDeleted.compareAndSet(false, call instanceof Call.Delete);
+      return observer;
+    }
+
+    @Override
+    public CallObserver beginTransaction() {
+      return observer;
+    }
+  }
+
+  private Object interruptRangeDelete() {
+    AtomicBoolean isLosing = new AtomicBoolean();
+    CallListener detector = new DeleteDetector(isLosing, new Tracer(ConcurrentHashMap.newKeySet()));
+    KeyRange range = KeyRange.within(call.key().partitionKey(), call.key().sortKey());
+    CompletableFuture<Long> delete;
+    try (Gamut gamut = connectLossy(client.options.withCallListener(detector), isLosing)) {
+      table(gamut).as(ItemCalls.VALUES).put(call.key(), Value.text(""));
+      delete = CompletableFuture.supplyAsync(() -> table(gamut).deleteRange(range));
+      Responses.awaitTrue(() -> !table(client.gamut).get(call.key()).isPresent());
+    }
+    Responses.awaitTrue(delete::isDone);
+    var incomplete = (GamutException.IncompleteRangeDeleteException) delete.exceptionNow();
+    return List.of(
+        incomplete.deleted(), table(client.gamut).deleteRange(range, null, incomplete.token()));
   }
 
   private Object simulate() {

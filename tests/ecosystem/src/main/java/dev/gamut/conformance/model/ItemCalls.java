@@ -151,29 +151,20 @@ final class ItemCalls {
   private ChangeResult apply(DocumentChange change) {
     WriteOptions options = Options.write(call, client);
     boolean isPlain = call.hasTextKey() && Options.isPlain(call);
-    ChangeResult result =
-        call.either(() -> table.change(call.key(), change, options))
-            .or(() -> async.change(call.key(), change, options).join())
-            .or(isPlain, () -> table.change(call.keyText(), change))
-            .or(isPlain, () -> async.change(call.keyText(), change).join())
-            .or(isPlain, () -> table.as(Object.class).change(call.keyText(), change))
-            .run();
-    agree(result.isDone(), result.reason().isEmpty());
-    if (!result.isDone()) {
-      throw Responses.conditionNotMet(result.version());
-    }
-    return result;
+    return call.either(() -> table.change(call.key(), change, options))
+        .or(() -> async.change(call.key(), change, options).join())
+        .or(isPlain, () -> table.change(call.keyText(), change))
+        .or(isPlain, () -> async.change(call.keyText(), change).join())
+        .or(isPlain, () -> table.as(Object.class).change(call.keyText(), change))
+        .run();
   }
 
   private Object change(DocumentChange change) {
-    ChangeResult result = apply(change);
-    Map<String, String> numbers = new LinkedHashMap<>();
-    result.numbers().forEach((field, number) -> numbers.put(field, number.toString()));
-    return fields("version", result.version().token(), "numbers", numbers);
+    return Responses.changed(call, apply(change));
   }
 
   private Object increment() {
-    return apply(Options.increment(call)).number("").toString();
+    return Responses.requireDone(apply(Options.increment(call))).number("").toString();
   }
 
   private Object getMany() {

@@ -59,10 +59,16 @@ public final class ModelDriver {
     return switch (call.op()) {
       case "unused" -> coverage.unused();
       case "open_session" -> done(() -> client.openSession(call));
-      case "get", "put", "delete", "change", "increment", "get_many", "put_many" ->
-          new ItemCalls(call, client).run();
-      case "transaction" -> new TransactionCalls(call, client).run();
-      case "scan", "scan_pages", "query" -> new RangeCalls(call, client).run();
+      case "put", "delete", "change" ->
+          ExtendedWriteCalls.accepts(call)
+              ? new ExtendedWriteCalls(call, client).run()
+              : new ItemCalls(call, client).run();
+      case "get", "increment", "get_many", "put_many" -> new ItemCalls(call, client).run();
+      case "transaction", "read_all" -> new TransactionCalls(call, client).run();
+      case "query", "query_pages", "query_count", "range_query" ->
+          new QueryCalls(call, client).run();
+      case "scan", "scan_pages", "count", "resume_other_scan", "delete_range" ->
+          new RangeCalls(call, client).run();
       case "read_changes", "follow_changes" -> new FeedCalls(call, client).run();
       case "lock", "unlock", "lock_holders" -> new LockCalls(call, client).run();
       case "create_table", "drop_table", "create_index", "drop_index" ->

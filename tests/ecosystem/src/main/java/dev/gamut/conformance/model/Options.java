@@ -11,6 +11,7 @@ import dev.gamut.client.WriteOptions;
 import dev.gamut.model.Change;
 import dev.gamut.model.Context;
 import dev.gamut.model.DocumentChange;
+import dev.gamut.model.FieldPath;
 import dev.gamut.model.Level;
 import dev.gamut.model.TimeToLive;
 import java.math.BigDecimal;
@@ -135,7 +136,10 @@ final class Options {
   static DocumentChange change(Request call) {
     DocumentChange change = Change.none();
     for (Request step : call.parts("steps")) {
-      change = withStep(change, step);
+      change =
+          step.json().path("field").isString()
+              ? withStep(change, step)
+              : withPathStep(change, step);
     }
     DocumentChange built = call.has("initial") ? change.orCreate(call.text("initial")) : change;
     // The client must replace this default TTL with the table's.
@@ -169,6 +173,36 @@ final class Options {
         : step.either(() -> change.appendJson(field, json))
             .or(isScalar, () -> change.append(field, value))
             .or(isScalar && isFirst, () -> Change.append(field, value))
+            .run();
+  }
+
+  private static DocumentChange withPathStep(DocumentChange change, Request step) {
+    FieldPath path = Filters.path(step, step.json().path("field"));
+    boolean isFirst = change.steps().isEmpty();
+    if (step.op().equals("remove")) {
+      return step.either(() -> change.remove(path)).or(isFirst, () -> Change.remove(path)).run();
+    }
+    if (step.op().equals("add")) {
+      BigDecimal amount = step.decimal("amount");
+      return bounded(
+          step,
+          step.either(() -> change.add(path, amount))
+              .or(Request.isLong(amount), () -> change.add(path, amount.longValue()))
+              .or(isFirst, () -> Change.add(path, amount))
+              .or(isFirst && Request.isLong(amount), () -> Change.add(path, amount.longValue()))
+              .run());
+    }
+    String json = step.text("value");
+    Object value = step.scalar(json);
+    boolean isScalar = !(value instanceof JsonNode);
+    return step.op().equals("set")
+        ? step.either(() -> change.setJson(path, json))
+            .or(isScalar, () -> change.set(path, value))
+            .or(isScalar && isFirst, () -> Change.set(path, value))
+            .run()
+        : step.either(() -> change.appendJson(path, json))
+            .or(isScalar, () -> change.append(path, value))
+            .or(isScalar && isFirst, () -> Change.append(path, value))
             .run();
   }
 

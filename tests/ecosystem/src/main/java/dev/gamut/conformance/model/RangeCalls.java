@@ -8,7 +8,6 @@ import static java.util.Objects.requireNonNull;
 import dev.gamut.base.Bytes;
 import dev.gamut.client.KeyRange;
 import dev.gamut.client.Page;
-import dev.gamut.client.Query;
 import dev.gamut.client.Row;
 import dev.gamut.client.Scan;
 import dev.gamut.client.Snapshot;
@@ -16,21 +15,31 @@ import dev.gamut.client.SnapshotSplit;
 import dev.gamut.client.Table;
 import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.ScanRange;
+import dev.gamut.model.Filter;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import tools.jackson.databind.node.ObjectNode;
 
-/// Scans, index queries and snapshots.
+/// Scans, range deletes and snapshots.
 @SuppressWarnings("deprecation") // Deprecated methods are public too.
 record RangeCalls(Request call, Client client) {
   Object run() {
     return switch (call.op()) {
-      case "scan" -> call.either(() -> rows(scanned())).or(this::lowLevelScan).run();
-      case "scan_pages" -> call.either(this::pages).or(this::lowLevelPages).run();
-      case "query", "range_query" -> rows(query());
+      case "scan" ->
+          call.either(() -> rows(scanned()))
+              .or(isPlain() && !call.has("limit"), this::lowLevelScan)
+              .run();
+      case "scan_pages" ->
+          call.either(() -> pages(scan())).or(isPlain(), this::lowLevelPages).run();
+      case "count" -> scan().count();
+      case "resume_other_scan" ->
+          part("second").scan().page(1, part("first").scan().page(1).next().orElseThrow());
+      case "delete_range" -> delete();
       case "range_explain" ->
           call.either(() -> scan().explain())
               .or(() -> client.table(call).explain(lowLevelRange()))
@@ -43,7 +52,19 @@ record RangeCalls(Request call, Client client) {
     };
   }
 
-  private static Object rows(List<Row> rows) {
+  /// Returns whether the methods that take a [ScanRange] can make the call.
+  private boolean isPlain() {
+    return Stream.of("sort_start", "sort_end", "descending", "where", "select")
+        .noneMatch(call::has);
+  }
+
+  private RangeCalls part(String name) {
+    ObjectNode options = (ObjectNode) call.json().path(name);
+    return new RangeCalls(
+        new Request(options.put("table", call.text("table")), call.random()), client);
+  }
+
+  static Object rows(List<Row> rows) {
     return rows.stream().map(Responses::row).toList();
   }
 
@@ -79,17 +100,61 @@ record RangeCalls(Request call, Client client) {
                   .or(isText, () -> KeyRange.prefix(prefix.toUtf8()));
           default -> call.either(KeyRange::all);
         };
-    return choice.run();
+    KeyRange bounded =
+        call.has("sort_end") ? sortTo(choice.run(), call.bytes("sort_end")) : choice.run();
+    return call.has("sort_start") ? sortFrom(bounded, call.bytes("sort_start")) : bounded;
+  }
+
+  private KeyRange sortFrom(KeyRange range, Bytes first) {
+    return call.either(() -> range.sortFrom(first))
+        .or(Request.isText(first), () -> range.sortFrom(first.toUtf8()))
+        .run();
+  }
+
+  private KeyRange sortTo(KeyRange range, Bytes end) {
+    return call.either(() -> range.sortTo(end))
+        .or(Request.isText(end), () -> range.sortTo(end.toUtf8()))
+        .run();
+  }
+
+  private long delete() {
+    if (lowLevelRange() instanceof ScanRange.All && !call.is("all")) {
+      // A key range always says whether it is the whole table.
+      throw Responses.unsupported();
+    }
+    Table table = client.table(call);
+    Filter filter = call.has("where") ? Filters.filter(call, "where") : null;
+    String token = call.has("token") ? call.text("token") : null;
+    return call.either(() -> table.deleteRange(range(), filter, token))
+        .or(token == null && filter == null, () -> table.deleteRange(range()))
+        .or(
+            token == null && filter != null,
+            () -> table.deleteRange(range(), requireNonNull(filter)))
+        .run();
   }
 
   private Scan<Row> scan() {
+    Scan<Row> scan = source().with(Options.read(call));
+    for (String name : call.shuffledNames()) {
+      scan =
+          switch (name) {
+            case "descending" -> scan.descending();
+            case "where" -> scan.where(Filters.filter(call, name));
+            case "select" -> Filters.<Scan<Row>>select(call, scan::select, scan::select);
+            case "limit" -> call.op().equals("scan") ? scan.limit(call.number(name)) : scan;
+            default -> scan;
+          };
+    }
+    return scan;
+  }
+
+  private Scan<Row> source() {
     Table table = client.table(call);
     Bytes prefix = call.bytes("prefix");
     return call.either(() -> table.scan(range()))
-        .or(lowLevelRange() instanceof ScanRange.All, table::scan)
+        .or(lowLevelRange() instanceof ScanRange.All && !call.has("sort_start"), table::scan)
         .or(call.has("prefix") && Request.isText(prefix), () -> table.scanPrefix(prefix.toUtf8()))
-        .run()
-        .with(Options.read(call));
+        .run();
   }
 
   private List<Row> scanned() {
@@ -107,15 +172,22 @@ record RangeCalls(Request call, Client client) {
         .toList();
   }
 
-  private int limit() {
+  private static int pageSize(Request call) {
     return call.has("limit") ? call.number("limit") : 100;
   }
 
-  private Object pages() {
-    Scan.Page<Row> page = scan().page(limit());
+  private Object pages(Scan<Row> scan) {
+    return pages(scan::page, scan::page, call);
+  }
+
+  static Object pages(
+      IntFunction<Scan.Page<Row>> first,
+      BiFunction<Integer, String, Scan.Page<Row>> next,
+      Request call) {
+    Scan.Page<Row> page = first.apply(pageSize(call));
     List<Object> pages = new ArrayList<>(List.of(rows(page.items())));
     while (page.next().isPresent()) {
-      page = scan().page(limit(), page.next().get());
+      page = next.apply(pageSize(call), page.next().get());
       pages.add(rows(page.items()));
     }
     return pages;
@@ -124,7 +196,7 @@ record RangeCalls(Request call, Client client) {
   private Object lowLevelPages() {
     Table table = client.table(call);
     List<Object> pages = new ArrayList<>();
-    for (var next = Optional.of(PageRequest.first(limit())); next.isPresent(); ) {
+    for (var next = Optional.of(PageRequest.first(pageSize(call))); next.isPresent(); ) {
       PageRequest request = next.get();
       Page page =
           call.either(() -> table.page(lowLevelRange(), request, Options.read(call)))
@@ -134,27 +206,6 @@ record RangeCalls(Request call, Client client) {
       next = page.resume().map(request::after);
     }
     return pages;
-  }
-
-  private List<Row> query() {
-    Query<Row> query = client.table(call).query(call.text("index"));
-    List<String> names = new ArrayList<>(call.json().propertyNames());
-    Collections.shuffle(names, call.random());
-    for (String name : names) {
-      query =
-          switch (name) {
-            case "equal" -> query.equalTo(call.texts(name).stream().map(call::scalar).toArray());
-            case "start" -> query.from(call.scalar(call.text(name)));
-            case "end" -> query.to(call.scalar(call.text(name)));
-            case "limit" -> query.limit(limit());
-            case "level" -> query.with(Options.read(call));
-            default -> query;
-          };
-    }
-    Query<Row> built = query;
-    return call.either(() -> built.stream().toList())
-        .or(() -> Responses.list(built.iterator()))
-        .run();
   }
 
   private Snapshot snapshot() {

@@ -9,6 +9,8 @@ import dev.gamut.model.Key;
 import dev.gamut.model.Value;
 import java.math.BigDecimal;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
@@ -27,6 +29,13 @@ record Request(JsonNode json, Random random) {
 
   boolean has(String name) {
     return json.has(name);
+  }
+
+  /// Returns the names of the parameters in random order.
+  List<String> shuffledNames() {
+    List<String> names = new ArrayList<>(json.propertyNames());
+    Collections.shuffle(names, random);
+    return names;
   }
 
   boolean is(String name) {

@@ -5,6 +5,7 @@ import static dev.gamut.conformance.model.Responses.fields;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.Version;
+import dev.gamut.client.ChangeResult;
 import dev.gamut.client.CodecException;
 import dev.gamut.client.GamutException;
 import dev.gamut.client.PerItem;
@@ -54,10 +55,13 @@ final class Responses {
     return new ResponseException("unsupported", true);
   }
 
+  /// The result of a single write does not say which condition failed.
   static ResponseException conditionNotMet(Version current) {
     return new ResponseException(
         "error",
         "condition_not_met",
+        "cause",
+        UNREPORTED,
         "current_version",
         current.equals(Version.NONE) ? NOTHING : current.token());
   }
@@ -74,6 +78,18 @@ final class Responses {
     return switch (thrown) {
       case CompletionException e -> failure(requireNonNull(e.getCause()));
       case ResponseException e -> e.response;
+      case GamutException.TransactionRefusedException e ->
+          fields(
+              "error",
+              e.refusal().label(),
+              "message",
+              e.toString(),
+              "cause",
+              e.reason().label(),
+              "table",
+              e.table(),
+              "key",
+              e.key().map(Responses::key));
       case GamutException e -> error(e.refusal().label(), e);
       case IllegalArgumentException e -> error("invalid_request", e);
       case IllegalStateException e -> error("illegal_state", e);
@@ -199,6 +215,25 @@ final class Responses {
       case WriteResult.Unknown(var cause, var unused) ->
           throw new ResponseException("error", "unknown_outcome", "message", cause);
     };
+  }
+
+  static ChangeResult requireDone(ChangeResult result) {
+    agree(result.isDone(), result.reason().isEmpty());
+    if (!result.isDone()) {
+      throw conditionNotMet(result.version());
+    }
+    return result;
+  }
+
+  static Map<String, Object> changed(Request call, ChangeResult result) {
+    Map<String, String> numbers = new LinkedHashMap<>();
+    requireDone(result).numbers().forEach((field, number) -> numbers.put(field, number.toString()));
+    List<String> sums =
+        call.parts("steps").stream()
+            .filter(step -> step.op().equals("add"))
+            .map(step -> result.number(Filters.path(step, step.json().path("field"))).toString())
+            .toList();
+    return fields("version", result.version().token(), "numbers", numbers, "sums", sums);
   }
 
   static <T> Object perItem(PerItem<T> item, Function<T, Object> convert) {

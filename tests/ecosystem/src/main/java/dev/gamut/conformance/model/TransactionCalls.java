@@ -1,11 +1,11 @@
 package dev.gamut.conformance.model;
 
-import static dev.gamut.conformance.model.Responses.agree;
 import static dev.gamut.conformance.model.Responses.done;
 
-import dev.gamut.client.GamutException;
 import dev.gamut.client.ReadOptions;
+import dev.gamut.client.ReadResult;
 import dev.gamut.client.Table;
+import dev.gamut.client.TableItem;
 import dev.gamut.client.Transaction;
 import dev.gamut.client.TransactionTable;
 import dev.gamut.model.DocumentChange;
@@ -15,25 +15,35 @@ import dev.gamut.model.Value;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
-/// Runs the steps of a transaction.
+/// Transactions and consistent reads.
 record TransactionCalls(Request call, Client client) {
   Object run() {
-    try {
-      return call.either(this::withoutResult)
-          .or(() -> client.gamut.inTransaction(Request.PATIENCE, this::body))
-          .run();
-    } catch (GamutException.TransactionRefusedException e) {
-      agree(
-          true,
-          call.parts("steps").stream()
-              .anyMatch(
-                  step ->
-                      step.has("key")
-                          && e.table().equals(Optional.of(step.text("table")))
-                          && e.key().equals(Optional.of(step.key()))));
-      throw e;
-    }
+    return call.op().equals("read_all")
+        ? readAll()
+        : call.either(this::withoutResult)
+            .or(() -> client.gamut.inTransaction(Request.PATIENCE, this::body))
+            .run();
+  }
+
+  private Object readAll() {
+    List<Request> parts = call.parts("items");
+    List<TableItem> items = parts.stream().map(this::item).toList();
+    List<ReadResult> results =
+        call.either(() -> client.gamut.readAll(items))
+            .or(() -> client.gamut.readAll(items.toArray(TableItem[]::new)))
+            .run();
+    return IntStream.range(0, results.size())
+        .mapToObj(i -> Responses.read(parts.get(i).key(), results.get(i)))
+        .toList();
+  }
+
+  private TableItem item(Request part) {
+    Table table = client.table(call, part.text("table"));
+    return part.either(() -> table.item(part.key()))
+        .or(part.hasTextKey(), () -> table.item(part.keyText()))
+        .run();
   }
 
   private Object withoutResult() {
@@ -56,7 +66,8 @@ record TransactionCalls(Request call, Client client) {
         reads.add(getAll(step.keys(), view).stream().map(it -> it.map(Responses::value)).toList());
       } else {
         checkCondition(step, table, view);
-        write(step, view).run();
+        write(step, step.has("if_fields") ? view.ifFields(Filters.filter(step, "if_fields")) : view)
+            .run();
       }
     }
     if (call.is("abort")) {
@@ -75,7 +86,15 @@ record TransactionCalls(Request call, Client client) {
                 .version()
                 .token()
                 .equals(step.text("if_version")))) {
-      throw new Responses.ResponseException("error", "condition_not_met");
+      throw new Responses.ResponseException(
+          "error",
+          "condition_not_met",
+          "cause",
+          Responses.UNREPORTED,
+          "table",
+          step.text("table"),
+          "key",
+          Responses.key(step.key()));
     }
   }
 

@@ -1,14 +1,17 @@
 package dev.gamut.conformance.model;
 
+import static dev.gamut.conformance.model.Responses.agree;
 import static dev.gamut.conformance.model.Responses.done;
 import static dev.gamut.conformance.model.Responses.fields;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.client.Codec;
+import dev.gamut.client.Document;
 import dev.gamut.client.Documents;
 import dev.gamut.client.KeyRange;
-import dev.gamut.client.Row;
+import dev.gamut.client.Scan;
+import dev.gamut.model.Filter;
 import dev.gamut.model.Key;
 import dev.gamut.model.KeyEncoding;
 import java.time.Instant;
@@ -125,10 +128,17 @@ record TypedCalls(Request call, Client client) {
 
   private Object scan() {
     KeyRange range = KeyRange.within(encoded("within"), encoded("sort_prefix"));
-    return client.table(call).scan(range).stream()
-        .map(Row::key)
-        .map(key -> typed(decode(key.sortKey())))
-        .toList();
+    if (call.has("sort_start")) {
+      range = range.sortFrom(encoded("sort_start")).sortTo(encoded("sort_end"));
+    }
+    Scan<Document<Entry>> scan = entries().scan(range);
+    for (JsonNode comparison : call.json().path("where")) {
+      agree("gte", comparison.path("op").asString());
+      scan =
+          scan.where(
+              Filter.gte(comparison.path("field").asString(), operand(comparison.path("value"))));
+    }
+    return scan.stream().map(Document::key).map(key -> typed(decode(key.sortKey()))).toList();
   }
 
   private Object query() {
