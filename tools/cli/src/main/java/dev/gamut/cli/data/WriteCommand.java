@@ -178,9 +178,9 @@ public abstract class WriteCommand extends DataCommand {
         "",
         "The steps are applied in order, all or none, without losing concurrent updates. The"
             + " command prints the resulting numbers. A value is parsed as JSON if possible, and"
-            + " is otherwise a string. Write nested fields as address.city. To address array elements or names with dots,"
-            + " write a dot and a JSON array, as in .[\"lines\",0]; the update is rejected if"
-            + " such a path matches nothing. To update an item"
+            + " is otherwise a string. Write nested fields as address.city. To address array"
+            + " elements or names with dots, write a dot and a JSON array, as in .[\"lines\",0];"
+            + " the update is rejected if such a path matches nothing. To update an item"
             + " that is itself a number, omit the field; a missing number counts as 0. Leaderless"
             + " tables support only numbers, and only if created with --conflict counter."
       },
