@@ -71,7 +71,7 @@ public final class LeaderlessQuiescence {
                   DuplicateWrites.doubts ReadCoordinator.pending ReadRepair.pending
                   RetryLookup.pending RetryLookup.rivals WriteCoordinator.pending
                   antientropy.FloorHolds.holds
-                  antientropy.TransferRequests.requests
+                  antientropy.AntiEntropyRequests.requests
                   """),
               names(
                   CAUSAL,
