@@ -309,8 +309,8 @@ final class Dependencies {
   }
 
   /// Removes the dependencies on writes that have reached a write quorum (`isConfirmed`). To bound
-  /// the work, it does not test all of them. It starts at each of the [#sampleDots], and removes
-  /// dependencies in dot order until it reaches one that is not confirmed.
+  /// the work, it does not test all of them. It starts at a bounded number of them ([#sampleDots]),
+  /// and removes dependencies in dot order until it reaches an unconfirmed one.
   void removeConfirmed(Predicate<Dot> isConfirmed) {
     for (Dot dot : sampleDots()) {
       CausalDependency each = byDot.ceiling(bound(dot.origin(), dot.sequence()));

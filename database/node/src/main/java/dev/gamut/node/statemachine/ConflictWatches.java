@@ -93,7 +93,8 @@ final class ConflictWatches {
         || generations.getLast().keys().mayContain(encodedKey);
   }
 
-  /// Returns the store in which new deletes and expirations of watched keys are recorded.
+  /// Returns the record to which deletes and expirations are currently added, for the keys that
+  /// have an entry in the conflict ledger.
   RemovedWrites writes() {
     return useCurrent().writes();
   }

@@ -48,7 +48,8 @@ final class PartitionPolls {
 
   /// How long a put with a sloppy quorum waits for other nodes to answer a query (poll), once an
   /// earlier query for it has timed out. A put that waits too long is rejected, because its client
-  /// may have retried it elsewhere. Two waits of this length stay below that limit.
+  /// may have retried it elsewhere. This wait is a third of that limit, so that a put can wait for
+  /// two queries and still be accepted.
   private static final long REPEATED_WAIT_NANOS = Request.SENT_AGAIN_NANOS / 3;
 
   private final ReplicaHost host;

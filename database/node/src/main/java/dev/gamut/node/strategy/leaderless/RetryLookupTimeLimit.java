@@ -46,12 +46,14 @@ record RetryLookupTimeLimit(long untilNanos, Rejection rejection) {
     ALWAYS
   }
 
-  /// Returns the limit for the lookup of a write's other attempts.
+  /// Returns how long to search for a write's other attempts, and whether to reject the write if
+  /// the search is inconclusive.
   ///
   /// @param isBlocked whether only an unreachable node could rule out another attempt
   /// @param isApplied whether this replica's record of the client's used write numbers includes
   ///   this write. If all nodes have forgotten its outcome, sending it again cannot help
-  /// @param usual the rejection rule if the lookup is not blocked and the write was not delayed
+  /// @param usual when to reject the write if the search is not blocked, and this attempt was not
+  ///   delayed in transit
   static RetryLookupTimeLimit of(
       NodeCall call, boolean isBlocked, boolean isApplied, Rejection usual, ReplicaHost host) {
     Envelope envelope = call.request().envelope();
