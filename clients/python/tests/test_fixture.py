@@ -9,7 +9,8 @@ from pathlib import Path
 import pytest
 
 from gamutdb import Client, RejectedError, UnavailableError, connect
-from gamutdb._retry import Request
+from gamutdb._responses import Response
+from gamutdb._retry import Request, _ignored_parameters
 
 TESTS = """
 import gamutdb, pytest
@@ -45,6 +46,11 @@ def test_an_ignored_parameter_is_an_error(gamut_db: Client) -> None:
     gamut_db.create_table("t", partitions=1)
     with pytest.raises(RejectedError, match="does not support future"):
         gamut_db._run(gamut_db._cluster.send(Request("GET", "/v1/tables/t/items?future=1")))
+
+
+def test_a_parameter_that_a_proxy_has_added_may_be_ignored() -> None:
+    response = Response(200, {"gamut-ignored-parameters": "via, where"})
+    assert _ignored_parameters(Request("GET", "/items?where=1"), response) == "where"
 
 
 def test_retries_are_logged_without_the_token(

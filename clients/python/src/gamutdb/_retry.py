@@ -11,6 +11,7 @@ from dataclasses import dataclass, field
 from math import inf
 from time import monotonic, time
 from typing import Any
+from urllib.parse import parse_qs
 
 from httptools import HttpParserError
 
@@ -381,7 +382,7 @@ class Cluster:
             if result.media_type == "text/html":
                 message = f"{address.authority} returned a web page; check the address and proxy"
                 return UnknownOutcomeError(message, "unknown_outcome")
-            if ignored := result.headers.get("gamut-ignored-parameters"):
+            if ignored := _ignored_parameters(request, result):
                 message = f"{address.authority} does not support {ignored}; upgrade the node"
                 return RejectedError(message, "invalid_request")
             return request.check(result, is_lost) if request.check else None
@@ -398,6 +399,15 @@ class Cluster:
         if response.status >= 500 or response.status in (408, 421, 429):
             return UnknownOutcomeError(message, "unknown_outcome")
         return RejectedError(f"{message}; check that it is a node's HTTP port", "invalid_request")
+
+
+def _ignored_parameters(request: Request, response: Response) -> str:
+    """Lists the parameters that the node has ignored, except those that a proxy has added."""
+    header = response.headers.get("gamut-ignored-parameters", "")
+    if not header or header.endswith("..."):  # A truncated list may omit any parameter.
+        return header
+    sent = parse_qs(request.target.partition("?")[2], keep_blank_values=True)
+    return ", ".join(name for name in header.replace(",", " ").split() if name in sent)
 
 
 def _final(error: GamutError, is_lost: bool) -> GamutError:
