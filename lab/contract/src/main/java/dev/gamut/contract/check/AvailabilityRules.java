@@ -211,7 +211,7 @@ final class AvailabilityRules {
                     other.start() != call.start()
                         && other.start() < call.end()
                         && call.start() < other.end()
-                        && contends(other)
+                        && (contends(other) || other.reads(Request.Path.READ_ALL))
                         && !Collections.disjoint(call.keys(), other.keys()));
   }
 

@@ -50,11 +50,12 @@ record ContractCallTimeLimit(long roundTripNanos, long partitions, long keys) {
     return switch (call.request()) {
       case Request.Read read ->
           switch (read.path()) {
-            case GET, BATCH -> 1;
+            case GET, BATCH, READ_ALL -> 1;
             case SCAN, COUNT, QUERY -> pages(call);
             // These first open a snapshot or look up the table.
             case SNAPSHOT, EXPORT, FEED, LOST_VALUES -> pages(call) + 1;
           };
+      case Request.Write write when write.form() == Request.Form.RANGE -> 1 + partitions;
       case Request.Write write -> 1 + precedingReads(write);
       case Request.Command command ->
           switch (command.verb()) {

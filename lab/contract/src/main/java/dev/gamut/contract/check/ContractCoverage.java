@@ -25,12 +25,27 @@ record ContractCoverage(TableSettingsTimeline timeline, ContractFindings finding
     findings.coveredIf(
         used.contains(Guarantee.SESSIONS) && timeline.hasOverflowed(call),
         ContractCoverageCase.SESSION_OVERFLOW);
+    findings.coveredIf(call.reads(Request.Path.READ_ALL), ContractCoverageCase.CONSISTENT_READ);
+    findings.coveredIf(
+        call.reads(Request.Path.GET) && followsRangeDelete(call),
+        ContractCoverageCase.RANGE_DELETE);
     if (!read.keys().isEmpty()) {
       countSettings(call);
       timeline.commands.stream()
           .filter(each -> each.end() < call.start())
           .forEach(this::countCommand);
     }
+  }
+
+  private boolean followsRangeDelete(ContractExchange get) {
+    return timeline.table.calls().stream()
+        .anyMatch(
+            other ->
+                other.request() instanceof Request.Write write
+                    && write.form() == Request.Form.RANGE
+                    && other.result().isOk()
+                    && other.end() < get.start()
+                    && other.keys().containsAll(get.keys()));
   }
 
   private void countSettings(ContractExchange call) {

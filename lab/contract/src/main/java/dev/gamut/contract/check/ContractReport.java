@@ -50,7 +50,8 @@ public record ContractReport(
         .forEach(each -> missing.add(each.label()));
     for (WriteResolutionPolicy policy :
         EnumSet.complementOf(EnumSet.of(WriteResolutionPolicy.MIXED))) {
-      for (Request.Path path : EnumSet.complementOf(EnumSet.of(Request.Path.LOST_VALUES))) {
+      for (Request.Path path :
+          EnumSet.complementOf(EnumSet.of(Request.Path.LOST_VALUES, Request.Path.READ_ALL))) {
         String name = Text.label(policy) + "." + Text.label(path);
         if (!counts.containsKey("checks." + name)
             && !(policy == WriteResolutionPolicy.COUNTER && path == Request.Path.QUERY)) {

@@ -20,6 +20,9 @@ enum ExpectedFeatureSupport {
   }
 
   private static ExpectedFeatureSupport ofWrite(Request.Write write, ContractTableSettings table) {
+    if (write.form() == Request.Form.RANGE) {
+      return table.degrades("scans=off") ? UNSPECIFIED : SUPPORTED;
+    }
     boolean omitsAge = write.attempt() != null && write.attempt().ageMillis() < 0;
     if ((write.form() == Request.Form.TRANSACTION && !table.hasTransactions())
         || (omitsAge && table.policy().equals("counter"))) {
@@ -58,6 +61,7 @@ enum ExpectedFeatureSupport {
     }
     return switch (read.path()) {
       case EXPORT, SNAPSHOT -> SUPPORTED;
+      case READ_ALL -> when(table.hasTransactions());
       case FEED -> when(table.options().containsKey("changes"));
       case LOST_VALUES ->
           (read.argument().equals(Request.LOSSES) ? table.isAsync() : table.hasConflictLog())

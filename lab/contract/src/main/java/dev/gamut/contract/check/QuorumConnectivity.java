@@ -174,6 +174,7 @@ final class QuorumConnectivity {
   /// In a local table, receipts show which nodes store the keys of the call.
   private boolean isUsed(ContractResult.Item replicas) {
     if (call.keys().isEmpty()
+        || (call.request() instanceof Request.Write write && write.form() == Request.Form.RANGE)
         || !timeline.initial.isLocal()
         || timeline.ranBefore(
             ContractEnvironment.NEVER,
@@ -256,6 +257,10 @@ final class QuorumConnectivity {
 
   private int needed(Request.Write write, ContractTableSettings table) {
     int copies = write.quorum() > 0 && !table.isOrdered() ? write.quorum() : table.writeQuorum();
+    if (write.form() == Request.Form.RANGE) {
+      // It first reads the range, including the conditional writes of a majority (trade-off 10).
+      return Math.max(Math.max(copies, table.majority()), needed("regular", table));
+    }
     if (AvailabilityRules.isConditional(write)) {
       return Math.max(copies, table.majority());
     }

@@ -191,7 +191,7 @@ final class RejectionRules {
     return timeline.table.calls().stream()
         .anyMatch(
             other ->
-                other.request() instanceof Request.Write
+                (other.request() instanceof Request.Write || other.reads(Request.Path.READ_ALL))
                     && other.start() != call.start()
                     && other.start() < call.end()
                     && call.start()

@@ -29,7 +29,7 @@ final class RestoreRules {
     }
     List<String> keys =
         switch (read.path()) {
-          case GET, BATCH -> read.keys();
+          case GET, BATCH, READ_ALL -> read.keys();
           case SCAN, EXPORT, SNAPSHOT -> List.copyOf(eras.getFirst().byKey.keySet());
           case QUERY -> call.result().items().stream().map(ContractResult.Item::key).toList();
           case COUNT, FEED, LOST_VALUES -> List.of();

@@ -343,7 +343,7 @@ final class TableSettingsTimeline {
       return "eventual";
     }
     return switch (read.path()) {
-      case GET, BATCH -> settings.defaultLevel();
+      case GET, BATCH, READ_ALL -> settings.defaultLevel();
       case SCAN, COUNT, QUERY ->
           settings.isOrdered() && !read.argument().equals(TableCallHistory.GLOBAL_INDEX)
               ? settings.defaultLevel()

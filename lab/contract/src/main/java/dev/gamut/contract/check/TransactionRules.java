@@ -19,8 +19,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Searches for dependency cycles among transactions, single writes and linearizable gets
-/// (guarantee 19). A version condition that was satisfied is a read of that version.
+/// Searches for dependency cycles among transactions, consistent reads, single writes and
+/// linearizable gets (guarantee 19). A version condition that was satisfied is a read of that
+/// version.
 final class TransactionRules {
   private TransactionRules() {}
 
@@ -74,7 +75,7 @@ final class TransactionRules {
       return false;
     }
     boolean isAtomic =
-        first.call.reads(Request.Path.GET)
+        first.call.reads(Request.Path.GET) || first.call.reads(Request.Path.READ_ALL)
             ? VisibilityRequirement.of(first, timeline).isFinal()
             : parts.equals(first.transaction)
                 && parts.stream().anyMatch(ContractAccess::mayHaveWritten);

@@ -35,10 +35,13 @@ public sealed interface Request {
   /// A feature flag that is on for everyone if [ContractTarget#hasAllVariants].
   String FLAG = "lite";
 
-  /// A way to read. Paths other than `GET` and `BATCH` cover the table and follow all pages.
+  /// A way to read. Paths other than `GET`, `BATCH` and `READ_ALL` cover the table and follow all
+  /// pages.
   enum Path {
     GET,
     BATCH,
+    /// Reads the keys as one read-only transaction. Its level is always `linearizable`.
+    READ_ALL,
     /// Reads the keys with the prefix `argument`, or those of a half-open range such as `k2-k5`. A
     /// slash precedes a sort key.
     SCAN,
@@ -98,7 +101,9 @@ public sealed interface Request {
   enum Form {
     SINGLE,
     BATCH,
-    TRANSACTION
+    TRANSACTION,
+    /// Deletes the [Write#rangePrefix], which only the keys of the mutations have.
+    RANGE
   }
 
   /// A write that requests receipts. Without an `attempt`, the driver chooses the operation ID.
@@ -120,6 +125,12 @@ public sealed interface Request {
         @Nullable String session,
         @Nullable Attempt attempt) {
       this(table, form, mutations, quorum, session, attempt, null);
+    }
+
+    /// Returns the prefix that a [Form#RANGE] deletes: its first key without the last character.
+    public String rangePrefix() {
+      String key = mutations.getFirst().key();
+      return key.substring(0, key.length() - 1);
     }
   }
 

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -100,6 +101,8 @@ final class KeyCallGenerator {
       writeDuringSnapshot();
     } else if (table.current.hasTransactions() && draws.chance(0.2)) {
       readAndTransact();
+    } else if (draws.chance(0.03)) {
+      writeAndDeleteRange();
     } else {
       useOneKey();
     }
@@ -204,6 +207,40 @@ final class KeyCallGenerator {
         new Request.Write(
             name(), Form.TRANSACTION, parts, 0, token, null, table.witnesses.draw(draws)),
         read);
+    if (draws.chance(0.5)) {
+      switchDriver();
+      List<String> keys = slots.stream().map(Slot::key).toList();
+      callInSession(
+          new Request.Read(name(), Path.READ_ALL, keys, "", "linearizable", 0, token), null);
+    }
+    slots.forEach(this::read);
+  }
+
+  /// Writes new keys with a prefix of their own, deletes that range, and reads them. A range delete
+  /// spares concurrent writes, so it is sent only if every write has been acknowledged.
+  private void writeAndDeleteRange() {
+    String prefix = table.newKey(draws).key().replace("/", "r") + "r";
+    Guard guard = table.current.isConditionalOnly() ? Guard.ABSENT : Guard.NONE;
+    List<Slot> slots =
+        Stream.of("1", "2", "3", "4")
+            .limit(1 + draws.below(4))
+            .map(last -> new Slot(prefix + last, new AtomicInteger(), new AtomicBoolean()))
+            .toList();
+    for (Slot slot : slots) {
+      switchDriver();
+      Request write =
+          new Request.Write(
+              name(), Form.SINGLE, List.of(newValue(slot, guard, "")), 0, token, null);
+      if (callInSession(write, null).item(slot.key()).status() != ContractStatus.OK) {
+        return;
+      }
+    }
+    switchDriver();
+    List<Request.Mutation> deletes =
+        slots.stream()
+            .map(slot -> new Request.Mutation(slot.key(), Action.DELETE, "", Guard.NONE, "", 0))
+            .toList();
+    callInSession(new Request.Write(name(), Form.RANGE, deletes, 0, token, null), null);
     slots.forEach(this::read);
   }
 

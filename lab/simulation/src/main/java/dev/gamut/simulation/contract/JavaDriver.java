@@ -7,6 +7,9 @@ import dev.gamut.base.Version;
 import dev.gamut.client.Gamut;
 import dev.gamut.client.GamutException;
 import dev.gamut.client.HeldLock;
+import dev.gamut.client.KeyRange;
+import dev.gamut.client.Session;
+import dev.gamut.client.Table;
 import dev.gamut.client.core.AttemptAge;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ConfinedCall;
@@ -90,6 +93,7 @@ public final class JavaDriver implements Driver {
       return switch (request) {
         case Request.Read read ->
             inSession(read.session(), marks -> new JavaReads(gamut, deadline).read(read, marks));
+        case Request.Write write when write.form() == Request.Form.RANGE -> deleteRange(write);
         case Request.Write write -> inSession(write.session(), marks -> write(write, marks, null));
         case Request.Command command -> commands.run(command);
         case Request.NewClient _ -> newClient();
@@ -134,6 +138,7 @@ public final class JavaDriver implements Driver {
           case SINGLE -> single(table, mutations.getFirst(), terms);
           case BATCH -> new Call.PutMany(table, entries(mutations), terms);
           case TRANSACTION -> new Call.Transact(parts(write, plain), terms);
+          case RANGE -> throw new IllegalArgumentException("a range delete is several calls");
         };
     Request.Attempt attempt = write.attempt();
     if (attempt != null) {
@@ -154,6 +159,20 @@ public final class JavaDriver implements Driver {
     }
     return ContractReplyConverter.ofKeys(
         mutations.stream().map(Request.Mutation::key).toList(), reply);
+  }
+
+  private ContractResult deleteRange(Request.Write write) {
+    String token = write.session();
+    Session session = token == null || token.isEmpty() ? gamut.session() : gamut.session(token);
+    Table table = token == null ? gamut.table(write.table()) : session.table(write.table());
+    ContractResult result;
+    try {
+      long deleted = table.within(deadline).deleteRange(KeyRange.prefix(write.rangePrefix()));
+      result = ContractResult.of(ContractStatus.OK, deleted + " deleted");
+    } catch (GamutException e) {
+      result = ContractReplyConverter.failure(e);
+    }
+    return token == null ? result : result.inSession(session.token());
   }
 
   static List<Call.Entry> entries(List<Request.Mutation> puts) {

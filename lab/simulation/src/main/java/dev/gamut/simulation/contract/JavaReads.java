@@ -1,6 +1,7 @@
 package dev.gamut.simulation.contract;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.client.ChangeEvent;
 import dev.gamut.client.Changes;
 import dev.gamut.client.Gamut;
@@ -9,12 +10,14 @@ import dev.gamut.client.Row;
 import dev.gamut.client.Snapshot;
 import dev.gamut.client.SnapshotSplit;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.ConsistentRead;
 import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ScanRange;
 import dev.gamut.client.core.SelectiveRead;
 import dev.gamut.client.core.SessionMarks;
+import dev.gamut.client.core.WriteTerms;
 import dev.gamut.contract.driver.ContractResult;
 import dev.gamut.contract.driver.ContractStatus;
 import dev.gamut.contract.driver.ReadSelection;
@@ -57,6 +60,7 @@ record JavaReads(Gamut gamut, Duration deadline) {
       case BATCH ->
           ContractReplyConverter.ofKeys(
               read.keys(), gamut.call(new Call.GetMany(table, keys, terms)));
+      case READ_ALL -> readAll(read, keys, session);
       case SCAN ->
           pages(
               page ->
@@ -85,6 +89,19 @@ record JavaReads(Gamut gamut, Duration deadline) {
   private static Selection selection(ReadSelection wanted) {
     Filter filter = wanted.isFiltered() ? Filter.gte("v", wanted.least()) : null;
     return new Selection(wanted.isDescending(), filter, null, false);
+  }
+
+  private ContractResult readAll(
+      Request.Read read, List<Key> keys, @Nullable SessionMarks session) {
+    // The client rejects the call during an upgrade, so it cannot express the request yet.
+    if (!(gamut.call(new Call.RecallCatalog(deadline.toNanos())) instanceof Reply.CatalogIs known
+        && known.catalog().clusterVersion().isAtLeast(ClusterVersion.V0_6))) {
+      return ContractResult.UNSUPPORTED;
+    }
+    ConsistentRead all = new ConsistentRead();
+    keys.forEach(key -> all.add(read.table(), key));
+    Call call = all.call(new WriteTerms(false, 0, deadline.toNanos(), session));
+    return ContractReplyConverter.ofKeys(read.keys(), all.results(gamut.call(call)));
   }
 
   /// The client reads all sites and handoff nodes only in a snapshot.

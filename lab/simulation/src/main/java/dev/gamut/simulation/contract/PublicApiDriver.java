@@ -172,6 +172,7 @@ public final class PublicApiDriver implements Driver {
               table.putAll(JavaDriver.entries(mutations), options),
               PublicApiDriver::writtenItem);
       case TRANSACTION -> transact(write, tables);
+      case RANGE -> ContractResult.UNSUPPORTED;
     };
   }
 

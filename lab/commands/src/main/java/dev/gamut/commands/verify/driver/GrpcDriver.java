@@ -232,6 +232,7 @@ final class GrpcDriver implements Driver {
     return switch (write.form()) {
       case SINGLE -> List.of(mutate(grpc.stub(), write));
       case BATCH -> putMany(grpc.stub(), write);
+      case RANGE -> throw CallFailure.unsupported();
       case TRANSACTION -> {
         var _ = grpc.stub().transact(GrpcMessages.transaction(write));
         yield List.of();

@@ -104,6 +104,12 @@ final class HttpDriver implements Driver {
         JsonNode batch = http.json("POST", path, Json.write(Map.of("keys", read.keys())));
         yield ContractResult.ok(results(read.keys(), batch, DriverItemConverter::read), "");
       }
+      case READ_ALL -> {
+        var items =
+            read.keys().stream().map(key -> Map.of("table", read.table(), "key", key)).toList();
+        JsonNode all = http.json("POST", "/read-all", Json.write(Map.of("items", items)));
+        yield ContractResult.ok(results(read.keys(), all, DriverItemConverter::read), "");
+      }
       case SCAN -> pages(http, table + "/items", "", read.level());
       case QUERY ->
           pages(http, table + "/indexes/" + read.argument() + "/items", "[1]", read.level());
@@ -258,7 +264,24 @@ final class HttpDriver implements Driver {
         http.json("POST", "/transactions", DriverItemConverter.body(write));
         yield List.of();
       }
+      case RANGE -> deleteRange(http, table, write.rangePrefix());
     };
+  }
+
+  /// After a page has been deleted, a failure leaves the outcome of each key unknown.
+  private static List<Item> deleteRange(HttpExchange http, String table, String prefix) {
+    String token = "";
+    do {
+      try {
+        String path = table + "/delete-range" + query("prefix", prefix, "token", token);
+        token = DriverItemConverter.text(http.json("POST", path, ""), "token");
+      } catch (CallFailure failure) {
+        throw token.isEmpty()
+            ? failure
+            : new CallFailure(ContractStatus.UNKNOWN, String.valueOf(failure.getMessage()));
+      }
+    } while (!token.isEmpty());
+    return List.of();
   }
 
   private static JsonNode mutate(HttpExchange http, String table, Mutation mutation) {
