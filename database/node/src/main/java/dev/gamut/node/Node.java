@@ -67,7 +67,7 @@ public final class Node {
   private final NodeId self;
   private final NodeEnvironment world;
   private final Journal journal;
-  private final NodeMode mode;
+  private final OperatingModeTracker mode;
   private final Shards shards;
   private boolean isStopping;
   private final AppliedCatalog catalog;
@@ -94,7 +94,8 @@ public final class Node {
     this.world = outside.with(network);
     this.journal = world.recovered().journal();
     this.startedNanos = world.clock().monotonicNanos();
-    this.mode = new NodeMode(world.events(), this::modeChanged, this::isCatalogQuarantined);
+    this.mode =
+        new OperatingModeTracker(world.events(), this::modeChanged, this::isCatalogQuarantined);
     this.shards = new Shards(settings, world, new ShardCallbacks());
     this.proposals = new CatalogProposals(self, catalog, shards.first());
     this.catalogLatch = new CatalogLatch(catalog, proposals, shards.first());

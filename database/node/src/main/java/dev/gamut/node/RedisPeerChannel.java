@@ -23,7 +23,7 @@ public final class RedisPeerChannel {
 
   private final Network network;
   private final Shards shards;
-  private final NodeMode mode;
+  private final OperatingModeTracker mode;
 
   /// Receives the messages of the other nodes' Redis services. Confined to the first loop.
   private Network.Receiver receiver = (_, _) -> {};
@@ -35,7 +35,7 @@ public final class RedisPeerChannel {
   ///   full
   public record Leadership(@Nullable NodeId leader, boolean needsFullDisk) {}
 
-  RedisPeerChannel(Network network, Shards shards, NodeMode mode) {
+  RedisPeerChannel(Network network, Shards shards, OperatingModeTracker mode) {
     this.network = network;
     this.shards = shards;
     this.mode = mode;

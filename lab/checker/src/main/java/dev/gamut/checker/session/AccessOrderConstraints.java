@@ -45,8 +45,9 @@ final class AccessOrderConstraints {
     constraints.base();
     switch (level) {
       case READ_YOUR_WRITES, MONOTONIC_READS -> constraints.own();
-      case MONOTONIC_WRITES, CAUSAL, SESSION -> constraints.others(new KeyAccesses(all, true));
-      case WRITES_FOLLOW_READS -> constraints.others(new KeyAccesses(all, false));
+      case MONOTONIC_WRITES, CAUSAL, SESSION ->
+          constraints.others(new SessionKeyAccesses(all, true));
+      case WRITES_FOLLOW_READS -> constraints.others(new SessionKeyAccesses(all, false));
       case SEQUENTIAL -> {
         return new TotalOrderConstraints(all, constraints.graph).saturate();
       }
@@ -104,7 +105,7 @@ final class AccessOrderConstraints {
   }
 
   /// Few chains at a time, so that memory is bounded when there are thousands.
-  private void others(KeyAccesses index) {
+  private void others(SessionKeyAccesses index) {
     for (int from = 0; from < all.chains(); from += CHAINS_AT_ONCE) {
       int to = Math.min(all.chains(), from + CHAINS_AT_ONCE);
       AccessVectorClocks known = new AccessVectorClocks(all, from, to - from);
@@ -117,7 +118,8 @@ final class AccessOrderConstraints {
     }
   }
 
-  private void outdated(int read, AccessVectorClocks known, KeyAccesses index, int from, int to) {
+  private void outdated(
+      int read, AccessVectorClocks known, SessionKeyAccesses index, int from, int to) {
     int key = all.key[read];
     int source = all.source[read];
     int before = all.previous[read];

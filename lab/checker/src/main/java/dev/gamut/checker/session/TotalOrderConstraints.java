@@ -16,13 +16,13 @@ final class TotalOrderConstraints {
 
   private final SessionAccesses all;
   private final Graph.Builder edges;
-  private final KeyAccesses writes;
+  private final SessionKeyAccesses writes;
   private int added;
 
   TotalOrderConstraints(SessionAccesses all, Graph.Builder edges) {
     this.all = all;
     this.edges = edges;
-    this.writes = new KeyAccesses(all, true);
+    this.writes = new SessionKeyAccesses(all, true);
   }
 
   /// The graph has a cycle when there is no such order. Without one there may still be none.

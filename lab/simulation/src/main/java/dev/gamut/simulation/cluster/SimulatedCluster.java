@@ -81,7 +81,7 @@ public final class SimulatedCluster implements WorkloadRecorders.Machines {
   final ConvergenceInvariant convergence;
   final ForwardingCoverage forwarded;
 
-  private final UnexpectedExitCheck exits = new UnexpectedExitCheck(this::latest);
+  private final SimulatedNodeExitCheck exits = new SimulatedNodeExitCheck(this::latest);
   private final SimulatedNodeSettings settings;
   private final Map<NodeId, Node> running = new TreeMap<>();
   final SimulatedStartupOptions startup = new SimulatedStartupOptions();

@@ -39,7 +39,7 @@ public final class SimulatedServerCluster {
   private final List<Member> members = new ArrayList<>();
   private final List<SimulatedMachine> machines = new ArrayList<>();
   private final Map<NodeId, Node> running = new TreeMap<>();
-  private final UnexpectedExitCheck exits = new UnexpectedExitCheck(this::latest);
+  private final SimulatedNodeExitCheck exits = new SimulatedNodeExitCheck(this::latest);
   private @Nullable ReplicaChecks checks;
 
   /// What nodes have that others do not.

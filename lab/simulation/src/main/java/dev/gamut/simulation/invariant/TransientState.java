@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 public final class TransientState {
   private static final List<String> NODE_FIELDS =
       List.of(
-          "node.NodeMode.full",
-          "node.NodeMode.isDiskInDoubt",
-          "node.NodeMode.recovering",
+          "node.OperatingModeTracker.full",
+          "node.OperatingModeTracker.isDiskInDoubt",
+          "node.OperatingModeTracker.recovering",
           "node.ReplicaLimit.underWay",
           "node.ReplicaRegistry.isAsking",
           "node.ReplicaRegistry.pending",

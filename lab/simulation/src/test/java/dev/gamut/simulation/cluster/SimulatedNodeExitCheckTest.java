@@ -20,12 +20,12 @@ import java.util.Objects;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-class UnexpectedExitCheckTest {
+class SimulatedNodeExitCheckTest {
   private final SimulatedWorld world = new SimulatedWorld(1, FaultMix.quiet());
   private final SimulatedMachine member = world.addNode(new NodeId(1), 1);
   private final SimulatedMachine stranger = world.addNode(new NodeId(2), 1);
-  private final UnexpectedExitCheck exits =
-      new UnexpectedExitCheck(
+  private final SimulatedNodeExitCheck exits =
+      new SimulatedNodeExitCheck(
           () -> Catalog.first(new UUID(1, 2), List.of(new Member(new NodeId(1), "n1:1", ""))));
 
   @Test

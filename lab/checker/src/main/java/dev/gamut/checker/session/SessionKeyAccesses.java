@@ -3,7 +3,7 @@ package dev.gamut.checker.session;
 import java.util.Arrays;
 
 /// The reads, or the writes, of each key: chain by chain, and in each in its order.
-final class KeyAccesses {
+final class SessionKeyAccesses {
   private final SessionAccesses all;
   private final int[] sorted;
 
@@ -15,7 +15,7 @@ final class KeyAccesses {
 
   private final int[] keyFirstGroup;
 
-  KeyAccesses(SessionAccesses all, boolean writes) {
+  SessionKeyAccesses(SessionAccesses all, boolean writes) {
     this.all = all;
     int[] chosen = new int[all.count()];
     int count = 0;

@@ -8,11 +8,11 @@ import dev.gamut.node.shard.Shard;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-final class NodeModeTest {
+final class OperatingModeTrackerTest {
   @Test
   void aFullDiskDoesNotHideThatReplicasAreRecovering() throws IOException {
     Shard shard = LoneNode.started().node.shards().first();
-    NodeMode mode = new NodeMode(_ -> {}, _ -> {}, () -> false);
+    OperatingModeTracker mode = new OperatingModeTracker(_ -> {}, _ -> {}, () -> false);
     mode.enter(NodeOperatingMode.NORMAL);
     mode.recoveringChanged(shard, true);
     for (boolean isFault : new boolean[] {true, false}) {
@@ -25,7 +25,7 @@ final class NodeModeTest {
 
   @Test
   void theEndOfRecoveryDoesNotCancelADrain() {
-    NodeMode mode = new NodeMode(_ -> {}, _ -> {}, () -> false);
+    OperatingModeTracker mode = new OperatingModeTracker(_ -> {}, _ -> {}, () -> false);
     mode.enter(NodeOperatingMode.DRAINING);
     mode.enter(NodeOperatingMode.NORMAL);
     assertEquals(NodeOperatingMode.DRAINING, mode.current());

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 ///   corrupted disk.
 /// - A disk that is reported as reverted must have been replaced or corrupted.
 /// - A removal requires that the newest catalog does not list the node.
-final class UnexpectedExitCheck {
+final class SimulatedNodeExitCheck {
   /// Faults that make a call fail. They explain only an exit of the process that made the call.
   private static final List<DiskFault> IO_ERRORS =
       List.of(
@@ -52,7 +52,7 @@ final class UnexpectedExitCheck {
   private @Nullable Catalog newest;
 
   /// @param latest the newest catalog that a node has now, which a restart can set back
-  UnexpectedExitCheck(Supplier<Catalog> latest) {
+  SimulatedNodeExitCheck(Supplier<Catalog> latest) {
     this.latest = latest;
   }
 

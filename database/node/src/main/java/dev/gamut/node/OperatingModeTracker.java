@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 
 /// Determines the node's [NodeOperatingMode], which decides which requests it accepts. Runs on the
 /// first loop.
-final class NodeMode {
+final class OperatingModeTracker {
   private final Consumer<String> events;
   private final Consumer<NodeOperatingMode> changed;
   private final BooleanSupplier isCatalogQuarantined;
@@ -33,7 +33,7 @@ final class NodeMode {
   /// Creates the tracker of a node's operating mode, which starts as recovering.
   ///
   /// @param changed receives each new mode
-  NodeMode(
+  OperatingModeTracker(
       Consumer<String> events,
       Consumer<NodeOperatingMode> changed,
       BooleanSupplier isCatalogQuarantined) {
