@@ -1,10 +1,10 @@
 package dev.gamut.client;
 
 import dev.gamut.base.Text;
-import dev.gamut.client.core.RangeDelete;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.SessionView;
 import dev.gamut.client.core.WriteTerms;
+import dev.gamut.client.range.RangeDelete;
 import dev.gamut.model.Filter;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;

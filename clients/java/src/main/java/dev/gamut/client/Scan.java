@@ -3,6 +3,8 @@ package dev.gamut.client;
 import static dev.gamut.base.Invariant.requireAllGiven;
 import static dev.gamut.base.Invariant.requireGiven;
 
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.FieldPath;
 import dev.gamut.model.Filter;
@@ -113,7 +115,7 @@ public final class Scan<T> implements Iterable<T> {
   /// Returns the number of items that this scan would return. It examines the same items, and is
   /// likewise not a snapshot.
   public long count() {
-    return read.count(source());
+    return read.count(this::pageCall);
   }
 
   private <R> Scan<R> copy(PagedRead changed, Function<Reply.Row, R> form) {
@@ -123,7 +125,7 @@ public final class Scan<T> implements Iterable<T> {
   /// Starts a new scan and returns an iterator over its items.
   @Override
   public Iterator<T> iterator() {
-    return read.iterator(source(), item);
+    return read.iterator(this::pageCall, item);
   }
 
   /// Starts a new scan and returns its items as a sequential stream, which need not be closed.
@@ -142,7 +144,7 @@ public final class Scan<T> implements Iterable<T> {
   ///
   /// @param countMax the maximum number of items, 1 to 10,000; a page is also limited to 1 MiB
   public Page<T> page(int countMax) {
-    return read.page(source(), countMax, null, item);
+    return read.page(this::pageCall, countMax, null, item);
   }
 
   /// Reads a subsequent page. An invalid token causes an [IllegalArgumentException] or a
@@ -151,7 +153,7 @@ public final class Scan<T> implements Iterable<T> {
   /// @param countMax the maximum number of items, 1 to 10,000
   /// @param next the token from the previous page
   public Page<T> page(int countMax, String next) {
-    return read.page(source(), countMax, requireGiven(next, "next"), item);
+    return read.page(this::pageCall, countMax, requireGiven(next, "next"), item);
   }
 
   /// Returns a human-readable description of which partitions the scan would read, and why. This
@@ -165,7 +167,7 @@ public final class Scan<T> implements Iterable<T> {
     return "scan of " + read.table().name() + ", " + range;
   }
 
-  private PagedRead.Source source() {
-    return (page, options) -> read.table().async().pageCall(range.range(), page, options);
+  private Call pageCall(PageRequest page, ReadOptions options) {
+    return read.table().async().pageCall(range.range(), page, options);
   }
 }

@@ -26,8 +26,9 @@ public final class ConsistentReads {
 
   /// Returns whether a request is a consistent read.
   public static boolean includes(Request request) {
+    TableUse use = TableUse.decode(request.envelope().use());
     return request.operation() instanceof Operation.OfTransaction(TransactionRequest.Commit commit)
-        && TableUse.decode(request.envelope().use()) instanceof TableUse use
+        && use != null
         && use.intent() == RequestIntent.CONSISTENT_READ
         && commit.steps().stream()
             .allMatch(step -> step.write() == null && step.read() instanceof Condition.Always);

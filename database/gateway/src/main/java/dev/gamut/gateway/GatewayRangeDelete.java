@@ -1,10 +1,10 @@
 package dev.gamut.gateway;
 
 import dev.gamut.base.Text;
-import dev.gamut.client.core.RangeDelete;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ScanRange;
 import dev.gamut.client.core.WriteTerms;
+import dev.gamut.client.range.RangeDelete;
 import dev.gamut.model.Filter;
 import dev.gamut.model.Refusal;
 import java.util.Objects;

@@ -2,7 +2,7 @@ package dev.gamut.gateway.http;
 
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpResponse;
-import dev.gamut.client.core.RangeDelete;
+import dev.gamut.client.range.RangeDelete;
 import dev.gamut.gateway.ApiError;
 import dev.gamut.gateway.ApiException;
 import dev.gamut.gateway.GatewayRangeDelete;
