@@ -79,7 +79,7 @@ public record HealthRemedy(String text, @Nullable String command) {
         : needed == 1 ? "Start one" : Text.format("Start %d of them", needed);
   }
 
-  /// On one line: `Start it: gamut start n3`.
+  /// On one line: `Start it: gamut local start n3`.
   public String toText() {
     return command == null ? text : text.isEmpty() ? command : text + ": " + command;
   }
