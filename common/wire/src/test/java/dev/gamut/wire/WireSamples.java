@@ -265,7 +265,12 @@ final class WireSamples {
   }
 
   private static Operation ofItems(RandomSource entropy, Bytes encodedKey) {
-    return switch (entropy.below(18)) {
+    return switch (entropy.below(19)) {
+      case 18 ->
+          new ExtendedWrite(
+              new Operation.Delete(encodedKey, ModelSamples.condition(entropy)),
+              entropy.chance(0.5) ? null : Filter.gt("a.b", natural(entropy)),
+              Returning.values()[entropy.below(Returning.values().length)]);
       case 17 -> new FindLatestWrite(new PartitionId(1), encodedKey);
       case 16 ->
           new FindFormerWrite("t", new TableId(1), OperationId.NONE, positive(entropy), true);
