@@ -204,6 +204,7 @@ final class StandardHeadersTest {
   private static boolean isWrite(HttpEndpoint endpoint) {
     return endpoint.method() != HttpMethod.GET
         && !endpoint.path().endsWith("/batch/get")
+        && !endpoint.path().equals("/v1/read-all")
         && !endpoint.path().startsWith("/ofrep/");
   }
 
