@@ -92,7 +92,7 @@ def batch_read_in_transaction(g):
     g.observe("get", table=table, key=keys[0])
 
 
-@scenario(1, ("python", "asyncio", "typescript"))
+@scenario(1, HTTP_CLIENTS)
 def conditional_change_in_transaction(g):
     item = {"table": g.table("ranges", "hashed", "leader"), "key": g.new_key()}
     version = g.call("put", **item, value={"json": "{}"}, complete=True)

@@ -74,6 +74,12 @@ def more_than_one_page(g):
     g.call("create_index", table=table, index="by-n", fields=["n"])
     g.call("scan", table=table)
     g.call("query", table=table, index="by-n", start="5", end="1040")
+    source = {"table": table, "index": "by-n", "start": "5"}
+    g.call("query", **source, descending=True, select=["absent"], limit=1020)
+    last = [{"field": "n", "op": "gte", "value": "1040"}]
+    g.call("query", **source, where=last, limit=3)
+    g.call("query_count", **source)
+    g.call("count", table=table)
     g.call("follow_changes", table=table, start="start", count=len(items))
     g.call("drop_index", table=table, index="by-n")
     g.call("query", table=table, index="by-n", equal=["5"])

@@ -1,6 +1,6 @@
 """Sort key ranges, descending order, filters, projections, limits and counts."""
 
-from .. import inputs, query_operations  # noqa: F401 (it registers operations)
+from .. import api_operations, inputs, query_operations  # noqa: F401 (they register operations)
 from ..documents import dumps
 from ..generator import INDEXED, INDEXES, TABLES, WITH_VALUES, given, scenario
 
@@ -79,6 +79,21 @@ def queries(g):
 
 
 @scenario()
+def global_queries(g):
+    """Creates the index after the writes, because it lags behind later ones."""
+    table = g.table("global")
+    g.call("create_table", table=table, options={"partitions": 2, "changes": "1d"})
+    values = [inputs.nested_document(g.random) | {"kind": "x"} for _ in range(12)]
+    items = [{"key": (b"%d" % i, b""), "value": {"json": dumps(it)}} for i, it in enumerate(values)]
+    g.observe("put_many", table=table, items=items)
+    g.call("create_global_index", table=table, index="global", fields=["kind", "count"])
+    source = {"table": table, "index": "global", "equal": ['"x"']}
+    for bounds in ({}, {"start": "0", "end": "100", "level": "linearizable"}):
+        read_in_each_way(g, ("query", "query_pages", "query_count"), **source, **bounds)
+    g.call("drop_table", table=table)
+
+
+@scenario()
 def each_operator(g):
     table = g.table(*WITH_VALUES)
     within = {"table": table, "within": fill(g, table)}
@@ -93,7 +108,7 @@ def each_operator(g):
 def each_option(g):
     """Passes all options at once, with a filter that leaves more than one page."""
     table, where = g.table("ranges"), [{"field": "absent", "op": "eq", "value": "null"}]
-    scan = {"table": table, "within": fill(g, table), "sort_start": b"\0", "sort_end": b"\xff"}
+    scan = {"table": table, "within": fill(g, table), "sort_start": b"\0", "sort_end": b"~"}
     query = {"table": table, "index": "by-kind", "start": '"x"', "where": where}
     for select in (["lines.count", "kind"], [["lines", 1], "acl"]):
         options = {"descending": True, "select": select, "limit": 2}
@@ -103,7 +118,7 @@ def each_option(g):
             g.call(op, **query, **options)
     g.call("count", **scan, where=where)
     g.call("query_count", **query)
-    if g.interface in ("http", "grpc", "java"):
+    if g.interface in ("http", "grpc", "java", "cli"):
         first = {"within": scan["within"], "where": where}
         for other in ({"descending": True}, {"sort_start": b"\0"}, {"where": None}):
             g.call("resume_other_scan", table=table, first=first, second=given(**first | other))

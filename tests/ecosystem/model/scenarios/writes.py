@@ -101,6 +101,31 @@ def field_conditions_in_transactions(g):
         g.observe("get", **item)
 
 
+@scenario()
+def transaction_errors(g):
+    """Fails one step for each cause. The other steps have the same key or the same table."""
+    tables, key = g.random.sample([g.table(it) for it in ("ranges", "hashed", "leader")], 2), b"tx"
+    item, absent = ({"table": tables[0], "key": (key, sort)} for sort in (b"1", b"absent"))
+    stale, _ = (g.call("put", **item, value=OPEN, complete=True) for _ in range(2))
+    others = [{"table": tables[1], "key": item["key"]}, item | {"key": (key, b"")}]
+    add = {"op": "add", "field": ["lines", 0, "count"], "amount": "1"}
+    for failing in (
+        {"op": "put", **item, "value": OPEN, "if_absent": True},
+        {"op": "delete", **item, "if_version": stale},
+        {"op": "delete", **item, "if_fields": [IS_OPEN[0] | {"op": "ne"}]},
+        {"op": "change", **absent, "steps": [add]},
+        {"op": "change", **item, "steps": [add | {"at_most": "1"}]},
+        {"op": "change", **item, "steps": [add | {"field": ["lines", 2, "count"]}]},
+        {"op": "change", **item, "steps": [add | {"amount": "9" * 38}]},
+    ):
+        steps = [failing, *({"op": "put", **each, "value": g.value()} for each in others)]
+        read = g.maybe([{"op": "get", "table": tables[0], "key": failing["key"]}]) or []
+        if "if_version" in failing or "if_absent" in failing:
+            read = []
+        g.call("transaction", steps=read + g.random.sample(steps, len(steps)))
+    g.call("read_all", items=[item, *others])
+
+
 @scenario(6)
 def paths_in_changes(g):
     item = nested_item(g, "ranges", "hashed", "leader")
