@@ -59,6 +59,7 @@ final class CliDriver implements Driver {
         case Read read when read.path() == Request.Path.LOST_VALUES -> lostValues(read);
         case Read read -> result(read, run(read(read)));
         case Write write when write.form() == Form.TRANSACTION -> result(write, transact(write));
+        case Write write when write.form() == Form.RANGE -> result(write, run(deleteRange(write)));
         case Write write -> result(write, run(write(write)));
         case Request.Command command -> result(command, run(command(command)));
         default -> ContractResult.UNSUPPORTED;
@@ -131,6 +132,7 @@ final class CliDriver implements Driver {
         new ArrayList<>(
             switch (read.path()) {
               case GET, BATCH -> List.of("get", "--receipt", table);
+              case READ_ALL -> List.of("get", "--consistent", table);
               case SCAN -> List.of("scan", table, NO_LIMIT);
               case COUNT -> List.of("count", table);
               case QUERY -> List.of("query", table, read.argument(), "1", NO_LIMIT);
@@ -144,7 +146,7 @@ final class CliDriver implements Driver {
     } else {
       requireSupported(terms.isEmpty());
     }
-    if (!read.level().isEmpty()) {
+    if (!read.level().isEmpty() && read.path() != Request.Path.READ_ALL) {
       arguments.add("--level=" + read.level());
     }
     return arguments;
@@ -189,6 +191,13 @@ final class CliDriver implements Driver {
           case RESTORE -> List.of("conflicts", table, key, "--restore=" + mutation.token());
         };
     return Stream.concat(command.stream(), options.stream()).toList();
+  }
+
+  private static List<String> deleteRange(Write write) {
+    List<String> arguments = terms("-W", write.quorum(), write.session());
+    arguments.addAll(
+        0, List.of("delete", write.table(), "--range", "--prefix=" + write.rangePrefix()));
+    return arguments;
   }
 
   private CliRun transact(Write write) {

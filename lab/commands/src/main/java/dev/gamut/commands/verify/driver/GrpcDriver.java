@@ -3,13 +3,14 @@ package dev.gamut.commands.verify.driver;
 import static dev.gamut.commands.verify.driver.CallFailure.requireSupported;
 import static dev.gamut.commands.verify.driver.GrpcMessages.item;
 
+import com.google.protobuf.ByteString;
 import dev.gamut.api.v1.AcquireLockRequest;
 import dev.gamut.api.v1.AcquireLockResponse;
 import dev.gamut.api.v1.AlterTableRequest;
 import dev.gamut.api.v1.BatchGetRequest;
-import dev.gamut.api.v1.BatchGetResponse;
 import dev.gamut.api.v1.BatchPutResponse;
 import dev.gamut.api.v1.CreateIndexRequest;
+import dev.gamut.api.v1.DeleteRangeRequest;
 import dev.gamut.api.v1.DeleteRequest;
 import dev.gamut.api.v1.DropTableRequest;
 import dev.gamut.api.v1.FieldValue;
@@ -22,6 +23,7 @@ import dev.gamut.api.v1.OperationId;
 import dev.gamut.api.v1.PutRequest;
 import dev.gamut.api.v1.QueryRequest;
 import dev.gamut.api.v1.QueryResponse;
+import dev.gamut.api.v1.ReadAllRequest;
 import dev.gamut.api.v1.ReadResult;
 import dev.gamut.api.v1.ReleaseLockRequest;
 import dev.gamut.api.v1.RenewLockRequest;
@@ -128,6 +130,7 @@ final class GrpcDriver implements Driver {
         yield ContractResult.ok(List.of(item(key, grpc.stub().get(get).getItem())), "");
       }
       case BATCH -> getMany(grpc, read);
+      case READ_ALL -> readAll(grpc, read);
       case SCAN -> scan(grpc, read);
       case QUERY -> query(grpc, read);
       case FEED -> feed(grpc, read);
@@ -139,10 +142,20 @@ final class GrpcDriver implements Driver {
     BatchGetRequest.Builder batch =
         BatchGetRequest.newBuilder().setTable(read.table()).setLevel(read.level());
     read.keys().forEach(key -> batch.addKeys(GrpcMessages.key(key)));
-    BatchGetResponse response = grpc.stub().batchGet(batch.build());
+    return results(read, grpc.stub().batchGet(batch.build()).getResultsList());
+  }
+
+  private static ContractResult readAll(GrpcExchange grpc, Read read) {
+    ReadAllRequest.Builder all = ReadAllRequest.newBuilder();
+    read.keys()
+        .forEach(key -> all.addItemsBuilder().setTable(read.table()).setKey(GrpcMessages.key(key)));
+    return results(read, grpc.stub().readAll(all.build()).getResultsList());
+  }
+
+  private static ContractResult results(Read read, List<ReadResult> results) {
     List<Item> items = new ArrayList<>();
     for (String key : read.keys()) {
-      ReadResult result = response.getResults(items.size());
+      ReadResult result = results.get(items.size());
       items.add(
           result.hasError()
               ? failed(key, result.getError())
@@ -232,12 +245,30 @@ final class GrpcDriver implements Driver {
     return switch (write.form()) {
       case SINGLE -> List.of(mutate(grpc.stub(), write));
       case BATCH -> putMany(grpc.stub(), write);
-      case RANGE -> throw CallFailure.unsupported();
+      case RANGE -> deleteRange(grpc, write);
       case TRANSACTION -> {
         var _ = grpc.stub().transact(GrpcMessages.transaction(write));
         yield List.of();
       }
     };
+  }
+
+  private static List<Item> deleteRange(GrpcExchange grpc, Write write) {
+    DeleteRangeRequest.Builder range =
+        DeleteRangeRequest.newBuilder()
+            .setTable(write.table())
+            .setPrefix(ByteString.copyFromUtf8(write.rangePrefix()));
+    do {
+      try {
+        range.setToken(grpc.stub().deleteRange(range.build()).getToken());
+      } catch (StatusRuntimeException e) {
+        // After a page has been deleted, a failure leaves the outcome of each key unknown.
+        throw range.getToken().isEmpty()
+            ? GrpcExchange.failure(e)
+            : new CallFailure(ContractStatus.UNKNOWN, String.valueOf(e.getMessage()));
+      }
+    } while (!range.getToken().isEmpty());
+    return List.of();
   }
 
   private static Item mutate(GamutBlockingStub stub, Write write) {

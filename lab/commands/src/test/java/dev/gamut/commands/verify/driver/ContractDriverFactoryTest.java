@@ -149,6 +149,23 @@ final class ContractDriverFactoryTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"java", "http", "grpc", "cli"})
+  void aConsistentReadSeesARangeDelete(String name) {
+    create(name, Map.of("partitions", "2"));
+    List<String> keys = List.of("a1", "a2", "b1");
+    keys.forEach(key -> succeed(write(Form.SINGLE, mutation(key, Action.PUT, ONE))));
+    Read all = new Read(table, Request.Path.READ_ALL, keys, "", "linearizable", 0, "");
+    assertEquals(List.of(ONE, ONE, ONE), values(succeed(all)));
+    List<Mutation> deletes =
+        List.of(mutation("a1", Action.DELETE, ""), mutation("a2", Action.DELETE, ""));
+    assertNotNull(succeed(new Write(table, Form.RANGE, deletes, 0, "", null)).session());
+    ContractResult left = succeed(all);
+    assertEquals(List.of(ONE), values(left));
+    assertEquals("b1", left.items().getLast().key());
+    assertNotNull(left.session());
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"java", "http", "grpc"})
   void aLockHasOneHolder(String name) {
     driver = drivers.open(members, List.of(name)).getFirst();
