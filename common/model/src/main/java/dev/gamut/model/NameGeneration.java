@@ -49,9 +49,7 @@ public final class NameGeneration {
   public static Catalog forClients(Catalog catalog) {
     long generation =
         catalog.tables().values().stream()
-            .mapToLong(
-                table ->
-                    Math.max(of(table.spec()), catalog.history().fence(table.id()).generation()))
+            .mapToLong(table -> latest(catalog, table))
             .max()
             .orElse(0);
     return generation == 0
@@ -59,9 +57,23 @@ public final class NameGeneration {
         : catalog.withEach(table -> table.with(table.spec(), marked(table, generation)));
   }
 
+  /// Returns the epoch with which a node reads a partition's items on behalf of a client.
+  public static long currentEpoch(Catalog catalog, PartitionDescriptor partition) {
+    Table table = catalog.table(partition.table());
+    return table == null ? partition.epoch() : epoch(latest(catalog, table), partition);
+  }
+
+  private static long latest(Catalog catalog, Table table) {
+    return Math.max(of(table.spec()), catalog.history().fence(table.id()).generation());
+  }
+
+  private static long epoch(long generation, PartitionDescriptor partition) {
+    return (generation << EPOCH_BITS) | partition.epoch();
+  }
+
   private static List<PartitionDescriptor> marked(Table table, long generation) {
     return table.partitions().stream()
-        .map(each -> each.withEpoch((generation << EPOCH_BITS) | each.epoch()))
+        .map(each -> each.withEpoch(epoch(generation, each)))
         .toList();
   }
 }

@@ -7,6 +7,7 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.base.Release;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Level;
+import dev.gamut.model.NameGeneration;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Priority;
@@ -88,8 +89,13 @@ final class PartitionCaller implements CrossPartitionSender {
                         Result.Reason.RECOVERING, partition + " is not known to this node yet"));
             return;
           }
+          // Unlike the steps of a commit, a get must have the generation of its table.
+          long epoch =
+              operation instanceof Operation.Get
+                  ? NameGeneration.currentEpoch(catalog, to)
+                  : to.epoch();
           Envelope envelope =
-              Envelope.own(Priority.CONTROL, timeoutNanos, partition, to.epoch(), id, true);
+              Envelope.own(Priority.CONTROL, timeoutNanos, partition, epoch, id, true);
           first.route(
               new InternalCall(
                   new Request(

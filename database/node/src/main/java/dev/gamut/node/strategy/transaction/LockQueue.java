@@ -242,7 +242,15 @@ public final class LockQueue {
         return true;
       }
     }
-    return !holders(id, keys).isEmpty();
+    return !holders(id, keys).isEmpty() || !precedingWrites(keys).isEmpty();
+  }
+
+  /// Returns the waiting writes that precede a consistent read of these keys, or none if the keys
+  /// are those of another kind of transaction.
+  private List<WaitingWrite> precedingWrites(List<KeyUse> keys) {
+    return writes.isEmpty() || keys.stream().anyMatch(key -> key.isRead() || key.isWritten())
+        ? List.of()
+        : writes.stream().filter(write -> conflict(keys, write.keys())).toList();
   }
 
   /// Queues a transaction, and responds once its keys are reserved for it. If it has read a key
@@ -258,9 +266,7 @@ public final class LockQueue {
         return;
       }
       Turn turn = new Turn(keys, answer, untilNanos);
-      if (keys.stream().noneMatch(key -> key.isRead() || key.isWritten())) {
-        turn.earlierWrites = writes.stream().filter(write -> conflict(keys, write.keys())).toList();
-      }
+      turn.earlierWrites = precedingWrites(keys);
       turns.put(id, turn);
       proceed();
     } else if (known.isHeld) {

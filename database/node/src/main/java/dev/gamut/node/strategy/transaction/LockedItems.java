@@ -32,6 +32,9 @@ final class LockedItems {
   private long sizeBytes;
   private boolean isStable = true;
 
+  /// Whether all items have been read once, and so are known to be within the size limit.
+  private boolean isSizeKnown;
+
   private record LocatedStep(PartitionId partition, Step step) {}
 
   LockedItems(LockingRead read, Map<PartitionId, List<Step>> parts) {
@@ -50,8 +53,9 @@ final class LockedItems {
       unread.addAll(expiring);
       expiring.clear();
       isStable = true;
+      isSizeKnown = true;
     }
-    while (!unread.isEmpty() && inFlightCount < IN_FLIGHT_MAX) {
+    while (!unread.isEmpty() && (isSizeKnown || inFlightCount < IN_FLIGHT_MAX)) {
       LocatedStep next = unread.remove();
       inFlightCount++;
       read.get(next.partition(), next.step(), result -> received(next, result));

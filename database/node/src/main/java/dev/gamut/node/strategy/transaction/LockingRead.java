@@ -3,6 +3,7 @@ package dev.gamut.node.strategy.transaction;
 import static dev.gamut.node.strategy.transaction.TransactionResults.restartAfter;
 import static java.util.Objects.requireNonNull;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.PartitionId;
 import dev.gamut.io.Loop;
@@ -15,6 +16,8 @@ import dev.gamut.wire.Result;
 import dev.gamut.wire.TransactionRequest;
 import dev.gamut.wire.TransactionRequest.Step;
 import dev.gamut.wire.TransactionRequest.TransactionId;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -34,6 +37,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The read has no conditions, so concurrent writes can delay it but not invalidate it.
 ///
+/// Queueing takes one round trip after another. If that is too slow, the read queues only in the
+/// partitions where its keys are contended. A conflict in another partition ends the attempt, and
+/// the next attempt queues there too.
+///
 /// A participant releases a lock without a request only if the home's log aborts the transaction,
 /// or if the home is closed ([OrphanedTransactionLocks]). A leader logs no abort while it runs the
 /// read. The confirmation therefore proves that all keys were locked while they were read.
@@ -47,6 +54,13 @@ final class LockingRead {
   /// The timeout of a request to lock or read, so that a lost one leaves time for another attempt.
   private static final long REQUEST_NANOS = 1_000_000_000;
 
+  /// The total time of round trips up to which a read queues in all of its partitions.
+  private static final Limit QUEUE_NANOS =
+      new Limit("transaction.read-queue-time", 1_000_000_000, 0, 1_000_000);
+
+  /// The part of the caller's timeout that is reserved for the response, excluding round trips.
+  private static final long RESPONSE_NANOS = 500_000_000;
+
   private static final long RELEASE_RETRY_NANOS = 200_000_000;
   private static final int RELEASE_RETRY_COUNT_MAX = 3;
   private static final Outcome.Aborted TIMED_OUT =
@@ -57,6 +71,7 @@ final class LockingRead {
 
   private final TransactionCoordinator coordinator;
   private final NodeCall call;
+  private final List<NodeCall> callers = new ArrayList<>();
   private final long term;
 
   /// The number by which partitions recognize this attempt's request to release its locks.
@@ -69,8 +84,12 @@ final class LockingRead {
   /// The partitions that have reserved or locked keys, and have no request in flight.
   private final Set<PartitionId> holders = new TreeSet<>();
 
+  /// The partitions in which the keys are known to be contended.
+  private final Set<PartitionId> contended = new TreeSet<>();
+
   private SortedMap<PartitionId, List<Step>> parts = new TreeMap<>();
   private int unlockedCount;
+  private boolean hasCollided;
   private long untilNanos;
   private Loop.@Nullable Timer timer;
   private boolean isEnded;
@@ -81,6 +100,22 @@ final class LockingRead {
     this.term = coordinator.log.leadingTerm();
     this.attempt = coordinator.host.seed() | 1;
     this.id = TransactionId.of(operation(), Long.hashCode(attempt) | 1);
+    callers.add(call);
+  }
+
+  /// Gives this attempt's response to a call too, if that is a retry of the same request. A
+  /// separate attempt could not lock the keys, because this one uses the operation ID.
+  ///
+  /// @return whether the call is such a retry
+  boolean join(NodeCall retry) {
+    boolean isRetry =
+        id.equals(TransactionId.of(retry.request().envelope().operation(), id.request()))
+            && !operation().equals(OperationId.NONE)
+            && call.request().operation().equals(retry.request().operation());
+    if (isRetry) {
+      callers.add(retry);
+    }
+    return isRetry;
   }
 
   private OperationId operation() {
@@ -124,8 +159,23 @@ final class LockingRead {
       abort(Outcome.Aborted.DROPPED);
     } else if (!isEnded) {
       parts = located.steps();
-      awaitTurns(List.copyOf(parts.keySet()));
+      awaitTurns(partitionsToQueueIn(located));
     }
+  }
+
+  private List<PartitionId> partitionsToQueueIn(CrossPartitionSender.Located located) {
+    if (!QUEUE_NANOS.isReachedBy(coordinator.host.withRoundTrips(0, parts.size()))) {
+      return List.copyOf(parts.keySet());
+    }
+    parts.forEach(
+        (partition, steps) -> {
+          if (coordinator.contended.containsAny(List.of(steps), now())) {
+            contended.add(partition);
+          }
+        });
+    return parts.keySet().stream()
+        .filter(each -> contended.contains(each) || located.inCutover().contains(each))
+        .toList();
   }
 
   private void awaitTurns(List<PartitionId> left) {
@@ -142,7 +192,10 @@ final class LockingRead {
 
   private void lockAll() {
     long lockedNanos = coordinator.host.withRoundTrips(LOCKED_NANOS, 40);
-    expireAt(now() + Math.min(lockedNanos, (call.deadlineNanos() - now()) / 2));
+    long leftNanos = call.deadlineNanos() - now();
+    long usableNanos =
+        Math.max(leftNanos / 2, leftNanos - coordinator.host.withRoundTrips(RESPONSE_NANOS, 2));
+    expireAt(now() + Math.min(lockedNanos, usableNanos));
     unlockedCount = parts.size();
     holders.clear();
     parts.forEach(
@@ -167,7 +220,16 @@ final class LockingRead {
             return;
           }
           holders.add(partition);
+          if (result.equals(LockQueue.GRANTED_AFTER_WAIT)) {
+            recordConflict(List.of(partition));
+          }
           if (result.equals(LockQueue.GRANTED) || TransactionResults.isCommitted(result)) {
+            then.run();
+          } else if (result.equals(LockQueue.COLLISION)
+              && request instanceof TransactionRequest.Prepare) {
+            // Wait for the other partitions, so that the next attempt knows all of the conflicts.
+            hasCollided = true;
+            contended.add(partition);
             then.run();
           } else {
             fail(partition, result);
@@ -176,9 +238,22 @@ final class LockingRead {
   }
 
   private void locked() {
-    if (--unlockedCount == 0) {
+    if (--unlockedCount > 0) {
+      return;
+    }
+    if (hasCollided) {
+      recordConflict(contended);
+      abort(Outcome.Aborted.COLLISION);
+    } else {
       new LockedItems(this, parts).read();
     }
+  }
+
+  /// Makes later attempts queue in these partitions, including the retry of a distant client.
+  private void recordConflict(Collection<PartitionId> partitions) {
+    coordinator.contended.add(
+        partitions.stream().map(each -> requireNonNull(parts.get(each))).toList(),
+        coordinator.host.withRoundTrips(now(), 4));
   }
 
   /// Reads one of the locked keys. Does nothing if this attempt has ended.
@@ -232,7 +307,7 @@ final class LockingRead {
       timer.cancel();
     }
     holders.forEach(partition -> release(partition, RELEASE_RETRY_COUNT_MAX));
-    call.answer(result, null);
+    callers.forEach(each -> each.answer(result, null));
   }
 
   /// Asks a partition to release its locks. If that fails, the partition asks the home later.

@@ -309,7 +309,9 @@ public final class TransactionCoordinator {
       return;
     }
     if (ConsistentReads.includes(call.request())) {
-      new LockingRead(this, call).start(request);
+      if (reading.values().stream().noneMatch(running -> running.join(call))) {
+        new LockingRead(this, call).start(request);
+      }
       return;
     }
     List<Step> steps = request.steps();
