@@ -1,5 +1,6 @@
 package dev.gamut.client;
 
+import dev.gamut.base.Invariant;
 import dev.gamut.base.Text;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.SessionView;
@@ -16,6 +17,11 @@ final class RangeDeleteLoop {
   private final RangeDelete delete;
 
   RangeDeleteLoop(Table table, KeyRange range, @Nullable Filter filter) {
+    // An empty bound usually comes from an unset variable.
+    Invariant.require(
+        range.equals(KeyRange.all()) || !RangeDelete.isWholeTable(range.range()),
+        "the range (%s) is the whole table: specify a smaller range, or KeyRange.all()",
+        range);
     int pageCount = Math.min(RangeDelete.PAGE_COUNT, table.scheduler().pageCount());
     this.table = table;
     this.delete = new RangeDelete(table.name(), range.range(), filter, pageCount);

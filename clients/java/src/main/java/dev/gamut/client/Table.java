@@ -272,11 +272,13 @@ public final class Table {
   /// Deletes the items of a key range, and returns their number.
   ///
   /// The delete is not atomic. It reads a page of up to 500 items, which includes every
-  /// acknowledged write that a default read would see, and deletes each item as it was read. An
-  /// item that is written in between remains; on a last-writer-wins table the later timestamp wins,
-  /// and a replicated counter is reset. Each deleted item is one event in the change feed. The
-  /// deadline applies to each page.
+  /// acknowledged write that a default read would see, and deletes each item. Items that are
+  /// created during the call can remain. On a leaderless or multi-leader table, the conflict policy
+  /// determines whether a concurrent write remains. Each deleted item is one event in the change
+  /// feed. The deadline applies to each page.
   ///
+  /// @throws IllegalArgumentException if the range covers the whole table but is not
+  ///   [KeyRange#all], such as an empty prefix
   /// @throws GamutException.IncompleteRangeDeleteException if the call fails after it may have
   ///   deleted some items; the exception has the token to resume it
   public long deleteRange(KeyRange range) {

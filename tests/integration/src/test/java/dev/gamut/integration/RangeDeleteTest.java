@@ -152,12 +152,25 @@ final class RangeDeleteTest extends GrpcTests {
         List.of("", "prefix=", "from=", "all=true&within=ann", "prefx=a", "all=true&where=")) {
       assertError(400, "invalid_request", post(query));
     }
+    for (String query : List.of("within=ann&sort-to=", "from=a&to=")) {
+      assertTrue(post(query).body().contains(" is empty"), query);
+    }
     HttpResponse<String> first = post("within=ann");
     assertEquals("500", field(first, "deleted"));
     assertEquals(
         "{\"outcome\":\"done\",\"deleted\":10,\"token\":null}\n",
         post("within=ann&token=" + field(first, "token")).body());
     assertEquals("2", field(post("all=true&where=%7B%22odd%22:true%7D"), "deleted"));
+  }
+
+  @Test
+  void anEmptyBoundDoesNotDeleteTheWholeTable() {
+    fill(orders, "ann", 2);
+    for (KeyRange range : List.of(KeyRange.prefix(""), KeyRange.from(""))) {
+      assertThrows(IllegalArgumentException.class, () -> orders.deleteRange(range));
+    }
+    assertEquals(0, orders.deleteRange(KeyRange.within("ann").sortTo("")));
+    assertEquals(2, orders.deleteRange(KeyRange.all()));
   }
 
   @Test
@@ -185,20 +198,19 @@ final class RangeDeleteTest extends GrpcTests {
   }
 
   @Test
-  void aWriteAfterTheScanRemains(@NewTable(strategy = StrategyKind.LEADERLESS) Table carts) {
-    for (Table table : List.of(orders, carts)) {
-      fill(table, "ann", 1);
-      var _ =
-          page(
-              table,
-              null,
-              delete ->
-                  table
-                      .async()
-                      .put(delete.key(), Value.text("later"))
-                      .thenCompose(_ -> client.send(delete)));
-      assertEquals("later", table.get(Key.typed("ann", 0)).text().orElseThrow());
-    }
+  void aSiblingThatIsWrittenAfterTheScanRemains(
+      @NewTable(strategy = StrategyKind.LEADERLESS) Table carts) {
+    fill(carts, "ann", 1);
+    var _ =
+        page(
+            carts,
+            null,
+            delete ->
+                carts
+                    .async()
+                    .put(delete.key(), Value.text("later"))
+                    .thenCompose(_ -> client.send(delete)));
+    assertEquals("later", carts.get(Key.typed("ann", 0)).text().orElseThrow());
   }
 
   private Function<Call.Delete, CompletableFuture<Reply>> failing(int number, Reply reply) {

@@ -3,6 +3,7 @@ package dev.gamut.client.range;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Version;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.PageRequest;
@@ -29,10 +30,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Deletes the items of a range, one page at a time. Immutable.
 ///
-/// A page is a scan that sees every acknowledged write, followed by a delete for each item. Each
-/// delete applies only to what the scan returned: it requires that version, or on a convergent
-/// table carries the context of the read. Being ordinary deletes, they maintain indexes, change
-/// feeds and restore points.
+/// A page is a scan that sees every acknowledged write, followed by a delete for each item. Where
+/// the writes of a key are linearizable, the delete applies if the item still matches the filter,
+/// so an update in between does not preserve it. Elsewhere, the delete carries the context of the
+/// read. Being ordinary deletes, they maintain indexes, change feeds and restore points.
 ///
 /// A page can be repeated, because the scan does not return what is already deleted. Its token is
 /// the byte 1, followed by the scan's token unless it is the first page.
@@ -42,6 +43,14 @@ import org.jspecify.annotations.Nullable;
 public record RangeDelete(String table, ScanRange range, @Nullable Filter filter, int pageCount) {
   /// The number of items in a page. They are deleted concurrently.
   public static final int PAGE_COUNT = 500;
+
+  /// The number of consecutive attempts at a page that may find only items that keep changing.
+  private static final int ATTEMPTS_MAX = 4;
+
+  private static final Reply CONTENDED =
+      Reply.Failed.of(
+          Failure.Reason.UNAVAILABLE,
+          "not deleted: concurrent writes keep changing a matching item; try again later");
 
   private static final Bytes START = Bytes.wrap(new byte[] {1});
   private static final Reply INVALID_TOKEN =
@@ -82,7 +91,7 @@ public record RangeDelete(String table, ScanRange range, @Nullable Filter filter
     }
     long stepNanos = Math.max(1, terms.timeoutNanos() / 2);
     WriteTerms step = new WriteTerms(false, terms.quorum(), stepNanos, terms.session());
-    return new Page(this, client, position, step.withIntent(RequestIntent.REPLACE)).start();
+    return new Page(this, client, position, step.withIntent(RequestIntent.REPLACE), 1).start();
   }
 
   private static Bytes decode(String token) {
@@ -103,7 +112,8 @@ public record RangeDelete(String table, ScanRange range, @Nullable Filter filter
       RangeDelete delete,
       Function<Call, CompletableFuture<Reply>> client,
       Bytes position,
-      WriteTerms terms) {
+      WriteTerms terms,
+      int attempt) {
     CompletableFuture<Progress> start() {
       return recall()
           .thenCompose(
@@ -147,25 +157,39 @@ public record RangeDelete(String table, ScanRange range, @Nullable Filter filter
 
     private CompletableFuture<Progress> deleteAll(Table table, Reply.Page page) {
       List<CompletableFuture<Reply>> sent =
-          page.rows().stream()
-              .map(
-                  row -> new Call.Delete(table.name(), row.key(), asRead(table.spec(), row), terms))
-              .map(client)
-              .toList();
+          page.rows().stream().map(row -> deleteOf(table.spec(), row)).map(client).toList();
       return CompletableFuture.allOf(sent.toArray(CompletableFuture<?>[]::new))
           .thenCompose(unused -> isCurrent(table))
           .thenApply(
-              same -> summarize(sent.stream().map(each -> each.resultNow()).toList(), page, same));
+              same -> summarize(sent.stream().map(each -> each.resultNow()).toList(), page, same))
+          .thenCompose(
+              progress ->
+                  CONTENDED.equals(progress.error()) && attempt < ATTEMPTS_MAX
+                      ? new Page(delete, client, position, terms, attempt + 1).start()
+                      : completedFuture(progress));
     }
 
-    private static Condition asRead(TableSpec spec, Reply.Row row) {
+    private Call deleteOf(TableSpec spec, Reply.Row row) {
+      Filter filter = delete.filter();
+      if (filter != null && spec.strategy().ordersWrites()) {
+        return new Call.Delete(
+            delete.table(), row.key(), new Condition.Always(), terms.ifFields(filter));
+      }
+      return new Call.Delete(delete.table(), row.key(), condition(spec, row), terms);
+    }
+
+    private Condition condition(TableSpec spec, Reply.Row row) {
       if (spec.quorums().conflict() == ConflictPolicy.COUNTER) {
         // A counter accepts no condition. The delete resets the total that it finds.
         return new Condition.Always();
       }
-      return spec.strategy().ordersWrites() || spec.quorums().conditionalOnly()
-          ? new Condition.VersionIs(row.item().latest().single().version())
-          : new Condition.Seen(Context.of(row.item()));
+      if (!spec.strategy().ordersWrites() && !spec.quorums().conditionalOnly()) {
+        return new Condition.Seen(Context.of(row.item()));
+      }
+      // A leaderless table cannot evaluate the filter. If the version differs, another scan does.
+      return delete.filter() == null
+          ? new Condition.Present()
+          : new Condition.VersionIs(row.item().latest().single().version());
     }
 
     /// Returns the progress of the page. If some deletes were applied and others certainly were
@@ -177,7 +201,12 @@ public record RangeDelete(String table, ScanRange range, @Nullable Filter filter
       for (Reply reply : replies) {
         switch (reply) {
           case Reply.Written(Outcome.Applied unused, var unused2) -> deleted++;
-          case Reply.Written(Outcome.Rejected unused, var unused2) -> {}
+          case Reply.Written(Outcome.Rejected(Version current), var unused) -> {
+            if (failed == null && !current.equals(Version.NONE)) {
+              failed = CONTENDED;
+            }
+          }
+          case Reply.Written(Outcome.Impossible unused, var unused2) -> {}
           case Reply.Failed unused -> failed = reply;
           default -> uncertain = reply;
         }

@@ -7,6 +7,7 @@ import dev.gamut.gateway.ApiError;
 import dev.gamut.gateway.ApiException;
 import dev.gamut.gateway.GatewayRangeDelete;
 import dev.gamut.model.Limits;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import tools.jackson.core.JsonGenerator;
 
@@ -42,6 +43,8 @@ final class RangeDeleteRoutes {
     if (exchange.body().length > 0) {
       throw ApiException.invalid("a range delete has no body: use query parameters");
     }
+    // A scan treats an empty upper bound as omitted, which would widen the range.
+    List.of("to", "sort-to").forEach(exchange::given);
     String all = exchange.given("all");
     if (all != null && !all.equals("true") && !all.equals("false")) {
       throw ApiException.invalid("all must be true or false");
