@@ -153,8 +153,9 @@ final class ExpectedVisibility {
 
   private void addPreceding(ContractAccess access, View view) {
     VisibilityRequirement demand = demand(access);
+    boolean isReadAll = access.call.reads(Request.Path.READ_ALL);
     boolean isMoment =
-        access.call.reads(Request.Path.SNAPSHOT)
+        (isReadAll || access.call.reads(Request.Path.SNAPSHOT))
             && timeline.mustBe(access.call, each -> each.isOrdered() && !each.isLocal());
     List<ContractAccess> shown =
         isMoment
@@ -184,7 +185,7 @@ final class ExpectedVisibility {
         view.must.putIfAbsent(write, Guarantee.TRANSACTIONS);
       } else if (shown.stream()
           .anyMatch(other -> write.end < other.start || other.transaction.contains(write))) {
-        view.must.putIfAbsent(write, Guarantee.SNAPSHOTS);
+        view.must.putIfAbsent(write, isReadAll ? Guarantee.TRANSACTIONS : Guarantee.SNAPSHOTS);
       }
     }
   }

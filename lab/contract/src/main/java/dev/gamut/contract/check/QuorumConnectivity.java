@@ -226,9 +226,11 @@ final class QuorumConnectivity {
   private int needed(ContractTableSettings table) {
     boolean lacksPast = !table.isOrdered() && !timeline.reachesPast(call, links.faults());
     if (call.request() instanceof Request.Write write) {
+      // Trade-off 3. A range delete starts with a read.
       boolean needsPast =
-          write.mutations().getFirst().action() == Request.Action.DELETE
-              && (table.policy().equals("counter") || timeline.hasOverflowed(call));
+          write.form() == Request.Form.RANGE
+              || (write.mutations().getFirst().action() == Request.Action.DELETE
+                  && (table.policy().equals("counter") || timeline.hasOverflowed(call)));
       return lacksPast && needsPast ? ANY_NODE : needed(write, table);
     }
     if (!(call.request() instanceof Request.Read read)) {

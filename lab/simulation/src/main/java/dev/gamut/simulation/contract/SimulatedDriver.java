@@ -103,6 +103,8 @@ final class SimulatedDriver implements Driver {
     return kind == Kind.JAVA
         || switch (request) {
           case Request.Read read -> kind == Kind.USER || !read.keys().isEmpty();
+          // A range delete scans, for which the client itself contacts the replicas.
+          case Request.Write write when write.form() == Request.Form.RANGE -> kind == Kind.USER;
           case Request.Write write -> !isRestore(write);
           case Request.NewClient _ -> true;
           default -> false;
