@@ -1,18 +1,21 @@
 """Tests of typed documents and of the types of numbers."""
 
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, make_dataclass
 from datetime import UTC, date, datetime
 from decimal import Decimal
 from enum import Enum
-from typing import Any
-from uuid import UUID
+from threading import Event, Timer
+from typing import Any, Final, Generic, Literal, NamedTuple, NotRequired, TypedDict, TypeVar
+from uuid import UUID, uuid4
 
 import pydantic
 import pytest
+from typing_extensions import TypeAliasType
 
-from gamutdb import Change, Client, connect
+from gamutdb import Change, ChangeEvent, Client, _json, _models, connect
 
 AT = datetime(2027, 3, 1, 12, 0, 0, 100_000, UTC)
+T = TypeVar("T")
 
 
 class State(Enum):
@@ -39,6 +42,62 @@ class Invoice(pydantic.BaseModel):
     at: datetime = pydantic.Field(alias="issuedAt")
     totals: list[Decimal]
     link: pydantic.HttpUrl
+
+
+@dataclass
+class WeighedLine(Line):
+    unit: str = "kg"
+
+
+@dataclass(frozen=True)
+class Ticket:
+    id: UUID = field(init=False, default_factory=uuid4)
+
+
+@dataclass
+class Box(Generic[T]):
+    first: T
+    rest: list[T]
+
+
+class Stay(NamedTuple):
+    arrival: date
+    nights: int
+
+
+class Visit(TypedDict):
+    day: date
+    paid: NotRequired[Decimal]
+
+
+class Account(pydantic.BaseModel):
+    key: pydantic.SecretStr
+
+
+@pytest.mark.parametrize("integers", ["int", "decimal"])
+@pytest.mark.parametrize(
+    ("kind", "value"),
+    [
+        (Ticket, Ticket()),
+        (Line | WeighedLine, WeighedLine(Decimal(1), 2.0, "g")),
+        (WeighedLine | Line, Line(Decimal(1), 2.0)),
+        (datetime | date, AT.date()),
+        (date | datetime, AT),
+        (Box[date], Box(AT.date(), [AT.date()])),
+        (Stay, Stay(AT.date(), 2)),
+        (Visit, {"day": AT.date(), "paid": Decimal("1.5")}),
+        (TypeAliasType("Days", list[date]), [AT.date()]),
+        (Final[date], AT.date()),
+        (Literal[State.OPEN, 1], State.OPEN),
+        (Literal[State.OPEN, 1], 1),
+        (Account, Account(key="s3cret")),
+    ],
+)
+def test_a_field_is_read_as_it_was_written(kind: Any, value: Any, integers: str) -> None:
+    model = make_dataclass("Model", [("field", kind)])
+    document = _json.decoder(None, integers)(_json.dumps(model(value)))
+    found = _models.from_json(document, model).field
+    assert (type(found), found) == (type(value), value)
 
 
 def test_a_dataclass_is_returned_by_every_read(gamut_db: Client) -> None:
@@ -72,8 +131,31 @@ def test_a_pydantic_model_has_sortable_times_and_numeric_decimals(gamut_db: Clie
 @pytest.mark.parametrize("document", [{"price": "1", "weight": 1}, {"price": 1}, [], b"bytes"])
 def test_a_document_that_does_not_fit_is_an_error(gamut_db: Client, document: Any) -> None:
     gamut_db.create_table("lines", partitions=1).put("a", document)
-    with pytest.raises(ValueError, match="Line"):
-        gamut_db.table("lines", model=Line).get("a")
+    item = gamut_db.table("lines", model=Line).get("a")
+    with pytest.raises(ValueError, match="'a' does not fit Line"):
+        _ = item.value
+
+
+def test_a_document_that_does_not_fit_affects_only_its_value(gamut_db: Client) -> None:
+    gamut_db.create_table("lines", partitions=1, changes="1h").put_many({"a": {}, "b": {}})
+    lines, line = gamut_db.table("lines", model=Line), Line(Decimal(1), 2.0)
+    assert "does not fit" in repr(lines.put("b", line, returning="old").item)
+    assert [item.key for item in lines.scan()].count("a") == 1
+    assert lines.get_many(["a", "b"])[1].value == line
+    assert lines.read_changes("start").changes[-1].after.value == line
+
+    stop, values = Event(), []
+
+    def handle(change: ChangeEvent[Line]) -> None:
+        if change.before:
+            values.append(change.after.value)
+            stop.set()
+
+    timeout = Timer(20, stop.set)
+    timeout.start()
+    gamut_db.consumer("c").run(lines, handle, stop=stop)
+    timeout.cancel()
+    assert values == [line]
 
 
 @pytest.mark.parametrize(("name", "kind"), [("float", float), ("decimal", Decimal)])

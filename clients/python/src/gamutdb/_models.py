@@ -7,7 +7,17 @@ from decimal import Decimal
 from enum import Enum
 from functools import cache
 from types import NoneType, UnionType
-from typing import Any, Literal, Union, get_args, get_origin, get_type_hints
+from typing import (
+    Any,
+    Final,
+    Literal,
+    TypeVar,
+    Union,
+    get_args,
+    get_origin,
+    get_type_hints,
+    is_typeddict,
+)
 from uuid import UUID
 
 from ._keys import sortable_text
@@ -19,8 +29,12 @@ def _is_pydantic(kind: Any) -> bool:
     return hasattr(kind, "model_validate") and hasattr(kind, "model_dump")
 
 
+def _is_dataclass(kind: Any) -> bool:
+    return isinstance(kind, type) and dataclasses.is_dataclass(kind)
+
+
 def check_model(model: Any) -> None:
-    if not (isinstance(model, type) and (dataclasses.is_dataclass(model) or _is_pydantic(model))):
+    if not (_is_dataclass(model) or (isinstance(model, type) and _is_pydantic(model))):
         raise TypeError(f"model must be a dataclass or a Pydantic model, not {model!r}")
 
 
@@ -39,7 +53,11 @@ def to_json(value: Any) -> Any:
 
 
 def _sortable(original: Any, json: Any) -> Any:
-    """Restores the instants and decimals in Pydantic's JSON, whose strings do not sort."""
+    """Restores the instants and decimals in Pydantic's JSON, whose strings do not sort, and the
+    secrets, which it masks."""
+    if hasattr(original, "get_secret_value") and json == str(original):
+        secret = original.get_secret_value()
+        return secret.decode() if isinstance(secret, bytes) else secret
     if isinstance(original, datetime | Decimal) and isinstance(json, str):
         return original
     if isinstance(original, dict) and isinstance(json, dict) and len(original) == len(json):
@@ -51,8 +69,22 @@ def _sortable(original: Any, json: Any) -> Any:
 
 @cache
 def _field_types(kind: Any) -> dict[str, Any]:
-    hints = get_type_hints(kind)
-    return {field.name: hints[field.name] for field in dataclasses.fields(kind) if field.init}
+    """Returns the fields of a dataclass, named tuple or `TypedDict`, which can be generic."""
+    origin = get_origin(kind) or kind
+    hints = get_type_hints(origin)
+    names = [it.name for it in dataclasses.fields(origin)] if _is_dataclass(origin) else hints
+    return {name: _substituted(hints[name], kind) for name in names}
+
+
+def _substituted(hint: Any, generic: Any) -> Any:
+    """Replaces the type variables in an annotation with the arguments of a generic type."""
+    variables = getattr(get_origin(generic), "__parameters__", ())
+    arguments = dict(zip(variables, get_args(generic), strict=False))
+    if isinstance(hint, TypeVar):
+        return arguments.get(hint, Any)
+    if arguments and get_origin(hint) and getattr(hint, "__parameters__", ()):
+        return hint[tuple(arguments.get(each, Any) for each in hint.__parameters__)]
+    return hint
 
 
 def from_json(value: Any, kind: Any) -> Any:
@@ -61,11 +93,21 @@ def from_json(value: Any, kind: Any) -> Any:
     if origin in (Union, UnionType):
         return _from_union(value, arguments)
     if origin is Literal:
-        return _checked(value, kind, value in arguments)
+        found = [it for it in arguments if value == (it.value if isinstance(it, Enum) else it)]
+        return found[0] if found else _checked(value, kind, False)
+    if origin is Final and arguments:
+        return from_json(value, arguments[0])
+    if type(origin).__name__ == "TypeAliasType":  # The type statement of Python 3.12.
+        return from_json(value, _substituted(origin.__value__, kind))
     if _is_pydantic(origin):
         return origin.model_validate(value, strict=False)
-    if isinstance(origin, type) and dataclasses.is_dataclass(origin):
-        return _from_object(_checked(value, kind, isinstance(value, dict)), origin)
+    if _is_dataclass(origin):
+        return _from_object(_members(value, kind), origin)
+    if is_typeddict(origin):
+        return _checked(value, kind, isinstance(value, dict)) | _members(value, kind)
+    if hasattr(origin, "_fields"):  # A named tuple.
+        types = tuple(_field_types(kind).get(name, Any) for name in origin._fields)
+        return origin(*_from_array(_checked(value, kind, isinstance(value, list)), tuple, types))
     if origin in (list, tuple, abc.Sequence):
         return _from_array(_checked(value, kind, isinstance(value, list)), origin, arguments)
     if origin in (dict, abc.Mapping):
@@ -90,7 +132,7 @@ def _from_union(value: Any, kinds: tuple[Any, ...]) -> Any:
     if type(value) in kinds:
         return value
     errors = []
-    for kind in kinds:
+    for kind in sorted(kinds, key=lambda kind: _distance(value, kind)):
         try:
             return from_json(value, kind)
         except ValueError as error:
@@ -98,18 +140,35 @@ def _from_union(value: Any, kinds: tuple[Any, ...]) -> Any:
     raise ValueError("; ".join(errors))
 
 
-def _from_object(document: dict[str, Any], kind: Any) -> Any:
-    fields = {}
+def _distance(value: Any, kind: Any) -> int:
+    """Ranks the members of a union, because several can accept a value and discard part of it."""
+    if isinstance(value, dict) and _is_dataclass(get_origin(kind) or kind):
+        return len(value.keys() ^ _field_types(kind).keys())
+    return int(kind is datetime and isinstance(value, str) and "T" not in value)
+
+
+def _members(document: Any, kind: Any) -> dict[str, Any]:
+    """Converts the members of a document that are fields of a type."""
+    _checked(document, kind, isinstance(document, dict))
+    members = {}
     for name, field_type in _field_types(kind).items():
         if name in document:
             try:
-                fields[name] = from_json(document[name], field_type)
+                members[name] = from_json(document[name], field_type)
             except ValueError as error:
                 raise ValueError(f"{kind.__name__}.{name}: {error}") from None
+    return members
+
+
+def _from_object(members: dict[str, Any], kind: Any) -> Any:
+    assigned = {field.name for field in dataclasses.fields(kind) if not field.init}
     try:
-        return kind(**fields)
+        result = kind(**{name: each for name, each in members.items() if name not in assigned})
     except TypeError as error:
-        raise ValueError(f"the document does not fit {kind.__name__}: {error}") from None
+        raise ValueError(str(error)) from None
+    for name in assigned & members.keys():
+        object.__setattr__(result, name, members[name])  # The dataclass can be frozen.
+    return result
 
 
 def _from_array(array: list[Any], origin: Any, arguments: tuple[Any, ...]) -> Any:

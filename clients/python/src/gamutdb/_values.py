@@ -112,6 +112,37 @@ class Sibling(Generic[V]):
     expires: datetime | None = None
 
 
+class _UnfitSibling(Sibling[Any]):
+    """A document that does not fit the table's model.
+
+    Only reading its value fails. An earlier error would hide that a write was applied, or make the
+    rest of a page or change feed unreadable.
+    """
+
+    __slots__ = ("_problem",)
+    _problem: str
+
+    def __init__(self, problem: str, version: str, expires: datetime | None):
+        for name, each in (("_problem", problem), ("version", version), ("expires", expires)):
+            object.__setattr__(self, name, each)
+
+    @property
+    def value(self) -> Any:
+        raise ValueError(self._problem)
+
+    def __repr__(self) -> str:
+        return f"Sibling(<{self._problem}>, version={self.version!r})"
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return _UnfitSibling, (self._problem, self.version, self.expires)
+
+    def __eq__(self, other: object) -> bool:
+        return isinstance(other, _UnfitSibling) and self.__reduce__() == other.__reduce__()
+
+    def __hash__(self) -> int:
+        return hash(self.version)
+
+
 @dataclass(frozen=True, slots=True)
 class Item(Generic[V]):
     """An item with its values. Only leaderless and multi-leader tables have several."""
@@ -128,7 +159,8 @@ class Item(Generic[V]):
 
     @property
     def value(self) -> V:
-        """The only value. Raises `SiblingsError` if there are several."""
+        """The only value. Raises `SiblingsError` if there are several, and `ValueError` if it does
+        not fit the table's model."""
         return self._single().value
 
     @property
@@ -314,8 +346,15 @@ def as_model(item: Item | None, model: type | None) -> Item | None:
     """Returns an item whose documents are converted to a model, if there is one."""
     if item is None or model is None:
         return item
-    siblings = (replace(each, value=_models.from_json(each.value, model)) for each in item.siblings)
-    return replace(item, siblings=tuple(siblings))
+    return replace(item, siblings=tuple(_converted(item.key, it, model) for it in item.siblings))
+
+
+def _converted(key: Key, sibling: Sibling, model: type) -> Sibling:
+    try:
+        return replace(sibling, value=_models.from_json(sibling.value, model))
+    except ValueError as error:
+        problem = f"the value of {key!r} does not fit {model.__name__}: {error}"
+        return _UnfitSibling(problem, sibling.version, sibling.expires)
 
 
 def change_as_model(change: ChangeEvent, model: type | None) -> ChangeEvent:
