@@ -1,6 +1,6 @@
 """Tests of the management of tables and indexes."""
 
-from datetime import timedelta
+from datetime import date, timedelta
 
 import pytest
 
@@ -31,6 +31,18 @@ def test_exist_ok_reports_only_the_options_that_differ(
     gamut_db.create_table("t", exist_ok=True, changes="1d", **options)
     [message] = caplog.messages
     assert ": changes is 'never', not '1d'; change it" in message
+
+
+def test_options_can_be_seconds_and_dates(
+    gamut_db: Client, caplog: pytest.LogCaptureFixture
+) -> None:
+    options = {"ttl": 1.5, "changes": 0, "partition_by": "range", "split_at": [date(2027, 3, 1)]}
+    for _ in range(2):
+        gamut_db.create_table("t", exist_ok=True, **options)
+    assert not caplog.messages
+    gamut_db.alter_table("t", changes=3600)
+    [table] = gamut_db.tables()
+    assert {"ttl_millis": 1500, "changes_millis": 3_600_000}.items() <= table.options.items()
 
 
 def test_exist_ok_accepts_only_the_same_index(gamut_db: Client) -> None:

@@ -58,11 +58,15 @@ def _snake_case(name: str) -> str:
 
 def _options_json(options: Mapping[str, Any]) -> dict[str, Any]:
     return {
-        re.sub("_(.)", lambda m: m[1].upper(), name): (
-            ttl_text(value) if isinstance(value, timedelta) else value
-        )
+        re.sub("_(.)", lambda m: m[1].upper(), name): _option_json(name, value)
         for name, value in options.items()
     }
+
+
+def _option_json(name: str, value: Any) -> Any:
+    # For a node, a bare 0 means "never".
+    is_seconds = name in _DURATIONS and type(value) in (int, float) and value != 0
+    return ttl_text(value) if is_seconds or isinstance(value, timedelta) else value
 
 
 def _get(cluster: Cluster, path: str) -> Operation[Any]:
@@ -101,7 +105,8 @@ def create_table(
 def _normalized(name: str, value: Any) -> Any:
     """Returns the same value for all spellings of an option."""
     if name == "splitAt":
-        return value.split(",") if isinstance(value, str) else list(value or ())
+        points = value.split(",") if isinstance(value, str) else value or ()
+        return [str(each) for each in _json.loads(_json.dumps(points))]
     text = str(plain(value)).strip().lower()
     if amount := re.fullmatch(r"([0-9]+) *(ms|s|m|h|d|kib|mib)", text):
         return str(int(amount[1]) * _UNITS[amount[2]])
