@@ -335,8 +335,8 @@ class Table(Generic[V]):
     ) -> int:
         """Deletes the items of a scan, not atomically, and returns their number.
 
-        The whole table requires `all=True`. After an `IncompleteRangeDeleteError`, pass its `token`
-        to resume.
+        The whole table requires `all=True`, even with `where`. After an
+        `IncompleteRangeDeleteError`, pass its `token` to resume.
         """
         return self._client._run(self._operations.delete_range(all, token, options))
 
