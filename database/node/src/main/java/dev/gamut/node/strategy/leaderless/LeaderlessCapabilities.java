@@ -60,8 +60,9 @@ record LeaderlessCapabilities(
     boolean usesTableQuorum = kind == Level.Kind.OF_TABLE || isSingleReplicaLevel;
     int minimum = usesTableQuorum && !hasOverflowed ? 1 : regularReaders();
     // A handoff node stores only writes that the replicas lack, so it cannot serve a read alone.
+    // One replica in addition suffices for these levels, whatever the table's read quorum is.
     boolean isReplica = descriptor.replicas().contains(self);
-    int usual = isSingleReplicaLevel && isReplica ? 1 : quorums.read();
+    int usual = isSingleReplicaLevel ? Math.min(isReplica ? 1 : 2, quorums.read()) : quorums.read();
     int durable = kind == Level.Kind.ATOMIC ? writeQuorum() : 0;
     int wanted = envelope.quorum() == 0 ? usual : envelope.quorum();
     if (kind == Level.Kind.OF_TABLE && quorums.isRegular(wanted, count)) {
