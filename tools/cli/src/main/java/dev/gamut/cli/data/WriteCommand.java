@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
@@ -275,10 +276,10 @@ public abstract class WriteCommand extends DataCommand {
       typed.put("--remove", remove.iterator());
       try {
         DocumentChange change = Change.none();
-        for (String argument : command.commandLine().getParseResult().originalArgs()) {
-          String option = argument.replaceFirst("=.*", "");
+        for (OptionSpec matched : command.commandLine().getParseResult().matchedOptions()) {
+          String option = matched.longestName();
           Iterator<String> values = typed.get(option);
-          if (values != null && values.hasNext()) {
+          if (values != null) {
             change = with(change, option, values.next());
           }
         }

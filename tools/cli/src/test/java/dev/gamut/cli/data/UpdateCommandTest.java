@@ -61,6 +61,15 @@ final class UpdateCommandTest {
   }
 
   @Test
+  void stepsWithLineBreaksAreApplied() {
+    Run all = run("bob --create={} --set=note=a\nb --append=l=1 --set=l=[\r\n2] --append=l=3");
+    assertEquals(0, all.exit(), all.err());
+    assertEquals(
+        "{\"note\":\"a\\u000ab\",\"l\":[2,3]}",
+        node.run("get", "stock", "bob").out().replaceAll("\\s", ""));
+  }
+
+  @Test
   void aNumberIsAddedToUnderEveryStrategy() {
     String[] create = "table create likes --strategy leaderless --conflict counter".split(" ");
     assertEquals(0, node.run(create).exit());
