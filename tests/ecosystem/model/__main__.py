@@ -11,6 +11,8 @@ from .generator import HTTP_CLIENTS, generate
 from .runner import COMMANDS, Driver, run
 
 DEFAULT_SEEDS = range(1, 4)
+# Each command opens a connection, which makes a sequence several times slower.
+DEFAULT_SEEDS_OF = {"cli": range(1, 2)}
 
 
 def seed_range(text):
@@ -44,11 +46,11 @@ def check_directly(interfaces, seeds, unreachable):
         node = endpoint(testbed, testbed.http[0], unreachable)
         for interface in interfaces:
             with Driver(testbed, interface, node) as driver, Driver(testbed, "http", node) as http:
-                for seed in seeds:
+                for seed in seeds or DEFAULT_SEEDS_OF.get(interface, DEFAULT_SEEDS):
                     steps = generate(seed, interface, is_secure=True)
                     name = f"{interface}, seed {seed}, {len(steps)} calls"
                     yield report(name, run(steps, driver, http))
-                if seeds == DEFAULT_SEEDS:
+                if not seeds:
                     response = driver.send({"op": "unused", "seed": 0})
                     unused = [f"never used: {each}" for each in response.get("ok", [response])]
                     yield report(f"{interface}, coverage", unused)
@@ -68,7 +70,7 @@ def check_behind_proxy(interfaces, seed, unreachable):
 def main():
     parser = argparse.ArgumentParser(prog=".ci/model", description=__doc__)
     parser.add_argument("interfaces", nargs="*", help=f"any of {', '.join(COMMANDS)}")
-    parser.add_argument("--seeds", type=seed_range, default=DEFAULT_SEEDS, metavar="FIRST[-LAST]")
+    parser.add_argument("--seeds", type=seed_range, metavar="FIRST[-LAST]")
     arguments = parser.parse_args()
     interfaces = arguments.interfaces or list(COMMANDS)
     if unknown := set(interfaces) - COMMANDS.keys():
@@ -79,7 +81,8 @@ def main():
         unreachable = f"127.0.0.1:{closed.getsockname()[1]}"
         results = list(check_directly(interfaces, arguments.seeds, unreachable))
         if all(results) and (clients := [each for each in interfaces if each in HTTP_CLIENTS]):
-            results += check_behind_proxy(clients, arguments.seeds[-1], unreachable)
+            seed = (arguments.seeds or DEFAULT_SEEDS)[-1]
+            results += check_behind_proxy(clients, seed, unreachable)
     print(f"{results.count(True)} passed, {results.count(False)} failed")
     return 0 if all(results) else 1
 

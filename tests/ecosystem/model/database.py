@@ -183,6 +183,7 @@ class Database:
         self.holders = {}
         self.flags = {}
         self.snapshots = {}
+        self.page_tokens = {}
         self.grants = set()
         self.user = None
         self.is_reachable = True
@@ -352,10 +353,16 @@ def scan(
     return table.select([[key] for key in keys] if has_ranges or within else [keys], **selection)
 
 
+def pages(db, read, limit, token, options):
+    rows = read(db, **options)
+    reject_if(token and db.page_tokens[token] != options)
+    return Pages(Rows(rows.groups[1:]) if token else rows, limit)
+
+
 @operation
-def scan_pages(db, limit=100, **options):
+def scan_pages(db, limit=100, token=None, **options):
     """Follows the page tokens to the end, and returns the items of each page."""
-    return Pages(scan(db, **options), limit)
+    return pages(db, scan, limit, token, options)
 
 
 @operation

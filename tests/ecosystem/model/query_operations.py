@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from . import database
 from .database import operation
 from .documents import reject_if
-from .patterns import Pages, Pattern, Symbol, require
+from .patterns import Pattern, Symbol, require
 
 READ_ALL_MAX = 500
 
@@ -21,8 +21,16 @@ def query_count(db, **options):
 
 
 @operation
-def query_pages(db, limit=100, **options):
-    return Pages(database.query(db, **options), limit)
+def query_pages(db, limit=100, token=None, **options):
+    return database.pages(db, database.query, limit, token, options)
+
+
+@operation
+def second_page_token(db, **options):
+    """Reads one item of a scan or query whose order is total, and returns the page token."""
+    token = Symbol("token")
+    db.page_tokens[token] = options
+    return token
 
 
 @operation

@@ -16,10 +16,11 @@ RESPONSE_SECONDS = 180
 DIFFERENCES_MAX = 20
 # .ci/model builds the drivers in this directory.
 BUILD = Path(os.environ["GAMUT_DRIVERS"])
-JAVA_ARGUMENTS = [
+JAVA = [
+    BUILD / "java" / "jdk" / "bin" / "java",
     *("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "--enable-native-access=ALL-UNNAMED"),
     *("-Dgamut.testMode=true", f"-Djava.io.tmpdir={BUILD}/java"),
-    *("-cp", f"{BUILD}/java/classes:{BUILD}/java/lib/*", "dev.gamut.conformance.model.ModelDriver"),
+    *("-cp", f"{BUILD}/java/classes:{BUILD}/java/lib/*"),
 ]
 COMMANDS = {
     "http": [sys.executable, "-m", "model.drivers.http_api"],
@@ -28,7 +29,8 @@ COMMANDS = {
     "asyncio": [sys.executable, "-m", "model.drivers.python_client", "asyncio"],
     "typescript": ["node", BUILD / "node" / "driver.mjs"],
     "go": [BUILD / "go" / "driver"],
-    "java": [BUILD / "java" / "jdk" / "bin" / "java", *JAVA_ARGUMENTS],
+    "java": [*JAVA, "dev.gamut.conformance.model.ModelDriver"],
+    "cli": [sys.executable, "-m", "model.drivers.command_line", *JAVA, "CommandRunner"],
 }
 
 

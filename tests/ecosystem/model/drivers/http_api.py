@@ -244,8 +244,10 @@ class HttpDriver(WireDriver):
                 return
 
     def read(self, operation, source, limit=None, level=None, is_count=False, **selection):
+        token = selection.pop("token", None)
         query = source | to.selection(**selection) | {"limit": limit, "level": level}
-        for page in self.pages(operation, query | ({"count": "true"} if is_count else {})):
+        for page in self.pages(operation, query | ({"count": "true"} if is_count else {}), token):
+            self.page_token = page["token"]
             yield (
                 page["count"]
                 if is_count
@@ -260,6 +262,10 @@ class HttpDriver(WireDriver):
         source = {"table": table, "index": index, "equal": to.index_values(equal)}
         source |= {"from": to.index_value(start), "to": to.index_value(end)}
         return self.read("query", source, **options)
+
+    def second_page_token(self, **options):
+        next((self.read_index if "index" in options else self.read_range)(limit=1, **options))
+        return self.page_token
 
     def resume_other_scan(self, table, first, second):
         def query(descending=False, where=None, **bounds):

@@ -15,7 +15,10 @@ def open_session(g):
 def reconnect(g):
     table = g.table()
     item = {"table": table, "key": g.key(table)}
-    g.call("lock", name="closed", lease_ms=600_000)
+    if g.interface == "cli":  # The observer would execute a call with a binary key.
+        item["key"] = b"a", b""
+    else:
+        g.call("lock", name="closed", lease_ms=600_000)
     g.connect(is_reachable=False, timeout_ms=200)
     g.call("get", **item)
     if g.is_secure:

@@ -2,7 +2,7 @@
 
 from .. import api_operations, inputs, query_operations  # noqa: F401 (they register operations)
 from ..documents import dumps
-from ..generator import INDEXED, INDEXES, TABLES, WITH_VALUES, given, scenario
+from ..generator import HTTP_CLIENTS, INDEXED, INDEXES, TABLES, WITH_VALUES, given, scenario
 
 SORTS = [b"", b"\0", b"a", b"a\0", b"ab", b"a\xff", b"b", "\u00e9".encode(), b"\xff"]
 INVALID_PATHS = ["a..b", [], ["lines", -1]]
@@ -122,6 +122,27 @@ def each_option(g):
         first = {"within": scan["within"], "where": where}
         for other in ({"descending": True}, {"sort_start": b"\0"}, {"where": None}):
             g.call("resume_other_scan", table=table, first=first, second=given(**first | other))
+
+
+@scenario(1, ("http", *HTTP_CLIENTS))
+def tokens_of_another_client(g):
+    """A token continues the same read, and is rejected with another order or filter."""
+    table, where = g.table("tokens"), [{"field": "n", "op": "ne", "value": "3"}]
+    g.call("create_table", table=table, options={"partitions": 2})
+    g.call("create_index", table=table, index="by-n", fields=["n"])
+    keys = [(partition, b"%d" % i) for partition in (b"a", b"b") for i in range(4)]
+    items = [{"key": key, "value": {"json": dumps({"n": n})}} for n, key in enumerate(keys)]
+    g.observe("put_many", table=table, items=items)
+    for op, source in (
+        ("scan_pages", {"within": b"a"}),
+        ("query_pages", {"index": "by-n", "start": "1"}),
+    ):
+        options = given(table=table, **source, where=where, descending=g.maybe(True, chance=0.5))
+        token = g.observe("second_page_token", **options)
+        reverse = {"descending": None if "descending" in options else True}
+        for other in ({}, reverse, {"where": None}):
+            g.call(op, **options | other, token=token, limit=2)
+    g.call("drop_table", table=table)
 
 
 @scenario()

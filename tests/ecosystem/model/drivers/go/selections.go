@@ -129,7 +129,7 @@ func readTable(c call) (any, error) {
 
 func pages(c call, read func(limit int, token string) (gamutdb.Page, error)) (any, error) {
 	var all []any
-	for token := ""; ; {
+	for token := c.Token; ; {
 		page, err := read(cmp.Or(c.Limit, 100), token)
 		all = append(all, convert(page.Items, itemOf))
 		if token = page.Token; token == "" {
