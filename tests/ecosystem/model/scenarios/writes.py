@@ -91,6 +91,21 @@ def each_write_option(g):
         g.observe("get", **item)
 
 
+@scenario(6, ("java",))
+def each_java_overload(g):
+    """Java has six ways to make each of these writes."""
+    item = {"table": g.table("ranges"), "key": (b"order", b"")}
+    for write in (
+        {"op": "put", "value": {"json": '{"status":"paid"}'}},
+        {"op": "delete"},
+        {"op": "change", "steps": [{"op": "remove", "field": ["status"]}]},
+    ):
+        for options in ({}, {"returning": g.random.choice(["old", "new"])}):
+            g.call("put", **item, value=OPEN)
+            for _ in range(g.random.randint(1, 2)):
+                g.call(**write, **item, **options, if_fields=IS_OPEN)
+
+
 @scenario(4)
 def field_conditions_in_transactions(g):
     items = [nested_item(g, kind) for kind in g.random.sample(["ranges", "hashed", "leader"], 2)]

@@ -6,22 +6,26 @@ import static dev.gamut.base.Invariant.requireGiven;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.ReadTerms;
+import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ScanRange;
 import dev.gamut.client.core.SessionView;
 import dev.gamut.client.core.TableBoundCall;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.DocumentChange;
+import dev.gamut.model.Filter;
 import dev.gamut.model.IndexRange;
 import dev.gamut.model.Key;
 import dev.gamut.model.TableId;
 import dev.gamut.model.Value;
 import dev.gamut.wire.RequestIntent;
+import dev.gamut.wire.Returning;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A non-blocking view of a [Table], whose methods have the same semantics. Thread-safe.
@@ -205,6 +209,21 @@ public final class AsyncTable {
     return gamut.send(changeCall(key, change, options), reply -> ChangeResult.of(change, reply));
   }
 
+  /// Returns a view whose writes require that the item matches a filter. See [Table#ifFields].
+  public AsyncConditionalTable ifFields(Filter fields) {
+    return new AsyncConditionalTable(this, requireGiven(fields, "fields"));
+  }
+
+  /// Returns a view whose writes also return the item as it was before the write.
+  public AsyncReturningTable returningOld() {
+    return new AsyncReturningTable(this, null, Returning.OLD);
+  }
+
+  /// Returns a view whose writes also return the item as it is after the write.
+  public AsyncReturningTable returningNew() {
+    return new AsyncReturningTable(this, null, Returning.NEW);
+  }
+
   /// Reads one page of a range.
   public CompletableFuture<Page> page(ScanRange range, PageRequest request, ReadOptions options) {
     return gamut.send(pageCall(range, request, options), ClientReplyConverter::page);
@@ -267,6 +286,16 @@ public final class AsyncTable {
   Call deleteCall(Key key, WriteOptions options) {
     WriteTerms terms = terms(options);
     return bound(new Call.Delete(name, key, options.condition(), terms));
+  }
+
+  /// Returns a copy of a put, delete or change with a field condition and the item to return.
+  static Call extended(Call call, @Nullable Filter fields, Returning returning) {
+    Call.ItemWrite write = (Call.ItemWrite) call;
+    return write.withTerms(write.terms().ifFields(fields).returning(returning));
+  }
+
+  <R> CompletableFuture<R> send(Call call, Function<Reply, R> result) {
+    return gamut.send(call, result);
   }
 
   BlockingApiScheduler scheduler() {

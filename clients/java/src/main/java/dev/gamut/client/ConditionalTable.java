@@ -67,7 +67,6 @@ public final class ConditionalTable {
   }
 
   private Reply send(Call call) {
-    Call.ItemWrite write = (Call.ItemWrite) call;
-    return table.gamut().call(write.withTerms(write.terms().ifFields(fields)));
+    return table.gamut().call(AsyncTable.extended(call, fields, Returning.NOTHING));
   }
 }

@@ -4,6 +4,7 @@ import static dev.gamut.base.Invariant.requireGiven;
 
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.DocumentChange;
+import dev.gamut.model.Filter;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.Value;
@@ -204,6 +205,21 @@ public final class Documents<T> {
     return table.change(key, change);
   }
 
+  /// Returns a view whose writes are applied only if the stored document matches a filter.
+  public ConditionalDocuments<T> ifFields(Filter fields) {
+    return new ConditionalDocuments<>(this, table.ifFields(fields));
+  }
+
+  /// Returns a view whose writes also return the document as it was before the write.
+  public ReturningDocuments<T> returningOld() {
+    return new ReturningDocuments<>(this, table.returningOld());
+  }
+
+  /// Returns a view whose writes also return the document as it is after the write.
+  public ReturningDocuments<T> returningNew() {
+    return new ReturningDocuments<>(this, table.returningNew());
+  }
+
   /// Updates a document by read-modify-write. The client reads the document, applies `change`, and
   /// writes the result if the key has not been modified. Otherwise it retries after a randomized,
   /// increasing backoff. No update is lost or applied twice.
@@ -311,7 +327,7 @@ public final class Documents<T> {
     return document(row.key(), row.item());
   }
 
-  private Document<T> document(Key key, Item item) {
+  Document<T> document(Key key, Item item) {
     ReadResult found = new ReadResult(item, null);
     if (found.siblings().size() < 2 || (merge == null && UpdateLoop.differ(found.siblings()))) {
       return new Document<>(key, codec.decode(found.value().orElseThrow()), found.version());
@@ -331,7 +347,7 @@ public final class Documents<T> {
             "the result of the merge function");
   }
 
-  private Value encode(T object, String what) {
+  Value encode(T object, String what) {
     return requireGiven(codec.encode(requireGiven(object, what)), "the result of the codec");
   }
 }

@@ -3,15 +3,11 @@ package dev.gamut.client;
 import static dev.gamut.base.Invariant.requireGiven;
 
 import dev.gamut.client.core.Call;
-import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.DocumentChange;
 import dev.gamut.model.Filter;
 import dev.gamut.model.Key;
-import dev.gamut.model.Outcome;
 import dev.gamut.model.Value;
-import dev.gamut.wire.ExtendedWrite;
-import dev.gamut.wire.ReturnedItem;
 import dev.gamut.wire.Returning;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -66,20 +62,7 @@ public final class ReturningTable {
   }
 
   private <R> Returned<R> send(Call call, Function<Reply, R> result) {
-    Call.ItemWrite write = (Call.ItemWrite) call;
-    Reply reply =
-        table.gamut().call(write.withTerms(write.terms().ifFields(fields).returning(returning)));
-    if (reply instanceof Reply.Written(Outcome.Changed sent, var receipt)) {
-      ReturnedItem returned = ReturnedItem.of(sent, returning);
-      return new Returned<>(
-          result.apply(new Reply.Written(returned.outcome(), receipt)),
-          new ReadResult(returned.item(), null));
-    }
-    if (reply instanceof Reply.Written(Outcome.Impossible impossible, var unused)
-        && impossible.why().startsWith(ExtendedWrite.TOO_LARGE)) {
-      throw ClientReplyConverter.failure(
-          Reply.Failed.of(Failure.Reason.LIMIT, "not applied: " + impossible.why()));
-    }
-    return new Returned<>(result.apply(reply), new ReadResult(null, null));
+    Reply reply = table.gamut().call(AsyncTable.extended(call, fields, returning));
+    return Returned.of(reply, returning, result);
   }
 }

@@ -47,6 +47,9 @@ final class BlockingCallsTest {
                 .withChanges(Duration.ofHours(1)));
     table.createIndex("by-n", "n");
     table.as(Integer.class).put("other", 2);
+    Table indexed = gamut.createTable(TableSpec.consensus(ClientCalls.INDEXED).withPartitions(1));
+    indexed.createIndex("by-n", "n");
+    List.of("a", "b").forEach(key -> assertTrue(indexed.putJson(key, "{\"n\":1}").isApplied()));
     gamut.createTable(TableSpec.leaderless("tags").addWins().withPartitions(1));
     gamut.lock("lock").acquire().close();
     return cluster;

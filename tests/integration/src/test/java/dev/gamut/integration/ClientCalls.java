@@ -1,15 +1,19 @@
 package dev.gamut.integration;
 
 import dev.gamut.base.NodeId;
+import dev.gamut.client.AsyncTable;
 import dev.gamut.client.ChangePages;
 import dev.gamut.client.Changes;
 import dev.gamut.client.Documents;
 import dev.gamut.client.Gamut;
 import dev.gamut.client.KeyRange;
 import dev.gamut.client.PerItem;
+import dev.gamut.client.Query;
 import dev.gamut.client.ReadOptions;
+import dev.gamut.client.Returned;
 import dev.gamut.client.Snapshot;
 import dev.gamut.client.Table;
+import dev.gamut.client.TableItem;
 import dev.gamut.client.Transaction;
 import dev.gamut.client.TransactionTable;
 import dev.gamut.client.WriteOptions;
@@ -23,6 +27,8 @@ import dev.gamut.model.Change;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Degradation;
+import dev.gamut.model.FieldPath;
+import dev.gamut.model.Filter;
 import dev.gamut.model.Flag;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Key;
@@ -56,6 +62,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Finds every method of the Java client that waits for the cluster, and calls it with samples.
 ///
@@ -64,11 +71,15 @@ import java.util.stream.Stream;
 final class ClientCalls {
   static final String TABLE = "items";
 
+  /// A table whose index `by-n` has several entries.
+  static final String INDEXED = "indexed";
+
   /// Methods that send no request, or whose behavior `ClientLifecycleTest` checks individually.
   private static final Pattern IMMEDIATE =
       Pattern.compile(
           """
       \\w+\\.(toString|name|close|with\\w*|async|as\\w*|table|from|merging)
+      | \\w+\\.(ifFields|returningOld|returningNew|item|descending)
       | Gamut\\.(session|flags|consumer|changePages|troubledNodes|onBreakerChange|callLoops)
       | Gamut\\.(lock|semaphore|election)
       | Table\\.counter | AsyncTable\\.changes | Session\\.token | ChangeConsumer\\.lockName
@@ -81,11 +92,13 @@ final class ClientCalls {
 
   private static final Duration LONG = Duration.ofSeconds(30);
   private static final Key KEY = Key.of("k");
+  private static final Filter FILTER = Filter.exists("n");
   private static final Value VALUE = Value.document("1");
 
   private final Gamut gamut;
   private final Table table;
   private final String nextPage;
+  private final String nextQueryPage;
   private final List<Object> samples = new ArrayList<>();
 
   /// @param snapshot a snapshot that `gamut` has taken
@@ -99,7 +112,8 @@ final class ClientCalls {
         List.of(1, "k", KEY, VALUE, LONG, BigDecimal.ONE, Map.of(KEY, VALUE), Right.READ));
     samples.addAll(List.of(gamut, table, table.async(), documents, documents.async(), snapshot));
     samples.addAll(List.of(table.counter(KEY), table.asSet("set"), documents.asMap("map")));
-    samples.addAll(List.of(table.scan(), table.query("by-n"), gamut.flags(), gamut.consumer("c")));
+    Query<?> query = gamut.table(INDEXED).query("by-n");
+    samples.addAll(List.of(table.scan(), query, gamut.flags(), gamut.consumer("c")));
     samples.addAll(List.of(gamut.lock("lock"), gamut.election("election"), new ClaimId(1, 1)));
     samples.addAll(List.of(documents.read(KEY), documents.find(KEY).orElseThrow(), Change.add(1)));
     samples.addAll(List.of(ReadOptions.DEFAULT, WriteOptions.DEFAULT, ChangePosition.NOW));
@@ -108,11 +122,17 @@ final class ClientCalls {
     samples.addAll(List.of(table.spec(), new IndexSpec("by-n", List.of("n")), Level.OF_TABLE));
     samples.addAll(List.of(Degradation.NONE, snapshot.splits(TABLE).getFirst()));
     samples.addAll(List.of(new Call.GetTable(TABLE, LONG.toNanos()), new CompletableFuture<>()));
+    samples.addAll(List.of(FILTER, table.ifFields(FILTER), documents.ifFields(FILTER)));
+    samples.addAll(List.of(table.returningOld(), documents.returningOld()));
+    samples.addAll(List.of(table.async().ifFields(FILTER), table.async().returningOld()));
     samples.add(new String[] {TABLE});
+    samples.add(new FieldPath[] {FieldPath.of("n")});
+    samples.add(new TableItem[] {table.item(KEY)});
     samples.add(UnaryOperator.identity());
     samples.add((BinaryOperator<Object>) (first, _) -> first);
     samples.add((Consumer<Object>) this::work);
     nextPage = table.scan().page(1).next().orElseThrow();
+    nextQueryPage = query.page(1).next().orElseThrow();
   }
 
   private Object work(Object argument) {
@@ -124,8 +144,9 @@ final class ClientCalls {
 
   /// Makes the asynchronous table methods use another client.
   void redirectAsync(Gamut other) {
-    samples.addAll(
-        1, List.of(other.table(TABLE).async(), other.table(TABLE).as(Integer.class).async()));
+    AsyncTable async = other.table(TABLE).async();
+    samples.addAll(1, List.of(async, async.ifFields(FILTER), async.returningOld()));
+    samples.add(1, other.table(TABLE).as(Integer.class).async());
   }
 
   static List<Method> methods() {
@@ -214,6 +235,7 @@ final class ClientCalls {
       case Spliterator<?> items -> items.forEachRemaining(ClientCalls::await);
       case Stream<?> items -> items.forEach(ClientCalls::await);
       case PerItem<?> item -> await(item.get());
+      case Returned<?> returned -> await(returned.result());
       case WriteResult.Unknown _ -> throw new UnknownResultException();
       case Reply.Failed(Failure failure) when failure.reason() == Failure.Reason.CLOSED ->
           throw new ClosedReplyException();
@@ -243,13 +265,14 @@ final class ClientCalls {
     }
   }
 
-  private Object argument(Parameter parameter) {
+  private @Nullable Object argument(Parameter parameter) {
     String type = parameter.getParameterizedType().getTypeName().replaceAll("\\w+[.$]", "");
     return switch (type) {
       case "int", "long" -> 1;
       case "boolean" -> false;
       case "Object[]" -> new Object[] {1};
       case "List<Key>" -> List.of(KEY);
+      case "List<TableItem>" -> List.of(table.item(KEY));
       case "List<String>", "Collection<String>" -> List.of("k");
       case "List<Entry>" -> List.of(new Call.Entry(KEY, VALUE, new Condition.Always()));
       case "Function<Transaction, T>" -> (Function<Object, Object>) this::work;
@@ -258,7 +281,12 @@ final class ClientCalls {
             case "table" ->
                 parameter.getDeclaringExecutable().getName().equals("conflicts") ? "tags" : TABLE;
             case "json" -> "1";
-            case "next" -> nextPage;
+            case "next" ->
+                parameter.getDeclaringExecutable().getDeclaringClass() == Query.class
+                    ? nextQueryPage
+                    : nextPage;
+            case "token" ->
+                parameter.getAnnotatedType().isAnnotationPresent(Nullable.class) ? null : "k";
             case "index" ->
                 parameter.getDeclaringExecutable().getName().equals("query") ? "by-n" : "other";
             default -> "k";

@@ -16,11 +16,15 @@ import dev.gamut.api.v1.TransactRequest;
 import dev.gamut.api.v1.UpdateRequest;
 import dev.gamut.api.v1.WriteItemRequest;
 import dev.gamut.api.v1.WriteItemResponse;
+import dev.gamut.client.AsyncTable;
 import dev.gamut.client.ChangeResult;
+import dev.gamut.client.CodecException;
+import dev.gamut.client.Documents;
 import dev.gamut.client.EmbeddedCluster;
 import dev.gamut.client.Gamut;
 import dev.gamut.client.GamutException;
 import dev.gamut.client.Returned;
+import dev.gamut.client.ReturnedDocument;
 import dev.gamut.client.Table;
 import dev.gamut.client.WriteResult;
 import dev.gamut.model.Change;
@@ -35,6 +39,7 @@ import java.math.BigDecimal;
 import java.net.URLEncoder;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -86,6 +91,42 @@ final class ExtendedWriteInterfacesTest extends GrpcTests {
     assertInstanceOf(WriteResult.Rejected.class, orders.ifFields(OPEN).delete("missing"));
     assertEquals(paid.item().item(), orders.returningOld().delete("o1").item().item());
     assertFalse(orders.returningOld().putJson("o1", "{}").item().isPresent());
+  }
+
+  @Test
+  void asynchronousWritesCheckFieldsAndReturnItems() {
+    AsyncTable async = orders.async();
+    Returned<ChangeResult> paid =
+        async.ifFields(OPEN).returningOld().change("o1", Change.set("status", "paid")).join();
+    assertEquals(Optional.of(ORDER), paid.item().text());
+    assertInstanceOf(WriteResult.Rejected.class, async.ifFields(OPEN).delete("o1").join());
+    assertFalse(
+        async.ifFields(OPEN).returningNew().putJson("o1", "{}").join().result().isApplied());
+    assertEquals(Optional.of("{}"), async.returningNew().putJson("o1", "{}").join().item().text());
+  }
+
+  record Payment(String status) {}
+
+  @Test
+  void typedWritesCheckFieldsAndReturnDocuments() {
+    Documents<Payment> payments = orders.as(Payment.class);
+    assertFalse(payments.ifFields(OPEN).put("p", new Payment("open")));
+    assertEquals(
+        Optional.empty(), payments.returningOld().put("p", new Payment("open")).document());
+    ReturnedDocument<ChangeResult, Payment> paid =
+        payments.ifFields(OPEN).returningNew().change("p", Change.set("status", "paid"));
+    assertEquals(new Payment("paid"), paid.document().orElseThrow().value());
+    assertEquals(payments.find("p"), paid.document());
+    assertFalse(payments.ifFields(OPEN).returningOld().delete("p").result());
+    assertTrue(payments.ifFields(Filter.eq("status", "paid")).delete("p"));
+  }
+
+  @Test
+  void anOldValueThatCannotBeDecodedDoesNotHideThatTheWriteWasApplied() {
+    ReturnedDocument<Boolean, Integer> deleted =
+        orders.as(Integer.class).returningOld().delete("o1");
+    assertTrue(deleted.result());
+    assertThrows(CodecException.class, deleted::document);
   }
 
   @Test
