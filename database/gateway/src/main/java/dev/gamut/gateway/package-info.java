@@ -18,5 +18,6 @@
 ///
 /// HTTP rejects unknown JSON fields, except in flag evaluations, and unknown query parameters of
 /// writes. Binary gRPC rejects an unknown field of a condition, because the write would otherwise
-/// be unconditional. It ignores other unknown fields.
+/// be unconditional. The gRPC methods of release 0.5.0 ignore other unknown fields, and later
+/// methods reject them.
 package dev.gamut.gateway;

@@ -39,7 +39,7 @@ import tools.jackson.core.json.JsonFactory;
 /// Parses gRPC requests within a memory bound. An empty list element takes two bytes on the wire
 /// and a hundred in memory, so the lists of a large message are counted before any object is
 /// created. For the same reason, its unknown fields are discarded. Those of a condition are
-/// rejected first.
+/// rejected first, and in newer methods all of them; see [UnknownRequestFields].
 final class RequestMarshaller<T extends Message> implements MethodDescriptor.Marshaller<T> {
   /// Messages below this size are parsed without first counting their list elements, because they
   /// cannot use much memory.
@@ -56,9 +56,12 @@ final class RequestMarshaller<T extends Message> implements MethodDescriptor.Mar
   private final Descriptor type;
   private final Parser<T> parser;
   private final Parser<T> discardingParser;
+  private final boolean rejectsUnknownFields;
 
   @SuppressWarnings("unchecked") // A message's parser makes messages of its type.
-  private RequestMarshaller(PrototypeMarshaller<T> messages, GrpcJsonMarshaller json) {
+  private RequestMarshaller(
+      PrototypeMarshaller<T> messages, GrpcJsonMarshaller json, boolean rejectsUnknownFields) {
+    this.rejectsUnknownFields = rejectsUnknownFields;
     this.messages = messages;
     this.json = json;
     T prototype = Objects.requireNonNull(messages.getMessagePrototype());
@@ -89,7 +92,9 @@ final class RequestMarshaller<T extends Message> implements MethodDescriptor.Mar
       ServerMethodDefinition<Q, A> method, GrpcJsonMarshaller json) {
     MethodDescriptor<Q, A> descriptor = method.getMethodDescriptor();
     var messages = (PrototypeMarshaller<Message>) descriptor.getRequestMarshaller();
-    var marshaller = (MethodDescriptor.Marshaller<Q>) new RequestMarshaller<>(messages, json);
+    var marshaller =
+        (MethodDescriptor.Marshaller<Q>)
+            new RequestMarshaller<>(messages, json, UnknownRequestFields.areRejectedBy(descriptor));
     return ServerMethodDefinition.create(
         descriptor.toBuilder(marshaller, descriptor.getResponseMarshaller()).build(),
         method.getServerCallHandler());
@@ -108,7 +113,7 @@ final class RequestMarshaller<T extends Message> implements MethodDescriptor.Mar
   public T parse(InputStream stream) {
     try {
       byte[] message = whole(stream);
-      if (message.length <= UNCOUNTED_SIZE_MAX) {
+      if (message.length <= UNCOUNTED_SIZE_MAX && !rejectsUnknownFields) {
         return parser.parseFrom(message);
       }
       count(CodedInputStream.newInstance(message), type);
@@ -127,6 +132,12 @@ final class RequestMarshaller<T extends Message> implements MethodDescriptor.Mar
     try {
       byte[] message = whole(stream);
       requireFew(message);
+      if (rejectsUnknownFields) {
+        try (JsonParser fields = JSON.createParser(ObjectReadContext.empty(), message)) {
+          fields.nextToken();
+          UnknownRequestFields.reject(fields, type);
+        }
+      }
       return json.deserializeMessage(messages, new ByteArrayInputStream(message));
     } catch (ApiException refused) {
       throw GrpcErrors.exception(refused.error());
@@ -151,13 +162,16 @@ final class RequestMarshaller<T extends Message> implements MethodDescriptor.Mar
   }
 
   /// Scans an encoded message without building it, and rejects it if a list has too many elements
-  /// or a condition has an unknown field.
-  private static void count(CodedInputStream in, Descriptor type) throws IOException {
+  /// or it has an unknown field that must not be ignored.
+  private void count(CodedInputStream in, Descriptor type) throws IOException {
     int elements = 0;
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
       FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
       if (field == null && type.equals(Condition.getDescriptor())) {
         throw GrpcConversions.unknownCondition();
+      }
+      if (field == null && rejectsUnknownFields) {
+        throw UnknownRequestFields.error(Integer.toString(WireFormat.getTagFieldNumber(tag)), type);
       }
       if (field != null && field.isRepeated() && ++elements > most(field)) {
         throw ApiException.tooMuch(
