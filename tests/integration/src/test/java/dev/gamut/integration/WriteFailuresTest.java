@@ -17,6 +17,7 @@ import dev.gamut.client.TransactionTable;
 import dev.gamut.model.Change;
 import dev.gamut.model.FailureReason;
 import dev.gamut.model.Key;
+import dev.gamut.model.Limits;
 import dev.gamut.model.Value;
 import dev.gamut.testkit.GamutCluster;
 import io.grpc.Metadata;
@@ -28,6 +29,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
@@ -111,6 +113,25 @@ final class WriteFailuresTest extends GrpcTests {
     String stale = "\"key\":\"tv\",\"ifVersion\":\"" + stock.get("note").version().token() + "\"";
     assertEquals("version", field(transact(stale), "cause"));
     assertEquals("version", field(transact(stale + ",\"delete\":true"), "cause"));
+  }
+
+  @Test
+  void aValueThatIsTooLargeIsReportedWithItsItem() throws Exception {
+    String small = "{\"name\":\"small\",\"partitions\":1,\"maxValueSize\":10}";
+    assertEquals("done", field(send("POST", root + "/tables", small), "outcome"));
+    for (int size : List.of(11, Limits.VALUE_SIZE_MAX + 1)) {
+      String items =
+          "{\"table\":\"small\",\"key\":\"a\",\"text\":\"x\"},"
+              + "{\"table\":\"small\",\"key\":\"b\",\"text\":\""
+              + "x".repeat(size)
+              + "\"}";
+      HttpResponse<String> error =
+          send("POST", root + "/transactions", "{\"items\":[" + items + "]}");
+      assertEquals(
+          List.of("limit_exceeded", "size", "small", "b"),
+          Stream.of("code", "cause", "table", "key").map(name -> field(error, name)).toList(),
+          error.body());
+    }
   }
 
   @Test

@@ -4,6 +4,7 @@ import dev.gamut.base.Version;
 import dev.gamut.model.Condition;
 import dev.gamut.model.FailureReason;
 import dev.gamut.model.Key;
+import dev.gamut.model.Limits;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Refusal;
 import java.util.List;
@@ -58,8 +59,38 @@ public record WriteFailure(FailureReason reason, @Nullable String table, @Nullab
       case Reply.Failed(Failure failure)
           when failure.reason() == Failure.Reason.TRANSACTION_ABORTED ->
           of(FailureReason.CONFLICT);
+      case Reply.Failed(Failure failure)
+          when failure.reason() == Failure.Reason.LIMIT
+              && write instanceof Call.Transact transact ->
+          oversizedItem(transact, failure);
       default -> null;
     };
+  }
+
+  /// Returns the error that rejects a transaction before it is sent because of one of its items. If
+  /// the item exceeds a limit, the message identifies it.
+  public static Reply.Failed ofItem(Call.Transact transact, Call.Part part, Reply.Failed error) {
+    Failure failure = error.failure();
+    return failure.reason() == Failure.Reason.LIMIT && part.key().size() <= Limits.KEY_SIZE_MAX
+        ? Reply.Failed.of(
+            failure.reason(), failure.message() + suffix(transact.parts().indexOf(part), part))
+        : error;
+  }
+
+  /// Includes the index, because a message abbreviates a long key.
+  private static String suffix(int index, Call.Part part) {
+    return " (item " + index + ", '" + part.key() + "' of table " + part.table() + ")";
+  }
+
+  /// Returns the item that [#ofItem] has identified, or null.
+  private static @Nullable WriteFailure oversizedItem(Call.Transact transact, Failure failure) {
+    for (int i = 0; i < transact.parts().size(); i++) {
+      Call.Part part = transact.parts().get(i);
+      if (failure.message().endsWith(suffix(i, part))) {
+        return new WriteFailure(FailureReason.SIZE, part.table(), part.key());
+      }
+    }
+    return null;
   }
 
   /// Returns a failure that concerns no particular item of a transaction.

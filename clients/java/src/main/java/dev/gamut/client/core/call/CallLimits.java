@@ -13,6 +13,7 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.SelectiveRead;
 import dev.gamut.client.core.SliceScan;
 import dev.gamut.client.core.TableBoundCall;
+import dev.gamut.client.core.WriteFailure;
 import dev.gamut.model.Condition;
 import dev.gamut.model.DocumentChange;
 import dev.gamut.model.Key;
@@ -102,7 +103,7 @@ final class CallLimits {
       Reply.Failed error =
           write == null ? check(part.key(), null, part.read()) : check(write, config);
       if (error != null) {
-        return error;
+        return isBatch ? error : WriteFailure.ofItem(transact, part, error);
       }
       if (!keys.add(Map.entry(part.table(), part.key()))) {
         return Reply.Failed.of(

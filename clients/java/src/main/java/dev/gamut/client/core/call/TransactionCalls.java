@@ -11,6 +11,7 @@ import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.SessionView;
+import dev.gamut.client.core.WriteFailure;
 import dev.gamut.client.core.call.ClientCore.CallContext;
 import dev.gamut.client.core.operation.CatalogView;
 import dev.gamut.client.core.operation.CatalogView.TableView;
@@ -73,7 +74,9 @@ final class TransactionCalls {
       }
       Call.SingleWrite write = part.singleWrite();
       if (refusal == null && write != null) {
-        refusal = ItemCalls.validateWrite(write, table);
+        Reply.Failed invalid = ItemCalls.validateWrite(write, table);
+        refusal =
+            invalid == null || isBatch ? invalid : WriteFailure.ofItem(transact, part, invalid);
       }
       Bytes encodedKey = table.encodedKey(part.key());
       partitions.add(table.table().locate(encodedKey));
