@@ -2,6 +2,7 @@ package dev.gamut.cli;
 
 import dev.gamut.backup.BackupException;
 import dev.gamut.base.NameSuggestions;
+import dev.gamut.client.core.WriteFailure;
 import dev.gamut.importing.records.InputException;
 import dev.gamut.model.Refusal;
 import dev.gamut.sql.QueryException;
@@ -16,6 +17,7 @@ public final class CommandException extends RuntimeException {
   private final ExitCode exit;
   private final @Nullable String remedy;
   private final @Nullable Refusal refusal;
+  private final transient @Nullable WriteFailure writeFailure;
 
   private CommandException(ExitCode exit, String message, @Nullable String remedy) {
     this(exit, message, remedy, null);
@@ -23,7 +25,17 @@ public final class CommandException extends RuntimeException {
 
   private CommandException(
       ExitCode exit, String message, @Nullable String remedy, @Nullable Refusal refusal) {
+    this(exit, message, remedy, refusal, null);
+  }
+
+  private CommandException(
+      ExitCode exit,
+      String message,
+      @Nullable String remedy,
+      @Nullable Refusal refusal,
+      @Nullable WriteFailure writeFailure) {
     super(message);
+    this.writeFailure = writeFailure;
     this.refusal = refusal;
     this.exit = exit;
     this.remedy = remedy == null || remedy.isEmpty() ? null : remedy;
@@ -84,7 +96,17 @@ public final class CommandException extends RuntimeException {
   /// The same, with more to say of what to do.
   public CommandException adding(String more) {
     return new CommandException(
-        exit, text(), remedy == null ? more : remedy + "\n" + more, refusal);
+        exit, text(), remedy == null ? more : remedy + "\n" + more, refusal, writeFailure);
+  }
+
+  /// Returns a copy with the reason why a write was not applied, or null if that is not known.
+  public CommandException with(@Nullable WriteFailure cause) {
+    return new CommandException(exit, text(), remedy, refusal, cause);
+  }
+
+  /// Returns why a write was not applied, or null for any other failure.
+  @Nullable WriteFailure writeFailure() {
+    return writeFailure;
   }
 
   /// What the cluster replied; null for a failure that is not its reply.

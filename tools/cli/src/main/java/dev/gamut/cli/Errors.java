@@ -1,11 +1,15 @@
 package dev.gamut.cli;
 
 import dev.gamut.backup.BackupException;
+import dev.gamut.backup.item.ExportedItemFields;
 import dev.gamut.base.Json;
 import dev.gamut.base.JsonFields;
 import dev.gamut.base.NameSuggestions;
+import dev.gamut.client.core.WriteFailure;
 import dev.gamut.importing.records.InputException;
 import dev.gamut.iosystem.tls.CredentialsException;
+import dev.gamut.model.FailureReason;
+import dev.gamut.model.Key;
 import dev.gamut.server.config.ConfigException;
 import dev.gamut.sql.QueryException;
 import java.io.IOException;
@@ -15,6 +19,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import picocli.CommandLine;
 import picocli.CommandLine.ExecutionException;
@@ -175,12 +180,19 @@ final class Errors {
   private static int say(PrintWriter err, boolean json, CommandException failure, Ansi ansi) {
     String remedy = failure.remedy();
     if (json) {
-      err.println(
-          Json.write(
-              JsonFields.of(
-                  "error", failure.text(),
-                  "remedy", remedy != null ? remedy : JsonFields.NONE,
-                  "exit", failure.exit().code())));
+      Map<String, Object> fields =
+          JsonFields.of(
+              "error", failure.text(),
+              "remedy", remedy != null ? remedy : JsonFields.NONE,
+              "exit", failure.exit().code());
+      if (failure.writeFailure() instanceof WriteFailure(FailureReason cause, var table, Key key)) {
+        fields.put("cause", cause.label());
+        if (table != null && key != null) {
+          fields.put("table", table);
+          ExportedItemFields.put(fields, key);
+        }
+      }
+      err.println(Json.write(fields));
     } else {
       err.println(ansi.string("@|bold,red gamut:|@ ") + failure.text());
       if (remedy != null) {

@@ -26,9 +26,9 @@ import picocli.CommandLine.Parameters;
       "FILE contains the same JSON as a POST /v1/transactions request. Each item has a table, a key"
           + " and one of the following: a value (document, text or base64, with an optional ttl), a"
           + " change, \"delete\": true, or only a condition to check. The conditions are ifAbsent,"
-          + " ifPresent and ifVersion; `gamut get --output json` shows an item's version. A"
-          + " transaction can contain up to 500 keys and 2 MiB, in consensus tables and in"
-          + " single-leader tables that are not async."
+          + " ifPresent, ifVersion and, for a write, ifFields; `gamut get --output json` shows an"
+          + " item's version. A transaction can contain up to 500 keys and 2 MiB, in consensus"
+          + " tables and in single-leader tables that are not async."
     },
     footer = {
       "",
@@ -62,20 +62,26 @@ public final class TransactionCommand extends DataCommand {
     Call.Transact transact = read();
     Reply reply = client.ask(transact);
     if (!(reply instanceof Reply.Written(Outcome.Aborted aborted, _))) {
-      return Replies.written(output, reply, "done");
+      try {
+        return Replies.written(output, reply, "done");
+      } catch (CommandException error) {
+        throw error.with(WriteFailure.of(transact, reply));
+      }
     }
     String why = transact.why(aborted);
     WriteFailure failure = WriteFailure.of(transact, aborted);
-    throw why.isEmpty()
-        ? CommandException.unavailable(
-            "transaction aborted: other clients were writing the same items",
-            "Nothing was changed. Run it again.")
-        : CommandException.of(
-            Refusal.ofFailedChange(why),
-            "transaction aborted: " + why,
-            Text.format(
-                "Nothing was changed (cause: %s); %s.",
-                failure.reason().label(), failure.advice()));
+    CommandException error =
+        why.isEmpty()
+            ? CommandException.unavailable(
+                "transaction aborted: other clients were writing the same items",
+                "Nothing was changed. Run it again.")
+            : CommandException.of(
+                Refusal.ofFailedChange(why),
+                "transaction aborted: " + why,
+                Text.format(
+                    "Nothing was changed (cause: %s); %s.",
+                    failure.reason().label(), failure.advice()));
+    throw error.with(failure);
   }
 
   private Call.Transact read() throws IOException {

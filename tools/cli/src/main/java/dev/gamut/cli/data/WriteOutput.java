@@ -7,6 +7,7 @@ import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.OutputOptions;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.WriteFailure;
 import dev.gamut.model.DocumentChange;
 import dev.gamut.model.Item;
 import dev.gamut.model.Outcome;
@@ -27,6 +28,15 @@ final class WriteOutput {
 
   /// @param verb describes the write in the past tense
   static ExitCode print(OutputOptions output, Call.SingleWrite write, Reply reply, String verb) {
+    try {
+      return printOrThrow(output, write, reply, verb);
+    } catch (CommandException failure) {
+      throw failure.with(WriteFailure.of(write, reply));
+    }
+  }
+
+  private static ExitCode printOrThrow(
+      OutputOptions output, Call.SingleWrite write, Reply reply, String verb) {
     if (reply instanceof Reply.Written(Outcome.Impossible(_, String why), _)) {
       throw CommandException.of(Refusal.ofFailedChange(why), "nothing was changed: " + why, "");
     }

@@ -59,6 +59,15 @@ final class DocumentWriteOptionsTest {
   }
 
   @Test
+  void anErrorInJsonHasItsCause() {
+    node.run("put", "t", "c", "{\"n\":1}");
+    String exists = node.run("put", "t", "c", "{}", "--if-absent", "-o", "json").err();
+    assertTrue(exists.contains("\"cause\":\"exists\""), exists);
+    String fields = node.run("delete", "t", "c", "--if-fields", "{\"n\":2}", "-o", "json").err();
+    assertTrue(fields.contains("\"cause\":\"fields\""), fields);
+  }
+
+  @Test
   void aDotAndAJsonArrayAreAPathOfSegments() {
     node.run("put", "t", "b", "{\"l\":[1,2]}");
     assertEquals("7\n", node.run("update", "t", "b", "--add", ".[\"l\",1]=5").out());

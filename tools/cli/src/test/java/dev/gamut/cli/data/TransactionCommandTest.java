@@ -70,6 +70,19 @@ final class TransactionCommandTest {
   }
 
   @Test
+  void anErrorInJsonHasTheCauseTheTableAndTheKey() {
+    String items =
+        """
+        {"items": [{"table": "orders", "key": "a", "text": "x"},
+                   {"table": "stock", "key": "b", "sort": "c", "ifPresent": true}]}
+        """;
+    assertRefused(
+        ExitCode.REFUSED,
+        "\"cause\":\"missing\",\"table\":\"stock\",\"key\":\"b\",\"sort\":\"c\"}",
+        node.pipe(items, "transaction", "-", "--output", "json"));
+  }
+
+  @Test
   void aChangeThatExceedsTheSizeLimitHasTheExitCodeOfALimit() {
     node.run("table", "create", "small", "--replicas", "1", "--max-value-size", "10");
     node.run("put", "small", "k", "{\"n\":1}");
