@@ -220,21 +220,25 @@ public final class JavaDriver implements Driver {
     return Returning.valueOf(mutation.returns().name());
   }
 
-  static @Nullable Filter fields(Request.Mutation mutation) {
+  /// Returns the field condition of a write, or null if it has none.
+  public static @Nullable Filter fields(Request.Mutation mutation) {
     return mutation.guard() == Request.Guard.FIELDS
         ? Filter.eq("v", number(mutation.token()))
         : null;
   }
 
   /// Returns the field `v` of a document.
-  private static long number(String document) {
+  public static long number(String document) {
     return Long.parseLong(document.replaceAll(".*:|}", ""));
   }
 
+  /// Returns the path by which a change addresses the field `v`.
+  public static FieldPath changedField(Request.Mutation mutation) {
+    return mutation.guard() == Request.Guard.FIELDS ? FieldPath.of("v") : FieldPath.dotted("v");
+  }
+
   static DocumentChange fieldChange(Request.Mutation mutation) {
-    FieldPath field =
-        mutation.guard() == Request.Guard.FIELDS ? FieldPath.of("v") : FieldPath.dotted("v");
-    DocumentChange change = Change.set(field, number(mutation.value()));
+    DocumentChange change = Change.set(changedField(mutation), number(mutation.value()));
     return mutation.ttlMillis() == 0
         ? change
         : change.expiringAfter(Duration.ofMillis(mutation.ttlMillis()));

@@ -2,17 +2,22 @@ package dev.gamut.commands.verify.driver;
 
 import dev.gamut.base.Json;
 import dev.gamut.base.JsonFields;
+import dev.gamut.base.Text;
 import dev.gamut.contract.driver.ContractResult;
 import dev.gamut.contract.driver.ContractResult.Item;
 import dev.gamut.contract.driver.ContractResult.Value;
 import dev.gamut.contract.driver.ContractStatus;
+import dev.gamut.contract.driver.Request.Action;
 import dev.gamut.contract.driver.Request.Form;
 import dev.gamut.contract.driver.Request.Guard;
 import dev.gamut.contract.driver.Request.Mutation;
+import dev.gamut.contract.driver.Request.Returns;
 import dev.gamut.contract.driver.Request.Write;
+import dev.gamut.simulation.contract.JavaDriver;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +49,8 @@ final class DriverItemConverter {
 
   static Item written(String key, JsonNode json) {
     Value value = new Value(text(json, "number"), text(json, "version"));
-    return new Item(key, ContractStatus.OK, List.of(value), "", receipt(json));
+    List<Value> returned = json.has("item") ? read(key, json.path("item")).values() : null;
+    return new Item(key, ContractStatus.OK, List.of(value), "", receipt(json), returned);
   }
 
   /// Returns an entry of the list of losses or the conflict log. A delete has only a version.
@@ -64,7 +70,9 @@ final class DriverItemConverter {
         new ContractResult.Receipt(
             fields.group(1), fields.group(2), Integer.parseInt(fields.group(3)));
     return ContractResult.ok(
-        List.of(new Item(item.key(), item.status(), item.values(), item.context(), receipt)),
+        List.of(
+            new Item(
+                item.key(), item.status(), item.values(), item.context(), receipt, item.before())),
         result.token());
   }
 
@@ -102,6 +110,28 @@ final class DriverItemConverter {
     return json.hasNonNull(field) ? json.path(field).asString() : "";
   }
 
+  /// Returns the field condition of a write in JSON, or an empty string.
+  static String filter(Mutation mutation) {
+    return Objects.toString(JavaDriver.fields(mutation), "");
+  }
+
+  /// Returns `old` or `new`, or an empty string if the write returns no item.
+  static String returning(Mutation mutation) {
+    return mutation.returns() == Returns.NOTHING ? "" : Text.label(mutation.returns());
+  }
+
+  /// Returns the JSON object of a field change.
+  static Map<String, Object> change(Mutation mutation) {
+    Object step =
+        JsonFields.of(
+            "set",
+            new Json.Raw(JavaDriver.changedField(mutation).toJson()),
+            "value",
+            JavaDriver.number(mutation.value()));
+    Object ttl = mutation.ttlMillis() == 0 ? JsonFields.NONE : mutation.ttlMillis() + "ms";
+    return JsonFields.of("steps", List.of(step), "ttl", ttl);
+  }
+
   /// Returns the body of a batch or transaction.
   static String body(Write write) {
     return Json.write(
@@ -118,7 +148,8 @@ final class DriverItemConverter {
       case PUT -> entry.put("document", new Json.Raw(mutation.value()));
       case DELETE -> entry.put("delete", true);
       case CHECK -> {}
-      case CHANGE, INCREMENT, RESTORE -> throw CallFailure.unsupported();
+      case CHANGE -> entry.put("change", change(mutation));
+      case INCREMENT, RESTORE -> throw CallFailure.unsupported();
     }
     switch (mutation.guard()) {
       case NONE -> {}
@@ -126,9 +157,10 @@ final class DriverItemConverter {
       case ABSENT -> entry.put("ifAbsent", true);
       case PRESENT -> entry.put("ifPresent", true);
       case VERSION -> entry.put("ifVersion", mutation.token());
-      case VALUE, FIELDS, FENCE -> throw CallFailure.unsupported();
+      case FIELDS -> entry.put("ifFields", new Json.Raw(filter(mutation)));
+      case VALUE, FENCE -> throw CallFailure.unsupported();
     }
-    if (mutation.ttlMillis() != 0) {
+    if (mutation.ttlMillis() != 0 && mutation.action() != Action.CHANGE) {
       entry.put("ttl", mutation.ttlMillis() + "ms");
     }
     return entry;

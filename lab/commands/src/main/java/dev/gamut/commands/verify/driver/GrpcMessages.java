@@ -12,17 +12,23 @@ import dev.gamut.api.v1.Item;
 import dev.gamut.api.v1.Key;
 import dev.gamut.api.v1.OperationId;
 import dev.gamut.api.v1.PutRequest;
+import dev.gamut.api.v1.Step;
 import dev.gamut.api.v1.Table;
 import dev.gamut.api.v1.TransactRequest;
 import dev.gamut.api.v1.UpdateRequest;
 import dev.gamut.api.v1.Value;
+import dev.gamut.api.v1.WriteItemRequest;
+import dev.gamut.api.v1.WriteItemResponse;
 import dev.gamut.contract.driver.ContractResult;
 import dev.gamut.contract.driver.ContractStatus;
 import dev.gamut.contract.driver.Request.Guard;
 import dev.gamut.contract.driver.Request.Mutation;
+import dev.gamut.contract.driver.Request.Returns;
 import dev.gamut.contract.driver.Request.Write;
+import dev.gamut.model.FieldPath;
 import dev.gamut.model.TableOptions;
 import dev.gamut.model.TimeToLive;
+import dev.gamut.simulation.contract.JavaDriver;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -79,13 +85,63 @@ final class GrpcMessages {
   }
 
   static UpdateRequest.Builder increment(String table, Mutation mutation) {
+    return update(
+        table,
+        mutation,
+        Step.newBuilder().setAdd(Addition.newBuilder().setAmount(mutation.value())));
+  }
+
+  private static UpdateRequest.Builder change(String table, Mutation mutation) {
+    FieldPath field = JavaDriver.changedField(mutation);
+    Step.Builder step =
+        Step.newBuilder().setSet(Long.toString(JavaDriver.number(mutation.value())));
+    return update(
+        table,
+        mutation,
+        field.isDotted() ? step.setField(field.toString()) : step.setPath(field.toJson()));
+  }
+
+  private static UpdateRequest.Builder update(String table, Mutation mutation, Step.Builder step) {
     UpdateRequest.Builder update =
         UpdateRequest.newBuilder()
             .setTable(table)
             .setKey(key(mutation.key()))
-            .setCondition(condition(mutation));
-    update.addStepsBuilder().setAdd(Addition.newBuilder().setAmount(mutation.value()));
+            .setCondition(condition(mutation))
+            .addSteps(step);
     return mutation.ttlMillis() == 0 ? update : update.setTtlMillis(mutation.ttlMillis());
+  }
+
+  static WriteItemRequest writeItem(Write write) {
+    Mutation mutation = write.mutations().getFirst();
+    WriteItemRequest.Builder request =
+        WriteItemRequest.newBuilder()
+            .setIfFields(DriverItemConverter.filter(mutation))
+            .setReturning(
+                switch (mutation.returns()) {
+                  case NOTHING -> WriteItemRequest.Returning.RETURNING_UNSPECIFIED;
+                  case OLD -> WriteItemRequest.Returning.RETURNING_OLD;
+                  case NEW -> WriteItemRequest.Returning.RETURNING_NEW;
+                });
+    operationId(write).ifPresent(request::setOperationId);
+    switch (mutation.action()) {
+      case PUT -> request.setPut(put(write.table(), mutation));
+      case DELETE -> request.setDelete(delete(write.table(), mutation));
+      case CHANGE -> request.setUpdate(change(write.table(), mutation));
+      case INCREMENT, CHECK, RESTORE -> throw CallFailure.unsupported();
+    }
+    return request.build();
+  }
+
+  static ContractResult.Item written(Mutation mutation, WriteItemResponse response) {
+    return new ContractResult.Item(
+        mutation.key(),
+        ContractStatus.OK,
+        List.of(new ContractResult.Value("", response.getVersion())),
+        "",
+        null,
+        mutation.returns() == Returns.NOTHING
+            ? null
+            : item(key(mutation.key()), response.getItem()).values());
   }
 
   static BatchPutRequest batch(Write write) {
@@ -108,17 +164,18 @@ final class GrpcMessages {
     for (Mutation mutation : write.mutations()) {
       CallFailure.requireSupported(
           mutation.guard() != Guard.FENCE && mutation.guard() != Guard.CONTEXT);
+      TransactRequest.Part.Builder part =
+          transaction.addItemsBuilder().setIfFields(DriverItemConverter.filter(mutation));
       switch (mutation.action()) {
-        case PUT -> transaction.addItemsBuilder().setPut(put(write.table(), mutation));
-        case DELETE -> transaction.addItemsBuilder().setDelete(delete(write.table(), mutation));
+        case PUT -> part.setPut(put(write.table(), mutation));
+        case DELETE -> part.setDelete(delete(write.table(), mutation));
+        case CHANGE -> part.setUpdate(change(write.table(), mutation));
         case CHECK ->
-            transaction
-                .addItemsBuilder()
-                .getCheckBuilder()
+            part.getCheckBuilder()
                 .setTable(write.table())
                 .setKey(key(mutation.key()))
                 .setCondition(condition(mutation));
-        case CHANGE, INCREMENT, RESTORE -> throw CallFailure.unsupported();
+        case INCREMENT, RESTORE -> throw CallFailure.unsupported();
       }
     }
     return transaction.build();
@@ -149,11 +206,11 @@ final class GrpcMessages {
     Condition.Builder condition = Condition.newBuilder();
     String token = mutation.token();
     return switch (mutation.guard()) {
-      case NONE -> condition;
+      case NONE, FIELDS -> condition;
       case CONTEXT -> condition.setContext(token);
       case ABSENT -> condition.setAbsent(true);
       case PRESENT -> condition.setPresent(true);
-      case VALUE, FIELDS -> throw CallFailure.unsupported();
+      case VALUE -> throw CallFailure.unsupported();
       case VERSION -> condition.setVersion(token);
       case FENCE -> {
         int colon = token.lastIndexOf(':');

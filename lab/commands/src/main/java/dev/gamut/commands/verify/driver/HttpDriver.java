@@ -286,19 +286,29 @@ final class HttpDriver implements Driver {
 
   private static JsonNode mutate(HttpExchange http, String table, Mutation mutation) {
     switch (mutation.guard()) {
-      case NONE, FENCE -> {}
+      case NONE, FIELDS, FENCE -> {}
       case CONTEXT -> http.header("Gamut-Context", mutation.token());
       case ABSENT -> http.header("If-None-Match", "*");
       case PRESENT -> http.header("If-Match", "*");
-      case VALUE, FIELDS -> throw CallFailure.unsupported();
+      case VALUE -> throw CallFailure.unsupported();
       case VERSION -> http.header("If-Match", '"' + mutation.token() + '"');
     }
     String fence = mutation.guard() == Guard.FENCE ? mutation.token() : "";
     String ttl = mutation.ttlMillis() == 0 ? "" : mutation.ttlMillis() + "ms";
-    String item = table + "/items/" + mutation.key();
+    String options =
+        query(
+            "fenced-by",
+            fence,
+            "if-fields",
+            DriverItemConverter.filter(mutation),
+            "returning",
+            DriverItemConverter.returning(mutation),
+            "ttl",
+            mutation.action() == Action.PUT ? ttl : "");
+    String item = table + "/items/" + mutation.key() + options;
     return switch (mutation.action()) {
-      case PUT -> http.json("PUT", item + query("fenced-by", fence, "ttl", ttl), mutation.value());
-      case DELETE -> http.json("DELETE", item + query("fenced-by", fence), "");
+      case PUT -> http.json("PUT", item, mutation.value());
+      case DELETE -> http.json("DELETE", item, "");
       case INCREMENT -> {
         Object change =
             JsonFields.of(
@@ -306,9 +316,10 @@ final class HttpDriver implements Driver {
                 new Json.Raw(mutation.value()),
                 "ttl",
                 ttl.isEmpty() ? JsonFields.NONE : ttl);
-        yield http.json("PATCH", item + query("fenced-by", fence), Json.write(change));
+        yield http.json("PATCH", item, Json.write(change));
       }
-      case CHANGE, CHECK -> throw CallFailure.unsupported();
+      case CHANGE -> http.json("PATCH", item, Json.write(DriverItemConverter.change(mutation)));
+      case CHECK -> throw CallFailure.unsupported();
       case RESTORE -> {
         Object lost = Map.of("key", mutation.key(), "version", mutation.token());
         yield http.json("POST", ledger(http, table) + "/restore", Json.write(lost));
