@@ -11,7 +11,9 @@ import dev.gamut.contract.driver.Request.Form;
 import dev.gamut.contract.driver.Request.Mutation;
 import dev.gamut.contract.driver.Request.Read;
 import dev.gamut.contract.driver.Request.Write;
+import dev.gamut.model.FieldPath;
 import dev.gamut.model.TableOptions;
+import dev.gamut.simulation.contract.JavaDriver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -172,9 +174,13 @@ final class CliDriver implements Driver {
       case CONTEXT -> options.add("--context=" + mutation.token());
       case ABSENT -> options.add("--if-absent");
       case PRESENT -> options.add("--if-present");
-      case VALUE, FIELDS -> throw CallFailure.unsupported();
+      case VALUE -> throw CallFailure.unsupported();
+      case FIELDS -> options.add("--if-fields=" + DriverItemConverter.filter(mutation));
       case VERSION -> options.add("--if-version=" + mutation.token());
       case FENCE -> options.add("--fenced-by=" + mutation.token());
+    }
+    if (mutation.returns() != Request.Returns.NOTHING) {
+      options.add("--returning=" + DriverItemConverter.returning(mutation));
     }
     if (mutation.ttlMillis() != 0 && mutation.action() != Action.DELETE) {
       options.add("--ttl=" + mutation.ttlMillis() + "ms");
@@ -187,7 +193,8 @@ final class CliDriver implements Driver {
           case PUT -> List.of("put", table, key, mutation.value(), "--receipt");
           case DELETE -> List.of("delete", table, key, "--receipt");
           case INCREMENT -> List.of("update", table, key, "--add=" + mutation.value(), "--receipt");
-          case CHANGE, CHECK -> throw CallFailure.unsupported();
+          case CHANGE -> List.of("update", table, key, setOption(mutation), "--receipt");
+          case CHECK -> throw CallFailure.unsupported();
           case RESTORE -> List.of("conflicts", table, key, "--restore=" + mutation.token());
         };
     return Stream.concat(command.stream(), options.stream()).toList();
@@ -198,6 +205,15 @@ final class CliDriver implements Driver {
     arguments.addAll(
         0, List.of("delete", write.table(), "--range", "--prefix=" + write.rangePrefix()));
     return arguments;
+  }
+
+  private static String setOption(Mutation mutation) {
+    FieldPath field = JavaDriver.changedField(mutation);
+    return "--set="
+        + (field.isDotted() ? "" : ".")
+        + field
+        + "="
+        + JavaDriver.number(mutation.value());
   }
 
   private CliRun transact(Write write) {

@@ -29,6 +29,7 @@ import dev.gamut.api.v1.ReleaseLockRequest;
 import dev.gamut.api.v1.RenewLockRequest;
 import dev.gamut.api.v1.ScanRequest;
 import dev.gamut.api.v1.ScanResponse;
+import dev.gamut.api.v1.TransactRequest;
 import dev.gamut.api.v1.UpdateRequest;
 import dev.gamut.api.v1.UpdateResponse;
 import dev.gamut.api.v1.WatchChangesRequest;
@@ -247,7 +248,11 @@ final class GrpcDriver implements Driver {
       case BATCH -> putMany(grpc.stub(), write);
       case RANGE -> deleteRange(grpc, write);
       case TRANSACTION -> {
-        var _ = grpc.stub().transact(GrpcMessages.transaction(write));
+        TransactRequest transaction = GrpcMessages.transaction(write);
+        var _ =
+            write.mutations().stream().anyMatch(Mutation::isExtended)
+                ? grpc.stub().transactItems(transaction)
+                : grpc.stub().transact(transaction);
         yield List.of();
       }
     };
@@ -273,6 +278,9 @@ final class GrpcDriver implements Driver {
 
   private static Item mutate(GamutBlockingStub stub, Write write) {
     Mutation mutation = write.mutations().getFirst();
+    if (mutation.isExtended() || mutation.action() == Request.Action.CHANGE) {
+      return GrpcMessages.written(mutation, stub.writeItem(GrpcMessages.writeItem(write)));
+    }
     Optional<OperationId> id = GrpcMessages.operationId(write);
     return switch (mutation.action()) {
       case PUT -> {

@@ -17,6 +17,7 @@ import dev.gamut.contract.driver.Request.Form;
 import dev.gamut.contract.driver.Request.Guard;
 import dev.gamut.contract.driver.Request.Mutation;
 import dev.gamut.contract.driver.Request.Read;
+import dev.gamut.contract.driver.Request.Returns;
 import dev.gamut.contract.driver.Request.Verb;
 import dev.gamut.contract.driver.Request.Write;
 import dev.gamut.model.Member;
@@ -27,6 +28,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -89,6 +91,33 @@ final class ContractDriverFactoryTest {
     succeed(new Request.Command(table, Verb.ALTER, Map.of("ttl", "1h")));
     succeed(new Request.Command(table, Verb.DROP, Map.of()));
     assertEquals(ContractStatus.NO_TABLE, driver.call(put(ONE, Guard.NONE, "")).status());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"java", "http", "grpc", "cli"})
+  void writesCheckFieldsAndReturnTheirItems(String name) {
+    create(name, Map.of("partitions", "1"));
+    Mutation create = new Mutation("k", Action.PUT, ONE, Guard.ABSENT, "", 0, Returns.OLD);
+    assertEquals(List.of(), returned(create));
+    List<ContractResult.Value> first = get().items().getFirst().values();
+    Mutation change = new Mutation("k", Action.CHANGE, TWO, Guard.FIELDS, ONE, 600_000);
+    assertEquals(first, returned(change.returning(Returns.OLD)));
+    for (Form form : List.of(Form.SINGLE, Form.TRANSACTION)) {
+      assertEquals(ContractStatus.CONDITION_FAILED, driver.call(write(form, change)).status());
+      succeed(write(form, new Mutation("k", Action.CHANGE, ONE, Guard.PRESENT, "", 0)));
+      succeed(write(form, change));
+      assertEquals(List.of(TWO), values(get()));
+    }
+    List<ContractResult.Value> last =
+        returned(new Mutation("k", Action.PUT, ONE, Guard.FIELDS, TWO, 0, Returns.NEW));
+    assertEquals(get().items().getFirst().values(), last);
+    assertEquals(
+        last, returned(new Mutation("k", Action.DELETE, "", Guard.FIELDS, ONE, 0, Returns.OLD)));
+  }
+
+  private List<ContractResult.Value> returned(Mutation mutation) {
+    return Objects.requireNonNull(
+        succeed(write(Form.SINGLE, mutation)).items().getFirst().before());
   }
 
   @ParameterizedTest
