@@ -9,12 +9,15 @@ import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
+import dev.gamut.base.Version;
 import dev.gamut.model.Change;
 import dev.gamut.model.Condition;
 import dev.gamut.model.DocumentChange;
 import dev.gamut.model.FieldPath;
 import dev.gamut.model.Filter;
+import dev.gamut.model.Outcome;
 import java.util.HexFormat;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class ExtendedWriteTest {
@@ -39,6 +42,39 @@ final class ExtendedWriteTest {
         "480201010101000173000101311d016b020103082e5b2261222c305d0064",
         HexFormat.of().formatHex(encoded.toByteArray()));
     assertEquals(WRITE, Operation.read(new ByteReader(encoded)));
+  }
+
+  @Test
+  void theNumbersOfOperatorsAndSegmentsAreStable() {
+    Filter filter =
+        Filter.parse(
+            """
+            [{"field": ["a", 2], "eq": 1, "ne": 1, "lt": 1, "lte": 1, "gt": 1, "gte": 1,
+              "in": [1], "notIn": [1], "exists": true}]
+            """);
+    Operation.Write delete = new Operation.Delete(Bytes.utf8("k"), new Condition.Present());
+    String expected =
+        """
+        48 01 01 09
+        P 00 010131 P 01 010131 P 02 010131 P 03 010131 P 04 010131 P 05 010131
+        P 06 010131 P 07 010131 P 08 010474727565
+        03 016b 02
+        """;
+    String path = "00020001610102";
+    assertEquals(
+        expected.replace("P", path).replaceAll("\\s", ""),
+        encode(ExtendedWrite.of(delete, filter, Returning.OLD)).toHex());
+  }
+
+  @Test
+  void aReturnedItemFollowsTheSumsInBase64() {
+    Outcome sums = new Outcome.Changed(Version.NONE, List.of("7"));
+    assertEquals(
+        new Outcome.Changed(Version.NONE, List.of("7", "+/8=")),
+        ReturnedItem.attach(Version.NONE, sums, Bytes.wrap(HexFormat.of().parseHex("fbff"))));
+    assertEquals(
+        new Outcome.Changed(Version.NONE, List.of("7", "")),
+        ReturnedItem.attach(Version.NONE, sums, Bytes.EMPTY));
   }
 
   @Test

@@ -154,6 +154,17 @@ final class ExtendedWritesTest {
     assertEquals(List.of(), records());
   }
 
+  /// Golden bytes: the page is stored in the log of the target table.
+  @Test
+  void aMigrationsPageEndsWithTheClientTheNumberAndTheItem() {
+    partition.apply(id(5), returning(Returning.NEW, ADD));
+    Bytes item = requireNonNull(partition.held("k")).encode();
+    Result page = partition.apply(new MigrationRequest.LockAll(30, 2500, WriteName.NONE));
+    String state = assertInstanceOf(Result.MigrationState.class, page).state().toHex();
+    String ending = "00" + "0905" + HexFormat.of().toHexDigits((byte) item.length()) + item.toHex();
+    assertTrue(state.endsWith(ending), state);
+  }
+
   @Test
   void aMigrationTransfersReturnedItemsInPagesOfBoundedSize() {
     List<Operation> writes = new ArrayList<>();
