@@ -28,6 +28,7 @@ import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
+import dev.gamut.model.Limits;
 import dev.gamut.model.Table;
 import dev.gamut.rpc.TimedTask;
 import dev.gamut.wire.Selection;
@@ -61,6 +62,9 @@ final class GlobalQuery extends TimedTask implements IndexOverflowRows.Reads {
   private static final Limit FILTERED_MAX =
       new Limit("client.index-filtered-documents", 10_000, 1, 8);
 
+  /// The size of the omitted documents after which a page of a query with a filter ends.
+  private static final long OMITTED_BYTES_MAX = 50L * Limits.PAGE_SIZE_MAX;
+
   private static final int ROWS_SIZE = 64 << 10;
 
   private final OperationDispatcher dispatcher;
@@ -81,6 +85,7 @@ final class GlobalQuery extends TimedTask implements IndexOverflowRows.Reads {
 
   private final ScanRange range;
   private final long startNanos;
+  private final PageBudget budget;
   private final List<Reply.Row> found = new ArrayList<>();
   private final IndexOverflowRows overflow;
   private final IndexBacklog backlog;
@@ -95,6 +100,7 @@ final class GlobalQuery extends TimedTask implements IndexOverflowRows.Reads {
   private boolean isFromTable;
   private long sizeLeft;
   private long examined;
+  private long omittedBytes;
   private long knownMillis;
 
   private GlobalQuery(
@@ -118,6 +124,7 @@ final class GlobalQuery extends TimedTask implements IndexOverflowRows.Reads {
     this.range = range;
     this.overflow = new IndexOverflowRows(of, query.range(), this);
     this.startNanos = dispatcher.now();
+    this.budget = PageBudget.of(of.selection(), startNanos, context.deadlineNanos());
     this.backlog =
         new IndexBacklog(
             this::askTable,
@@ -403,14 +410,22 @@ final class GlobalQuery extends TimedTask implements IndexOverflowRows.Reads {
     int to = Math.min(page.rows().size(), from + documentCount());
     if (from == to) {
       Bytes next = page.resume();
-      if (next == null || (isFiltered() && FILTERED_MAX.isReachedBy(examined))) {
+      if (next == null || hasExaminedEnough()) {
         answer(next);
       } else {
         scan(next);
       }
-      return;
+    } else if (from > 0 && hasExaminedEnough()) {
+      answer(tokenAfter(page.rows().get(from - 1).key()));
+    } else {
+      getDocuments(page.rows().subList(from, to), documents -> take(page, from, documents));
     }
-    getDocuments(page.rows().subList(from, to), documents -> take(page, from, documents));
+  }
+
+  private boolean hasExaminedEnough() {
+    return budget.isSpent(dispatcher.now())
+        || (isFiltered()
+            && (FILTERED_MAX.isReachedBy(examined) || omittedBytes >= OMITTED_BYTES_MAX));
   }
 
   @Override
@@ -449,6 +464,10 @@ final class GlobalQuery extends TimedTask implements IndexOverflowRows.Reads {
 
   private int documentCount() {
     long used = query.page().sizeMax() - sizeLeft;
+    if (isFiltered() && omittedBytes > 0) {
+      long fitting = Limits.PAGE_SIZE_MAX * examined / (used + omittedBytes);
+      return Math.clamp(fitting, 1, COUNT.getInt());
+    }
     return used == 0
         ? FIRST_COUNT.getInt()
         : Math.clamp(sizeLeft * found.size() / used, 1, COUNT.getInt());
@@ -462,7 +481,9 @@ final class GlobalQuery extends TimedTask implements IndexOverflowRows.Reads {
           cursor.returnsBy(row, document, query.range())
               ? cursor.selection().apply(document.item())
               : null;
-      if (selected != null) {
+      if (selected == null) {
+        omittedBytes += document.item().sizeBytes();
+      } else {
         found.add(new Reply.Row(document.key(), selected));
         sizeLeft -= document.item().sizeBytes();
         if (sizeLeft <= 0 || found.size() >= query.page().countMax()) {

@@ -35,7 +35,7 @@ final class QueryRun {
 
   private static final Limit COUNT_MIN = new Limit("client.query-rows-min", 16, 1, 2);
 
-  /// The number of requests for one page of a query with a filter, which the partitions share. Each
+  /// The number of requests for one page with a [PageBudget], which the partitions share. Each
   /// request examines a bounded number of items, and each partition receives at least two.
   private static final Limit FILTERED_READS_MAX =
       new Limit("client.query-filtered-reads", 50, 1, 4);
@@ -47,6 +47,7 @@ final class QueryRun {
   private final Selection selection;
   private final ReadTerms terms;
   private final long deadlineNanos;
+  private final PageBudget budget;
   private final Consumer<Reply> done;
   private final List<Part> parts = new ArrayList<>();
   private final List<Reply.Row> rows = new ArrayList<>();
@@ -97,6 +98,7 @@ final class QueryRun {
     this.selection = plan.selection();
     this.terms = query.terms();
     this.deadlineNanos = context.deadlineNanos();
+    this.budget = PageBudget.of(selection, dispatcher.now(), deadlineNanos);
     this.done = context.done();
     this.countMax = query.page().countMax();
     this.sizeMax = query.page().sizeMax();
@@ -141,7 +143,7 @@ final class QueryRun {
       Bytes frontier = isFull() ? null : frontier();
       if (frontier != null
           && (next == null || !selection.hasPassed(frontier, next.found.element().position()))) {
-        reached = frontier;
+        reached = endsAnywhere() ? frontier : reached;
         finish(true);
       } else if (next == null || isFull()) {
         finish(next != null);
@@ -155,11 +157,19 @@ final class QueryRun {
     return selection.compare(match.position(), other.found.element().position()) < 0;
   }
 
-  /// Returns whether a partition has used up its share of a filtered page's requests.
+  /// Returns whether a partition has used up its share of the page's requests, or the page's time.
   private boolean isSpent(Part part) {
-    return selection.filter() != null
-        && part.pending == null
-        && part.requests >= Math.max(2, FILTERED_READS_MAX.getInt() / parts.size());
+    if (!budget.isLimited() || part.pending != null || (reached == null && !endsAnywhere())) {
+      return false;
+    }
+    return part.requests >= Math.max(2, FILTERED_READS_MAX.getInt() / parts.size())
+        || (part.requests > 0 && budget.isSpent(dispatcher.now()));
+  }
+
+  /// Returns whether the page can end at any position. Without a filter, a token must refer to an
+  /// item of the page; see [QueryPlan#token].
+  private boolean endsAnywhere() {
+    return selection.filter() != null;
   }
 
   /// Returns the earliest position from which a partition's matches are unknown, or null if the

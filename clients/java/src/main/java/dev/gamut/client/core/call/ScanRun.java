@@ -46,8 +46,8 @@ final class ScanRun {
   private static final Limit SLOW_PAGE_NANOS =
       new Limit("client.scan-slow-nanos", 1_000_000_000, 0, 2_000_000);
 
-  /// A page of a scan with a filter ends after this many responses that did not reach the end of
-  /// their partition. Each response covers a bounded number of items.
+  /// A page with a [PageBudget] ends after this many responses that did not reach the end of their
+  /// partition. Each response covers a bounded number of items.
   private static final Limit FILTERED_READS_MAX = new Limit("client.scan-filtered-reads", 50, 1, 4);
 
   /// The minimum number of items that a quorum scan with a filter requests from each replica.
@@ -64,6 +64,7 @@ final class ScanRun {
   private final RequestShape stated;
   private final long startNanos;
   private final long deadlineNanos;
+  private final PageBudget budget;
   private final Consumer<Reply> done;
   private final List<PartitionId> without;
   private final boolean keysOnly;
@@ -140,6 +141,7 @@ final class ScanRun {
     this.readers = QuorumPage.readers(plan.table().table(), scan.terms());
     this.startNanos = dispatcher.now();
     this.deadlineNanos = context.deadlineNanos();
+    this.budget = PageBudget.of(selection, startNanos, deadlineNanos);
     this.done = context.done();
     this.without = scan.page().without();
     this.keysOnly = keysOnly;
@@ -402,7 +404,11 @@ final class ScanRun {
       steps.removeFirst();
       completedSteps++;
     }
-    proceed();
+    if (steps.isEmpty() && hasExaminedEnough()) {
+      finish(unplanned);
+    } else {
+      proceed();
+    }
   }
 
   /// Moves the items that were read from one partition to the page, and returns false if that has
@@ -422,7 +428,8 @@ final class ScanRun {
   }
 
   private boolean hasExaminedEnough() {
-    return selection.filter() != null && FILTERED_READS_MAX.isReachedBy(partialReads);
+    return (budget.isLimited() && FILTERED_READS_MAX.isReachedBy(partialReads))
+        || budget.isSpent(dispatcher.now());
   }
 
   private boolean isFull() {
