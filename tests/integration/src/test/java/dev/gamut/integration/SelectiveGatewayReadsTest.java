@@ -83,6 +83,22 @@ final class SelectiveGatewayReadsTest extends GrpcTests {
   }
 
   @Test
+  void aRepeatedParameterIsRejectedInsteadOfIgnored() throws Exception {
+    for (String path : List.of("/items?within=ann", "/indexes/n/items?from=3")) {
+      assertError(400, "invalid_request", get(path + "&where=" + encoded("{\"n\":2}"), ODD, ""));
+      assertError(400, "invalid_request", get(path + "&count=true&count=false", ODD, ""));
+    }
+    assertEquals(200, get("/items?limit=1&limit=2", ODD, "").statusCode());
+  }
+
+  @Test
+  void aFilterThatExceedsTheRequestLineIsRejectedWithItsLimit() throws Exception {
+    HttpResponse<String> response = get("/items?within=ann", "x".repeat(40_000), "");
+    assertError(414, "invalid_request", response);
+    assertTrue(response.body().contains("filter to 8192"), response::body);
+  }
+
+  @Test
   void grpcPagesAreReversedFilteredProjectedAndCounted() {
     var selection = Selection.newBuilder().setDescending(true).setWhere(ODD).setSelect("[\"n\"]");
     var scan = ScanPageRequest.newBuilder().setSelection(selection);

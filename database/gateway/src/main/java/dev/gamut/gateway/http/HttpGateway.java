@@ -318,7 +318,11 @@ public final class HttpGateway implements AutoCloseable {
                 ? "; encode a '/' in a key as %2F, and pass the sort key in the parameter sort"
                 : "";
         case 413 -> "; the body is limited to " + config.maxRequestLength() + " bytes";
-        case 414 -> "; a key is limited to " + Limits.KEY_SIZE_MAX + " bytes";
+        case 414 ->
+            "; a key is limited to "
+                + Limits.KEY_SIZE_MAX
+                + " bytes, and a filter to "
+                + Limits.FILTER_SIZE_MAX;
         default -> "";
       };
     }

@@ -10,7 +10,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +23,7 @@ final class HttpRequestTarget {
 
   private final List<String> segments = new ArrayList<>();
   private final Map<String, String> parameters = new TreeMap<>();
-  private @Nullable String repeated;
+  private final Set<String> repeated = new TreeSet<>();
 
   /// Parses a request target.
   ///
@@ -48,7 +50,7 @@ final class HttpRequestTarget {
     String value = equals < 0 ? "" : parameter.substring(equals + 1);
     String decoded = decode(name, true).toUtf8();
     if (!decoded.isEmpty() && parameters.putIfAbsent(decoded, value) != null) {
-      repeated = decoded;
+      repeated.add(decoded);
     }
   }
 
@@ -79,8 +81,15 @@ final class HttpRequestTarget {
                 + " such as If-None-Match: *");
       }
     }
-    if (repeated != null) {
-      throw ApiException.invalid("the parameter '" + repeated + "' is specified twice");
+    allowOnce(names);
+  }
+
+  /// Rejects the request if it has one of these query parameters twice.
+  void allowOnce(List<String> names) {
+    for (String name : repeated) {
+      if (names.contains(name)) {
+        throw ApiException.invalid("the parameter '" + name + "' is specified twice");
+      }
     }
   }
 

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// The query parameters that scans and index queries share, and the response that they specify.
 record PageParameters(PageRequest page, Selection selection) {
   static PageParameters of(ReceivedHttpRequest exchange) {
+    // The parameters that release 0.5.0 had may be repeated in a scan; the first value counts.
+    exchange.refuseRepeated("sort-from", "sort-to", "descending", "where", "select", "count");
     boolean isCount = isSet(exchange, "count");
     Filter filter =
         exchange.hasQuery("where")

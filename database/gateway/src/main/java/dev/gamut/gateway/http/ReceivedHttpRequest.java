@@ -135,6 +135,11 @@ record ReceivedHttpRequest(
     return target.parameter(name);
   }
 
+  /// Rejects a request that has one of these query parameters twice.
+  void refuseRepeated(String... names) {
+    target.allowOnce(List.of(names));
+  }
+
   /// Rejects a write with an unsupported parameter or header that would change its meaning, because
   /// the write would otherwise be executed without it. Other headers are ignored, including `Range`
   /// and `If-Modified-Since` (RFC 9110 §13.1.3, §14.2) and `Prefer` (RFC 7240).
