@@ -6,6 +6,8 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.MalformedException;
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
@@ -49,7 +51,7 @@ final class FieldComparison {
   /// The JSON text of each operand.
   private final List<Bytes> operands;
 
-  /// The [#sortKey] of each operand other than null.
+  /// The [#sortKey] of each operand other than null, in ascending order.
   private final List<Bytes> keys;
 
   private final boolean hasNull;
@@ -66,7 +68,11 @@ final class FieldComparison {
         operator.takesList() || operands.size() == 1, "'%s' takes one value", operator.label);
     operands.forEach(this::requireOperand);
     this.keys =
-        operands.stream().filter(each -> each.get(0) != 'n').map(each -> sortKey(each)).toList();
+        operands.stream()
+            .filter(each -> each.get(0) != 'n')
+            .map(each -> sortKey(each))
+            .sorted()
+            .toList();
     this.hasNull = keys.size() < operands.size();
     Bytes key = operator == Operator.EQ && !hasNull ? keys.getFirst() : null;
     this.requiredText =
@@ -116,47 +122,56 @@ final class FieldComparison {
         Limits.INDEX_TEXT_SIZE_MAX);
   }
 
-  /// Returns whether a valid JSON document satisfies this comparison.
-  boolean matches(Bytes document) {
-    List<Bytes> found = FieldLocator.find(document, field);
+  FieldPath field() {
+    return field;
+  }
+
+  List<Bytes> keys() {
+    return keys;
+  }
+
+  /// Returns whether a field satisfies this comparison.
+  ///
+  /// @param exists whether the field has any value other than null
+  /// @param values the [#sortKey] of its strings, numbers and booleans
+  boolean matches(boolean exists, Collection<Bytes> values) {
+    boolean hasHit = false;
+    for (Bytes value : values) {
+      hasHit = hasHit || isHitBy(value);
+    }
     return switch (operator) {
-      case EXISTS -> found.isEmpty() == (operands.getFirst().get(0) == 'f');
-      case EQ, IN -> found.isEmpty() ? hasNull : compares(found, order -> order == 0);
-      case NE, NOT_IN -> !found.isEmpty() && !compares(found, order -> order == 0);
-      case LT -> compares(found, order -> order < 0);
-      case LTE -> compares(found, order -> order <= 0);
-      case GT -> compares(found, order -> order > 0);
-      case GTE -> compares(found, order -> order >= 0);
+      case EXISTS -> exists == (operands.getFirst().get(0) == 't');
+      case EQ, IN -> exists ? hasHit : hasNull;
+      case NE, NOT_IN -> exists && !hasHit;
+      case LT, LTE, GT, GTE -> hasHit;
     };
   }
 
-  /// Returns whether any value has the expected order relative to an operand of its own type.
-  private boolean compares(List<Bytes> found, IntPredicate isExpected) {
-    for (Bytes value : found) {
-      boolean isExpanded = field.isDotted() && value.get(0) == '[';
-      for (Bytes each : isExpanded ? FieldLocator.elements(value) : List.of(value)) {
-        Bytes key = isScalar(each) ? sortKey(each) : null;
-        if (keys.stream().anyMatch(operand -> isInOrder(key, operand, isExpected))) {
-          return true;
-        }
-      }
-    }
-    return false;
+  /// Returns whether a value equals an operand or, for an ordering, satisfies it.
+  private boolean isHitBy(Bytes key) {
+    return switch (operator) {
+      case EXISTS -> false;
+      case EQ, IN, NE, NOT_IN -> Collections.binarySearch(keys, key) >= 0;
+      case LT -> isInOrder(key, order -> order < 0);
+      case LTE -> isInOrder(key, order -> order <= 0);
+      case GT -> isInOrder(key, order -> order > 0);
+      case GTE -> isInOrder(key, order -> order >= 0);
+    };
   }
 
-  private static boolean isInOrder(@Nullable Bytes key, Bytes operand, IntPredicate isExpected) {
-    return key != null
-        && key.get(0) >> 4 == operand.get(0) >> 4
-        && isExpected.test(key.compareTo(operand));
+  /// Returns whether a value has the type of the operand, and the expected order relative to it.
+  private boolean isInOrder(Bytes key, IntPredicate isExpected) {
+    Bytes operand = keys.getFirst();
+    return typeOf(key) == typeOf(operand) && isExpected.test(key.compareTo(operand));
   }
 
-  private static boolean isScalar(Bytes json) {
-    return json.get(0) != '{' && json.get(0) != '[' && json.get(0) != 'n';
+  static int typeOf(Bytes key) {
+    return key.get(0) >> 4;
   }
 
   /// Returns bytes that sort like a string, number or boolean. The upper half of the first byte is
   /// the type, as in [IndexValues], but a string is not truncated.
-  private static Bytes sortKey(Bytes json) {
+  static Bytes sortKey(Bytes json) {
     JsonEquivalence reader = new JsonEquivalence(json);
     return switch (json.get(0)) {
       case '"' -> new ByteWriter(json.length()).u8(TEXT).raw(reader.readText()).take();

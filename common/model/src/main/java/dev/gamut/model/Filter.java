@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// exceeds [Limits#FILTER_COMPARISON_COUNT_MAX] or [Limits#FILTER_SIZE_MAX].
 public final class Filter {
   private final List<FieldComparison> comparisons;
+  private final List<FieldComparisons> byField;
   private final Bytes encoded;
 
   private Filter(List<FieldComparison> comparisons) {
@@ -35,6 +36,7 @@ public final class Filter {
         Limits.FILTER_COMPARISON_COUNT_MAX,
         comparisons.size());
     this.comparisons = List.copyOf(comparisons);
+    this.byField = FieldComparisons.byField(comparisons);
     ByteWriter out = new ByteWriter().varint(comparisons.size());
     comparisons.forEach(each -> each.write(out));
     this.encoded = out.take();
@@ -186,8 +188,8 @@ public final class Filter {
     if (!JsonSyntax.isReadable(value.bytes())) {
       return false;
     }
-    for (FieldComparison comparison : comparisons) {
-      if (!comparison.matches(value.bytes())) {
+    for (FieldComparisons ofField : byField) {
+      if (!ofField.matches(value.bytes())) {
         return false;
       }
     }

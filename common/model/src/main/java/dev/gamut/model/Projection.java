@@ -29,9 +29,16 @@ public record Projection(List<FieldPath> fields) {
 
   /// Parses a JSON array of paths, as in `["total", ["lines", 0]]`.
   ///
-  /// @throws IllegalArgumentException if the text is not such an array
+  /// @throws IllegalArgumentException if the text is not such an array, or is larger than a filter
+  ///   may be
   public static Projection parse(String json) {
-    String fault = JsonSyntax.fault(Bytes.utf8(json));
+    Bytes text = Bytes.utf8(json);
+    Invariant.require(
+        text.length() <= Limits.FILTER_SIZE_MAX,
+        "the list of fields has %d bytes; the limit is %d",
+        text.length(),
+        Limits.FILTER_SIZE_MAX);
+    String fault = JsonSyntax.fault(text);
     Invariant.require(
         fault == null && json.strip().startsWith("["),
         "the selected fields must be a JSON array of paths, such as %s",

@@ -8,8 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.testing.CodecCheck;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -47,6 +49,8 @@ final class FilterTest {
           {"note": {"exists": false}}                    | true
           {"acl": {"exists": true}, "none": {"ne": 1}}   | true
           {"tags": "red", "lines.count": {"gt": 2}}      | true
+          {"tags": {"in": ["z", 9, true, 7, "a"]}}       | true
+          {"lines.count": {"lt": 2, "gt": 2}}            | true
           {"tags": "deep"}                               | false
           {"tags": {"ne": 7}}                            | false
           {"acl.a.b": "rw"}                              | false
@@ -110,6 +114,29 @@ final class FilterTest {
   void anOversizedFilterIsRejected() {
     String value = "x".repeat(Limits.FILTER_SIZE_MAX);
     assertThrows(IllegalArgumentException.class, () -> Filter.eq("a", value));
+  }
+
+  /// A filter runs on an event loop, so its cost must not be the product of these two sizes.
+  @Test
+  @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void theLargestFilterIsEvaluatedQuicklyOnTheLongestArray() {
+    Value document = Value.document("{\"a\":[" + "1,".repeat(500_000) + "2]}");
+    Filter filter = Filter.notIn("a", Collections.nCopies(3_800, 0));
+    for (int i = 2; i < Limits.FILTER_COMPARISON_COUNT_MAX; i++) {
+      filter = filter.and(Filter.ne("a", 10 + i));
+    }
+    assertTrue(filter.and(Filter.gt("a", 1)).matches(document));
+    assertFalse(filter.and(Filter.gt("a", 2)).matches(document));
+  }
+
+  @Test
+  void anyElementOfAnArrayOfSeveralTypesCanSatisfyAComparison() {
+    Value document = Value.document("{\"a\":[5,\"m\",-7,true,0,\"b\",9,\"y\",false,{}]}");
+    Filter bounds = Filter.lt("a", -6).and(Filter.gt("a", 8)).and(Filter.lt("a", "c"));
+    assertTrue(bounds.and(Filter.eq("a", 0)).and(Filter.eq("a", "m")).matches(document));
+    for (Filter other : List.of(Filter.gt("a", 9), Filter.lt("a", "b"), Filter.ne("a", 5))) {
+      assertFalse(bounds.and(other).matches(document), other::toString);
+    }
   }
 
   @Test

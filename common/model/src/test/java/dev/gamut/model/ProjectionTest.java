@@ -43,6 +43,13 @@ final class ProjectionTest {
   }
 
   @Test
+  void anOversizedFieldListIsRejectedBeforeItIsParsed() {
+    String json = "[" + "\"a\",".repeat(Limits.FILTER_SIZE_MAX);
+    var failure = assertThrows(IllegalArgumentException.class, () -> Projection.parse(json));
+    assertEquals("the list of fields has 32769 bytes; the limit is 8192", failure.getMessage());
+  }
+
+  @Test
   void invalidFieldListsAreRejected() {
     for (String json : List.of("", "a", "\"a\"", "[]", "[1]", "[\"\"]", "[[]]", "[\"a\"")) {
       assertThrows(IllegalArgumentException.class, () -> Projection.parse(json), json);
