@@ -24,7 +24,8 @@ public record RequestShape(
     OTHER,
     GET,
     SCAN,
-    /// A scan between two partition keys. Only clients can tell it from a [#SCAN].
+    /// A scan between two partition keys, or a descending scan of several. Only clients can tell it
+    /// from a [#SCAN].
     RANGE_SCAN,
     QUERY,
     READ_CHANGES,

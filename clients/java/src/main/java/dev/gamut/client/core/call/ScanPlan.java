@@ -95,6 +95,12 @@ public record ScanPlan(
             selection));
   }
 
+  /// Returns whether the scan is possible only while its table is partitioned by range.
+  boolean needsKeyOrder() {
+    return range instanceof ScanRange.Between
+        || (selection.isDescending() && partitionKey(range) == null);
+  }
+
   /// Returns the only partition key of a range, or null if it can have several.
   private static @Nullable Bytes partitionKey(ScanRange range) {
     return switch (range) {

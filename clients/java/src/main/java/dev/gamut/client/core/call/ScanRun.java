@@ -11,7 +11,6 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
-import dev.gamut.client.core.ScanRange;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.client.core.operation.PartitionRoute;
 import dev.gamut.client.core.operation.PendingOperation;
@@ -134,9 +133,7 @@ final class ScanRun {
     this.selection = plan.selection();
     this.terms = scan.terms();
     RequestShape.Kind kind =
-        scan.range() instanceof ScanRange.Between
-            ? RequestShape.Kind.RANGE_SCAN
-            : RequestShape.Kind.SCAN;
+        plan.needsKeyOrder() ? RequestShape.Kind.RANGE_SCAN : RequestShape.Kind.SCAN;
     this.stated = RequestShape.of(kind, RequestShape.Guard.NONE, terms.level(), terms.quorum());
     this.readers = QuorumPage.readers(plan.table().table(), scan.terms());
     this.startNanos = dispatcher.now();

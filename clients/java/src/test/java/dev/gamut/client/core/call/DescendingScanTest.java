@@ -1,5 +1,6 @@
 package dev.gamut.client.core.call;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,8 +14,12 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ScanRange;
 import dev.gamut.client.core.SelectiveRead;
 import dev.gamut.model.PartitionBy;
+import dev.gamut.wire.RequestShape;
 import dev.gamut.wire.Selection;
+import dev.gamut.wire.TableUse;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 final class DescendingScanTest extends ScanFixture {
@@ -40,6 +45,27 @@ final class DescendingScanTest extends ScanFixture {
     Reply rejected = assertInstanceOf(Reply.Failed.class, scan(ClusterVersion.V0_5));
     assertTrue(rejected.toString().contains("cluster version 0.6.0"), rejected::toString);
     assertInstanceOf(Reply.Page.class, scan(ClusterVersion.V0_6));
+  }
+
+  /// The check before a migration to hash partitioning relies on this.
+  @Test
+  void aScanOfSeveralPartitionKeysReportsThatItNeedsRangePartitioning() {
+    fill(PartitionBy.RANGE, 10);
+    split("m", 1);
+    Set<RequestShape.Kind> kinds = EnumSet.noneOf(RequestShape.Kind.class);
+    for (int i = 1; i <= 3; i++) {
+      ToyNode node = cluster.node(i);
+      node.script =
+          received -> {
+            if (!cluster.aboutCatalog(node, received)) {
+              long use = received.request.envelope().use();
+              kinds.add(requireNonNull(TableUse.decode(use)).shape().kind());
+              received.answer(store.serve(received.request, cluster.catalog));
+            }
+          };
+    }
+    assertInstanceOf(Reply.Page.class, scan(ClusterVersion.V0_6));
+    assertEquals(Set.of(RequestShape.Kind.RANGE_SCAN), kinds);
   }
 
   @Test
