@@ -122,8 +122,8 @@ public abstract class WriteCommand extends DataCommand {
         "Deleting an item that does not exist succeeds, unless you specify --if-present.",
         "",
         "With --range, the items are deleted page by page, not atomically, and the command prints"
-            + " their number. Each item is deleted as it was read. If the command fails, it prints"
-            + " a token for --resume; it is also safe to run it again."
+            + " their number. If the command fails, it prints a token for --resume; it is also"
+            + " safe to run it again."
       },
       footer = {
         "",
