@@ -10,11 +10,13 @@ import dev.gamut.base.Bytes;
 import dev.gamut.testing.CodecCheck;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("randomized")
 final class FilterTest {
   private static final Value ORDER =
       Value.document(
