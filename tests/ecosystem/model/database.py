@@ -395,7 +395,7 @@ def query(db, table, index, equal=(), start=None, end=None, level=None, **select
 
 
 def transaction_failure(failures):
-    """Returns the error for the failed steps of distinct keys. Any of them may be reported."""
+    """Returns the error for steps that fail independently. Any of them may be reported."""
     details = [
         {
             "cause": "version" if "if_version" in step and cause == "missing" else cause,
@@ -416,7 +416,7 @@ def transaction(db, steps, abort=False):
     the function finally raises its own error, which the driver reports as `aborted`.
     """
     reject_if(abort, "aborted")
-    draft, reads, written, failures = Database(), [], {}, {}
+    draft, reads, written, failures, tainted = Database(), [], {}, [], set()
     for name in sorted({step["table"] for step in steps}):
         table = db.writable(name)
         reject_if(not table.has_transactions)
@@ -435,12 +435,15 @@ def transaction(db, steps, abort=False):
             case op:
                 slot, result = (step["table"], step["key"]), outcome(OPERATIONS[op], draft, **step)
                 if "cause" in result:
-                    failures.setdefault(slot, (step, result["cause"]))
+                    failures += [] if slot in tainted else [(step, result["cause"])]
+                    tainted.add(slot)
                 else:
                     reject_if("error" in result, result.get("error"))
+                    if op != "change":  # The item no longer depends on the earlier steps.
+                        tainted.discard(slot)
                 written[slot] = draft.table(step["table"]).current(step["key"])
     if failures:
-        raise transaction_failure(failures.values())
+        raise transaction_failure(failures)
     for (name, key), sibling in written.items():
         db.table(name).store(key, sibling)
     return reads

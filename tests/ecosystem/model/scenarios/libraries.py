@@ -51,6 +51,24 @@ def expiring_number(g):
         g.observe("get", **item)
 
 
+@scenario(1, HTTP_CLIENTS)
+def rare_options(g):
+    """Passes the options that the shared scenarios reach only with some seeds."""
+    item = {"table": g.table("ranges"), "key": (b"rare", b"")}
+    g.call("increment", **item, at_least="0", at_most="9")
+    for write in ({"op": "put", "value": g.value(), "ttl": "never"}, {"op": "delete"}):
+        for condition in ("if_version", "if_present", "if_absent"):
+            version = g.call("put", **item, value=g.value(), complete=True)
+            options = {condition: version if condition == "if_version" else True}
+            g.call("transaction", steps=[write | item | options])
+    feed = {"table": item["table"], "start": "start", "partition": 2}
+    g.call("read_changes", **feed, wait_ms=0)
+    g.call("follow_changes", **feed, count=1)
+    item["table"] = g.table("siblings")
+    g.call("put", **item, value=g.value())
+    g.call("delete", **item, context=g.call("get", **item, complete=True)["context"])
+
+
 def several_writes(g, table, key, changes):
     """Runs a transaction with these changes of a key, and other steps between them."""
     item = {"table": table, "key": key}
