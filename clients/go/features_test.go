@@ -5,8 +5,10 @@ package gamutdb_test
 import (
 	"errors"
 	"fmt"
+	"math"
 	"strings"
 	"testing"
+	"time"
 
 	"gamutdb"
 	"gamutdb/gamuttest"
@@ -99,5 +101,86 @@ func TestAChangeThatFailsBecauseOfAStaleReadRunsTheTransactionAgain(t *testing.T
 	})
 	if actual := fmt.Sprintf("%d %s", runs, outcome(left, err)); actual != `2 {"n":3}` {
 		t.Error(actual)
+	}
+}
+
+func TestAChangeWithoutStepsSetsTheTTL(t *testing.T) {
+	db, ctx := gamuttest.New(t), t.Context()
+	table, key := must(db.CreateTable(ctx, "t", gamutdb.TableOptions{"partitions": 1})), gamutdb.K("k")
+	must(table.Put(ctx, key, map[string]int{"n": 1}))
+	must(table.Change(ctx, key, []gamutdb.Step{}, gamutdb.WithTTL(time.Hour)))
+	if must(table.Get(ctx, key)).Siblings[0].Expires.IsZero() {
+		t.Error("the TTL was not set")
+	}
+	check(db.Transact(ctx, func(tx *gamutdb.Tx) error {
+		tx.Change(table, key, nil, gamutdb.WithoutTTL())
+		return nil
+	}))
+	if !must(table.Get(ctx, key)).Siblings[0].Expires.IsZero() {
+		t.Error("the TTL was not removed")
+	}
+}
+
+func TestATimeInAnyZoneIsComparedChronologicallyWithTimestamps(t *testing.T) {
+	db, ctx := gamuttest.New(t), t.Context()
+	table := must(db.CreateTable(ctx, "t", gamutdb.TableOptions{"partitions": 1}))
+	check(table.CreateIndex(ctx, gamutdb.Index{Name: "by-time", Fields: []string{"sortable"}}))
+	noon := time.Date(2027, 3, 1, 12, 0, 0, 0, time.FixedZone("", 7200))
+	for i := -1; i <= 2; i++ {
+		each := noon.Add(time.Duration(i) * time.Millisecond)
+		must(table.Put(ctx, gamutdb.K(fmt.Sprint(i)), map[string]any{"sortable": gamutdb.Timestamp{Time: each}, "plain": each}))
+	}
+	sortable, plain := gamutdb.Field("sortable"), gamutdb.Field("plain")
+	var counts []int64
+	for _, each := range []gamutdb.Comparison{
+		sortable.Lt(noon), sortable.Lte(noon), sortable.Gt(&noon), sortable.Gte(noon),
+		sortable.Eq(noon), sortable.Ne(noon), sortable.In(noon), sortable.NotIn(noon),
+		plain.Eq(noon), plain.Ne(noon), plain.In(noon), plain.NotIn(noon), plain.Eq((*time.Time)(nil)),
+	} {
+		counts = append(counts, must(table.Where(each).Count(ctx, gamutdb.All())))
+	}
+	for _, each := range []gamutdb.IndexRange{{Start: []any{noon}}, {End: []any{noon}}} {
+		counts = append(counts, must(table.QueryCount(ctx, "by-time", each)))
+	}
+	if actual := fmt.Sprint(counts); actual != "[1 2 2 3 1 3 1 3 1 3 1 3 0 3 1]" {
+		t.Error(actual)
+	}
+}
+
+func TestAnInvalidWriteOfATransactionIsReportedWithItsKey(t *testing.T) {
+	db, ctx := gamuttest.New(t), t.Context()
+	table := must(db.CreateTable(ctx, "t", gamutdb.TableOptions{"partitions": 1}))
+	for name, write := range map[string]func(*gamutdb.Tx, gamutdb.Key){
+		"path":  func(tx *gamutdb.Tx, key gamutdb.Key) { tx.Change(table, key, []gamutdb.Step{gamutdb.Set("a..b", 1)}) },
+		"value": func(tx *gamutdb.Tx, key gamutdb.Key) { tx.Put(table, key, math.NaN()) },
+		"fence": func(tx *gamutdb.Tx, key gamutdb.Key) {
+			tx.Put(table, key, 1, gamutdb.FencedBy(must(db.Lock(ctx, "l", gamutdb.LockOptions{}))))
+			tx.Put(table, key, 2)
+		},
+	} {
+		err := db.Transact(ctx, func(tx *gamutdb.Tx) error {
+			_, _ = tx.Get(ctx, table, gamutdb.K("read"))
+			tx.Put(table, gamutdb.K("valid"), 1)
+			write(tx, gamutdb.K(name))
+			return nil
+		})
+		var failure *gamutdb.Error
+		if !errors.As(err, &failure) || failure.Table != "t" || failure.Key != gamutdb.K(name) || !strings.Contains(err.Error(), `"`+name+`"`) {
+			t.Errorf("%s: %#v", name, err)
+		}
+	}
+}
+
+func TestAnOversizedFilterGetsAClearError(t *testing.T) {
+	table := must(gamuttest.New(t).CreateTable(t.Context(), "t", gamutdb.TableOptions{"partitions": 1}))
+	for _, size := range []int{9_000, 90_000} {
+		comparison := gamutdb.Field("a").Eq(strings.Repeat("x", size))
+		_, ofCount := table.Where(comparison).Count(t.Context(), gamutdb.All())
+		_, ofPut := table.Put(t.Context(), gamutdb.K("k"), 1, gamutdb.IfFields(comparison))
+		for _, err := range []error{ofCount, ofPut} {
+			if !errors.Is(err, gamutdb.ErrRejected) || !strings.Contains(err.Error(), "filter") {
+				t.Errorf("%d bytes: %.300v", size, err)
+			}
+		}
 	}
 }

@@ -1,5 +1,11 @@
 package gamutdb
 
+import "fmt"
+
+// filterLengthMax is below the 32 KiB at which a node rejects a request line without identifying
+// the parameter.
+const filterLengthMax = 30 << 10
+
 // FieldPath is the location of a field in a document. Create it with Field or Path.
 type FieldPath struct {
 	// json is a string for a dotted path, and otherwise a slice of segments.
@@ -42,17 +48,42 @@ func (p FieldPath) Remove() Step { return Step{map[string]any{"remove": p.json}}
 // Comparison is a test of one field, for Where and IfFields. Its operand is encoded as in a
 // document, must result in a string, number or boolean, and is compared only with fields of that
 // type. A field that is null counts as missing, and equals nil.
+//
+// A time.Time is compared as a Timestamp, because only that form sorts chronologically. It also
+// equals a field that was stored from the same time.Time.
 type Comparison struct{ json map[string]any }
 
 func (p FieldPath) compare(operator string, operand any) Comparison {
+	operand, _ = sortable(operand)
 	return Comparison{map[string]any{"field": p.json, operator: operand}}
 }
 
-// Eq is satisfied if the field equals the value.
-func (p FieldPath) Eq(value any) Comparison { return p.compare("eq", value) }
+// storedForms returns the values, and for each time.Time among them also its Timestamp.
+func storedForms(values ...any) []any {
+	forms := append([]any{}, values...)
+	for _, value := range values {
+		if timestamp, isTime := sortable(value); isTime {
+			forms = append(forms, timestamp)
+		}
+	}
+	return forms
+}
 
-// Ne is satisfied if Eq is not.
-func (p FieldPath) Ne(value any) Comparison { return p.compare("ne", value) }
+// Eq is satisfied if the field equals the value.
+func (p FieldPath) Eq(value any) Comparison {
+	if _, isTime := sortable(value); isTime {
+		return p.In(value)
+	}
+	return p.compare("eq", value)
+}
+
+// Ne is satisfied if the field exists and has another value.
+func (p FieldPath) Ne(value any) Comparison {
+	if _, isTime := sortable(value); isTime {
+		return p.NotIn(value)
+	}
+	return p.compare("ne", value)
+}
 
 // Lt is satisfied if the field is less than the value.
 func (p FieldPath) Lt(value any) Comparison { return p.compare("lt", value) }
@@ -67,11 +98,11 @@ func (p FieldPath) Gt(value any) Comparison { return p.compare("gt", value) }
 func (p FieldPath) Gte(value any) Comparison { return p.compare("gte", value) }
 
 // In is satisfied if the field equals one of the values.
-func (p FieldPath) In(values ...any) Comparison { return p.compare("in", append([]any{}, values...)) }
+func (p FieldPath) In(values ...any) Comparison { return p.compare("in", storedForms(values...)) }
 
-// NotIn is satisfied if In is not.
+// NotIn is satisfied if the field exists and has none of the values.
 func (p FieldPath) NotIn(values ...any) Comparison {
-	return p.compare("notIn", append([]any{}, values...))
+	return p.compare("notIn", storedForms(values...))
 }
 
 // Exists is satisfied if the field exists, or with false, if it is missing.
@@ -98,6 +129,15 @@ func (f filter) encode() ([]byte, error) {
 		return nil, invalid("a filter must have at least one comparison", nil)
 	}
 	return marshal(f)
+}
+
+// parameter is encode for a filter that is sent in a URL.
+func (f filter) parameter() (string, error) {
+	encoded, err := f.encode()
+	if length := len(escapeQuery(string(encoded))); length > filterLengthMax {
+		return "", invalid(fmt.Sprintf("the filter has %d bytes in a URL; the limit is %d", length, filterLengthMax), nil)
+	}
+	return string(encoded), err
 }
 
 // IfFields applies a write only if the item is a document that satisfies all the comparisons. It

@@ -36,9 +36,10 @@ func (r Range) SortEnd(end string) Range {
 
 // IndexRange selects items by the values of the indexed fields: strings, numbers or booleans.
 type IndexRange struct {
-	// Equal has the values of the leading fields.
+	// Equal has the values of the leading fields, in the types in which they are stored.
 	Equal []any
 	// Start (inclusive) and End (exclusive) bound the next field. Each is nil or has one value.
+	// A time.Time is compared as a Timestamp, because only that form sorts chronologically.
 	Start, End []any
 }
 
@@ -119,6 +120,9 @@ func (r IndexRange) parameters() (query []string, _ error) {
 		}
 		if len(fields) == 0 {
 			return nil, invalid("Equal, Start and End must not be empty; use nil to select without one", nil)
+		}
+		if bound, isTime := sortable(fields[0]); isTime && name != "equal" && len(fields) == 1 {
+			fields = []any{bound}
 		}
 		encoded, err := marshal(fields)
 		if err != nil {

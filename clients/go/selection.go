@@ -102,7 +102,7 @@ func (s Selection) parameters(from source) ([]string, error) {
 	if s.limit != nil {
 		return nil, invalid("Limit applies only to Scan and Query", nil)
 	}
-	where, err := s.where.encode()
+	where, err := s.where.parameter()
 	if err != nil {
 		return nil, err
 	}
@@ -113,7 +113,7 @@ func (s Selection) parameters(from source) ([]string, error) {
 	if s.fields != nil {
 		fields, err = marshal(s.fields)
 	}
-	return append(query, "where", string(where), "select", string(fields)), err
+	return append(query, "where", where, "select", string(fields)), err
 }
 
 type pageJSON struct {

@@ -139,11 +139,11 @@ func (t *Table) patch(ctx context.Context, key Key, o writeOptions, change any) 
 }
 
 func (t *Table) write(ctx context.Context, method string, key Key, o writeOptions, body []byte, kind string) (result written, err error) {
-	fields, err := o.fields.encode()
+	fields, err := o.fields.parameter()
 	if err = cmp.Or(o.err, err); err != nil {
 		return result, err
 	}
-	target, err := t.itemTarget(key, "ttl", o.TTL, "fenced-by", o.FencedBy, "if-fields", string(fields), "returning", o.returning)
+	target, err := t.itemTarget(key, "ttl", o.TTL, "fenced-by", o.FencedBy, "if-fields", fields, "returning", o.returning)
 	if err != nil {
 		return result, err
 	}
@@ -195,9 +195,11 @@ func withQuery(path string, query ...string) string {
 	separator := "?"
 	for i := 0; i < len(query); i += 2 {
 		if query[i+1] != "" {
-			path += separator + query[i] + "=" + strings.ReplaceAll(url.QueryEscape(query[i+1]), "+", "%20")
+			path += separator + query[i] + "=" + escapeQuery(query[i+1])
 			separator = "&"
 		}
 	}
 	return path
 }
+
+func escapeQuery(value string) string { return strings.ReplaceAll(url.QueryEscape(value), "+", "%20") }

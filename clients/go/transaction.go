@@ -7,7 +7,9 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"regexp"
 	"slices"
+	"strconv"
 	"sync/atomic"
 	"time"
 )
@@ -30,6 +32,8 @@ type Tx struct {
 }
 
 const txEnded = "the transaction has ended; use it only inside its function"
+
+var invalidItemForm = regexp.MustCompile(`^items\[([0-9]+)\]: `)
 
 type slotKey struct {
 	table string
@@ -166,7 +170,7 @@ func (s *slot) value() (*Sibling, *Error) {
 	return &value, nil
 }
 
-// blame adds the item to an error that the client has detected, if there is one.
+// blame adds the item to an error, if there is one.
 func (s *slot) blame(failure *Error) *Error {
 	if failure != nil {
 		failure.Table, failure.Key = s.Table, s.key()
@@ -233,16 +237,18 @@ func (tx *Tx) slot(table *Table, key Key) *slot {
 // write records the options of a write, and the error of encoding it. The caller sets its action.
 func (tx *Tx) write(table *Table, key Key, o writeOptions, err error) *slot {
 	tx.requireActive()
-	tx.fail(err)
-	if o.returning != "" {
-		tx.fail(invalid("ReturningOld and ReturningNew do not apply to a transaction; use Get", nil))
-	}
 	s := tx.slot(table, key)
+	fields, fieldsErr := o.fields.encode()
+	var failure *Error
 	switch {
+	case errors.As(cmp.Or(err, fieldsErr), &failure):
+		tx.fail(s.blame(failure))
+	case o.returning != "":
+		tx.fail(s.blame(invalid("ReturningOld and ReturningNew do not apply to a transaction; use Get", nil)))
+	case o.FencedBy != "" || o.Context != "":
+		tx.fail(s.blame(invalid("FencedBy and WithContext do not apply to a transaction", nil)))
 	case !s.isWritten:
-		s.IfFields, err = o.fields.encode()
-		tx.fail(err)
-		s.condition = o.condition
+		s.condition, s.IfFields = o.condition, fields
 	case o.IfVersion != nil || o.fields != nil:
 		tx.fail(s.blame(invalid("only the first write to a key can have IfVersion or IfFields", nil)))
 	case o.IfAbsent && !s.Delete:
@@ -331,8 +337,23 @@ func (tx *Tx) commit(ctx context.Context) error {
 		identify(err, s.Table, s.key())
 	} else {
 		identify(err, "", Key{})
+		tx.blameInvalidItem(err)
 	}
 	return err
+}
+
+// blameInvalidItem replaces the index with which a node refers to an invalid item by its key.
+func (tx *Tx) blameInvalidItem(err error) {
+	var failure *Error
+	if !errors.As(err, &failure) {
+		return
+	}
+	if found := invalidItemForm.FindStringSubmatch(failure.Reason); found != nil {
+		if i, _ := strconv.Atoi(found[1]); i < len(tx.slots) {
+			failure.Reason = failure.Reason[len(found[0]):]
+			tx.slots[i].blame(failure)
+		}
+	}
 }
 
 // failedSlot returns the slot that the error of a commit identifies, or nil.

@@ -78,6 +78,17 @@ func (t Timestamp) MarshalJSON() ([]byte, error) {
 	return t.UTC().AppendFormat(nil, `"`+instantLayout+`"`), nil
 }
 
+// sortable returns a time.Time, or a pointer to one, as a Timestamp, and any other value unchanged.
+func sortable(value any) (_ any, isTime bool) {
+	if pointer, isPointer := value.(*time.Time); isPointer && pointer != nil {
+		value = *pointer
+	}
+	if instant, isTime := value.(time.Time); isTime {
+		return Timestamp{instant}, true
+	}
+	return value, false
+}
+
 // Step is an atomic update to a field of a document. Numbers can have any type that encoding/json
 // writes as a number, such as int64 or json.Number.
 type Step struct{ fields map[string]any }
@@ -232,7 +243,7 @@ type encodedChange struct {
 
 // encodeChange moves the TTL from the options to the change.
 func encodeChange(steps []Step, o *writeOptions) (_ *encodedChange, err error) {
-	change := &encodedChange{TTL: o.TTL}
+	change := &encodedChange{Steps: []json.RawMessage{}, TTL: o.TTL}
 	o.TTL = ""
 	if o.initial != nil {
 		change.Initial, err = marshal(o.initial)
