@@ -93,12 +93,17 @@ export function differences(
   });
 }
 
+/** Returns the same text for all spellings of a value, and all orders of a list. */
 function normalize(json: string): string {
-  const text = json
-    .replace(/["\s]/g, "")
+  const words = json
+    .replace(/["\s[\]]/g, "")
     .replace(/(\d+(?:\.\d+)?)([a-z]+)/gi, (all, count: string, unit: string) => {
       const factor = UNITS[unit.toLowerCase()];
       return factor === undefined ? all : String(Number(count) * factor);
-    });
-  return SYNONYMS[text] ?? text;
+    })
+    .split(",");
+  return words
+    .map((word) => SYNONYMS[word] ?? word)
+    .sort()
+    .join();
 }

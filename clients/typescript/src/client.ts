@@ -189,7 +189,7 @@ export class Client {
       if (performance.now() + pause > deadline) {
         const message =
           "every attempt was aborted by concurrent writes or an unavailable partition";
-        throw new UnavailableError(message, "transaction_conflict");
+        throw new UnavailableError(message, "transaction_conflict", { cause: "conflict" });
       }
       await sleep(pause, signal);
     }

@@ -20,18 +20,27 @@ const DIGITS_MAX = 38;
  * ExactNumbers, as they are in the result.
  */
 export function applyChange(current: ItemJson | undefined, change: ChangeJson): unknown {
-  if (current === undefined && change.initial === undefined) {
+  const initial = change.initial ?? (addsToItem(change.steps[0]) ? 0 : undefined);
+  if (current === undefined && initial === undefined) {
     throw impossible("missing", "the item does not exist");
   }
   if (current !== undefined && current.document === undefined) {
     throw impossible("type", "the item is not a JSON document");
   }
   const [document, steps] = parse<[unknown, Step[]]>(
-    stringify([current ? current.document : change.initial, change.steps]),
+    stringify([current ? current.document : initial, change.steps]),
     EXACT,
   );
-  for (const step of steps) applyStep(document, step);
-  return document;
+  return steps.reduce((value, step) => {
+    if (addsToItem(step)) return add(value, step, "the item");
+    applyStep(value, step);
+    return value;
+  }, document);
+}
+
+/** Returns whether a step has the empty path, with which it adds to an item that is a number. */
+function addsToItem(step: Step | undefined): boolean {
+  return step?.add === "";
 }
 
 function impossible(cause: FailureReason, reason: string): ConditionError {

@@ -69,7 +69,7 @@ export class UnavailableError extends RejectedError {}
 
 /** A condition or bound of the write is not satisfied. */
 export class ConditionError extends RejectedError {
-  /** The table of the item that failed a single write or a transaction. */
+  /** The table of the item that failed a write or a transaction. */
   declare readonly table?: string;
   /** The key of that item, as the application specified it. */
   declare readonly key?: TypedKey;

@@ -37,7 +37,7 @@ export type Filter =
 const OPERATORS = ["eq", "ne", "lt", "lte", "gt", "gte", "in", "notIn", "exists"];
 
 function isOperand(value: unknown): boolean {
-  if (typeof value !== "object") return value !== undefined && typeof value !== "function";
+  if (typeof value !== "object") return !["undefined", "function", "symbol"].includes(typeof value);
   return value === null || value instanceof ExactNumber || value instanceof String || isDate(value);
 }
 

@@ -218,9 +218,11 @@ export class Table<T = unknown> {
       ttl: ttlText(options.ttlMs),
       fencedBy: fence(options),
     };
+    const keys: TypedKey[] = [];
     const texts = [...entries].map((entry) => {
       if (typeof entry === "string") throw new TypeError("putMany takes [key, value] pairs");
       const [key, value] = entry;
+      keys.push(key);
       return stringify({ ...keyJson(key), ...valueJson(value), ...shared }, this.format);
     });
     const path = `${this.path}/batch/put`;
@@ -229,7 +231,10 @@ export class Table<T = unknown> {
       const request = this.request("POST", path, options.signal, `{"items":[${part.join()}]}`);
       return settle(request, part.length, {}, () => this.cluster.write(request, part.length));
     });
-    return results.map((each) => (each instanceof GamutError ? each : (each.version ?? "")));
+    return results.map((each, i) => {
+      if (each instanceof ConditionError) return each.about(this.name, keys[i] as TypedKey);
+      return each instanceof GamutError ? each : (each.version ?? "");
+    });
   }
 
   /** Iterates over the matching items, fetching them page by page. */
@@ -279,7 +284,8 @@ export class Table<T = unknown> {
    */
   async deleteRange(options: DeleteRangeOptions): Promise<number> {
     checkOptions(options, [...RANGE, "all", "token", "signal"]);
-    const query = { ...rangeQuery(options, this.format), all: options.all ? true : undefined };
+    const all = options.all === true ? true : undefined;
+    const query = { ...rangeQuery(options, this.format), all };
     let [deleted, token] = [0, options.token];
     try {
       do {

@@ -16,8 +16,9 @@ import { Cluster, json } from "./retry.js";
 
 // Below the ports that operating systems assign to outgoing connections.
 const [PORT_MIN, PORT_MAX] = [10_000, 32_000];
-// A node listens on a few consecutive ports.
-const PORT_COUNT = 4;
+// The native, HTTP and Redis ports of a node, relative to the first.
+const PORT_OFFSETS = [0, 1, 10];
+const PORT_SPACING = 20;
 
 /**
  * A database on a temporary node, which `gamut` on the PATH or `$GAMUT_COMMAND` starts.
@@ -29,8 +30,9 @@ const PORT_COUNT = 4;
  * afterAll(() => gamut.stop());
  * ```
  *
- * If `$GAMUT_TEST_ADDRESS` is set, the cluster with that HTTP address is used instead. It must be
- * empty, and the test files must run one at a time.
+ * `$GAMUT_TEST_PORT` selects the node's native port. If `$GAMUT_TEST_ADDRESS` is set, the cluster
+ * with that HTTP address is used instead, and must be empty. With either variable, the test files
+ * must run one at a time.
  */
 export class TestDatabase {
   private running?: { address: string; cluster: Cluster; db: Client };
@@ -128,7 +130,7 @@ class LocalNode {
 
   /** Returns the HTTP address. */
   async up(): Promise<string> {
-    const port = await freePorts();
+    const port = await nodePort();
     const options = ["--nodes", "1", "--port", String(port), "--data", this.data];
     process.once("exit", this.down);
     try {
@@ -149,17 +151,22 @@ class LocalNode {
   };
 }
 
-/** Returns the first of several consecutive ports that are free. */
-async function freePorts(): Promise<number> {
+/** Returns a native port whose HTTP and Redis ports are free too. */
+async function nodePort(): Promise<number> {
+  const given = process.env.GAMUT_TEST_PORT;
+  if (given) {
+    if (/^\d+$/.test(given)) return Number(given);
+    throw new Error(`GAMUT_TEST_PORT must be a number, not ${given}`);
+  }
   const isFree = (port: number) =>
     new Promise<boolean>((resolve) => {
       const server = createServer().once("error", () => resolve(false));
       server.listen(port, "127.0.0.1", () => server.close(() => resolve(true)));
     });
   for (let attempt = 0; attempt < 100; attempt++) {
-    const first = randomInt(PORT_MIN / PORT_COUNT, PORT_MAX / PORT_COUNT) * PORT_COUNT;
-    const ports = Array.from({ length: PORT_COUNT }, (_, i) => first + i);
+    const first = randomInt(PORT_MIN / PORT_SPACING, PORT_MAX / PORT_SPACING) * PORT_SPACING;
+    const ports = PORT_OFFSETS.map((offset) => first + offset);
     if ((await Promise.all(ports.map(isFree))).every(Boolean)) return first;
   }
-  throw new Error("cannot find a free port on 127.0.0.1");
+  throw new Error("cannot find a free port on 127.0.0.1; set GAMUT_TEST_PORT");
 }

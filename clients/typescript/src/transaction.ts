@@ -1,6 +1,13 @@
+import { inspect } from "node:util";
 import { abortable } from "./cancellation.js";
 import { applyChange } from "./editor.js";
-import { ConditionError, type FailureReason, GamutError, hasCode } from "./errors.js";
+import {
+  ConditionError,
+  type FailureReason,
+  GamutError,
+  hasCode,
+  RejectedError,
+} from "./errors.js";
 import { filterJson } from "./filter.js";
 import { EXACT, parse, stringify } from "./json.js";
 import { type Key, keyJson, parseKey, storedKey, type TypedKey } from "./keys.js";
@@ -79,16 +86,7 @@ export class Transaction {
       checkKeys(keys);
       const slots = keys.map((key) => this.slot(table.name, key));
       const unread = [...new Set(slots)].filter((slot) => !slot.read && dependsOnItem(slot.action));
-      const batch = this.table(table.name).getMany(
-        unread.map((slot) => slot.key),
-        { level: "linearizable", signal: this.signal },
-      );
-      unread.forEach((slot, i) => {
-        slot.read = batch.then(({ [i]: item }) => {
-          if (item instanceof GamutError) throw item;
-          return item;
-        });
-      });
+      if (unread.length > 0) this.readBatch(table.name, unread);
       return Promise.all(slots.map((slot, i) => this.lookUp<T>(slot, keys[i] as TypedKey)));
     });
   }
@@ -143,6 +141,17 @@ export class Transaction {
     return (slot.read ??= this.table(slot.table).get(slot.key, options));
   }
 
+  private readBatch(table: string, slots: Slot[]): void {
+    const keys = slots.map((slot) => slot.key);
+    const batch = this.table(table).getMany(keys, { level: "linearizable", signal: this.signal });
+    slots.forEach((slot, i) => {
+      slot.read = batch.then(({ [i]: item }) => {
+        if (item instanceof GamutError) throw item;
+        return item;
+      });
+    });
+  }
+
   private apply(slot: Slot, item: ItemJson | undefined, change: ChangeJson): unknown {
     try {
       return applyChange(item, change);
@@ -154,9 +163,8 @@ export class Transaction {
   }
 
   private failure(slot: Slot, cause: FailureReason, reason: string): ConditionError {
-    const message = `transaction aborted by an item of table ${slot.table}: ${reason}`;
     const details = { cause, reason, currentVersion: slot.version };
-    const error = new ConditionError(message, "condition_not_met", details);
+    const error = new ConditionError(aborted(slot, reason), "condition_not_met", details);
     this.failures.add(error);
     return error.about(slot.table, slot.givenKey);
   }
@@ -278,7 +286,9 @@ export class Transaction {
     } catch (error) {
       const slot = error instanceof ConditionError ? slots[error.details.item ?? -1] : undefined;
       if (hasCode(error, "transaction_conflict") || (await this.isStale(error, slot))) return false;
-      throw slot ? (error as ConditionError).about(slot.table, slot.givenKey) : error;
+      throw slot
+        ? (error as ConditionError).about(slot.table, slot.givenKey)
+        : withKey(error, slots);
     }
   }
 
@@ -296,6 +306,19 @@ export class Transaction {
     }
     return { ...checkJson(slot), ifFields: condition.ifFields, ...action };
   }
+}
+
+function aborted({ table, givenKey }: Slot, reason: string): string {
+  const text = inspect(givenKey, { breakLength: Infinity });
+  return `transaction aborted by key ${text} of table ${table}: ${reason}`;
+}
+
+/** Replaces the index with which a node refers to an invalid item by its key. */
+function withKey(error: unknown, slots: Slot[]): unknown {
+  if (!(error instanceof RejectedError)) return error;
+  const [, index, reason = ""] = /^items\[(\d+)\]: (.*)/s.exec(error.message) ?? [];
+  const slot = slots[Number(index)];
+  return slot ? new RejectedError(aborted(slot, reason), error.code, error.details) : error;
 }
 
 /** Starts a read, which a function may leave unawaited if it no longer needs the result. */

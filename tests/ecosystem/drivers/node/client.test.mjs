@@ -167,6 +167,7 @@ test("a filter that JSON would weaken is rejected", async () => {
     undefined,
     {},
     { gt: undefined },
+    { gt: 1, lt: Symbol() },
     { in: [1, undefined] },
     { above: 1 },
     [1],

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { after, afterEach, before, test } from "node:test";
-import { setTimeout as sleep } from "node:timers/promises";
+import { setImmediate, setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { Change, ChangesGoneError, connect, ExactNumber } from "gamutdb";
 import { TestDatabase } from "gamutdb/testing";
@@ -171,6 +171,64 @@ test("a change after a put in a transaction has the result that a node computes"
     const body = (tx) => (tx.put(table, "k", document), tx.change(table, "k", change));
     assert.deepEqual(await outcome(db.transaction(body)), expected, JSON.stringify(change));
   }
+});
+
+test("a transaction reads its change of an item that is a number", async () => {
+  const table = await db.createTable("t", { partitions: 1 });
+  const add = (amount) =>
+    db.transaction(async (tx) => {
+      tx.change(table, "k", new Change().add("", amount, { atLeast: 0 }));
+      return (await tx.get(table, "k")).value;
+    });
+  assert.deepEqual([await add(2), await add(3), (await table.get("k")).value], [2, 5, 5]);
+  await assert.rejects(add(-6), { reason: "bound" });
+});
+
+test("the message of a failed transaction has the table and the key", async () => {
+  const table = await db.createTable("t", { partitions: 1 });
+  for (const write of [
+    (tx, key) => tx.put(table, key, 1, { ifPresent: true }),
+    (tx, key) => tx.get(table, key).then(() => tx.put(table, key, 1, { ifPresent: true })),
+    (tx, key) => tx.change(table, key, new Change().set("a..b", 1)),
+  ]) {
+    const body = (tx) => (tx.put(table, "valid", 1), write(tx, ["ann", "first"]));
+    await assert.rejects(db.transaction(body), /ann.*first.* table t\b/);
+  }
+});
+
+test("a failed condition in a batch has the table and the key", async () => {
+  const table = await db.createTable("t", { partitions: 1 });
+  const [{ table: name, key }] = await table.putMany([[7, 1]], { ifPresent: true });
+  assert.deepEqual([name, key], ["t", 7]);
+});
+
+test("a batch read that needs no request leaves no unhandled rejection after an abort", async () => {
+  const [table, stop] = [await db.createTable("t", { partitions: 1 }), new AbortController()];
+  const body = async (tx) => {
+    await tx.get(table, "k");
+    stop.abort();
+    await tx.getMany(table, ["k"]);
+    await setImmediate();
+  };
+  await assert.rejects(db.transaction(body, { signal: stop.signal }), { name: "AbortError" });
+});
+
+test("only true selects the whole table in a range delete", async () => {
+  const table = await db.createTable("t", { partitions: 1 });
+  await table.put("k", 1);
+  await assert.rejects(table.deleteRange({ all: "false" }), { code: "invalid_request" });
+  assert.equal(await table.deleteRange({ all: true }), 1);
+});
+
+test("the order and spelling of a list option do not make a table differ", async () => {
+  const options = {
+    partitionBy: "range",
+    splitAt: "m",
+    whenOverloaded: "scans=off,level=eventual",
+  };
+  await db.createTable("t", options);
+  await db.createTable("t", { ...options, existOk: true });
+  assert.deepEqual(warnings, []);
 });
 
 test("a failed field condition on a key that was read is reported with the caller's key", async () => {
