@@ -236,6 +236,10 @@ final class QuorumConnectivity {
     if (!(call.request() instanceof Request.Read read)) {
       return table.writeQuorum();
     }
+    if (read.path() == Request.Path.READ_ALL) {
+      // It is a transaction (19), whose locks are replicated like writes.
+      return Math.max(table.writeQuorum(), needed("linearizable", table));
+    }
     boolean needsAllSites = call.readsEverySite() && (table.isSloppy() || table.isMultiLeader());
     // Trade-off 3, guarantees 11 and 20, and reads whose replicas clients cannot determine.
     if ((lacksPast && !read.level().equals("eventual"))
