@@ -9,7 +9,6 @@ from pathlib import Path
 from tempfile import NamedTemporaryFile
 
 from ..documents import Rejected, dumps, loads
-from ..patterns import UNREPORTED
 from . import http_values as to
 from .wire import BOUNDS, Unsupported, WireDriver, coin, random
 
@@ -94,9 +93,13 @@ def quorum_of(table):
     return 1 if table.endswith("siblings") else None
 
 
+def exact(body):
+    """Removes the readable form of each binary key."""
+    return {name: each for name, each in body.items() if f"{name}Base64" not in body}
+
+
 def item_of(body, key=None):
-    """The output has a binary key twice, and marks a returned value that does not expire."""
-    body = {name: each for name, each in body.items() if f"{name}Base64" not in body}
+    body = exact(body)
     if body.get("expires") == "never":
         del body["expires"]
     return to.item_of(key or to.key_of(body), body)
@@ -108,12 +111,9 @@ def error_of(outcome, body):
     code = outcome.get("code") or next(known, None)
     code = code or {2: "invalid_request", 4: "unavailable"}.get(outcome["exit"], message)
     assert outcome["exit"] == EXIT_CODES.get(code, 1), outcome
-    cause = re.search(r"cause: (\w+)", body.get("remedy", ""))
     version = re.search(r"the item has version (\S+)", message)
-    details = {
-        "cause": cause[1] if cause else UNREPORTED,
-        "current_version": version and version[1],
-    }
+    details = {"current_version": version and version[1], "key": to.key_of(exact(body))}
+    details |= {"cause": body.get("cause"), "table": body.get("table")}
     return Rejected(code, message=message, **details)
 
 
@@ -256,11 +256,7 @@ class CommandLineDriver(WireDriver):
 
     def commit(self, parts):
         with file_with(dumps({"items": [to.entry(**it) for it in parts]}).encode()) as name:
-            try:
-                return self.run("transaction", name)[0]["version"]
-            except Rejected as error:
-                error.response |= failed_item(parts, error.response["message"])
-                raise
+            return self.run("transaction", name)[0]["version"]
 
     def pages(self, command, *operands, limit=None, **options):
         token = None
@@ -303,20 +299,6 @@ class CommandLineDriver(WireDriver):
         options = key_range(**bounds) | {"where": to.filter_text(where), "resume": token}
         [body] = self.run_in_session("delete", table, range=True, all=all, **options)
         return int(body["deleted"])
-
-
-def failed_item(parts, message):
-    """Returns the item that a message names. It shows only printable ASCII keys verbatim."""
-    shown = re.match(r"transaction aborted: '(.*)' of table (\S+): ", message, re.DOTALL)
-    if not shown:
-        return {}
-    keys = {
-        b"/".join(bytes.fromhex(it) for it in part["key"] if it): part["key"]
-        for part in parts
-        if part["table"] == shown[2]
-    }
-    is_verbatim = all(re.fullmatch(rb"[ -~]{1,60}", each) for each in keys)
-    return {"table": shown[2], "key": keys[shown[1].encode()] if is_verbatim else UNREPORTED}
 
 
 CommandLineDriver().serve()
