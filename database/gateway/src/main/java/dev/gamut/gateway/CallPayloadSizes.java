@@ -1,10 +1,14 @@
 package dev.gamut.gateway;
 
 import dev.gamut.admin.LostWrites;
+import dev.gamut.backup.item.ItemJsonFormat;
+import dev.gamut.base.Bytes;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.TableChange;
 import dev.gamut.model.Item;
+import dev.gamut.model.Value;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Measures the values in calls and replies, so that small requests need not wait for large ones.
@@ -44,6 +48,50 @@ public final class CallPayloadSizes {
       case Reply.Changes changes -> size(changes);
       case Reply.Conflicts listed -> LostWrites.valueBytes(listed);
       default -> 0;
+    };
+  }
+
+  /// Returns the number of bytes by which JSON escapes enlarge the values of a large reply. Most
+  /// control characters take six bytes, so a page of zero-filled values grows sixfold.
+  public static long jsonEscapes(Reply reply) {
+    boolean isSentAsIs =
+        reply instanceof Reply.Read(Item item, _) && item != null && item.siblings().size() == 1;
+    return isSentAsIs || !isLarge(of(reply))
+        ? 0
+        : items(reply)
+            .flatMap(item -> item.siblings().stream())
+            .mapToLong(sibling -> jsonEscapes(sibling.value()))
+            .sum();
+  }
+
+  private static long jsonEscapes(Value value) {
+    if (value.kind() == Value.Kind.DOCUMENT) {
+      return 0;
+    }
+    Bytes bytes = value.bytes();
+    long growth = 0;
+    for (int i = 0; i < bytes.length(); i++) {
+      int each = bytes.get(i) & 0xff;
+      if (each < ' ' && each != '\n' && each != '\r' && each != '\t') {
+        growth += 5;
+      }
+    }
+    // A value that is not UTF-8 is sent in base64.
+    return growth == 0 || ItemJsonFormat.utf8(bytes) == null ? 0 : growth;
+  }
+
+  private static Stream<Item> items(Reply reply) {
+    return switch (reply) {
+      case Reply.Read(Item item, _) -> Stream.ofNullable(item);
+      case Reply.Page page -> page.rows().stream().map(Reply.Row::item);
+      case Reply.Many many -> many.replies().stream().flatMap(CallPayloadSizes::items);
+      case Reply.Changes page ->
+          page.changes().stream()
+              .flatMap(
+                  change ->
+                      Stream.concat(
+                          Stream.ofNullable(change.before()), Stream.ofNullable(change.after())));
+      default -> Stream.empty();
     };
   }
 

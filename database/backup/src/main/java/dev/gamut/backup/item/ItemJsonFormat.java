@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 ///                           API                   EXPORT
 ///     binary key            keyBase64             key as "base64:…", and keyBase64
 ///     text value            text                  value and text
-///     mostly escapes        base64 above 1 KiB    value and text
 ///     document              if it is readable     if it would be accepted in a write
 ///     version and expires   before the value      after the value
 ///     empty context         with siblings         never
@@ -29,9 +28,6 @@ public enum ItemJsonFormat {
   API,
   /// The format of command output, exports and backups.
   EXPORT;
-
-  /// The size up to which a UTF-8 value is text in a response, however much it grows in JSON.
-  private static final int ALWAYS_TEXT_BYTES_MAX = 1 << 10;
 
   /// Receives the fields of one JSON object, in order.
   public interface Sink {
@@ -81,7 +77,7 @@ public enum ItemJsonFormat {
       out.json("document", value.bytes().toUtf8());
       return;
     }
-    String text = this == API && isInflatedByEscapes(value.bytes()) ? null : utf8(value.bytes());
+    String text = utf8(value.bytes());
     if (text == null) {
       out.string("base64", base64(value.bytes()));
       return;
@@ -90,23 +86,6 @@ public enum ItemJsonFormat {
       out.string("value", text);
     }
     out.string("text", text);
-  }
-
-  /// Returns whether control characters would more than double the size of a large value. JSON
-  /// needs six bytes for most of them, so a response with zero-filled values could exceed the
-  /// memory that its request has reserved, and exhaust the heap.
-  private static boolean isInflatedByEscapes(Bytes bytes) {
-    if (bytes.length() <= ALWAYS_TEXT_BYTES_MAX) {
-      return false;
-    }
-    long growth = 0;
-    for (int i = 0; i < bytes.length(); i++) {
-      int each = bytes.get(i) & 0xff;
-      if (each < ' ' && each != '\n' && each != '\r' && each != '\t') {
-        growth += 5;
-      }
-    }
-    return growth > bytes.length();
   }
 
   /// Writes a value with its version and its expiration time.

@@ -159,7 +159,7 @@ final class ChangeRoutes {
     HttpResponse start(Reply.Changes first) {
       exchange.context().clearRequestTimeout();
       // Most wait for news. What is sent is counted by itself.
-      exchange.place().release(ANSWER_BYTES);
+      exchange.place().release(ANSWER_BYTES + HttpRoutePipeline.escapeBytes(first));
       exchange.place().hasSent(first);
       boolean _ =
           out.tryWrite(

@@ -276,7 +276,13 @@ final class HttpRoutePipeline {
   /// encode it.
   private static Reply counted(ReceivedHttpRequest exchange, Reply reply) {
     exchange.place().answers(reply);
+    exchange.place().hold(escapeBytes(reply));
     return reply;
+  }
+
+  /// Returns the memory for the JSON escapes of a reply, which are buffered and then copied.
+  static long escapeBytes(Reply reply) {
+    return 2 * CallPayloadSizes.jsonEscapes(reply);
   }
 
   /// Builds the response once `found` completes: on the connection's event loop, or on another

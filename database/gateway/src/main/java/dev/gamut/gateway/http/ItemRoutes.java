@@ -41,6 +41,8 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
@@ -489,7 +491,17 @@ final class ItemRoutes {
     }
     Call call =
         named(exchange, new Call.PutMany(exchange.table(), entries, exchange.timeoutNanos()));
-    return routes.answer(exchange, call, Reply.Many.class, ItemRoutes::many);
+    IntFunction<@Nullable Call> put =
+        i -> {
+          Call.Entry entry = entries.get(i);
+          return new Call.Put(
+              exchange.table(),
+              entry.key(),
+              entry.value(),
+              entry.condition(),
+              exchange.timeoutNanos());
+        };
+    return routes.answer(exchange, call, Reply.Many.class, many -> many(many, put));
   }
 
   private CompletableFuture<HttpResponse> transact(ReceivedHttpRequest exchange) {
@@ -499,18 +511,29 @@ final class ItemRoutes {
         exchange,
         named(exchange, call),
         Reply.Written.class,
-        written -> JsonResponses.ok(json -> one(json, written)));
+        written -> JsonResponses.ok(json -> one(json, null, written)));
   }
 
   /// Returns the response to a batch. Its status is always 200, because each item has its own
   /// result or error.
   static HttpResponse many(Reply.Many many) {
-    return JsonResponses.ok(
-        json -> JsonResponses.list(json, "results", many.replies(), ItemRoutes::one));
+    return many(many, _ -> null);
   }
 
-  private static void one(JsonGenerator json, Reply reply) {
-    ApiError error = ApiError.of(reply);
+  /// @param calls returns the call whose condition explains the failure of the item at an index
+  private static HttpResponse many(Reply.Many many, IntFunction<@Nullable Call> calls) {
+    List<Integer> indexes = IntStream.range(0, many.replies().size()).boxed().toList();
+    return JsonResponses.ok(
+        json ->
+            JsonResponses.list(
+                json,
+                "results",
+                indexes,
+                (item, i) -> one(item, calls.apply(i), many.replies().get(i))));
+  }
+
+  private static void one(JsonGenerator json, @Nullable Call call, Reply reply) {
+    ApiError error = ApiError.ofCall(call, reply);
     if (error != null) {
       JsonResponses.write(json, error);
     } else {
