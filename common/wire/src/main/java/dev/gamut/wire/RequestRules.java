@@ -380,7 +380,8 @@ public final class RequestRules {
     if (shape.guard() == Guard.CONTEXT) {
       return Rejection.of(
           guarded(Guard.CONTEXT),
-          "a replicated counter does not accept the context of a read: omit the context");
+          "a replicated counter does not accept the context of a read: to add or delete, omit the"
+              + " context");
     }
     if (shape.guard() != Guard.NONE) {
       return Rejection.of(
