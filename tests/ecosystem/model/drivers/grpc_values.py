@@ -86,7 +86,7 @@ def selection(descending=False, where=None, select=None, is_count=False):
 
 
 def sort_range(sort_start="", sort_end=""):
-    return {"sort_from": bytes.fromhex(sort_start), "sort_to": bytes.fromhex(sort_end)}
+    return {"sort_from": bytes.fromhex(sort_start), "sort_to": bytes.fromhex(sort_end) or None}
 
 
 def scan_page(table, limit, level=None, sort_start="", sort_end="", **options):

@@ -179,6 +179,8 @@ final class RangeDeleteTest extends GrpcTests {
     var request = DeleteRangeRequest.newBuilder().setTable(table);
     assertStatus(Status.Code.INVALID_ARGUMENT, () -> gamut.deleteRange(request.build()));
     request.getWithinBuilder().setPartitionKey(ByteString.copyFromUtf8("ann"));
+    request.setSortTo(ByteString.EMPTY);
+    assertStatus(Status.Code.INVALID_ARGUMENT, () -> gamut.deleteRange(request.build()));
     request.setSortTo(ByteString.copyFromUtf8(KeyEncoding.encode(3)));
     assertEquals(
         DeleteRangeResponse.newBuilder().setDeleted(3).build(), gamut.deleteRange(request.build()));

@@ -35,6 +35,9 @@ final class GrpcRangeDelete {
         };
     Bytes from = GrpcConversions.bytes(request.getSortFrom());
     Bytes to = GrpcConversions.bytes(request.getSortTo());
+    if (request.hasSortTo() && to.isEmpty()) {
+      throw ApiException.invalid("sort_to is empty: omit it to delete up to the last sort key");
+    }
     if (range instanceof ScanRange.Within(Bytes partitionKey, Bytes prefix)) {
       return ApiException.reading(() -> GatewayCallRules.within(partitionKey, prefix, from, to));
     }
