@@ -75,7 +75,7 @@ final class TransactionRules {
       return false;
     }
     boolean isAtomic =
-        first.call.reads(Request.Path.GET) || first.call.reads(Request.Path.READ_ALL)
+        (first.call.reads(Request.Path.GET) || first.call.reads(Request.Path.READ_ALL))
             ? VisibilityRequirement.of(first, timeline).isFinal()
             : parts.equals(first.transaction)
                 && parts.stream().anyMatch(ContractAccess::mayHaveWritten);
