@@ -40,7 +40,7 @@ final class AppliedItems {
     if (pending != null) {
       done.accept(pending.value());
     } else {
-      store.get(key, done::accept);
+      store.get(key, done);
     }
   }
 

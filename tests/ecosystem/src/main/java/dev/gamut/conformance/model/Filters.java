@@ -2,6 +2,7 @@ package dev.gamut.conformance.model;
 
 import static dev.gamut.conformance.model.Responses.agree;
 
+import dev.gamut.base.Text;
 import dev.gamut.model.FieldPath;
 import dev.gamut.model.Filter;
 import java.util.ArrayList;
@@ -47,8 +48,9 @@ final class Filters {
   }
 
   private static String json(Request comparison) {
-    return "{\"field\":%s,\"%s\":%s}"
-        .formatted(comparison.json().path("field"), comparison.op(), comparison.text("value"));
+    return Text.format(
+        "{\"field\":%s,\"%s\":%s}",
+        comparison.json().path("field"), comparison.op(), comparison.text("value"));
   }
 
   private static Filter comparison(Request call) {
