@@ -158,7 +158,8 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
 
   /// Throws the error of a write that was not applied, with the reason that its call implies.
   static Reply requireApplied(Call call, Reply reply) {
-    if (reply instanceof Reply.Written && ApiError.ofCall(call, reply) instanceof ApiError error) {
+    ApiError error = reply instanceof Reply.Written ? ApiError.ofCall(call, reply) : null;
+    if (error != null) {
       throw new ApiException(error);
     }
     return reply;

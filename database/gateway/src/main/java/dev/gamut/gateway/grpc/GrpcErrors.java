@@ -55,7 +55,8 @@ public final class GrpcErrors {
     trailers.put(OUTCOME, error.code().outcome());
     trailers.put(CODE, error.code().label());
     trailers.put(ADVICE, ascii(error.advice()));
-    if (error.failure() instanceof WriteFailure failure) {
+    WriteFailure failure = error.failure();
+    if (failure != null) {
       describe(failure, trailers);
     }
     if (error.code().hasPause()) {
@@ -74,10 +75,12 @@ public final class GrpcErrors {
 
   private static void describe(WriteFailure failure, Metadata trailers) {
     trailers.put(CAUSE, failure.reason().label());
-    if (failure.table() instanceof String table) {
+    String table = failure.table();
+    if (table != null) {
       trailers.put(TABLE, table);
     }
-    if (failure.key() instanceof Key key && key.size() <= KEY_SIZE_MAX) {
+    Key key = failure.key();
+    if (key != null && key.size() <= KEY_SIZE_MAX) {
       trailers.put(PARTITION_KEY, key.partitionKey().toByteArray());
       trailers.put(SORT_KEY, key.sortKey().toByteArray());
     }

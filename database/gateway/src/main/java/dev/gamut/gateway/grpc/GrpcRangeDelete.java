@@ -48,7 +48,8 @@ final class GrpcRangeDelete {
   }
 
   static DeleteRangeResponse response(RangeDelete.Progress page) {
-    if (GatewayRangeDelete.error(page) instanceof ApiError error) {
+    ApiError error = GatewayRangeDelete.error(page);
+    if (error != null) {
       throw new ApiException(error);
     }
     return DeleteRangeResponse.newBuilder()

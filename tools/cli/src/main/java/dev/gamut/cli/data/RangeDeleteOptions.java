@@ -95,7 +95,8 @@ final class RangeDeleteOptions {
         RangeDelete.Progress page = delete.page(client::submit, token, terms).get();
         deleted += page.deleted();
         token = page.token();
-        if (page.error() instanceof Reply error) {
+        Reply error = page.error();
+        if (error != null) {
           CommandException cause = Replies.unexpected(error);
           throw deleted == 0 && !page.isUncertain() ? cause : incomplete(cause, deleted, token);
         }
