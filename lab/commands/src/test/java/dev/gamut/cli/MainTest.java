@@ -38,10 +38,17 @@ final class MainTest {
     assertEquals(
         Commands.all().keySet().stream().filter(Commands::isListed).sorted().toList(),
         help.lines()
-            .filter(line -> line.startsWith("  "))
+            .filter(line -> line.matches("  \\S.*"))
             .flatMap(line -> Stream.of(line.strip().split("  ", 2)[0].split(", ")))
             .sorted()
             .toList());
+  }
+
+  @Test
+  void helpMentionsTheReleasedSpellingsOfOptions() {
+    String help = Run.gamut("put", "--help").out();
+    assertTrue(
+        help.endsWith("Also accepted: --bytes for --text, --expect for --if-value.\n"), help);
   }
 
   @Test

@@ -1,10 +1,11 @@
 package dev.gamut.cli;
 
+import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// The alternative spellings of commands and options. They are accepted on input, and appear in
-/// neither help nor completion. A released spelling is never removed.
+/// neither the lists of a help page nor completion. A released spelling is never removed.
 final class CommandAliases {
   /// The subcommand that an alias stands for.
   private static final Map<String, String> SUBCOMMANDS =
@@ -61,6 +62,16 @@ final class CommandAliases {
     String name = argument.split("=", 2)[0];
     String standard = name.startsWith("--") ? OPTIONS.get(command + " " + name) : null;
     return standard == null ? argument : standard + argument.substring(name.length());
+  }
+
+  /// Describes each alias of a command's options, as in `--expect for --if-value`.
+  static List<String> renamedOptions(CommandSpec command) {
+    String prefix = command.qualifiedName().replaceFirst("^\\S+ ", "") + " ";
+    return OPTIONS.entrySet().stream()
+        .filter(alias -> alias.getKey().startsWith(prefix + "--"))
+        .map(alias -> alias.getKey().substring(prefix.length()) + " for " + alias.getValue())
+        .sorted()
+        .toList();
   }
 
   /// Returns the name under which a command is documented, such as `gamut local up`.

@@ -1,5 +1,7 @@
 package dev.gamut.cli;
 
+import java.util.ArrayList;
+import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Help.Column;
@@ -13,11 +15,11 @@ final class HelpPages {
   private static final String OVERVIEW =
       """
 
-        local                     Run a cluster on this machine: gamut local up
+        local                     Run a local cluster: up, down, start, stop, restart,
+                                  kill, pause, resume, logs, cut, heal
         table, index              Manage tables and secondary indexes
         get, put, update, delete  Read and write items
-        transaction               Write multiple items atomically
-        set                       Manage sets of strings
+        transaction, set          Write items atomically, and manage sets of strings
         scan, count, query, sql   Query by key range, by index or in SQL
         watch                     Stream a table's change feed
         import, export            Load and save files
@@ -27,8 +29,9 @@ final class HelpPages {
         losses, conflicts         List and restore lost or overwritten writes
         backup, restore           Back up and restore tables or a cluster
         user, cert                Manage users and TLS certificates
-        lab                       Run demos, tests, simulations and benchmarks
-        completion, version       Print shell completion, or the version
+        lab                       Test and measure: demo, test, simulate, check,
+                                  bench, levels, latency, capacity and more
+        completion, version       Print shell completion, or the version (--version)
       """;
 
   private HelpPages() {}
@@ -54,7 +57,12 @@ final class HelpPages {
   private static String footer(Help help) {
     UsageMessageSpec usage = help.commandSpec().usageMessage();
     StringBuilder page = new StringBuilder();
-    for (String format : usage.footer()) {
+    List<String> lines = new ArrayList<>(List.of(usage.footer()));
+    List<String> renamed = CommandAliases.renamedOptions(help.commandSpec());
+    if (!renamed.isEmpty()) {
+      lines.add("Also accepted: " + String.join(", ", renamed) + ".");
+    }
+    for (String format : lines) {
       String line = format.replace("%%", "%");
       if (line.startsWith("  ")) {
         page.append(line).append('\n');

@@ -96,7 +96,8 @@ final class CommandResolverTest {
     String[] arguments = standard.split(" ");
     PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
     var parsed = Main.commandLine(nowhere, nowhere, arguments).parseArgs(arguments);
-    String help = parsed.asCommandLineList().getLast().getUsageMessage();
+    String page = parsed.asCommandLineList().getLast().getUsageMessage();
+    String help = page.split("Also accepted: ", 2)[0];
     Stream.of(typed.split("[ =]"))
         .filter(word -> word.startsWith("--") && !List.of(standard.split("[ =]")).contains(word))
         .forEach(alias -> assertFalse(help.matches("(?s).*" + alias + "(?![\\w-]).*"), alias));
