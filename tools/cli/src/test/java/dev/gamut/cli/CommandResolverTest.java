@@ -91,7 +91,7 @@ final class CommandResolverTest {
     "user grant ann --backup, user grant ann --backup-role",
     "user revoke ann --backup, user revoke ann --backup-role"
   })
-  void anAliasOfAnOptionIsAcceptedButNotShown(String typed, String standard) {
+  void anAliasOfAnOptionIsAcceptedButNotListed(String typed, String standard) {
     assertOrder(standard, typed);
     String[] arguments = standard.split(" ");
     PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
