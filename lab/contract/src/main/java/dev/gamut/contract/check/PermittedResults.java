@@ -94,6 +94,13 @@ final class PermittedResults {
         .findFirst();
   }
 
+  /// A range delete writes only to the items that its scan returns, which excludes expired ones.
+  private static boolean maySkipAsExpired(ContractAccess write, ContractAccess value) {
+    return write.call.request() instanceof Request.Write request
+        && request.form() == Request.Form.RANGE
+        && value.earliestExpiry < write.end;
+  }
+
   private List<Guarantee> whyStale(ContractAccess value, Set<ContractAccess> removable) {
     List<Guarantee> gone = view.gone().get(value);
     // A feed can deliver an expiration after other reads have observed it (22).
@@ -101,6 +108,7 @@ final class PermittedResults {
         access.call.reads(Request.Path.FEED)
             && value.earliestExpiry < access.end
             && view.must().keySet().stream()
+                .filter(write -> !maySkipAsExpired(write, value))
                 .allMatch(write -> views.certainlyReplaces(write, value) == null);
     if (gone != null && !mayExpireLater) {
       return gone;

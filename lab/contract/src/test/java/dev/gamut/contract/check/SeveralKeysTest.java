@@ -1,5 +1,7 @@
 package dev.gamut.contract.check;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import dev.gamut.contract.driver.ContractResult;
 import dev.gamut.contract.driver.ContractStatus;
 import dev.gamut.contract.driver.Request;
@@ -70,6 +72,25 @@ final class SeveralKeysTest {
     script.time -= 50;
     script.assertViolatedBy(
         Guarantee.AVAILABILITY, () -> readAll(ContractResult.of(ContractStatus.CONFLICT, "")));
+  }
+
+  @Test
+  void aFeedReportsARangeDeleteAtOnceUnlessTheItemHadExpired() {
+    Runnable poll = () -> script.readAll(Request.Path.FEED, "", item("k2", "a"));
+    deleteRangeAfter(10_000);
+    poll.run();
+    assertEquals(List.of(), script.check().violations());
+    deleteRangeAfter(0);
+    script.assertViolatedBy(Guarantee.CAUGHT_UP, poll);
+  }
+
+  /// Starts a history in which a range is deleted some time after an item with a TTL was written.
+  private void deleteRangeAfter(long millis) {
+    script = new Script("ttl=5s");
+    script.key = "k2";
+    script.put("a");
+    script.time += millis;
+    write(Form.RANGE, Action.DELETE, "");
   }
 
   @ParameterizedTest
