@@ -42,7 +42,7 @@ public record GlobalIndex(TableId of, IndexSpec index) {
 
   /// Whether a table has the entries of an index.
   public static boolean isTable(TableSpec table) {
-    return table.settings().more().containsKey(OPTION);
+    return table.settings().more().containsKey(OPTION) || SynchronousIndex.isTable(table);
   }
 
   /// Whether a table of an index can be called so. The catalog takes no such table from callers.

@@ -159,6 +159,17 @@ public final class IndexValues {
     return signed.take();
   }
 
+  /// Returns whether an encoded value is a string or number that was cut at 1,024 bytes or digits.
+  public static boolean isTruncated(Bytes value) {
+    byte last = value.get(value.length() - 1);
+    return switch (value.get(0)) {
+      case POSITIVE -> last == 1;
+      case NEGATIVE -> last == ~1;
+      case TEXT -> last == 2;
+      default -> false;
+    };
+  }
+
   /// Where an entry ends that has so many values, and something else behind them.
   public static int end(Bytes bytes, int valueCount) {
     int at = 0;

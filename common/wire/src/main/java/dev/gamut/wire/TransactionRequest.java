@@ -37,7 +37,8 @@ import org.jspecify.annotations.Nullable;
 ///     12  release       id · attempt i64
 ///
 ///     step      position in the request · table · Condition
-///               · (1 · operation 2, 3 or 29 | 0 · key)
+///               · (1 · operation 2, 3 or 29 | 0 · key
+///                  | 2 to read or 3 to delete · RangeRead bytes)
 ///     id        client · sequence · checksum u32
 ///     checksum  the CRC-32C of kind 1 as the client sent it, or 1 if that is 0
 ///
@@ -69,12 +70,24 @@ public sealed interface TransactionRequest {
   /// @param read the state in which the caller read the item, and which it must still have. This
   ///   differs from the write's own condition, whose failure a retry cannot fix
   /// @param write null for a key that was only read
+  /// @param range if not null, the step concerns this range. Its key is then empty, it has no
+  ///   condition, and its only possible write is a delete of all matching items
   public record Step(
       int number,
       TableId table,
       Bytes encodedKey,
       Condition read,
-      Operation.@Nullable Write write) {
+      Operation.@Nullable Write write,
+      @Nullable RangeRead range) {
+    public Step(
+        int number,
+        TableId table,
+        Bytes encodedKey,
+        Condition read,
+        Operation.@Nullable Write write) {
+      this(number, table, encodedKey, read, write, null);
+    }
+
     /// Returns this step with the given document size limit, if it is an update.
     public Step within(int bytes) {
       return write != null && write.derivesValue()
@@ -87,6 +100,9 @@ public sealed interface TransactionRequest {
     ///
     /// @param order key order of the table that the step is addressed to
     public Step translate(PartitionBy order, TableIdentity identity) {
+      if (range != null) {
+        return new Step(number, identity.table(), encodedKey, read, write, range);
+      }
       Bytes key = identity.translate(order, encodedKey);
       return new Step(number, identity.table(), key, read, write == null ? null : write.at(key));
     }
@@ -98,6 +114,9 @@ public sealed interface TransactionRequest {
     }
 
     int size() {
+      if (range != null) {
+        return range.encode().length();
+      }
       int seen = read instanceof Condition.ValueIs(var value) ? value.bytes().length() : 0;
       return seen + (write == null ? encodedKey.length() : write.size());
     }
@@ -105,6 +124,10 @@ public sealed interface TransactionRequest {
     void writeTo(ByteWriter out) {
       read.write(out.varint(number).varint(table.value()));
       Operation.Write changes = write;
+      if (range != null) {
+        out.u8(changes == null ? 2 : 3).bytes(range.encode());
+        return;
+      }
       out.bool(changes != null);
       if (changes == null) {
         out.bytes(encodedKey);
@@ -117,8 +140,16 @@ public sealed interface TransactionRequest {
       int number = in.natural();
       TableId table = new TableId(in.natural());
       Condition read = Condition.read(in);
-      if (!in.bool()) {
+      int kind = in.u8();
+      if (kind == 0) {
         return new Step(number, table, in.bytes(), read, null);
+      }
+      if (kind != 1) {
+        if (kind > 3 || !(read instanceof Condition.Always)) {
+          throw new MalformedException("invalid transaction step of kind " + kind);
+        }
+        Operation.Write delete = kind == 2 ? null : new Operation.Delete(Bytes.EMPTY, read);
+        return new Step(number, table, Bytes.EMPTY, read, delete, RangeRead.decode(in.bytes()));
       }
       Operation.Write write = OperationCodec.readWrite(in);
       return new Step(number, table, write.encodedKey(), read, write);

@@ -8,6 +8,7 @@ import dev.gamut.base.Version;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ConsistentRead;
 import dev.gamut.client.core.Failure;
+import dev.gamut.client.core.RangePart;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.SessionView;
@@ -27,6 +28,7 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.model.TransactionTables;
 import dev.gamut.rpc.TimedTask;
 import dev.gamut.wire.Operation;
+import dev.gamut.wire.RangeRead;
 import dev.gamut.wire.RedisItems;
 import dev.gamut.wire.TransactionRequest;
 import dev.gamut.wire.TransactionRequest.Step;
@@ -44,6 +46,9 @@ import org.jspecify.annotations.Nullable;
 /// A transaction without read conditions is the same in every attempt. After a conflict, or if a
 /// partition is unavailable, it is therefore retried under a new operation ID until its deadline.
 final class TransactionCalls {
+  private static final Reply.Failed RANGES_UNSUPPORTED =
+      Reply.Failed.of(Failure.Reason.BAD_REQUEST, "not sent: " + RangeRead.UPGRADE_REQUIRED);
+
   private final OperationDispatcher dispatcher;
   private final Consumer<CallContext> restart;
 
@@ -72,15 +77,23 @@ final class TransactionCalls {
         context.reply(Reply.Failed.of(Failure.Reason.BAD_REQUEST, "not sent: " + fault));
         return;
       }
+      RangePart range = RangePart.of(part);
+      if (range != null && !ItemCalls.supportsSelections(view)) {
+        context.reply(RANGES_UNSUPPORTED);
+        return;
+      }
       Call.SingleWrite write = part.singleWrite();
       if (refusal == null && write != null) {
         Reply.Failed invalid = ItemCalls.validateWrite(write, table);
         refusal =
             invalid == null || isBatch ? invalid : WriteFailure.ofItem(transact, part, invalid);
       }
-      Bytes encodedKey = table.encodedKey(part.key());
+      Bytes encodedKey = routingKey(part, table);
       partitions.add(table.table().locate(encodedKey));
-      steps.add(step(steps.size(), part, table, encodedKey));
+      steps.add(
+          range == null
+              ? step(steps.size(), part, table, encodedKey)
+              : range.step(steps.size(), table.table().id()));
     }
     if (refusal != null && !(isBatch && RedisItems.advancesCommit(steps))) {
       context.reply(refusal);
@@ -97,13 +110,20 @@ final class TransactionCalls {
     PendingOperation.Spec spec =
         table
             .spec(
-                steps.get(home).encodedKey(),
+                routingKey(transact.parts().get(home), table),
                 new Operation.OfTransaction(request),
                 transact.terms().inRequest(),
                 context.deadlineNanos())
             .named(name, null)
             .until(context.cancellation());
     submit(context, transact, spec, name != null, partitions.get(home), partitions);
+  }
+
+  private static Bytes routingKey(Call.Part part, TableView table) {
+    RangePart range = RangePart.of(part);
+    return range == null
+        ? table.encodedKey(part.key())
+        : range.firstKey(table.table().spec().partitionBy());
   }
 
   private void submit(
