@@ -3,6 +3,7 @@ package dev.gamut.opentelemetry;
 import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.LockCall;
+import dev.gamut.client.core.RangePart;
 import dev.gamut.client.core.TableBoundCall;
 import dev.gamut.model.Level;
 import io.opentelemetry.api.common.AttributeKey;
@@ -76,7 +77,8 @@ record TracedCall(
   private static TracedCall commit(String operation, List<Call.Part> parts) {
     List<String> tables = parts.stream().map(Call.Part::table).distinct().toList();
     String table = tables.size() == 1 ? tables.getFirst() : null;
-    return new TracedCall(operation, table, parts.size(), null, null);
+    int keyCount = (int) parts.stream().filter(part -> RangePart.of(part) == null).count();
+    return new TracedCall(operation, table, keyCount, null, null);
   }
 
   /// Whether one partition carries it out.

@@ -275,15 +275,19 @@ public sealed interface Call
     }
 
     /// Returns the part whose partition coordinates the transaction by default: the first part that
-    /// writes, or the first part if none does. Coordinating at a written key minimizes the cost of
-    /// contention for that key.
+    /// writes a key, or else deletes a range, or else reads a key. Coordinating at a written key
+    /// minimizes the cost of contention for that key.
     public Part home() {
       for (Part part : parts) {
         if (part.write() != null) {
           return part;
         }
       }
-      return parts.getFirst();
+      return parts.stream()
+          .filter(RangePart::isDelete)
+          .findFirst()
+          .or(() -> parts.stream().filter(part -> RangePart.of(part) == null).findFirst())
+          .orElse(parts.getFirst());
     }
 
     @Override
@@ -300,13 +304,17 @@ public sealed interface Call
       }
       Part part = parts.get(aborted.step());
       String why = aborted.isCollision() ? "the condition is not satisfied" : aborted.why();
-      return Text.format("'%s' of table %s: %s", part.key(), part.table(), why);
+      RangePart range = RangePart.of(part);
+      return range == null
+          ? Text.format("'%s' of table %s: %s", part.key(), part.table(), why)
+          : range.describe() + ": " + why;
     }
 
     /// Returns whether no part of the transaction depends on an earlier read, so that a retry can
     /// send the same parts.
     public boolean readsNothing() {
-      return parts.stream().allMatch(part -> part.read() instanceof Condition.Always);
+      return parts.stream()
+          .allMatch(part -> part.read() instanceof Condition.Always || RangePart.isDelete(part));
     }
 
     @Override
@@ -323,7 +331,7 @@ public sealed interface Call
     }
   }
 
-  /// The part of a [Transact] that concerns one key.
+  /// The part of a [Transact] that concerns one key, or that carries a [RangePart].
   ///
   /// @param read the condition that the item is still as the caller read it. If it fails, the
   ///   caller can read again and retry the transaction

@@ -7,11 +7,14 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
 import dev.gamut.model.PartitionBy;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.model.Value;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.RangeRead;
 import dev.gamut.wire.TransactionRequest.Step;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The part of a [Call.Transact] that validates or deletes a range.
@@ -58,6 +61,24 @@ public record RangePart(String table, RangeRead range, boolean deletes) {
     }
   }
 
+  /// Returns whether a part modifies items: it writes a key or deletes a range.
+  public static boolean modifies(Call.Part part) {
+    return part.write() != null || isDelete(part);
+  }
+
+  /// Returns whether a part deletes a range.
+  public static boolean isDelete(Call.Part part) {
+    RangePart range = of(part);
+    return range != null && range.deletes();
+  }
+
+  /// Returns whether a call is a transaction with a range.
+  public static boolean isIn(Call call) {
+    Call write = call instanceof Call.Named named ? named.write() : call;
+    return write instanceof Call.Transact transact
+        && transact.parts().stream().anyMatch(part -> of(part) != null);
+  }
+
   /// Returns the step that is sent for this part.
   public Step step(int number, TableId id) {
     Condition always = new Condition.Always();
@@ -76,6 +97,24 @@ public record RangePart(String table, RangeRead range, boolean deletes) {
       return Key.of(partitionKey).encodedKey(order);
     }
     return order == PartitionBy.RANGE ? keys.from() : Bytes.EMPTY;
+  }
+
+  /// Returns the partitions of a table that can contain items of the range, in key order. The list
+  /// is never empty: it starts with the partition of [#firstKey].
+  public List<PartitionDescriptor> partitions(Table of) {
+    PartitionBy order = of.spec().partitionBy();
+    int first = of.indexOf(firstKey(order));
+    List<PartitionDescriptor> rest = of.partitions().subList(first, of.partitions().size());
+    if (!(range.span() instanceof RangeRead.Keys keys)) {
+      return rest;
+    }
+    if (keys.partitionKey() != null) {
+      return rest.subList(0, 1);
+    }
+    Bytes end = order == PartitionBy.RANGE ? keys.to() : null;
+    long more =
+        rest.stream().skip(1).filter(each -> end == null || each.from().compareTo(end) < 0).count();
+    return rest.subList(0, 1 + (int) more);
   }
 
   /// Describes the range in an error message.

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param table the table of the transaction's item that failed; null for a single write, or if no
 ///   single item is responsible
-/// @param key the key of that item
+/// @param key the key of that item; null if the item is a range
 public record WriteFailure(FailureReason reason, @Nullable String table, @Nullable Key key) {
   /// How [Call.Transact#why] describes an item that is not as the transaction has read it.
   private static final String READ_CHANGED = ": the condition is not satisfied";
@@ -105,6 +105,10 @@ public record WriteFailure(FailureReason reason, @Nullable String table, @Nullab
     }
     Call.Part part = transact.parts().get(aborted.step());
     boolean isReadChanged = aborted.isCollision() || aborted.why().endsWith(READ_CHANGED);
+    if (RangePart.of(part) != null) {
+      return new WriteFailure(
+          isReadChanged ? FailureReason.CONFLICT : reason(aborted), part.table(), null);
+    }
     return new WriteFailure(
         isReadChanged ? reason(part.read()) : reason(aborted), part.table(), part.key());
   }

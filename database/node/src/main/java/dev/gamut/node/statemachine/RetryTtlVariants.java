@@ -66,7 +66,7 @@ final class RetryTtlVariants {
 
   private static Step with(Step step, TableId table, long current, long earlier) {
     Operation.Write write = step.write();
-    return write == null || !step.table().equals(table)
+    return write == null || step.range() != null || !step.table().equals(table)
         ? step
         : new Step(
             step.number(), table, step.encodedKey(), step.read(), with(write, current, earlier));

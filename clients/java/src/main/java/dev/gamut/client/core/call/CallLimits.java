@@ -9,6 +9,7 @@ import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.LockCall;
 import dev.gamut.client.core.MigrationCall;
 import dev.gamut.client.core.PageRequest;
+import dev.gamut.client.core.RangePart;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.SelectiveRead;
 import dev.gamut.client.core.SliceScan;
@@ -21,9 +22,11 @@ import dev.gamut.model.Limit;
 import dev.gamut.model.Limits;
 import dev.gamut.model.Value;
 import dev.gamut.wire.ExtendedWrite;
+import dev.gamut.wire.RangeRead;
 import dev.gamut.wire.RequestIntent;
 import dev.gamut.wire.TransactionRequest;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -92,13 +95,18 @@ final class CallLimits {
     boolean isBatch =
         (intent.isBatch() || intent == RequestIntent.DIVISIBLE)
             && transact.parts().size() <= TransactionRequest.BATCH_STEP_COUNT_MAX;
-    Reply.Failed tooMany = isBatch ? null : check(Limit.TRANSACTION_COUNT, transact.parts().size());
+    Reply.Failed tooMany = isBatch ? null : checkCounts(transact.parts());
     if (tooMany != null) {
       return tooMany;
     }
     Set<Map.Entry<String, Key>> keys = new HashSet<>();
     long size = 0;
     for (Call.Part part : transact.parts()) {
+      RangePart range = isBatch ? null : RangePart.of(part);
+      if (range != null) {
+        size += range.range().encode().length();
+        continue;
+      }
       Call.SingleWrite write = part.singleWrite();
       Reply.Failed error =
           write == null ? check(part.key(), null, part.read()) : check(write, config);
@@ -121,6 +129,20 @@ final class CallLimits {
       }
     }
     return check(Limit.TRANSACTION_SIZE, size);
+  }
+
+  /// Checks the numbers of keys and ranges in a transaction, which are limited separately.
+  private static Reply.@Nullable Failed checkCounts(List<Call.Part> parts) {
+    int rangeCount = 0;
+    for (Call.Part part : parts) {
+      rangeCount += RangePart.of(part) == null ? 0 : 1;
+    }
+    return rangeCount > RangeRead.COUNT_MAX
+        ? limitError(
+            Text.format(
+                "the transaction has %d ranges, and the limit is %d",
+                rangeCount, RangeRead.COUNT_MAX))
+        : check(Limit.TRANSACTION_COUNT, parts.size() - rangeCount);
   }
 
   private static Reply.@Nullable Failed check(Call.GetMany many) {

@@ -454,6 +454,7 @@ public final class ClientCore {
     SessionView session = call instanceof Call.ItemRead read ? read.terms().session() : null;
     if ((session != null && view.needsRefreshFor(session, table))
         || ConsistentReadReplies.isUnsupported(call, view)
+        || TransactionCalls.hasUnsupportedRange(call, view)
         || SessionTableCheck.refusal(call, view) != null) {
       return false;
     }

@@ -266,14 +266,23 @@ final class ItemCalls {
     return ExtendedWrite.of(plain, write.terms().fields(), write.terms().returning());
   }
 
-  /// Returns the error for a write that must not be sent, or null.
-  static Reply.@Nullable Failed validateWrite(Call.SingleWrite write, TableView table) {
+  /// Returns the error for a table that accepts no writes from clients, or null.
+  static Reply.@Nullable Failed validateWritable(TableView table) {
     if (TableState.of(table.table()).isTarget()) {
       return Reply.Failed.of(
           Failure.Reason.BAD_REQUEST,
           "not sent: "
               + table.table().name()
               + " is the target table of an online migration and accepts no client writes");
+    }
+    return null;
+  }
+
+  /// Returns the error for a write that must not be sent, or null.
+  static Reply.@Nullable Failed validateWrite(Call.SingleWrite write, TableView table) {
+    Reply.Failed unwritable = validateWritable(table);
+    if (unwritable != null) {
+      return unwritable;
     }
     return isTooLarge(write.newValue(), table)
         ? Reply.Failed.of(

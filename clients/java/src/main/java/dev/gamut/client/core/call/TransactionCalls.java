@@ -66,6 +66,10 @@ final class TransactionCalls {
       context.reply(ConsistentReadReplies.NOT_UPGRADED);
       return;
     }
+    if (hasUnsupportedRange(transact, view)) {
+      context.reply(RANGES_UNSUPPORTED);
+      return;
+    }
     boolean isBatch = transact.terms().intent().isBatch();
     List<Step> steps = new ArrayList<>();
     List<PartitionDescriptor> partitions = new ArrayList<>();
@@ -78,9 +82,11 @@ final class TransactionCalls {
         return;
       }
       RangePart range = RangePart.of(part);
-      if (range != null && !ItemCalls.supportsSelections(view)) {
-        context.reply(RANGES_UNSUPPORTED);
-        return;
+      if (range != null) {
+        refusal = refusal == null && range.deletes() ? ItemCalls.validateWritable(table) : refusal;
+        partitions.addAll(range.partitions(table.table()));
+        steps.add(range.step(steps.size(), table.table().id()));
+        continue;
       }
       Call.SingleWrite write = part.singleWrite();
       if (refusal == null && write != null) {
@@ -88,35 +94,51 @@ final class TransactionCalls {
         refusal =
             invalid == null || isBatch ? invalid : WriteFailure.ofItem(transact, part, invalid);
       }
-      Bytes encodedKey = routingKey(part, table);
+      Bytes encodedKey = table.encodedKey(part.key());
       partitions.add(table.table().locate(encodedKey));
-      steps.add(
-          range == null
-              ? step(steps.size(), part, table, encodedKey)
-              : range.step(steps.size(), table.table().id()));
+      steps.add(step(steps.size(), part, table, encodedKey));
     }
     if (refusal != null && !(isBatch && RedisItems.advancesCommit(steps))) {
       context.reply(refusal);
       return;
     }
+    TransactionRequest request =
+        isBatch ? new TransactionRequest.Batch(steps) : new TransactionRequest.Commit(steps);
+    send(context, transact, name, request, partitions);
+  }
+
+  /// Returns whether a call has a range, which the cluster version of the catalog does not support.
+  static boolean hasUnsupportedRange(Call call, CatalogView view) {
+    return !ItemCalls.supportsSelections(view) && RangePart.isIn(call);
+  }
+
+  /// Sends a transaction to its coordinator.
+  ///
+  /// @param partitions the partitions that the transaction reads or writes
+  private void send(
+      CallContext context,
+      Call.Transact transact,
+      @Nullable OperationId name,
+      TransactionRequest request,
+      List<PartitionDescriptor> partitions) {
+    CatalogView view = requireNonNull(dispatcher.catalog().view());
     // A write with the caller's ID may have been sent before, when the replica counts differed.
     int home =
         name == null
             ? selectCoordinator(transact, view)
             : transact.parts().indexOf(transact.home());
     TableView table = requireNonNull(view.table(transact.parts().get(home).table()));
-    TransactionRequest request =
-        isBatch ? new TransactionRequest.Batch(steps) : new TransactionRequest.Commit(steps);
+    Bytes homeKey = routingKey(transact.parts().get(home), table);
     PendingOperation.Spec spec =
         table
             .spec(
-                routingKey(transact.parts().get(home), table),
+                homeKey,
                 new Operation.OfTransaction(request),
                 transact.terms().inRequest(),
                 context.deadlineNanos())
             .named(name, null)
             .until(context.cancellation());
-    submit(context, transact, spec, name != null, partitions.get(home), partitions);
+    submit(context, transact, spec, name != null, table.table().locate(homeKey), partitions);
   }
 
   private static Bytes routingKey(Call.Part part, TableView table) {
@@ -203,10 +225,11 @@ final class TransactionCalls {
       Call.Part part = transact.parts().get(i);
       TableView table = view.table(part.table());
       if (table != null && table.table().isCut() && parts.test(i)) {
-        Bytes key = table.encodedKey(part.key());
-        reads.put(
-            table.table().locate(key).id(),
-            table.spec(key, new Operation.Get(key), terms, context.deadlineNanos()));
+        for (Bytes key : probeKeys(part, table)) {
+          reads.put(
+              table.table().locate(key).id(),
+              table.spec(key, new Operation.Get(key), terms, context.deadlineNanos()));
+        }
       }
     }
     ResponseCollector<Reply> all = new ResponseCollector<>(reads.size(), replies -> then.run());
@@ -225,6 +248,14 @@ final class TransactionCalls {
             done.accept(found);
           });
     }
+  }
+
+  /// Returns an encoded key in each partition that a part concerns.
+  private static List<Bytes> probeKeys(Call.Part part, TableView table) {
+    RangePart range = RangePart.of(part);
+    return range == null
+        ? List.of(table.encodedKey(part.key()))
+        : range.partitions(table.table()).stream().map(PartitionDescriptor::from).toList();
   }
 
   /// Records in a session the partitions that a transaction has read or written.
@@ -257,7 +288,7 @@ final class TransactionCalls {
       boolean mayDecide =
           isLocal
               ? TransactionTables.fault(table) == null
-              : transact.parts().get(i).write() != null;
+              : RangePart.modifies(transact.parts().get(i));
       if (mayDecide && table.replicaCount() > spec(transact, view, home).replicaCount()) {
         home = i;
       }

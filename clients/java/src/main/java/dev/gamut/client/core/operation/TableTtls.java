@@ -70,7 +70,9 @@ record TableTtls(CatalogView view, int undone) {
     for (Step step : steps) {
       Operation.Write write =
           step.write() == null ? null : resolveWrite(step.write(), step.table());
-      resolved.add(new Step(step.number(), step.table(), step.encodedKey(), step.read(), write));
+      resolved.add(
+          new Step(
+              step.number(), step.table(), step.encodedKey(), step.read(), write, step.range()));
     }
     return resolved;
   }
