@@ -288,7 +288,7 @@ final class GrpcConversions {
         }
         yield new Call.Part(check.getTable(), key(check.getKey()), condition, null);
       }
-      case KIND_NOT_SET ->
+      default ->
           throw ApiException.invalid("the item has no operation: set put, delete, update or check");
     };
   }
