@@ -56,6 +56,19 @@ public final class Graph {
     return reversed.build();
   }
 
+  /// Returns a graph with only the edges of these kinds, a bit each.
+  public Graph restrictedTo(int kindSet) {
+    Builder restricted = builder(nodes());
+    for (int node = 0; node < nodes(); node++) {
+      for (int edge = first[node]; edge < first[node + 1]; edge++) {
+        if (isIn(edge, kindSet)) {
+          restricted.add(node, targets[edge], kinds[edge], reasons[edge]);
+        }
+      }
+    }
+    return restricted.build();
+  }
+
   /// All nodes, each before those that its edges lead to; fewer when there is a cycle.
   public int[] topologicalOrder() {
     int[] waitingFor = new int[nodes()];

@@ -33,11 +33,14 @@ final class Dependencies {
   /// Leads on from a node that many edges share, as part of the one before.
   static final int PASS = 5;
 
+  /// A query of one did not return a matching item that the other wrote.
+  static final int PREDICATE_RW = 6;
+
   private static final int EACH_MAX = 10;
 
   /// Why one transaction depends on another.
   ///
-  /// @param before the value that was read or replaced
+  /// @param before the value that was read or replaced, or the predicate of a query
   /// @param after the value that was written, if any
   record Because(Object key, @Nullable Object before, @Nullable Object after) {}
 
@@ -49,6 +52,8 @@ final class Dependencies {
   Dependencies(History history) {
     this.history = history;
     this.graph = Graph.builder(history.operations().size());
+    addSessions();
+    addTime();
   }
 
   /// Nothing when both are the same transaction.
@@ -92,8 +97,6 @@ final class Dependencies {
   }
 
   Graph graph() {
-    addSessions();
-    addTime();
     return graph.build();
   }
 

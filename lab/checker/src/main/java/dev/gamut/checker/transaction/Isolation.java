@@ -17,7 +17,12 @@ public enum Isolation {
       "snapshot-isolation",
       EnumSet.range(IsolationPhenomenon.GARBAGE_READ, IsolationPhenomenon.G_NONADJACENT)),
   REPEATABLE_READ(
-      "repeatable-read", EnumSet.complementOf(EnumSet.of(IsolationPhenomenon.INTERNAL))),
+      "repeatable-read",
+      EnumSet.complementOf(
+          EnumSet.of(
+              IsolationPhenomenon.INTERNAL,
+              IsolationPhenomenon.G_SINGLE_PHANTOM,
+              IsolationPhenomenon.G2_PHANTOM))),
   SERIALIZABLE("serializable", EnumSet.allOf(IsolationPhenomenon.class)),
   /// Serializable in an order that keeps that of each session.
   STRONG_SESSION_SERIALIZABLE(

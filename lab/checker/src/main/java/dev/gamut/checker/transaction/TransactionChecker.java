@@ -2,6 +2,7 @@ package dev.gamut.checker.transaction;
 
 import static dev.gamut.checker.transaction.Dependencies.name;
 
+import dev.gamut.base.Text;
 import dev.gamut.checker.anomaly.Anomaly;
 import dev.gamut.checker.anomaly.ConsistencyVerdict;
 import dev.gamut.checker.anomaly.OperationDescriptions;
@@ -27,7 +28,7 @@ public final class TransactionChecker {
   private final Dependencies dependencies;
   private final boolean lists;
   private final Isolation level;
-  private final Graph graph;
+  private Graph graph;
   private final List<Anomaly> anomalies = new ArrayList<>();
 
   private TransactionChecker(Dependencies dependencies, TransactionModel model, Isolation level) {
@@ -42,9 +43,10 @@ public final class TransactionChecker {
   public static ConsistencyVerdict check(History history, TransactionModel model, Isolation level)
       throws HistoryFormatException {
     Dependencies dependencies = new Dependencies(history);
+    MissedWrites missed = new MissedWrites(dependencies);
     switch (model) {
       case LIST_APPEND -> ListAppend.read(dependencies);
-      case RW_REGISTER -> RwRegister.read(dependencies);
+      case RW_REGISTER -> RwRegister.read(dependencies, missed);
     }
     TransactionChecker checker = new TransactionChecker(dependencies, model, level);
     for (IsolationPhenomenon each : IsolationPhenomenon.values()) {
@@ -54,16 +56,26 @@ public final class TransactionChecker {
     }
     for (TimeOrder order : level.orders()) {
       if (order == TimeOrder.NONE || checker.anomalies.isEmpty()) {
-        checker.cycles(order);
+        missed.infer(level, order);
+        checker.graph = dependencies.graph();
+        checker.cycles(IsolationPhenomenon.CYCLES, order);
+        checker.cycles(IsolationPhenomenon.PHANTOMS, order);
       }
     }
-    return ConsistencyVerdict.of(history, level.word(), checker.anomalies);
+    ConsistencyVerdict verdict = ConsistencyVerdict.of(history, level.word(), checker.anomalies);
+    return missed.isLimited()
+        ? verdict.noting(
+            Text.format(
+                "The history has more than %,d transactions, so phantoms of items that were"
+                    + " deleted or changed were not checked.",
+                MissedWrites.TRANSACTIONS_MAX))
+        : verdict;
   }
 
   /// The worst cycles, a short one of each component.
-  private void cycles(TimeOrder order) {
+  private void cycles(List<IsolationPhenomenon> phenomena, TimeOrder order) {
     int found = anomalies.size();
-    for (IsolationPhenomenon phenomenon : IsolationPhenomenon.CYCLES) {
+    for (IsolationPhenomenon phenomenon : phenomena) {
       if (level.forbids(phenomenon) && anomalies.size() == found) {
         cycles(phenomenon, order);
       }
@@ -71,7 +83,7 @@ public final class TransactionChecker {
   }
 
   private void cycles(IsolationPhenomenon phenomenon, TimeOrder order) {
-    int kindSet = phenomenon.kindSet | (order == TimeOrder.NONE ? 0 : 1 << order.kind);
+    int kindSet = order.addTo(phenomenon.kindSet);
     int transactions = dependencies.history.operations().size();
     List<int[]> components = StrongComponents.of(graph, kindSet);
     if (components.isEmpty()) {
@@ -83,7 +95,7 @@ public final class TransactionChecker {
             graph,
             kindSet,
             new ShortestCycle.Special(order.kind, Dependencies.PASS),
-            new CycleRule(phenomenon, order, transactions));
+            new CycleRule(phenomenon, transactions));
     List<Anomaly> found = new ArrayList<>();
     for (int i = 0; i < components.size() && found.size() < COMPONENTS_MAX; i++) {
       List<Link> cycle = search.in(components.get(i), i + 1);
@@ -116,6 +128,11 @@ public final class TransactionChecker {
     }
     Because because = dependencies.reason(link.reason());
     Object after = dependencies.reason(link.lastReason()).after();
+    if (link.kind() == Dependencies.PREDICATE_RW) {
+      return Text.format(
+          "%s queried %s and missed %s, which %s wrote",
+          source, because.before(), OperationDescriptions.held(because.key(), after), target);
+    }
     String before = OperationDescriptions.held(because.key(), because.before());
     String wrote = source + (lists ? " appended " + element(because) : " wrote " + before);
     return switch (link.kind()) {
@@ -132,6 +149,9 @@ public final class TransactionChecker {
   }
 
   private String replaced(@Nullable Object after) {
+    if (after instanceof RwRegister.Deletion) {
+      return " deleted it";
+    }
     String by = OperationDescriptions.held(null, after);
     return lists ? " appended " + by + " to it" : " replaced it with " + by;
   }

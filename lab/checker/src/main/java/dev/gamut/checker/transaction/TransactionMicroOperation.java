@@ -9,11 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One read or write of a transaction.
+/// One read, write or query of a transaction.
 ///
+/// @param key the key, or the predicate of a query
 /// @param value what was written, or read; [UnrecordedValue#UNSAID] where the read's result is not
 ///   known
-record TransactionMicroOperation(boolean write, Object key, @Nullable Object value) {
+record TransactionMicroOperation(boolean write, boolean query, Object key, @Nullable Object value) {
   /// The steps of a transaction, with what it read if it committed.
   static List<TransactionMicroOperation> of(Operation transaction, TransactionModel model)
       throws HistoryFormatException {
@@ -31,13 +32,14 @@ record TransactionMicroOperation(boolean write, Object key, @Nullable Object val
         throw wrong(transaction, model);
       }
       Object key = parts.get(1);
-      boolean write = !word(parts.get(0)).equals("r");
+      boolean query = model == TransactionModel.RW_REGISTER && word(parts.get(0)).equals("query");
+      boolean write = !query && !word(parts.get(0)).equals("r");
       if (key == null || (write && !word(parts.get(0)).equals(writes(model)))) {
         throw wrong(transaction, model);
       }
       steps.add(
           new TransactionMicroOperation(
-              write, key, write || committed ? parts.get(2) : UnrecordedValue.UNSAID));
+              write, query, key, write || committed ? parts.get(2) : UnrecordedValue.UNSAID));
     }
     return steps;
   }
@@ -57,7 +59,7 @@ record TransactionMicroOperation(boolean write, Object key, @Nullable Object val
     String form =
         switch (model) {
           case LIST_APPEND -> "[[:append :x 1] [:r :x [1]]]";
-          case RW_REGISTER -> "[[:w :x 1] [:r :x 1]]";
+          case RW_REGISTER -> "[[:w :x 1] [:r :x 1] [:query {:from :a} [[:x 1]]]]";
         };
     return new HistoryFormatException(
         transaction.invocation().line(),

@@ -9,7 +9,8 @@ public enum TransactionModel {
   /// finds the most.
   LIST_APPEND("list-append"),
   /// Registers: `[[:w :x 1] [:r :x 1]]`. Which write came first is only known where a transaction
-  /// read one value and wrote the next.
+  /// read one value and wrote the next. Writing nil deletes a key, and a transaction can contain
+  /// predicate reads (see [QueryPredicate]).
   RW_REGISTER("rw-register");
 
   private final String word;

@@ -14,12 +14,11 @@ import org.junit.jupiter.api.Test;
 
 final class TransactionCheckerTest {
   /// One transaction a line, `process [steps]`, all at the same time. `!` before it: rolled back.
-  private static History together(String transactions) throws HistoryFormatException {
+  static History together(String transactions) throws HistoryFormatException {
     return history(transactions, true);
   }
 
-  private static History history(String transactions, boolean together)
-      throws HistoryFormatException {
+  static History history(String transactions, boolean together) throws HistoryFormatException {
     StringBuilder begins = new StringBuilder();
     StringBuilder ends = new StringBuilder();
     for (String line : transactions.lines().toList()) {
@@ -33,7 +32,7 @@ final class TransactionCheckerTest {
     return HistoryReader.read(begins.append(ends).toString(), false);
   }
 
-  private static String worst(History history, TransactionModel model, Isolation level)
+  static String worst(History history, TransactionModel model, Isolation level)
       throws HistoryFormatException {
     ConsistencyVerdict judgement = TransactionChecker.check(history, model, level);
     assertEquals(judgement.anomalies().isEmpty(), judgement.answer() == Answer.KEPT);
