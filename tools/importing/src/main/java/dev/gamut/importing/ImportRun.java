@@ -12,7 +12,9 @@ import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.Limits;
 import dev.gamut.model.Outcome;
+import dev.gamut.model.PartitionBy;
 import dev.gamut.model.Value;
+import dev.gamut.model.internal.DuplicateValue;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -20,12 +22,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -41,6 +45,8 @@ import org.jspecify.annotations.Nullable;
 ///     write    send the batch, after waiting for the oldest one if too many are in flight
 ///     retry    resend with backoff what the cluster cannot accept now, as long as the import makes
 ///              progress; repeating a write whose outcome is unknown is harmless
+///     recheck  resend a record that violates a unique index if the import has since rewritten the
+///              document that had its value
 ///     reject   save a record that cannot be written for a later import ([Rejects]), and report the
 ///              first few with their line numbers
 ///
@@ -56,6 +62,9 @@ public final class ImportRun {
   private static final int SAID_MAX = 10;
   private static final long PAUSE_MILLIS = 100;
   private static final long PAUSE_MILLIS_MAX = 2000;
+  private static final Comparator<Line> LINE_ORDER =
+      Comparator.comparingLong((Line line) -> line.entry().line())
+          .thenComparing(line -> line.wanted().key().encodedKey(PartitionBy.RANGE));
 
   private final Target writer;
   private final Plan plan;
@@ -235,21 +244,50 @@ public final class ImportRun {
     }
   }
 
+  /// Records are written concurrently, so one can overtake the earlier record that frees its unique
+  /// value. Each duplicate is therefore resent once all earlier records have ended, and again
+  /// whenever that rewrites the document that blocks it.
   private void settle(UnderWay sent) throws IOException, InterruptedException {
-    List<Line> left = settle(sent.lines(), join(sent.answer()));
-    long pause = PAUSE_MILLIS;
-    while (!left.isEmpty()) {
-      TimeUnit.MILLISECONDS.sleep(pause);
-      int before = left.size();
-      left = settle(left, join(write(left)));
-      pause = left.size() < before ? PAUSE_MILLIS : Math.min(PAUSE_MILLIS_MAX, 2 * pause);
+    Map<Line, DuplicateValue> blocked = new TreeMap<>(LINE_ORDER);
+    complete(sent.lines(), sent.answer(), blocked);
+    List<Line> again = List.copyOf(blocked.keySet());
+    while (!again.isEmpty()) {
+      again.forEach(blocked::remove);
+      complete(again, write(again), blocked);
+      Set<Key> rewritten = new HashSet<>();
+      again.stream()
+          .filter(line -> !blocked.containsKey(line))
+          .forEach(line -> rewritten.add(line.wanted().key()));
+      again =
+          blocked.entrySet().stream()
+              .filter(each -> rewritten.contains(each.getValue().existing()))
+              .map(Map.Entry::getKey)
+              .toList();
+    }
+    for (Map.Entry<Line, DuplicateValue> each : blocked.entrySet()) {
+      reject(each.getKey().entry(), each.getValue().reason());
     }
     sent.lines().forEach(line -> keysUnderWay.remove(line.wanted().key()));
     share = sent.share();
   }
 
+  /// Retries records until each is written, rejected, or added to `blocked`.
+  private void complete(
+      List<Line> sent, CompletableFuture<List<Reply>> answer, Map<Line, DuplicateValue> blocked)
+      throws IOException, InterruptedException {
+    List<Line> left = settle(sent, join(answer), blocked);
+    long pause = PAUSE_MILLIS;
+    while (!left.isEmpty()) {
+      TimeUnit.MILLISECONDS.sleep(pause);
+      int before = left.size();
+      left = settle(left, join(write(left)), blocked);
+      pause = left.size() < before ? PAUSE_MILLIS : Math.min(PAUSE_MILLIS_MAX, 2 * pause);
+    }
+  }
+
   /// @return what is to be sent again
-  private List<Line> settle(List<Line> sent, List<Reply> replies) throws IOException {
+  private List<Line> settle(List<Line> sent, List<Reply> replies, Map<Line, DuplicateValue> blocked)
+      throws IOException {
     List<Line> again = new ArrayList<>();
     Reply obstacle = null;
     for (int i = 0; i < sent.size(); i++) {
@@ -261,6 +299,14 @@ public final class ImportRun {
       } else if (reply.equals(SKIPPED)) {
         skipped++;
         progressed = System.nanoTime();
+      } else if (reply instanceof Reply.Written(Outcome.Impossible(_, String reason), _)) {
+        progressed = System.nanoTime();
+        DuplicateValue duplicate = DuplicateValue.parse(reason);
+        if (duplicate == null) {
+          reject(line.entry(), reason);
+        } else {
+          blocked.put(line, duplicate);
+        }
       } else if (isPassing(reply)) {
         again.add(line);
         obstacle = reply;

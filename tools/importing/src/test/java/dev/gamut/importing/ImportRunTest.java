@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Text;
 import dev.gamut.base.Version;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
@@ -13,8 +14,10 @@ import dev.gamut.importing.ImportRun.Rejects;
 import dev.gamut.importing.records.ImportRecord;
 import dev.gamut.model.Key;
 import dev.gamut.model.Outcome;
+import dev.gamut.model.internal.DuplicateValue;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,6 +98,59 @@ final class ImportRunTest {
     Failure failure = assertInstanceOf(Reply.Failed.class, gaveUp.reply()).failure();
     assertEquals(Failure.Reason.OVERLOADED, failure.reason());
     assertEquals("too much to do", failure.message());
+  }
+
+  /// A table with a unique index on `n`, which applies each batch in reverse order.
+  private static final class Unique implements ImportRun.Target {
+    private final Map<String, Key> owners = new TreeMap<>();
+
+    @Override
+    public CompletableFuture<List<Reply>> write(List<ImportRun.Wanted> wanted) {
+      return CompletableFuture.completedFuture(
+          wanted.reversed().stream().map(this::put).toList().reversed());
+    }
+
+    private Reply put(ImportRun.Wanted wanted) {
+      String value = wanted.values().getFirst().value().toString().replaceAll(".*\"n\"", "");
+      Key owner = owners.getOrDefault(value, wanted.key());
+      if (!owner.equals(wanted.key())) {
+        String reason = new DuplicateValue("by-n", owner).reason();
+        return new Reply.Written(new Outcome.Impossible(Version.NONE, reason), null);
+      }
+      owners.values().remove(owner);
+      owners.put(value, owner);
+      return WRITTEN;
+    }
+  }
+
+  private static String record(int id, int n) {
+    return Text.format("{\"id\":%d,\"n\":%d}", id, n);
+  }
+
+  @Test
+  void aRecordCanTakeAUniqueValueThatAnEarlierOneFrees() throws IOException, InterruptedException {
+    Unique table = new Unique();
+    assertEquals(3, write(table, 0, record(1, 1), record(2, 2), record(3, 3)));
+    assertEquals(4, write(table, 0, record(1, 0), record(2, 1), record(3, 2), record(4, 3)));
+  }
+
+  @Test
+  void aDuplicateIsRejectedWithItsLineIndexAndKey() throws IOException, InterruptedException {
+    Unique table = new Unique();
+    assertEquals(1, write(table, 0, record(1, 1)));
+    List<String> said = new ArrayList<>();
+    Path file = folder.resolve("duplicates");
+    try (Rejects rejects =
+        new Rejects(file, Bytes.EMPTY, ImportRecord::text, UncheckedIOException::new)) {
+      ImportRun run =
+          new ImportRun(table, new ImportRun.Plan("id", null, 0, 0, false), rejects, said::add);
+      run.add(ImportRecord.of(1, Bytes.utf8(record(2, 2))), -1);
+      run.add(ImportRecord.of(2, Bytes.utf8(record(3, 1))), -1);
+      run.finish(-1);
+      assertEquals(1, run.written());
+    }
+    assertEquals(List.of("line 2: " + new DuplicateValue("by-n", Key.of("1")).reason()), said);
+    assertEquals(record(3, 1), Files.readString(file));
   }
 
   @Test

@@ -114,6 +114,7 @@ final class LedgerClient {
     int later = 0;
     int expired = 0;
     int undecided = 0;
+    int rejected = 0;
     for (Reply.Conflict loss : LostWrites.latestByKey(listed).values()) {
       LostWrites.Result result = await(lostWrites.restoreInBulk(loss, overwrite));
       switch (result.decision()) {
@@ -122,7 +123,10 @@ final class LedgerClient {
         case Restoration.PossiblyDeleted _ -> undecided++;
         case Restoration.WrittenSince _, Restoration.DeletedSince _ -> later++;
         case Restoration.Write _ -> {
-          if (!isWritten(requireNonNull(result.reply()))) {
+          if (result.reply() instanceof Reply.Written(Outcome.Impossible(_, String reason), _)) {
+            rejected++;
+            output.progress("cannot restore '" + Replies.shown(loss.key()) + "': " + reason);
+          } else if (!isWritten(requireNonNull(result.reply()))) {
             later++;
           } else if (++restored % PROGRESS_EVERY == 0) {
             output.progressInPlace("restored " + restored);
@@ -136,18 +140,20 @@ final class LedgerClient {
                 "restored %,d keys; %,d already matched their lost writes, and %,d were written"
                     + " or deleted since",
                 restored, same, later)
-            + (expired == 0 ? "" : Text.format("; %,d have expired", expired)),
+            + (expired == 0 ? "" : Text.format("; %,d have expired", expired))
+            + (rejected == 0 ? "" : Text.format("; %,d violate an index", rejected)),
         JsonFields.of(
             "restored", restored,
             "same", same,
             "writtenSince", later,
             "expired", expired,
+            "rejected", rejected,
             "possiblyDeleted", undecided));
     LedgerNotes.say(output, listed, LostWrites.ALL);
     if (undecided > 0) {
       throw possiblyDeleted(Text.count(undecided, "key") + (undecided == 1 ? " is" : " are"));
     }
-    return LedgerOptions.exitCode(listed, LostWrites.ALL);
+    return rejected > 0 ? ExitCode.REFUSED : LedgerOptions.exitCode(listed, LostWrites.ALL);
   }
 
   private CommandException possiblyDeleted(String subject) {
