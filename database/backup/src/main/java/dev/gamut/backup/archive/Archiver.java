@@ -68,6 +68,9 @@ public final class Archiver {
   /// The tables of the last point that lack a position in some partition.
   private Set<Integer> untracked = Set.of();
 
+  /// The catalog of the last point that this instance has taken.
+  private @Nullable Catalog lastCatalog;
+
   // Guarded by this.
   private long lastMillis;
 
@@ -150,6 +153,7 @@ public final class Archiver {
     beforeCommit.run();
     RestorePoint point = RestorePoint.write(storage, manifest, started, last, since);
     last = point;
+    lastCatalog = snapshot.catalog();
     untracked = lacking;
     return point;
   }
@@ -224,7 +228,8 @@ public final class Archiver {
     Catalog catalog = snapshot.catalog();
     List<String> reasons = new ArrayList<>(reasons(table, snapshot, result));
     FencingTokens fences = FencingTokenPager.read(calls, catalog, table, snapshot.views(), reasons);
-    return BackupSnapshotDescriber.table(catalog.withGlobalIndexes(table), reasons, fences);
+    return BackupSnapshotDescriber.table(
+        table, BackupSnapshotDescriber.indexes(catalog, lastCatalog, table), reasons, fences);
   }
 
   private List<Reply.MemberStatus> members(List<Table> tables) throws InterruptedException {

@@ -159,7 +159,7 @@ public final class BackupRun {
         String loss = read(reader, unsaved(reader, tables), ATTEMPTS_MAX.isReachedBy(attempt));
         if (loss == null) {
           warnOfFailovers(tables, progress);
-          return manifest(reader, tables, names.isEmpty());
+          return manifest(reader, first, tables, names.isEmpty());
         }
         progress.accept(loss + "; reading the affected tables again");
       }
@@ -337,12 +337,17 @@ public final class BackupRun {
     return new SavedPart(regions, null, validity);
   }
 
-  private Manifest manifest(ClusterSnapshot reader, List<Table> tables, boolean isOfCluster)
+  private Manifest manifest(
+      ClusterSnapshot reader, Catalog first, List<Table> tables, boolean isOfCluster)
       throws InterruptedException {
     Catalog catalog = reader.catalog();
     List<TableBackup> backups = new ArrayList<>();
     for (Table table : tables) {
-      backups.add(backup(catalog.withGlobalIndexes(table), requireNonNull(saved.get(table.id()))));
+      backups.add(
+          backup(
+              table,
+              BackupSnapshotDescriber.indexes(catalog, first, table),
+              requireNonNull(saved.get(table.id()))));
     }
     for (Table earlier : selected.values()) {
       boolean isRenamed =
@@ -352,6 +357,7 @@ public final class BackupRun {
         backups.add(
             backup(
                 earlier,
+                BackupSnapshotDescriber.indexes(first, first, earlier),
                 new TableContents(
                     List.of(), List.of(), reasons, FencingTokens.NONE, BackupChangeTracking.NONE)));
       }
@@ -366,8 +372,9 @@ public final class BackupRun {
         client, catalog, () -> snapshotMillis, isOfCluster, backups, missing);
   }
 
-  private static TableBackup backup(Table table, TableContents contents) {
-    return BackupSnapshotDescriber.table(table, contents.reasons(), contents.fences())
+  private static TableBackup backup(
+      Table table, List<Manifest.SavedIndex> indexes, TableContents contents) {
+    return BackupSnapshotDescriber.table(table, indexes, contents.reasons(), contents.fences())
         .with(contents.regions(), contents.partitions(), contents.tracking());
   }
 

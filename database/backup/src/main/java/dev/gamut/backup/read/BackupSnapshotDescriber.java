@@ -1,5 +1,7 @@
 package dev.gamut.backup.read;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.repository.ClusterLineage;
 import dev.gamut.backup.repository.Manifest;
@@ -11,7 +13,9 @@ import dev.gamut.client.snapshot.ClusterClient;
 import dev.gamut.client.snapshot.ClusterSnapshot;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.FencingTokens;
+import dev.gamut.model.GlobalIndex;
 import dev.gamut.model.IndexSpec;
+import dev.gamut.model.SynchronousIndex;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableRestore;
@@ -23,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// Describes a snapshot of a cluster, for backups and restore points alike.
 public final class BackupSnapshotDescriber {
@@ -74,18 +79,41 @@ public final class BackupSnapshotDescriber {
   }
 
   /// Returns a table without items.
-  ///
-  /// @param table including its global indexes
-  public static TableBackup table(Table table, List<String> reasons, FencingTokens fences) {
+  public static TableBackup table(
+      Table table, List<Manifest.SavedIndex> indexes, List<String> reasons, FencingTokens fences) {
     TableState state = TableState.of(table);
     TableSpec before = state.previousLayout();
     return new TableBackup(
         TableCopy.forNew(table.spec()),
-        table.indexes().stream().map(BackupSnapshotDescriber::index).toList(),
+        indexes,
         List.of(),
         reasons,
         before == null ? null : new Manifest.Migration(before, state.cutoverMillis()),
         new Manifest.SavedFences(fences.floor(), fences.tokens()));
+  }
+
+  /// Returns the local, global and synchronous indexes of a table.
+  ///
+  /// @param earlier a catalog from before the snapshot, or null if there is none. An index that has
+  ///   become ready since then may have duplicates in the snapshot
+  public static List<Manifest.SavedIndex> indexes(
+      Catalog catalog, @Nullable Catalog earlier, Table table) {
+    List<Manifest.SavedIndex> indexes = new ArrayList<>();
+    table.indexes().forEach(local -> indexes.add(index(local)));
+    for (Table rows : catalog.indexTables(table)) {
+      SynchronousIndex synchronous = SynchronousIndex.of(rows.spec());
+      indexes.add(
+          synchronous == null
+              ? index(requireNonNull(GlobalIndex.of(rows.spec())).index())
+              : Manifest.SavedIndex.of(synchronous, earlier != null && isReady(earlier, rows)));
+    }
+    return indexes;
+  }
+
+  private static boolean isReady(Catalog catalog, Table rows) {
+    Table known = catalog.table(rows.id());
+    SynchronousIndex index = known == null ? null : SynchronousIndex.of(known.spec());
+    return index != null && index.state() == SynchronousIndex.State.READY;
   }
 
   private static Manifest.SavedIndex index(IndexSpec index) {

@@ -3,6 +3,7 @@ package dev.gamut.backup.repository;
 import dev.gamut.backup.storage.RepositoryLayout;
 import dev.gamut.base.Invariant;
 import dev.gamut.model.LastBackup;
+import dev.gamut.model.SynchronousIndex;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
 import java.util.ArrayList;
@@ -191,6 +192,12 @@ public record Manifest(
           spec, indexes, regions, partitions, reasons, migration, other, tracking);
     }
 
+    /// Returns this table with other indexes.
+    public TableBackup withIndexes(List<SavedIndex> other) {
+      return new TableBackup(
+          spec, other, regions, partitions, reasons, migration, fences, tracking);
+    }
+
     public String name() {
       return spec.name();
     }
@@ -276,7 +283,48 @@ public record Manifest(
     }
   }
 
-  public record SavedIndex(String name, List<String> fields, boolean isGlobal) {}
+  /// The definition of an index. A restore builds its entries from the items.
+  ///
+  /// @param synchronous null for a local or asynchronous index
+  public record SavedIndex(
+      String name, List<String> fields, boolean isGlobal, @Nullable Synchronous synchronous) {
+    /// @param isReady whether its build had completed, so that the items satisfy it
+    public record Synchronous(boolean isUnique, boolean isReady) {}
+
+    public SavedIndex(String name, List<String> fields, boolean isGlobal) {
+      this(name, fields, isGlobal, null);
+    }
+
+    public static SavedIndex of(SynchronousIndex index, boolean isReady) {
+      return new SavedIndex(
+          index.index().name(),
+          index.index().fields(),
+          true,
+          new Synchronous(index.isUnique(), isReady));
+    }
+
+    public boolean isSynchronous() {
+      return synchronous != null;
+    }
+
+    public boolean isUnique() {
+      return synchronous != null && synchronous.isUnique();
+    }
+
+    /// Returns whether this is a synchronous index that the items must satisfy.
+    public boolean isEnforced() {
+      return synchronous != null && synchronous.isReady();
+    }
+
+    /// Returns whether two indexes differ at most in the progress of their builds.
+    public boolean hasDefinitionOf(SavedIndex other) {
+      return name.equals(other.name)
+          && fields.equals(other.fields)
+          && isGlobal == other.isGlobal
+          && isSynchronous() == other.isSynchronous()
+          && isUnique() == other.isUnique();
+    }
+  }
 
   public record SavedFlag(String name, int share, String value) {}
 
@@ -377,6 +425,26 @@ public record Manifest(
 
   public @Nullable TableBackup table(String name) {
     return tables.stream().filter(table -> table.name().equals(name)).findFirst().orElse(null);
+  }
+
+  /// Returns the tables that a restore creates. The commands of release 0.5.0 save the rows of a
+  /// synchronous index as a table, from which this recovers the definition.
+  public List<TableBackup> restorableTables() {
+    List<TableBackup> restorable = new ArrayList<>();
+    for (TableBackup table : tables) {
+      List<SavedIndex> indexes = new ArrayList<>(table.indexes());
+      for (TableBackup rows : tables) {
+        SynchronousIndex index =
+            rows.name().startsWith(table.name() + ".") ? SynchronousIndex.of(rows.spec()) : null;
+        if (index != null) {
+          indexes.add(SavedIndex.of(index, index.state() == SynchronousIndex.State.READY));
+        }
+      }
+      if (!SynchronousIndex.isTable(table.spec())) {
+        restorable.add(table.withIndexes(indexes));
+      }
+    }
+    return restorable;
   }
 
   public List<String> tableNames() {

@@ -38,11 +38,12 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Writes manifests in format 2, or 3 if they contain changes, and reads formats 1 to 3. See
-/// `docs/internals/formats/backup.md`.
+/// Writes manifests in the lowest of formats 2 to 4 that represents them, and reads formats 1 to 4.
+/// See `docs/internals/formats/backup.md`.
 public final class ManifestCodec {
   private static final int FORMAT = 2;
   private static final int FORMAT_CHANGES = 3;
+  private static final int FORMAT_SYNCHRONOUS_INDEXES = 4;
   private static final int DIGEST_DIGITS = 12;
 
   private ManifestCodec() {}
@@ -69,7 +70,7 @@ public final class ManifestCodec {
     Manifest.ArchiveLink link = manifest.link();
     return JsonFields.of(
         "format",
-        manifest.changeCount() > 0 ? FORMAT_CHANGES : FORMAT,
+        format(manifest),
         "release",
         manifest.release(),
         "cluster",
@@ -96,6 +97,16 @@ public final class ManifestCodec {
         link == null
             ? JsonFields.NONE
             : JsonFields.of("follows", link.follows(), "readUntil", link.readUntil()));
+  }
+
+  /// Release 0.5.0 ignores unknown fields, so it would restore a unique index as an ordinary one.
+  private static int format(Manifest manifest) {
+    if (manifest.tables().stream()
+        .flatMap(table -> table.indexes().stream())
+        .anyMatch(SavedIndex::isSynchronous)) {
+      return FORMAT_SYNCHRONOUS_INDEXES;
+    }
+    return manifest.changeCount() > 0 ? FORMAT_CHANGES : FORMAT;
   }
 
   private static Map<String, Object> tableFields(TableBackup table) {
@@ -154,8 +165,13 @@ public final class ManifestCodec {
   }
 
   private static Map<String, Object> indexFields(SavedIndex index) {
-    return JsonFields.of(
-        "name", index.name(), "fields", index.fields(), "global", index.isGlobal());
+    Map<String, Object> fields =
+        JsonFields.of("name", index.name(), "fields", index.fields(), "global", index.isGlobal());
+    if (index.isSynchronous()) {
+      fields.put(
+          "synchronous", JsonFields.of("unique", index.isUnique(), "ready", index.isEnforced()));
+    }
+    return fields;
   }
 
   private static Map<String, Object> regionFields(Region region) {
@@ -193,11 +209,11 @@ public final class ManifestCodec {
   public static Manifest decode(String file, JsonNode root) {
     try {
       int format = root.path("format").asInt();
-      if (format < 1 || format > FORMAT_CHANGES) {
+      if (format < 1 || format > FORMAT_SYNCHRONOUS_INDEXES) {
         throw BackupException.refused(
             Text.format(
                 "%s has format %d, but this release reads only formats 1 to %d",
-                file, format, FORMAT_CHANGES),
+                file, format, FORMAT_SYNCHRONOUS_INDEXES),
             "Use the release that wrote it: " + text(root, "release"));
       }
       Manifest manifest = manifest(root);
@@ -280,10 +296,15 @@ public final class ManifestCodec {
   }
 
   private static SavedIndex index(JsonNode index) {
+    JsonNode synchronous = index.path("synchronous");
     return new SavedIndex(
         text(index, "name"),
         list(index, "fields", JsonNode::asString),
-        index.path("global").asBoolean());
+        index.path("global").asBoolean(),
+        synchronous.isObject()
+            ? new SavedIndex.Synchronous(
+                synchronous.path("unique").asBoolean(), synchronous.path("ready").asBoolean())
+            : null);
   }
 
   private static @Nullable Migration migration(JsonNode node) throws MalformedException {

@@ -12,6 +12,7 @@ import dev.gamut.backup.repository.Manifest.Region;
 import dev.gamut.backup.repository.Manifest.SavedFences;
 import dev.gamut.backup.repository.Manifest.SavedFlag;
 import dev.gamut.backup.repository.Manifest.SavedIndex;
+import dev.gamut.backup.repository.Manifest.SavedIndex.Synchronous;
 import dev.gamut.backup.repository.Manifest.SavedPartition;
 import dev.gamut.backup.repository.Manifest.SavedUser;
 import dev.gamut.backup.repository.Manifest.Status;
@@ -21,6 +22,10 @@ import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.backup.storage.RepositoryLayout;
 import dev.gamut.backup.storage.RepositorySecret;
 import dev.gamut.base.Bytes;
+import dev.gamut.model.IndexSpec;
+import dev.gamut.model.PartitionBy;
+import dev.gamut.model.StrategyKind;
+import dev.gamut.model.SynchronousIndex;
 import dev.gamut.model.TableSpec;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -114,6 +119,37 @@ final class ManifestCodecTest {
     assertEquals(manifest, decode(golden));
   }
 
+  @Test
+  void format4IsWrittenAndReadAsInItsSample() throws IOException {
+    List<SavedIndex> indexes =
+        List.of(
+            new SavedIndex("by-city", List.of("city"), true),
+            new SavedIndex("by-day", List.of("day"), true, new Synchronous(false, false)),
+            new SavedIndex("by-seat", List.of("row", "seat"), true, new Synchronous(true, true)));
+    Manifest manifest = sample().with(List.of(sample().tables().getFirst().withIndexes(indexes)));
+
+    String golden = Files.readString(Path.of("src/test/resources/backup/format-4.json")).strip();
+    assertEquals(golden, new String(ManifestCodec.encode(manifest), StandardCharsets.UTF_8));
+    assertEquals(manifest, decode(golden));
+  }
+
+  @Test
+  void anIndexThatAnOlderCommandSavedAsATableIsRestoredAsAnIndex() {
+    var index =
+        new SynchronousIndex(IndexSpec.global("by-sku", "sku"), true, SynchronousIndex.State.READY);
+    TableSpec spec =
+        index.recordIn(
+            new TableSpec(
+                "stock.by-sku", StrategyKind.CONSENSUS, PartitionBy.HASH, 1, 3, List.of()));
+    TableBackup stock = sample().tables().get(1);
+    var rows = new TableBackup(spec, List.of(), List.of(), List.of(), null, SavedFences.NONE);
+    byte[] encoded = ManifestCodec.encode(sample().with(List.of(stock, rows)));
+
+    assertEquals(
+        List.of(stock.withIndexes(List.of(SavedIndex.of(index, true)))),
+        decode(new String(encoded, StandardCharsets.UTF_8)).restorableTables());
+  }
+
   /// The sample has key file, encryption and restore point format 1.
   @Test
   void anEncryptedArchiveCanBeRead() throws IOException {
@@ -189,7 +225,7 @@ final class ManifestCodecTest {
   @Test
   void anUnknownFormatNamesTheReleaseThatWroteIt() {
     BackupException failure =
-        assertThrows(BackupException.class, () -> decode("{\"format\":4,\"release\":\"0.9.0\"}"));
+        assertThrows(BackupException.class, () -> decode("{\"format\":5,\"release\":\"0.9.0\"}"));
     assertTrue(String.valueOf(failure.remedy()).contains("0.9.0"));
   }
 

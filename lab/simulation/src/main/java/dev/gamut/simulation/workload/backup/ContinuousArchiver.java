@@ -207,7 +207,7 @@ public final class ContinuousArchiver extends LogicalProcess {
     for (Reply.Row row : rows) {
       cutter.add(row.key(), ExportLineWriter.ofBackup(row, false));
     }
-    return BackupSnapshotDescriber.table(table, List.of(), FencingTokens.NONE)
+    return BackupSnapshotDescriber.table(table, List.of(), List.of(), FencingTokens.NONE)
         .with(
             cutter.finish(),
             List.of(),
