@@ -112,7 +112,7 @@ import org.jspecify.annotations.Nullable;
 ///     63  read from one replica   the fields of 55 · key*
 ///     64  change backup state     0 (remove schedule) | 1 · BackupSchedule | 2 · track changes u8
 ///                                 | 3 · schedule ID u64 · BackupStatus
-///     65  restore step 7 or 8     RestoreStep
+///     65  restore step 7 to 9     RestoreStep
 ///     66  raise cluster version   instance ID i64 · version u8
 ///     67  prepare name change     lock duration ms, or 0 · operation 6, 56, 57 or 65
 ///     68  step after change of W  catalog version · (0 · partition · epoch, if synchronized

@@ -6,6 +6,7 @@ import dev.gamut.base.Invariant;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.IndexSpec;
+import dev.gamut.model.SynchronousIndex;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
 import java.util.List;
@@ -25,11 +26,12 @@ import org.jspecify.annotations.Nullable;
 ///     6  exclude       table · node
 ///     7  swap          table*
 ///     8  undo          catalog version · name text*, sorted
+///     9  set indexes   table · (IndexSpec · unique u8)*
 public sealed interface RestoreStep {
   /// The operation number of the steps that release 0.5.0 supports.
   int NUMBER = 57;
 
-  /// The operation number of [Swap] and [Undo].
+  /// The operation number of [Swap], [Undo] and [SetSynchronousIndexes].
   int SWAP_NUMBER = 65;
 
   /// Creates the staged table for `wanted`. Has no effect if one with the same source exists.
@@ -49,6 +51,20 @@ public sealed interface RestoreStep {
 
   /// Adds an index to a staged table. Has no effect if the table has an index of that name.
   record AddIndex(TableId table, IndexSpec index) implements RestoreStep {}
+
+  /// Gives a staged table exactly these synchronous indexes, and starts the build of the new ones.
+  /// The table must be loaded, because loading maintains no index rows.
+  ///
+  /// @param indexes all in the state `BUILDING`
+  record SetSynchronousIndexes(TableId table, List<SynchronousIndex> indexes)
+      implements RestoreStep {
+    public SetSynchronousIndexes {
+      indexes = List.copyOf(indexes);
+      Invariant.require(
+          indexes.stream().allMatch(each -> each.state() == SynchronousIndex.State.BUILDING),
+          "a restore must build its indexes");
+    }
+  }
 
   /// Lets a leaderless staged table be loaded without a node that is down. The node's replicas are
   /// rebuilt from the others after the table is published.
@@ -102,7 +118,9 @@ public sealed interface RestoreStep {
 
   /// Returns the number of the operation that carries this step.
   default int operation() {
-    return this instanceof Swap || this instanceof Undo ? SWAP_NUMBER : NUMBER;
+    return this instanceof Swap || this instanceof Undo || this instanceof SetSynchronousIndexes
+        ? SWAP_NUMBER
+        : NUMBER;
   }
 
   default void write(ByteWriter out) {
@@ -121,6 +139,8 @@ public sealed interface RestoreStep {
           out.u8(6).varint(table.value()).varint(node.value());
       case Swap(List<TableId> tables) -> out.u8(7).list(tables, table -> out.varint(table.value()));
       case Undo(long number, List<String> names) -> out.u8(8).varint(number).list(names, out::text);
+      case SetSynchronousIndexes(TableId table, List<SynchronousIndex> indexes) ->
+          out.u8(9).varint(table.value()).list(indexes, index -> writeIndex(index, out));
     }
   }
 
@@ -149,8 +169,19 @@ public sealed interface RestoreStep {
       case 6 -> new Exclude(readTable(in), new NodeId(in.natural()));
       case 7 -> new Swap(in.list(1, RestoreStep::readTable));
       case 8 -> new Undo(in.varint(), in.list(1, ByteReader::text));
+      case 9 -> new SetSynchronousIndexes(readTable(in), in.list(1, RestoreStep::readIndex));
       default -> throw new MalformedException("unknown step of a restore: " + kind);
     };
+  }
+
+  private static void writeIndex(SynchronousIndex index, ByteWriter out) {
+    index.index().write(out);
+    out.bool(index.isUnique());
+  }
+
+  private static SynchronousIndex readIndex(ByteReader in) throws MalformedException {
+    IndexSpec index = IndexSpec.read(in).with(IndexSpec.Scope.GLOBAL);
+    return new SynchronousIndex(index, in.bool(), SynchronousIndex.State.BUILDING);
   }
 
   private static TableId readTable(ByteReader in) throws MalformedException {

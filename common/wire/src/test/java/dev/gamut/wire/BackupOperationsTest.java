@@ -12,6 +12,7 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.model.Condition;
 import dev.gamut.model.FencingTokens;
 import dev.gamut.model.IndexSpec;
+import dev.gamut.model.SynchronousIndex;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
@@ -92,7 +93,13 @@ final class BackupOperationsTest {
             "410701ac02",
             new RestoreStep.Swap(List.of(TABLE)),
             "410809010174",
-            new RestoreStep.Undo(9, List.of("t")));
+            new RestoreStep.Undo(9, List.of("t")),
+            "4109ac020100016901016101",
+            new RestoreStep.SetSynchronousIndexes(
+                TABLE,
+                List.of(
+                    new SynchronousIndex(
+                        IndexSpec.global("i", "a"), true, SynchronousIndex.State.BUILDING))));
     for (var sample : golden.entrySet()) {
       Operation operation = new CatalogChange.OfRestore(sample.getValue());
       assertEquals(sample.getKey(), hex(operation::write));

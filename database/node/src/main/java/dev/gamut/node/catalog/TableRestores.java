@@ -2,6 +2,7 @@ package dev.gamut.node.catalog;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
 import dev.gamut.model.Catalog;
@@ -9,12 +10,16 @@ import dev.gamut.model.GlobalIndex;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.ItemConversion;
 import dev.gamut.model.Limits;
+import dev.gamut.model.PartitionBy;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.PlacementRules;
+import dev.gamut.model.StrategyKind;
+import dev.gamut.model.SynchronousIndex;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.TransactionTables;
 import dev.gamut.model.internal.RestoreUndoMark;
 import dev.gamut.model.internal.RestoredTableSwap;
 import dev.gamut.model.lock.LocksTable;
@@ -46,6 +51,8 @@ final class TableRestores {
         case RestoreStep.Stage stage -> stage(catalog, entry, stage);
         case RestoreStep.AddIndex(TableId table, IndexSpec index) ->
             addIndex(catalog, version, catalog.table(table), index);
+        case RestoreStep.SetSynchronousIndexes(TableId table, List<SynchronousIndex> indexes) ->
+            setSynchronousIndexes(catalog, version, catalog.table(table), indexes);
         case RestoreStep.Exclude(TableId table, NodeId node) ->
             exclude(catalog, version, catalog.table(table), node);
         case RestoreStep.Publish publish -> publish(catalog, entry, publish);
@@ -109,11 +116,7 @@ final class TableRestores {
       return CatalogChangeResult.applied(catalog);
     }
     if (known.indexes().size() >= Limits.INDEX_COUNT_MAX || ItemConversion.counts(table.spec())) {
-      return CatalogChangeResult.refused(
-          Reason.BAD_REQUEST,
-          Text.format(
-              "table '%s' cannot have the index '%s'",
-              TableRestore.target(table.spec()), index.name()));
+      return CatalogChangeResult.refused(Reason.BAD_REQUEST, cannotHave(table, index));
     }
     if (index.scope() == IndexSpec.Scope.GLOBAL) {
       TableSpec rows = GlobalIndex.tableFor(table, index, catalog.replicaNodes().size());
@@ -123,6 +126,71 @@ final class TableRestores {
     indexes.add(new IndexSpec(version, index.name(), index.fields()));
     return CatalogChangeResult.applied(
         catalog.with(version, table.with(indexes), catalog.counters()));
+  }
+
+  private static String cannotHave(Table staged, IndexSpec index) {
+    return Text.format(
+        "table '%s' cannot have the index '%s'", TableRestore.target(staged.spec()), index.name());
+  }
+
+  private static CatalogChangeResult setSynchronousIndexes(
+      Catalog catalog, long version, @Nullable Table table, List<SynchronousIndex> wanted) {
+    if (table == null) {
+      return TABLE_MISSING;
+    }
+    if (!TableRestore.isStaged(table.spec())) {
+      return CatalogChangeResult.applied(catalog);
+    }
+    Catalog next = catalog;
+    List<SynchronousIndex> missing = new ArrayList<>(wanted);
+    for (Table rows : SynchronousIndex.tablesOf(catalog, table)) {
+      SynchronousIndex found = requireNonNull(SynchronousIndex.of(rows.spec()));
+      if (!missing.removeIf(each -> hasSameDefinition(each, found))) {
+        next = next.without(version, rows.name());
+      }
+    }
+    for (SynchronousIndex index : missing) {
+      next = withSynchronousIndex(next, version, table, index);
+    }
+    return CatalogChangeResult.applied(next);
+  }
+
+  private static boolean hasSameDefinition(SynchronousIndex one, SynchronousIndex other) {
+    return one.isUnique() == other.isUnique()
+        && one.index().name().equals(other.index().name())
+        && one.index().fields().equals(other.index().fields());
+  }
+
+  private static Catalog withSynchronousIndex(
+      Catalog catalog, long version, Table staged, SynchronousIndex wanted) {
+    IndexSpec index = wanted.index();
+    TableSpec spec = staged.spec();
+    String name = GlobalIndex.tableName(staged.name(), index.name());
+    String fault = TransactionTables.fault(spec.named(TableRestore.target(spec)));
+    if (staged.index(index.name()) != null || catalog.table(name) != null) {
+      fault = "it has another index of that name";
+    } else if (staged.indexes().size() + catalog.indexTables(staged).size()
+        >= Limits.INDEX_COUNT_MAX) {
+      fault = "it has reached the limit of " + Limits.INDEX_COUNT_MAX + " indexes";
+    }
+    Invariant.require(fault == null, "%s: %s", cannotHave(staged, index), String.valueOf(fault));
+    TableSpec rows =
+        new TableSpec(
+            name,
+            StrategyKind.CONSENSUS,
+            PartitionBy.HASH,
+            Math.max(1, spec.partitionCount()),
+            spec.replicaCount(),
+            List.of());
+    return TableFactory.add(catalog, version, wanted.recordIn(rows));
+  }
+
+  /// Returns whether a synchronous index of a staged table has not checked all of its items yet.
+  private static boolean isBuilding(Catalog catalog, Table staged) {
+    return staged.isCut()
+        && SynchronousIndex.tablesOf(catalog, staged).stream()
+            .map(rows -> requireNonNull(SynchronousIndex.of(rows.spec())))
+            .anyMatch(index -> index.state() == SynchronousIndex.State.BUILDING);
   }
 
   /// Lets the restore of a leaderless table proceed without loading data onto `node`. That node's
@@ -171,6 +239,10 @@ final class TableRestores {
         continue;
       }
       String name = TableRestore.target(staged.spec());
+      if (isBuilding(next, staged)) {
+        return CatalogChangeResult.refused(
+            Reason.BAD_REQUEST, "an index of table '" + name + "' is still being built");
+      }
       Table previous = next.table(name);
       if (previous == null) {
         next = TableRenames.moved(next, version, staged, TableRestore.published(staged, null));

@@ -128,6 +128,8 @@ final class NodeAuditLog {
     return switch (step) {
       case RestoreStep.Stage stage -> "stage " + stage.wanted().name() + " from " + stage.source();
       case RestoreStep.AddIndex(var table, var index) -> "index " + table + "/" + index.name();
+      case RestoreStep.SetSynchronousIndexes(var table, var indexes) ->
+          "index " + table + "/" + indexes.stream().map(each -> each.index().name()).toList();
       case RestoreStep.Exclude(var table, var node) -> "load " + table + " without " + node;
       case RestoreStep.Publish(var tables, boolean replaces) ->
           (replaces ? "replace " : "publish ") + tables;

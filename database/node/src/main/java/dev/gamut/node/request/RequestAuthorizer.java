@@ -412,6 +412,8 @@ public final class RequestAuthorizer {
     return switch (step) {
       case RestoreStep.Stage stage -> checkPrivilege(user, Right.ADMINISTER, stage.wanted().name());
       case RestoreStep.AddIndex(TableId table, _) -> checkPrivilege(user, Right.ADMINISTER, table);
+      case RestoreStep.SetSynchronousIndexes(TableId table, _) ->
+          checkPrivilege(user, Right.ADMINISTER, table);
       case RestoreStep.Exclude(TableId table, _) -> checkPrivilege(user, Right.ADMINISTER, table);
       case RestoreStep.Publish(List<TableId> ids, _) -> checkTables(user, ids);
       case RestoreStep.Swap(List<TableId> ids) -> checkTables(user, ids);

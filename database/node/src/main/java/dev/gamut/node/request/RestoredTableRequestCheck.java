@@ -90,7 +90,10 @@ public final class RestoredTableRequestCheck {
         var steps = transaction.steps();
         Result.Refused refused = null;
         for (int i = 0; i < steps.size() && refused == null; i++) {
-          refused = checkWrite(tables.apply(steps.get(i).table()), generation);
+          // The build of a synchronous index runs transactions that write no items.
+          TableSpec of = tables.apply(steps.get(i).table());
+          refused =
+              steps.get(i).write() == null ? checkName(of, generation) : checkWrite(of, generation);
         }
         yield refused;
       }

@@ -26,6 +26,7 @@ import dev.gamut.model.NameGeneration;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Priority;
+import dev.gamut.model.SynchronousIndex;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
@@ -48,9 +49,11 @@ import dev.gamut.wire.Result;
 import dev.gamut.wire.Result.Reason;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -187,6 +190,42 @@ final class TableRestoresTest {
     assertNull(apply(new RestoreStep.AddIndex(staged, IndexSpec.global("x", "x"))));
     String name = requireNonNull(catalog.table(staged)).name();
     assertEquals(Reason.BAD_REQUEST, apply(new CatalogChange.DropIndex(name, "x")));
+  }
+
+  private @Nullable Reason setUniqueIndexes(TableId staged, String... names) {
+    List<SynchronousIndex> indexes =
+        Stream.of(names)
+            .map(name -> IndexSpec.global(name, "x"))
+            .map(each -> new SynchronousIndex(each, true, SynchronousIndex.State.BUILDING))
+            .toList();
+    return apply(new RestoreStep.SetSynchronousIndexes(staged, indexes));
+  }
+
+  @Test
+  void aTableIsNotPublishedWhileItsSynchronousIndexIsBuilt() {
+    TableId staged = stage(spec("a"));
+    assertNull(setUniqueIndexes(staged, "x"));
+    Set<String> names = catalog.tables().keySet();
+    int nextId = catalog.counters().table();
+    assertNull(setUniqueIndexes(staged, "x"));
+    assertEquals(names, catalog.tables().keySet());
+    assertEquals(nextId, catalog.counters().table(), "a repeat does not restart the build");
+    assertEquals(Reason.BAD_REQUEST, apply(new RestoreStep.Publish(List.of(staged), false)));
+
+    assertNull(setUniqueIndexes(staged));
+    assertNull(apply(new RestoreStep.Publish(List.of(staged), false)));
+    assertNull(setUniqueIndexes(staged, "x"));
+    assertEquals(List.of("a"), visible());
+  }
+
+  @Test
+  void aSynchronousIndexNeedsTransactionsAndAnUnusedName() {
+    assertEquals(
+        Reason.BAD_REQUEST, setUniqueIndexes(stage(TableSpec.leaderless("b").forNodes(3)), "x"));
+    TableId staged = stage(spec("a"));
+    assertNull(apply(new RestoreStep.AddIndex(staged, IndexSpec.local("x", "x"))));
+    assertEquals(Reason.BAD_REQUEST, setUniqueIndexes(staged, "x"));
+    assertEquals(Reason.BAD_REQUEST, setUniqueIndexes(staged, "y", "y"));
   }
 
   @Test

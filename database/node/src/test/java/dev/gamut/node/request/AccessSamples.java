@@ -113,6 +113,7 @@ final class AccessSamples {
         restore(new RestoreStep.Stage(carts(), null, "backup"), Need.ADMINISTER),
         restore(new RestoreStep.AddIndex(CARTS, IndexSpec.local("x", "x")), Need.ADMINISTER),
         restore(new RestoreStep.Publish(List.of(CARTS), true), Need.ADMINISTER),
+        restore(new RestoreStep.SetSynchronousIndexes(CARTS, List.of()), Need.ADMINISTER),
         restore(new RestoreStep.Swap(List.of(CARTS)), Need.ADMINISTER),
         restore(new RestoreStep.Undo(1, List.of("carts")), Need.ADMINISTER),
         restore(new RestoreStep.Undo(1, List.of("baskets", "carts")), Need.CLUSTER),
