@@ -11,7 +11,9 @@ import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Degradation;
 import dev.gamut.model.DocumentChange;
 import dev.gamut.model.Filter;
+import dev.gamut.model.IndexDuplicate;
 import dev.gamut.model.IndexSpec;
+import dev.gamut.model.IndexStatus;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.TableAlteration;
@@ -30,6 +32,7 @@ import java.util.Optional;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A handle for a table, with blocking methods. Thread-safe, and well suited to virtual threads.
@@ -41,6 +44,8 @@ import org.jspecify.annotations.Nullable;
 /// reported by the first call, not when the handle is created. Interrupting a waiting thread throws
 /// a [GamutException.InterruptedCallException].
 public final class Table {
+  private static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE);
+
   private final Gamut gamut;
   private final AsyncTable async;
   private final ItemReplacementCall replacement;
@@ -478,13 +483,81 @@ public final class Table {
   ///   definition
   public void openIndex(IndexSpec index) {
     requireGiven(index, "index");
+    CatalogChange create = new CatalogChange.CreateIndex(name(), index);
     try {
-      gamut.change(new CatalogChange.CreateIndex(name(), index));
+      gamut.change(create);
     } catch (GamutException.IndexExistsException e) {
-      if (described().indexes().stream().noneMatch(index::isSameAs)) {
+      if (!create.isMadeIn(gamut.catalog())) {
         throw e;
       }
     }
+  }
+
+  /// Creates a unique index, unless an identical one exists, and waits until it is built. The table
+  /// then rejects every write that would give two documents the same values in these fields.
+  /// Documents that lack one of the fields are exempt.
+  ///
+  /// ```java
+  /// users.openUniqueIndex("by-email", "email");
+  /// ```
+  ///
+  /// A unique index is also [synchronous][#openSynchronousIndex(String, String...)]. If existing
+  /// documents conflict, this method throws. The index remains and rejects new duplicates, and it
+  /// becomes ready once the documents that [#indexDuplicates] lists are repaired.
+  ///
+  /// @param fields field paths, such as `address.city`
+  /// @throws GamutException.IndexExistsException if an index with that name has other fields or is
+  ///   of another kind
+  /// @throws GamutException.BadRequestException if the table does not support transactions, or if
+  ///   existing documents conflict
+  public void openUniqueIndex(String index, String... fields) {
+    var unused = openUniqueIndex(index, Arrays.asList(requireGiven(fields, "fields")), FOREVER);
+  }
+
+  /// Like [#openUniqueIndex(String, String...)], but waits for a limited time.
+  ///
+  /// @param wait how long to wait for the build; zero only starts it
+  /// @return the status of the index. Uniqueness is guaranteed only once it is ready
+  public IndexStatus openUniqueIndex(String index, List<String> fields, Duration wait) {
+    return new SynchronousIndexes(gamut, this).open(index, fields, true, wait);
+  }
+
+  /// Creates a synchronous global index, unless an identical one exists, and waits until it is
+  /// built. The index changes in the same commit as its documents, needs no change feed, and can be
+  /// queried in a transaction. A query must specify the value of the first field.
+  ///
+  /// @param fields field paths, such as `address.city`
+  /// @throws GamutException.IndexExistsException if an index with that name has other fields or is
+  ///   of another kind
+  /// @throws GamutException.BadRequestException if the table does not support transactions, or if
+  ///   existing documents are too large to be indexed; see [#indexDuplicates]
+  public void openSynchronousIndex(String index, String... fields) {
+    var unused =
+        openSynchronousIndex(index, Arrays.asList(requireGiven(fields, "fields")), FOREVER);
+  }
+
+  /// Like [#openSynchronousIndex(String, String...)], but waits for a limited time.
+  ///
+  /// @param wait how long to wait for the build; zero only starts it
+  /// @return the status of the index, which can be queried once it is ready
+  public IndexStatus openSynchronousIndex(String index, List<String> fields, Duration wait) {
+    return new SynchronousIndexes(gamut, this).open(index, fields, false, wait);
+  }
+
+  /// Returns the state of a unique or synchronous index, and the progress of its build.
+  ///
+  /// @throws GamutException.BadRequestException if the index is of another kind
+  public IndexStatus indexStatus(String index) {
+    return new SynchronousIndexes(gamut, this).status(index, 0);
+  }
+
+  /// Returns the groups of documents that currently keep a unique or synchronous index from
+  /// becoming ready. The stream reads them page by page, and need not be closed. It is incomplete
+  /// while the index is being built.
+  ///
+  /// @throws GamutException.BadRequestException if the index is of another kind
+  public Stream<IndexDuplicate> indexDuplicates(String index) {
+    return new SynchronousIndexes(gamut, this).duplicates(index);
   }
 
   /// Drops a secondary index. The table's items are not affected.

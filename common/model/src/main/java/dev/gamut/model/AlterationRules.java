@@ -1,7 +1,12 @@
 package dev.gamut.model;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.gamut.base.Invariant;
+import dev.gamut.base.Text;
+import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Validates an alteration that needs no copy. The catalog and `--dry-run` share these rules.
 public final class AlterationRules {
@@ -22,9 +27,32 @@ public final class AlterationRules {
       throw new IllegalArgumentException(tooMany);
     }
     Invariant.require(
-        changed.changesMillis() > 0 || catalog.indexTables(table).isEmpty(),
+        changed.changesMillis() > 0 || !hasAsynchronousIndex(catalog, table),
         "the global indexes of '%s' require its change feed: drop them first",
         table.name());
+    String fault = synchronousIndexFault(catalog, table, changed);
+    if (fault != null) {
+      throw new IllegalArgumentException(fault);
+    }
     return table.with(changed);
+  }
+
+  static boolean hasAsynchronousIndex(Catalog catalog, Table table) {
+    return catalog.indexTables(table).stream()
+        .anyMatch(rows -> !SynchronousIndex.isTable(rows.spec()));
+  }
+
+  /// Returns why a table with another definition could not maintain its synchronous indexes, or
+  /// null.
+  static @Nullable String synchronousIndexFault(Catalog catalog, Table table, TableSpec wanted) {
+    List<Table> indexes = SynchronousIndex.tablesOf(catalog, table);
+    String fault = indexes.isEmpty() ? null : SynchronousIndex.fault(wanted);
+    return fault == null
+        ? null
+        : Text.format(
+            "%s: drop the index '%s' of table '%s' first",
+            fault,
+            requireNonNull(GlobalIndex.indexIn(indexes.getFirst().spec())).name(),
+            table.name());
   }
 }

@@ -269,9 +269,9 @@ public final class Catalog {
   public Table withGlobalIndexes(Table table) {
     List<IndexSpec> indexes = new ArrayList<>(table.indexes());
     for (Table each : indexTables(table)) {
-      GlobalIndex found = GlobalIndex.of(each.spec());
+      IndexSpec found = GlobalIndex.indexIn(each.spec());
       if (found != null) {
-        indexes.add(found.index());
+        indexes.add(found);
       }
     }
     return indexes.size() == table.indexes().size() ? table : table.with(indexes);
@@ -281,9 +281,12 @@ public final class Catalog {
   /// another index now has its name.
   public @Nullable Table tableOf(Table table, IndexSpec index) {
     Table found = tables.get(GlobalIndex.tableName(table.name(), index.name()));
-    return found != null && new GlobalIndex(table.id(), index).equals(GlobalIndex.of(found.spec()))
-        ? found
-        : null;
+    if (found == null || !index.equals(GlobalIndex.indexIn(found.spec()))) {
+      return null;
+    }
+    // A synchronous index has a unique ID, and outlasts the migrations of its table.
+    GlobalIndex asynchronous = GlobalIndex.of(found.spec());
+    return asynchronous == null || asynchronous.of().equals(table.id()) ? found : null;
   }
 
   public @Nullable Table table(String name) {

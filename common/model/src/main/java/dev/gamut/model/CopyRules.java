@@ -46,8 +46,9 @@ public final class CopyRules {
     if (ItemConversion.counts(wanted) && !table.indexes().isEmpty()) {
       return "counters have no fields to index: drop the indexes of '" + name + "' first";
     }
-    if (catalog.indexTables(table).isEmpty()) {
-      return null;
+    String fault = AlterationRules.synchronousIndexFault(catalog, table, wanted);
+    if (fault != null || !AlterationRules.hasAsynchronousIndex(catalog, table)) {
+      return fault;
     }
     if (!wanted.strategy().ordersWrites()) {
       return Text.format(

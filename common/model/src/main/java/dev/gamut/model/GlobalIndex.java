@@ -40,7 +40,17 @@ public record GlobalIndex(TableId of, IndexSpec index) {
     }
   }
 
-  /// Whether a table has the entries of an index.
+  /// Returns the asynchronous or synchronous index whose rows a table stores, or null.
+  public static @Nullable IndexSpec indexIn(TableSpec table) {
+    GlobalIndex asynchronous = of(table);
+    if (asynchronous != null) {
+      return asynchronous.index();
+    }
+    SynchronousIndex synchronous = SynchronousIndex.of(table);
+    return synchronous == null ? null : synchronous.index();
+  }
+
+  /// Returns whether a table stores the rows of an asynchronous or synchronous index.
   public static boolean isTable(TableSpec table) {
     return table.settings().more().containsKey(OPTION) || SynchronousIndex.isTable(table);
   }
@@ -85,6 +95,16 @@ public record GlobalIndex(TableId of, IndexSpec index) {
         fault == null,
         "a global index, unlike a local index, requires the table's change feed: %s",
         String.valueOf(fault));
+    ByteWriter out = new ByteWriter(64).varint(table.id().value());
+    index.write(out);
+    TableSpec rows = emptyTableFor(table, index, nodes);
+    String encoded = Base64.getEncoder().encodeToString(out.take().toByteArray());
+    return rows.with(rows.settings().with(OPTION, encoded));
+  }
+
+  /// Returns the table for an index's rows, without the option that defines the index.
+  static TableSpec emptyTableFor(Table table, IndexSpec index, int nodes) {
+    TableSpec spec = table.spec();
     int replicas = spec.replicaCount() > 1 ? spec.replicaCount() : Math.min(3, nodes);
     TableSpec made =
         new TableSpec(
@@ -94,11 +114,6 @@ public record GlobalIndex(TableId of, IndexSpec index) {
             Math.max(1, spec.partitionCount()),
             replicas,
             List.of());
-    ByteWriter out = new ByteWriter(64).varint(table.id().value());
-    index.write(out);
-    TableSettings settings =
-        new TableSettings(Level.OF_TABLE, Degradation.NONE, new TreeMap<>())
-            .with(OPTION, Base64.getEncoder().encodeToString(out.take().toByteArray()));
-    return made.with(settings);
+    return made.with(new TableSettings(Level.OF_TABLE, Degradation.NONE, new TreeMap<>()));
   }
 }

@@ -159,6 +159,50 @@ public final class IndexValues {
     return signed.take();
   }
 
+  /// Returns the values of an index entry, each as a `Boolean`, `BigDecimal` or `String`.
+  public static List<Object> decode(Bytes entry) {
+    List<Object> values = new ArrayList<>();
+    for (int at = 0; at < entry.length(); ) {
+      int tag = entry.get(at);
+      int end = end(entry, at, tag);
+      values.add(
+          switch (tag) {
+            case FALSE, TRUE -> tag == TRUE;
+            case ZERO -> BigDecimal.ZERO;
+            case TEXT -> decodeText(entry.slice(at + 1, end - 2));
+            default -> decodeNumber(entry.slice(at + 1, end - 1), tag == NEGATIVE);
+          });
+      at = end;
+    }
+    return values;
+  }
+
+  private static String decodeText(Bytes escaped) {
+    ByteWriter out = new ByteWriter();
+    for (int i = 0; i < escaped.length(); i += escaped.get(i) == 0 ? 2 : 1) {
+      out.u8(escaped.get(i));
+    }
+    return out.take().toUtf8();
+  }
+
+  private static BigDecimal decodeNumber(Bytes encoded, boolean isNegative) {
+    long stored = 0;
+    StringBuilder digits = new StringBuilder(isNegative ? "-" : "");
+    for (int i = 0; i < encoded.length(); i++) {
+      int next = (isNegative ? ~encoded.get(i) : encoded.get(i)) & 0xff;
+      if (i < Integer.BYTES) {
+        stored = (stored << 8) | next;
+      } else {
+        digits.append((char) next);
+      }
+    }
+    long exact = encoded.length() - Integer.BYTES - (stored - (1L << 31));
+    int scale = Math.clamp(exact, -Integer.MAX_VALUE, Integer.MAX_VALUE);
+    BigDecimal number = new BigDecimal(new BigInteger(digits.toString()), scale);
+    // Print 100 instead of 1E+2.
+    return scale < 0 && scale > -20 ? number.setScale(0) : number;
+  }
+
   /// Returns whether an encoded value is a string or number that was cut at 1,024 bytes or digits.
   public static boolean isTruncated(Bytes value) {
     byte last = value.get(value.length() - 1);

@@ -4,9 +4,12 @@ import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
+import dev.gamut.base.Text;
+import dev.gamut.model.internal.SynchronousRows;
 import dev.gamut.model.internal.TableState;
 import java.util.Base64;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// A global index whose rows change in the same commit as their documents. The rows are the items
@@ -26,7 +29,50 @@ public record SynchronousIndex(IndexSpec index, boolean isUnique, State state) {
     /// All rows exist, but some documents have duplicate values or cannot be indexed.
     CONFLICTS,
     /// The index can be queried and, if it is unique, has no duplicates.
-    READY
+    READY;
+
+    /// Returns the name of this state in output, such as `building`.
+    public String label() {
+      return Text.label(this);
+    }
+  }
+
+  /// Returns a new index.
+  ///
+  /// @param id the catalog version that creates it
+  public static SynchronousIndex building(long id, IndexSpec index, boolean isUnique) {
+    return new SynchronousIndex(
+        new IndexSpec(id, index.name(), index.fields(), IndexSpec.Scope.GLOBAL),
+        isUnique,
+        State.BUILDING);
+  }
+
+  /// Returns the table that stores a synchronous index, or null if the table has no synchronous
+  /// index with that name.
+  public static @Nullable Table tableOf(Catalog catalog, String table, String index) {
+    Table rows = catalog.table(GlobalIndex.tableName(table, index));
+    return rows != null && isTable(rows.spec()) ? rows : null;
+  }
+
+  /// Returns a table's index, or null if it has no synchronous index with that name.
+  public static @Nullable SynchronousIndex find(Catalog catalog, String table, String index) {
+    Table rows = tableOf(catalog, table, index);
+    return rows == null ? null : of(rows.spec());
+  }
+
+  /// Returns why a table cannot have synchronous indexes, or null if it can.
+  public static @Nullable String fault(TableSpec table) {
+    if (TransactionTables.fault(table) == null) {
+      return null;
+    }
+    return "a unique or synchronous index requires a consensus table, or a single-leader table"
+        + " whose --acknowledge is not async, because "
+        + (table.strategy().ordersWrites()
+            ? "a failover could lose a document and retain its index entries"
+            : "a "
+                + table.strategy().label()
+                + " table cannot commit a document together with"
+                + " its index entries");
   }
 
   /// Returns the index whose rows a table stores, or null for any other table.
@@ -63,6 +109,24 @@ public record SynchronousIndex(IndexSpec index, boolean isUnique, State state) {
     return catalog.indexTables(source != null && isTarget ? source : indexed).stream()
         .filter(rows -> isTable(rows.spec()))
         .toList();
+  }
+
+  /// Returns the specification of a new table for this index's rows.
+  ///
+  /// @param nodes the number of nodes that accept replicas
+  /// @throws IllegalArgumentException if the indexed table cannot support the index, with the
+  ///   reason
+  public TableSpec tableFor(Table indexed, int nodes) {
+    String fault = fault(indexed.spec());
+    if (fault != null) {
+      throw new IllegalArgumentException(fault);
+    }
+    return recordIn(GlobalIndex.emptyTableFor(indexed, index, nodes));
+  }
+
+  /// Returns the entries of a document in ascending order.
+  public Set<Bytes> entriesOf(Key key, Item document) {
+    return SynchronousRows.entriesOf(index.fields(), isUnique, key, document.single().value());
   }
 
   /// Returns the specification of an index's table with this definition.

@@ -14,6 +14,7 @@ import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Member;
 import dev.gamut.model.NameGeneration;
 import dev.gamut.model.Right;
+import dev.gamut.model.SynchronousIndex;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableCopy;
@@ -40,6 +41,7 @@ public sealed interface CatalogChange extends Operation
         CatalogChange.PrepareNameChange,
         CatalogChange.OfRestore,
         CatalogChange.CreateIndex,
+        CatalogChange.CreateSynchronousIndex,
         CatalogChange.DropIndex,
         CatalogChange.AlterTable,
         CatalogChange.MigrateTable,
@@ -77,7 +79,12 @@ public sealed interface CatalogChange extends Operation
               found -> found.spec().equals(PlannedSplit.initial(catalog, spec)));
       case DropTable(String name) -> catalog.table(name) == null;
       case CreateIndex(String table, IndexSpec index) ->
-          has(catalog, table, found -> hasIndex(catalog.withGlobalIndexes(found), index));
+          SynchronousIndex.tableOf(catalog, table, index.name()) == null
+              && has(catalog, table, found -> hasIndex(catalog.withGlobalIndexes(found), index));
+      case CreateSynchronousIndex(String table, IndexSpec index, boolean isUnique) -> {
+        SynchronousIndex found = SynchronousIndex.find(catalog, table, index.name());
+        yield found != null && found.index().isSameAs(index) && found.isUnique() == isUnique;
+      }
       case DropIndex(String table, String index) ->
           has(catalog, table, found -> catalog.withGlobalIndexes(found).index(index) == null);
       case AlterTable(String table, TableAlteration change) ->
@@ -272,6 +279,45 @@ public sealed interface CatalogChange extends Operation
   record CreateIndex(String table, IndexSpec index) implements CatalogChange {
     void writeTo(ByteWriter out) {
       index.write(out.u8(index.scope() == IndexSpec.Scope.GLOBAL ? 43 : 18).text(table));
+    }
+  }
+
+  /// Adds a synchronous or unique index, which the cluster then builds. Succeeds without effect if
+  /// an identical index exists.
+  ///
+  /// @param index its scope is always global
+  record CreateSynchronousIndex(String table, IndexSpec index, boolean isUnique)
+      implements CatalogChange {
+    static final int NUMBER = 75;
+
+    public CreateSynchronousIndex {
+      index = index.with(IndexSpec.Scope.GLOBAL);
+    }
+
+    void writeTo(ByteWriter out) {
+      index.write(out.u8(NUMBER).text(table));
+      out.bool(isUnique);
+    }
+
+    static CreateSynchronousIndex readFields(ByteReader in) throws MalformedException {
+      return new CreateSynchronousIndex(in.text(), IndexSpec.read(in), in.bool());
+    }
+  }
+
+  /// Records the result of the build of a synchronous index. The state never returns to an earlier
+  /// one.
+  ///
+  /// @param rows the table that stores the index
+  record SetIndexState(TableId rows, SynchronousIndex.State state) implements OfNodes {
+    static final int NUMBER = 76;
+
+    void writeTo(ByteWriter out) {
+      out.u8(NUMBER).varint(rows.value()).u8(state.ordinal());
+    }
+
+    static SetIndexState readFields(ByteReader in) throws MalformedException {
+      return new SetIndexState(
+          new TableId(in.natural()), in.constant("index state", SynchronousIndex.State.values()));
     }
   }
 

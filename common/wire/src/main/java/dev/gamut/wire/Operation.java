@@ -33,7 +33,7 @@ public sealed interface Operation
         Operation.MigrationOperation,
         Operation.KeepChanges {
   /// The highest operation number in the wire format of this release.
-  int LAST_NUMBER = 74;
+  int LAST_NUMBER = 76;
 
   /// The highest operation number in the wire format of release 0.5.0. Operations with higher
   /// numbers require a higher cluster version.
@@ -76,6 +76,8 @@ public sealed interface Operation
     return switch (operation) {
       case BackupChange unused -> OperationKind.SCHEDULE_BACKUPS;
       case CatalogChange.CreateIndex unused -> OperationKind.CREATE_INDEX;
+      case CatalogChange.CreateSynchronousIndex unused -> OperationKind.CREATE_INDEX;
+      case CatalogChange.SetIndexState unused -> OperationKind.REBUILT;
       case CatalogChange.DropIndex unused -> OperationKind.DROP_INDEX;
       case CatalogChange.CreateTable unused -> OperationKind.CREATE_TABLE;
       case CatalogChange.DropTable unused -> OperationKind.DROP_TABLE;

@@ -163,6 +163,8 @@ final class OperationCodec {
       case Operation.CloseView of -> out.u8(48).varint(of.partition().value()).i64(of.view());
       case CatalogChange.CreateTable(TableSpec spec) -> writeCreate(spec, out);
       case CatalogChange.CreateIndex of -> of.writeTo(out);
+      case CatalogChange.CreateSynchronousIndex of -> of.writeTo(out);
+      case CatalogChange.SetIndexState of -> of.writeTo(out);
       case CatalogChange.DropIndex of -> out.u8(19).text(of.table()).text(of.index());
       case CatalogChange.DropTable(String name) -> out.u8(6).text(name);
       case CatalogChange.CountFrom of -> writeNumbers(of, out.u8(49));
@@ -486,6 +488,9 @@ final class OperationCodec {
       case ReadViewChanges.NUMBER -> ReadViewChanges.readFields(in);
       case ReadChangedKeys.NUMBER -> ReadChangedKeys.readFields(in);
       case BackupChange.NUMBER -> BackupChange.readFields(in);
+      case CatalogChange.CreateSynchronousIndex.NUMBER ->
+          CatalogChange.CreateSynchronousIndex.readFields(in);
+      case CatalogChange.SetIndexState.NUMBER -> CatalogChange.SetIndexState.readFields(in);
       default -> throw new MalformedException("unknown operation " + kind);
     };
   }

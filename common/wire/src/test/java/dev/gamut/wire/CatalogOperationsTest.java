@@ -9,7 +9,9 @@ import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
+import dev.gamut.model.IndexSpec;
 import dev.gamut.model.OperationId;
+import dev.gamut.model.SynchronousIndex;
 import dev.gamut.model.TableId;
 import dev.gamut.model.internal.SequenceWindow;
 import dev.gamut.wire.CatalogChange.ReportSequences;
@@ -46,6 +48,15 @@ final class CatalogOperationsTest {
         "46030201" + "01050000" + "01000207000100",
         new ReportSequences(
             3, new NodeId(2), ReportSequences.Page.LAST, new TreeMap<>(Map.of(5L, used))));
+  }
+
+  @Test
+  void theChangesOfASynchronousIndexKeepTheirEncoding() throws MalformedException {
+    assertEncoding(
+        "4b0174" + "000169010161" + "01",
+        new CatalogChange.CreateSynchronousIndex("t", IndexSpec.global("i", "a"), true));
+    assertEncoding(
+        "4c0302", new CatalogChange.SetIndexState(new TableId(3), SynchronousIndex.State.READY));
   }
 
   @Test

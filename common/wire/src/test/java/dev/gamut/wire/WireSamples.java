@@ -17,12 +17,14 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.base.RandomSource;
 import dev.gamut.model.FencingTokens;
 import dev.gamut.model.Filter;
+import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Member;
 import dev.gamut.model.ModelSamples;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Priority;
 import dev.gamut.model.Projection;
+import dev.gamut.model.SynchronousIndex;
 import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableId;
 import dev.gamut.model.User;
@@ -127,7 +129,10 @@ final class WireSamples {
               ModelSamples.partition(entropy), ModelSamples.node(entropy));
       case 4 -> new CatalogChange.AcceptReplicas(ModelSamples.node(entropy), number(entropy));
       default ->
-          switch (entropy.below(5)) {
+          switch (entropy.below(7)) {
+            case 5 ->
+                new CatalogChange.CreateSynchronousIndex("t", IndexSpec.global("i", "a"), true);
+            case 6 -> new CatalogChange.SetIndexState(new TableId(3), SynchronousIndex.State.READY);
             case 0 -> new CatalogChange.RaiseClusterVersion(number(entropy), ClusterVersion.LATEST);
             case 1 -> new CatalogChange.Synchronized(new PartitionId(7), 2, number(entropy));
             case 2 -> new CatalogChange.ForceWriteQuorum("t", number(entropy));

@@ -58,6 +58,9 @@ final class ReplicaLimit {
       case CatalogChange.CreateIndex(String name, IndexSpec index)
           when index.scope() == IndexSpec.Scope.GLOBAL ->
           check(GlobalIndex.tableName(name, index.name()), replicas(catalog.table(name)), true);
+      case CatalogChange.CreateSynchronousIndex(String name, IndexSpec index, _)
+          when !change.isMadeIn(catalog) ->
+          check(GlobalIndex.tableName(name, index.name()), replicas(catalog.table(name)), true);
       case CatalogChange.AlterTable(String name, TableAlteration altered)
           when altered.options().containsKey("replicas") ->
           check(name, addedReplicas(catalog.table(name), altered), false);

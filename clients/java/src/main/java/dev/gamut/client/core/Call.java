@@ -59,6 +59,7 @@ public sealed interface Call
       case GetTable unused -> null;
       case RecallTable unused -> null;
       case OfNodes unused -> null;
+      case OfIndex unused -> null;
       case OfCatalog unused -> null;
       case OfCluster unused -> null;
       case BackupCall unused -> null;
@@ -72,6 +73,9 @@ public sealed interface Call
 
   /// A table call that only nodes submit.
   sealed interface OfNodes extends OfTable permits MigrationCall, ConfinedCall {}
+
+  /// A call that reports on an index of a table.
+  sealed interface OfIndex extends OfTable permits IndexCall {}
 
   /// A call that reads or writes items of a table.
   sealed interface OfItems extends OfTable {}

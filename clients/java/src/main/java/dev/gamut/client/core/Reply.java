@@ -8,6 +8,8 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.base.Version;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.ChangePosition;
+import dev.gamut.model.IndexDuplicate;
+import dev.gamut.model.IndexStatus;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.Member;
@@ -69,6 +71,19 @@ public sealed interface Reply {
   record CatalogIs(Catalog catalog) implements Reply {}
 
   record TableIs(Table table) implements Reply {}
+
+  /// The state of a synchronous or unique index.
+  record IndexIs(IndexStatus status) implements Reply {}
+
+  /// A page of the conflicts of a synchronous or unique index.
+  ///
+  /// @param resume the token for the next page; null after the last page. An empty page can have a
+  ///   successor
+  record Duplicates(List<IndexDuplicate> duplicates, @Nullable Bytes resume) implements Reply {
+    public Duplicates {
+      duplicates = List.copyOf(duplicates);
+    }
+  }
 
   /// A page of a scan in table order, which is by key or by hash token.
   ///

@@ -86,6 +86,10 @@ record CatalogChangeResult(@Nullable Catalog catalog, Result.@Nullable Refused r
       case CatalogChange.OfRestore(RestoreStep step) -> TableRestores.apply(catalog, entry, step);
       case CatalogChange.CreateIndex(String table, IndexSpec index) ->
           create(catalog, version, table, index);
+      case CatalogChange.CreateSynchronousIndex create ->
+          SynchronousIndexChanges.create(catalog, version, create);
+      case CatalogChange.SetIndexState state ->
+          applied(SynchronousIndexChanges.setState(catalog, version, state));
       case CatalogChange.DropIndex(String table, String index) ->
           drop(catalog, version, table, index);
       case CatalogChange.MoveReplica move -> move(catalog, version, move);
@@ -193,7 +197,7 @@ record CatalogChangeResult(@Nullable Catalog catalog, Result.@Nullable Refused r
   }
 
   /// Rejects a change of a table that is part of a migration or a restore.
-  private static CatalogChangeResult busy(Catalog catalog, Table table) {
+  static CatalogChangeResult busy(Catalog catalog, Table table) {
     String owner = catalog.ownerOf(table);
     return refused(
         Result.Reason.BAD_REQUEST,
@@ -416,7 +420,7 @@ record CatalogChangeResult(@Nullable Catalog catalog, Result.@Nullable Refused r
     }
   }
 
-  private static String tooManyIndexes(String table) {
+  static String tooManyIndexes(String table) {
     return Text.format(
         "table '%s' has reached the limit of %d indexes: drop an index first",
         table, Limits.INDEX_COUNT_MAX);

@@ -9,6 +9,7 @@ import dev.gamut.model.ItemConversion;
 import dev.gamut.model.LossReports;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.PlacementRules;
+import dev.gamut.model.SynchronousIndex;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
@@ -270,6 +271,10 @@ final class TableMigrations {
         String name = GlobalIndex.tableName(table.name(), index.index().name());
         next = next.with(version, indexTable.with(indexTable.spec().named(name)), next.counters());
       }
+    }
+    // The rows of a synchronous index contain logical keys, so they are valid for the target too.
+    for (Table rows : SynchronousIndex.tablesOf(catalog, table)) {
+      next = next.with(version, rows, next.counters());
     }
     long retentionMillis = retentionMillis(catalog, table, entry.time().millis());
     if (retentionMillis == 0) {

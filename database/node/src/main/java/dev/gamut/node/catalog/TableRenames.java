@@ -5,6 +5,7 @@ import dev.gamut.model.Catalog;
 import dev.gamut.model.CopyRules;
 import dev.gamut.model.FormerNames;
 import dev.gamut.model.GlobalIndex;
+import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Limits;
 import dev.gamut.model.NameGeneration;
 import dev.gamut.model.Table;
@@ -81,10 +82,9 @@ final class TableRenames {
     Catalog next = catalog.without(version, table.name());
     next = next.with(version, table.with(spec), next.counters());
     for (Table indexTable : catalog.indexTables(table)) {
-      GlobalIndex index = TableState.of(indexTable).globalIndex();
+      IndexSpec index = GlobalIndex.indexIn(indexTable.spec());
       if (index != null) {
-        TableSpec named =
-            indexTable.spec().named(GlobalIndex.tableName(spec.name(), index.index().name()));
+        TableSpec named = indexTable.spec().named(GlobalIndex.tableName(spec.name(), index.name()));
         Table moved =
             indexTable.with(NameGeneration.with(named, TableState.of(spec).nameGeneration()));
         next = next.with(version, moved, next.counters());

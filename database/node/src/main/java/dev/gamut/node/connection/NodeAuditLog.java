@@ -147,6 +147,8 @@ final class NodeAuditLog {
       case CatalogChange.DropTable(String table) -> table;
       case CatalogChange.AlterTable(String table, _) -> table;
       case CatalogChange.CreateIndex(String table, var index) -> table + "/" + index.name();
+      case CatalogChange.CreateSynchronousIndex(String table, var index, _) ->
+          table + "/" + index.name();
       case CatalogChange.DropIndex(String table, String index) -> table + "/" + index;
       case CatalogChange.SetFlag(var flag) -> flag.name();
       case CatalogChange.RemoveFlag(String flag) -> flag;

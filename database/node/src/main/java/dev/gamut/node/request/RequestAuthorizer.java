@@ -316,6 +316,8 @@ public final class RequestAuthorizer {
           checkPrivilege(user, Right.ADMINISTER, table);
       case CatalogChange.CreateIndex(String table, _) ->
           checkPrivilege(user, Right.ADMINISTER, table);
+      case CatalogChange.CreateSynchronousIndex(String table, _, _) ->
+          checkPrivilege(user, Right.ADMINISTER, table);
       case CatalogChange.DropIndex(String table, _) ->
           checkPrivilege(user, Right.ADMINISTER, table);
       // The first writer of a table requests the split. A reader only checks whether it is done.
@@ -337,6 +339,7 @@ public final class RequestAuthorizer {
       case CatalogChange.Rebuilt _,
           CatalogChange.Synchronized _,
           CatalogChange.ForgetTable _,
+          CatalogChange.SetIndexState _,
           CatalogChange.ResizePartition _,
           CatalogChange.AnnounceMember _,
           CatalogChange.AcceptReplicas _,

@@ -16,6 +16,7 @@ import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Right;
+import dev.gamut.model.SynchronousIndex;
 import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
@@ -178,6 +179,13 @@ final class AccessSamples {
             new CatalogChange.CreateIndex("carts", new IndexSpec("x", List.of("x"))),
             Need.ADMINISTER));
     all.add(new Sample(new CatalogChange.DropIndex("carts", "x"), Need.ADMINISTER));
+    all.add(
+        new Sample(
+            new CatalogChange.CreateSynchronousIndex("carts", IndexSpec.global("x", "x"), true),
+            Need.ADMINISTER));
+    all.add(
+        new Sample(
+            new CatalogChange.SetIndexState(CARTS, SynchronousIndex.State.READY), Need.NODE));
     all.add(new Sample(new Operation.ChooseLeader(PARTITION, NODE), Need.ADMINISTER));
     all.add(new Sample(new CatalogChange.PreSplitTable(CARTS, null), Need.READ));
     all.add(new Sample(new CatalogChange.PreSplitTable(CARTS, List.of()), Need.WRITE));

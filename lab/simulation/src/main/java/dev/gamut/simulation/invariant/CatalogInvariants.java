@@ -10,6 +10,7 @@ import dev.gamut.model.Member;
 import dev.gamut.model.Move;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.StrategyKind;
+import dev.gamut.model.SynchronousIndex;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableRestore;
@@ -112,6 +113,7 @@ public final class CatalogInvariants {
   private static List<String> indexNames(Catalog catalog, Table table) {
     Stream<IndexSpec> global =
         catalog.indexTables(table).stream()
+            .filter(rows -> !SynchronousIndex.isTable(rows.spec()))
             .map(rows -> Objects.requireNonNull(GlobalIndex.of(rows.spec())).index());
     return Stream.concat(table.indexes().stream(), global).map(IndexSpec::name).sorted().toList();
   }

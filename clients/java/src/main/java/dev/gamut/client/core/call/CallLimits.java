@@ -6,6 +6,7 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ClientConfig;
 import dev.gamut.client.core.ConfinedCall;
 import dev.gamut.client.core.Failure;
+import dev.gamut.client.core.IndexCall;
 import dev.gamut.client.core.LockCall;
 import dev.gamut.client.core.MigrationCall;
 import dev.gamut.client.core.PageRequest;
@@ -62,6 +63,8 @@ final class CallLimits {
       case Call.GetConflicts conflicts -> check(conflicts);
       case ConfinedCall confined -> check(confined.call(), config);
       case TableBoundCall(var unused, Call.OfTable of) -> check(of, config);
+      case IndexCall.ListDuplicates list -> check(list.page());
+      case IndexCall.GetStatus unused -> null;
       case Call.Explain unused -> null;
       case Call.CutTable unused -> null;
       case Call.GetTable unused -> null;

@@ -173,6 +173,7 @@ final class CatalogCalls {
           barrier.starting(table.name()).await(List.of());
       case CatalogChange.CreateTable unused -> atOnce.run();
       case CatalogChange.CreateIndex unused -> afterAllNodes.run();
+      case CatalogChange.CreateSynchronousIndex unused -> afterAllNodes.run();
       case CatalogChange.PreSplitTable unused -> atOnce.run();
       case CatalogChange.PrepareNameChange unused -> atOnce.run();
       case CatalogChange.GrantClient unused -> atOnce.run();

@@ -12,6 +12,7 @@ import dev.gamut.client.core.CallExceptionPolicy;
 import dev.gamut.client.core.ClientConfig;
 import dev.gamut.client.core.ConfinedCall;
 import dev.gamut.client.core.Failure;
+import dev.gamut.client.core.IndexCall;
 import dev.gamut.client.core.LockCall;
 import dev.gamut.client.core.MigrationCall;
 import dev.gamut.client.core.ReadTerms;
@@ -464,6 +465,7 @@ public final class ClientCore {
       case Call.GetCatalog unused -> false;
       case BackupCall.ReadViewAt read -> view.nodeOrNull(read.view().node()) != null;
       case Call.GetTable unused -> false;
+      case IndexCall unused -> false;
       case Call.Explain unused -> false;
       case Call.GetConflicts unused -> false;
       case MigrationCall.RefreshLoss unused -> false;
@@ -505,7 +507,7 @@ public final class ClientCore {
   }
 
   private void startOnTable(CallContext context, Call.OfTable call, TableView table) {
-    if (!table.table().isCut()) {
+    if (!table.table().isCut() && !(call instanceof IndexCall)) {
       unsplitTables.handle(context, call, table.table());
       return;
     }
@@ -515,6 +517,7 @@ public final class ClientCore {
     }
     switch (call) {
       case Call.OfItems unused -> items.start(context, table);
+      case IndexCall of -> IndexReportRun.start(items.indexCalls(), context, of, table.table());
       case Call.ChooseLeader of -> TableLeaderTransfer.start(dispatcher, context, of, table, this);
       case Call.Explain(var unused, ScanRange range, var unused2) ->
           context.reply(ScanPlan.explain(table, range));

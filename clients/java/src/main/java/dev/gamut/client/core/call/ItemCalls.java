@@ -78,6 +78,10 @@ final class ItemCalls {
     this.transactions = new TransactionCalls(dispatcher, restart);
   }
 
+  GlobalQuery.Calls indexCalls() {
+    return globalQueries;
+  }
+
   CrossTableWriteRetry retries() {
     return repeated;
   }

@@ -7,6 +7,7 @@ import dev.gamut.base.Invariant;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ConfinedCall;
 import dev.gamut.client.core.Failure;
+import dev.gamut.client.core.IndexCall;
 import dev.gamut.client.core.MigrationCall;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.SelectiveRead;
@@ -81,6 +82,7 @@ final class UnsplitTables {
       case Call.GetConflicts unused ->
           readUnsplit(context, table, new Reply.Conflicts(List.of(), List.of(), List.of()));
       case Call.ItemWrite unused -> preSplit(context, table, List.of(), null);
+      case IndexCall unused -> throw Invariant.unreachable("needs no partitions: " + call);
       case ConfinedCall unused -> throw Invariant.unreachable("not unwrapped: " + call);
       case Call.Named unused -> preSplit(context, table, List.of(), null);
     }

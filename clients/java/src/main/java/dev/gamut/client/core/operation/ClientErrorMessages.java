@@ -14,6 +14,7 @@ import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
 import dev.gamut.rpc.RequestChannel;
 import dev.gamut.wire.CatalogChange;
+import dev.gamut.wire.OperationKind;
 import dev.gamut.wire.Result;
 import java.util.Collection;
 import java.util.List;
@@ -192,7 +193,7 @@ public final class ClientErrorMessages {
       throw dev.gamut.base.Invariant.unreachable("failed by an answer that is no refusal");
     }
     Reason reason = Reason.of(refused.reason().refusal());
-    if (reason == Reason.TABLE_EXISTS && pending.operation instanceof CatalogChange.CreateIndex) {
+    if (reason == Reason.TABLE_EXISTS && pending.operation.kind() == OperationKind.CREATE_INDEX) {
       reason = Reason.INDEX_EXISTS;
     } else if (reason == Reason.NO_SUCH_TABLE
         && pending.operation instanceof CatalogChange.DropIndex) {
