@@ -35,6 +35,7 @@ public final class AsyncDocuments<T> {
   }
 
   private <R extends @Nullable Object> CompletableFuture<R> run(Supplier<R> call) {
+    documents.table().gamut().bypass.checkTable(documents.table().name());
     CompletableFuture<R> future = new CompletableFuture<>();
     return future.completeAsync(
         () -> {

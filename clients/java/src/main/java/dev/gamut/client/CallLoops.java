@@ -176,6 +176,14 @@ final class CallLoops {
         : line(first) + " (called at " + line(caller) + ")";
   }
 
+  /// Describes the application method that calls the client, as a stack trace does.
+  static String firstApplicationFrame() {
+    return StackWalker.getInstance()
+        .walk(all -> all.filter(CallLoops::isApplicationFrame).findFirst())
+        .map(frame -> frame.getClassName() + "." + frame.getMethodName() + "(" + line(frame) + ")")
+        .orElse("an unknown location");
+  }
+
   /// Returns the first two components of a frame's package, such as `com.example`.
   private static String owner(StackWalker.StackFrame frame) {
     String type = frame.getClassName();

@@ -52,6 +52,7 @@ public record ChangeResult(
     if (!(reply instanceof Reply.Written(Outcome outcome, var unused))) {
       throw ClientReplyConverter.failure(reply);
     }
+    ClientReplyConverter.requireIndexed(outcome);
     return switch (outcome) {
       case Outcome.Changed(Version version, List<String> numbers) ->
           new ChangeResult(true, "", version, named(change, numbers));

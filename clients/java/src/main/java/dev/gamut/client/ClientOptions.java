@@ -34,7 +34,8 @@ public final class ClientOptions {
   /// What looks at the program's calls.
   ///
   /// @param listener null for none
-  private record Watchers(boolean hasLoopNotices, @Nullable CallListener listener) {}
+  private record Watchers(
+      boolean hasLoopNotices, boolean hasStrictTransactions, @Nullable CallListener listener) {}
 
   private ClientOptions(
       ClientConfig config,
@@ -77,7 +78,7 @@ public final class ClientOptions {
   public static ClientOptions of(ClientConfig config, ClientApi api) {
     Invariant.requireGiven(config, "config");
     Invariant.requireGiven(api, "api");
-    return new ClientOptions(config, api, null, new Watchers(false, null), null);
+    return new ClientOptions(config, api, null, new Watchers(false, false, null), null);
   }
 
   /// Returns a copy of these options with the given default deadline: the time limit, including
@@ -182,7 +183,7 @@ public final class ClientOptions {
   /// estimate for a batch. It goes to the `System.Logger` named `dev.gamut.client`, at level INFO.
   /// Ignore it if the calls depend on each other.
   public ClientOptions withLoopNotices(boolean wanted) {
-    Watchers changed = new Watchers(wanted, watchers.listener);
+    Watchers changed = new Watchers(wanted, watchers.hasStrictTransactions, watchers.listener);
     return new ClientOptions(config, api, deadline, changed, credentials);
   }
 
@@ -190,11 +191,28 @@ public final class ClientOptions {
     return watchers.hasLoopNotices;
   }
 
+  /// Returns a copy of these options with strict transactions enabled or disabled (the default).
+  ///
+  /// A transaction function bypasses its transaction if it reads or writes items through a table
+  /// handle of the same client, or starts another transaction. By default, the client logs a
+  /// warning once for each such code location. In strict mode, the call throws an
+  /// [IllegalStateException] and sends nothing, even if it is asynchronous. Calls on other threads
+  /// are not checked.
+  public ClientOptions withStrictTransactions(boolean isStrict) {
+    Watchers changed = new Watchers(watchers.hasLoopNotices, isStrict, watchers.listener);
+    return new ClientOptions(config, api, deadline, changed, credentials);
+  }
+
+  boolean hasStrictTransactions() {
+    return watchers.hasStrictTransactions;
+  }
+
   /// Returns a copy of these options with a listener that observes every call, such as the tracer
   /// in `gamut-opentelemetry`. By default, there is no listener and no overhead.
   public ClientOptions withCallListener(CallListener listener) {
     Invariant.requireGiven(listener, "listener");
-    Watchers changed = new Watchers(watchers.hasLoopNotices, listener);
+    Watchers changed =
+        new Watchers(watchers.hasLoopNotices, watchers.hasStrictTransactions, listener);
     return new ClientOptions(config, api, deadline, changed, credentials);
   }
 

@@ -5,9 +5,12 @@ import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Outcome;
+import dev.gamut.model.internal.DuplicateValue;
+import dev.gamut.model.internal.SynchronousRows;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Converts replies into the results and exceptions of the public API.
 final class ClientReplyConverter {
@@ -42,6 +45,30 @@ final class ClientReplyConverter {
     throw failure(reply);
   }
 
+  /// Returns the exception for a write that a synchronous index rejected, or null for any other
+  /// outcome. Such a write must not look like one whose condition failed, which callers retry or
+  /// ignore.
+  static @Nullable GamutException indexViolation(Outcome outcome) {
+    if (!(outcome instanceof Outcome.Impossible(var unused, String why))) {
+      return null;
+    }
+    DuplicateValue duplicate = DuplicateValue.parse(why);
+    if (duplicate != null) {
+      return new GamutException.DuplicateValueException(duplicate);
+    }
+    return SynchronousRows.isOversized(why)
+        ? new GamutException.LimitException("not applied: " + why)
+        : null;
+  }
+
+  /// Throws if a synchronous index rejected a write.
+  static void requireIndexed(Outcome outcome) {
+    GamutException violation = indexViolation(outcome);
+    if (violation != null) {
+      throw violation;
+    }
+  }
+
   static List<PerItem<ReadResult>> reads(Reply reply) {
     return each(reply, ClientReplyConverter::read);
   }
@@ -56,10 +83,14 @@ final class ClientReplyConverter {
     }
     List<PerItem<T>> items = new ArrayList<>(replies.size());
     for (Reply one : replies) {
+      GamutException error =
+          switch (one) {
+            case Reply.Failed(Failure failure) -> GamutException.of(failure);
+            case Reply.Written written -> indexViolation(written.outcome());
+            default -> null;
+          };
       items.add(
-          one instanceof Reply.Failed(Failure failure)
-              ? new PerItem.Failed<>(GamutException.of(failure))
-              : new PerItem.Done<>(result.apply(one)));
+          error == null ? new PerItem.Done<>(result.apply(one)) : new PerItem.Failed<>(error));
     }
     return items;
   }

@@ -84,6 +84,7 @@ public final class Gamut implements AutoCloseable, Locks {
   private final Flags flags;
   final RunningConsumers consumers = new RunningConsumers();
   final OpenClientResources resources = new OpenClientResources();
+  final TransactionBypassCheck bypass;
 
   /// Null for gateways and tools, which report outages to their own callers.
   final @Nullable ClientOutageLog outages;
@@ -100,6 +101,7 @@ public final class Gamut implements AutoCloseable, Locks {
     this.world = world;
     this.scheduler = scheduler;
     reruns = new TransactionRetryQueue(scheduler);
+    bypass = new TransactionBypassCheck(scheduler, options.hasStrictTransactions());
     this.options = options;
     loops = options.hasLoopNotices() ? CallLoops.logged() : null;
     observed = options.observedCalls();
@@ -226,9 +228,10 @@ public final class Gamut implements AutoCloseable, Locks {
   /// use consensus and single-leader tables, and is limited to 500 keys and 2 MiB. Write the most
   /// contended key first: only the other keys are locked during the commit.
   ///
-  /// If another client modifies an item that the transaction has read, `body` runs again after a
-  /// randomized, increasing backoff. It should therefore have no side effects other than reads and
-  /// writes through `tx`. It never runs again after an unknown outcome.
+  /// If another client modifies an item that the transaction has read, or inserts one into a range
+  /// that it has read, `body` runs again after a randomized, increasing backoff. It should
+  /// therefore have no side effects other than reads and writes through `tx`; see
+  /// [ClientOptions#withStrictTransactions]. It never runs again after an unknown outcome.
   ///
   /// An exception thrown by `body` is propagated, and nothing is written. Unless its documentation
   /// says otherwise, a [GamutException] also means that nothing was written.
@@ -255,7 +258,9 @@ public final class Gamut implements AutoCloseable, Locks {
   public <T extends @Nullable Object> T inTransaction(
       Duration within, Function<Transaction, T> body) {
     ClientOptions.requireTime(within, "within");
-    return new TransactionLoop(this, within).run(requireGiven(body, "body"));
+    requireGiven(body, "body");
+    bypass.checkTransaction();
+    return bypass.<T>exempt(() -> new TransactionLoop(this, within).run(body));
   }
 
   /// Reads several items as of one moment. See [#readAll(List)].
@@ -544,8 +549,13 @@ public final class Gamut implements AutoCloseable, Locks {
     return loops == null ? List.of() : loops.found();
   }
 
-  private ObservedCalls.@Nullable Observed observe(Call call) {
-    return observed == null ? null : observed.begin(call);
+  /// Checks a call that is about to be submitted, and reports it to the listener.
+  private ObservedCalls.@Nullable Observed begin(Call call) {
+    bypass.check(call);
+    ObservedCalls calls = observed;
+    return calls == null
+        ? null
+        : bypass.<ObservedCalls.@Nullable Observed>exempt(() -> calls.begin(call));
   }
 
   /// Returns null if the client has no call listener.
@@ -561,7 +571,7 @@ public final class Gamut implements AutoCloseable, Locks {
       return simulated.reply(send(call));
     }
     requireCanBlock();
-    BlockingSubmission submission = new BlockingSubmission(call, observe(call));
+    BlockingSubmission submission = new BlockingSubmission(call, begin(call));
     mailbox.submit(submission);
     try {
       Reply reply = loops == null ? submission.await() : submission.await(loops);
@@ -597,7 +607,7 @@ public final class Gamut implements AutoCloseable, Locks {
   public CompletableFuture<Reply> send(
       Call call, @Nullable CompletionStage<?> givenUp, @Nullable String principal) {
     requireGiven(call, "call");
-    var submission = new AsyncSubmission<>(mailbox, call, observe(call), reply -> reply);
+    var submission = new AsyncSubmission<>(mailbox, call, begin(call), reply -> reply);
     if (givenUp != null) {
       submission.cancellation = new Cancellation();
     }
@@ -611,7 +621,7 @@ public final class Gamut implements AutoCloseable, Locks {
 
   <T> CompletableFuture<T> send(Call call, Function<Reply, T> result) {
     requireGiven(call, "call");
-    AsyncSubmission<T> submission = new AsyncSubmission<>(mailbox, call, observe(call), result);
+    AsyncSubmission<T> submission = new AsyncSubmission<>(mailbox, call, begin(call), result);
     mailbox.submit(submission);
     return submission.future;
   }

@@ -1,5 +1,6 @@
 package dev.gamut.client;
 
+import dev.gamut.base.Bytes;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.WriteFailure;
 import dev.gamut.model.ChangePosition;
@@ -7,6 +8,7 @@ import dev.gamut.model.FailureReason;
 import dev.gamut.model.Key;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Refusal;
+import dev.gamut.model.internal.DuplicateValue;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -106,7 +108,7 @@ public abstract sealed class GamutException extends RuntimeException {
   }
 
   /// Thrown when a key, value, batch, page or deadline exceeds a limit, which the message states.
-  /// Nothing was sent.
+  /// Nothing was changed.
   public static final class LimitException extends GamutException {
     private static final long serialVersionUID = 1;
 
@@ -186,14 +188,18 @@ public abstract sealed class GamutException extends RuntimeException {
 
   /// Thrown when a transaction is aborted because the condition of a write is not satisfied or a
   /// change cannot be applied. Nothing was changed, and retrying does not help.
-  public static final class TransactionRefusedException extends GamutException {
+  public static sealed class TransactionRefusedException extends GamutException {
     private static final long serialVersionUID = 1;
     private final String table;
     private final transient @Nullable Key key;
     private final FailureReason reason;
 
     TransactionRefusedException(String why, WriteFailure failure) {
-      super(Refusal.CONDITION_NOT_MET, "transaction aborted: " + why + "; " + failure.advice());
+      this("transaction aborted", why, failure);
+    }
+
+    private TransactionRefusedException(String outcome, String why, WriteFailure failure) {
+      super(Refusal.CONDITION_NOT_MET, outcome + ": " + why + "; " + failure.advice());
       this.table = Objects.requireNonNullElse(failure.table(), "");
       this.key = failure.key();
       this.reason = failure.reason();
@@ -215,6 +221,51 @@ public abstract sealed class GamutException extends RuntimeException {
     /// failure.
     public Optional<Key> key() {
       return Optional.ofNullable(key);
+    }
+  }
+
+  /// Thrown when a write or transaction would give a document a value that another document has in
+  /// a unique index. Nothing was changed. In a transaction, [#table] and [#key] identify the item
+  /// that could not be written; for a single write, they are empty.
+  public static final class DuplicateValueException extends TransactionRefusedException {
+    private static final long serialVersionUID = 1;
+    private final String index;
+
+    /// The existing key is stored as arrays, which are serializable.
+    private final byte[] partitionKey;
+
+    private final byte[] sortKey;
+
+    /// Creates the exception for a single write.
+    DuplicateValueException(DuplicateValue duplicate) {
+      this(
+          "not applied",
+          duplicate.reason(),
+          WriteFailure.of(WriteFailure.reason(duplicate.reason())),
+          duplicate);
+    }
+
+    /// Creates the exception for a transaction.
+    DuplicateValueException(String why, WriteFailure failure, DuplicateValue duplicate) {
+      this("transaction aborted", why, failure, duplicate);
+    }
+
+    private DuplicateValueException(
+        String outcome, String why, WriteFailure failure, DuplicateValue duplicate) {
+      super(outcome, why, failure);
+      index = duplicate.index();
+      partitionKey = duplicate.existing().partitionKey().toByteArray();
+      sortKey = duplicate.existing().sortKey().toByteArray();
+    }
+
+    /// Returns the name of the unique index.
+    public String index() {
+      return index;
+    }
+
+    /// Returns the key of the document that already has the value.
+    public Key existingKey() {
+      return new Key(Bytes.wrap(partitionKey), Bytes.wrap(sortKey));
     }
   }
 

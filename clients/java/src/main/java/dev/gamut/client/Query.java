@@ -7,6 +7,7 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.model.FieldPath;
 import dev.gamut.model.Filter;
 import dev.gamut.model.IndexRange;
+import dev.gamut.wire.RangeRead;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
@@ -177,6 +178,11 @@ public final class Query<T> implements Iterable<T> {
   @Override
   public String toString() {
     return "query of " + read.table().name() + ", " + wanted;
+  }
+
+  /// Returns this query as a transaction runs it.
+  TransactionRangeRead inTransaction() {
+    return new TransactionRangeRead(new RangeRead.Entries(wanted.range()), read, source());
   }
 
   private PagedRead.Source source() {

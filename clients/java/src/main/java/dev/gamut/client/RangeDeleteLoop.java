@@ -17,17 +17,28 @@ final class RangeDeleteLoop {
   private final RangeDelete delete;
 
   RangeDeleteLoop(Table table, KeyRange range, @Nullable Filter filter) {
-    // An empty bound usually comes from an unset variable.
-    Invariant.require(
-        range.equals(KeyRange.all()) || !RangeDelete.isWholeTable(range.range()),
-        "the range (%s) is the whole table: specify a smaller range, or KeyRange.all()",
-        range);
+    requireIntended(range);
     int pageCount = Math.min(RangeDelete.PAGE_COUNT, table.scheduler().pageCount());
     this.table = table;
     this.delete = new RangeDelete(table.name(), range.range(), filter, pageCount);
   }
 
+  /// Rejects a range that is the whole table by accident. An empty bound usually comes from an
+  /// unset variable.
+  static void requireIntended(KeyRange range) {
+    Invariant.require(
+        range.equals(KeyRange.all()) || !RangeDelete.isWholeTable(range.range()),
+        "the range (%s) is the whole table: specify a smaller range, or KeyRange.all()",
+        range);
+  }
+
   long run(@Nullable String from) {
+    TransactionBypassCheck bypass = table.gamut().bypass;
+    bypass.checkTable(table.name());
+    return bypass.exempt(() -> deletePages(from));
+  }
+
+  private long deletePages(@Nullable String from) {
     // This fails on a thread that must not block, before anything is deleted.
     dev.gamut.model.Table unused = table.known();
     long deleted = 0;

@@ -5,6 +5,7 @@ import static dev.gamut.base.Invariant.requireGiven;
 
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.PageRequest;
+import dev.gamut.client.core.RangePart;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.FieldPath;
 import dev.gamut.model.Filter;
@@ -165,6 +166,11 @@ public final class Scan<T> implements Iterable<T> {
   @Override
   public String toString() {
     return "scan of " + read.table().name() + ", " + range;
+  }
+
+  /// Returns this scan as a transaction runs it.
+  TransactionRangeRead inTransaction() {
+    return new TransactionRangeRead(RangePart.spanOf(range.range()), read, this::pageCall);
   }
 
   private Call pageCall(PageRequest page, ReadOptions options) {

@@ -26,7 +26,9 @@ import dev.gamut.model.Receipt;
 import dev.gamut.model.TransactionTables;
 import dev.gamut.model.Value;
 import dev.gamut.model.internal.CausalPast;
+import dev.gamut.model.internal.DuplicateValue;
 import dev.gamut.wire.ExtendedWrite;
+import dev.gamut.wire.RangeRead;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -35,8 +37,11 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A set of reads and writes that take effect atomically. See [Gamut#transaction].
@@ -46,7 +51,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Reads see the transaction's own writes. Read several keys with [TransactionTable#getAll] to
 /// shorten the window for conflicts. The transaction belongs to the sessions of its table handles.
-/// Within one client, retries that need the same keys run one at a time.
+/// Within one client, retries that need the same keys or ranges run one at a time.
+///
+/// **Ranges.** The commit validates each result of a scan or query like any other read, and checks
+/// that no other item matches. See [TransactionScan].
 ///
 /// **Commit.** A transaction within one partition takes one round trip between nodes, one disk sync
 /// and one log entry. Across n partitions, two-phase commit takes three round trips, two sequential
@@ -68,10 +76,15 @@ public final class Transaction {
   private final Map<ItemKey, Touched> items = new HashMap<>();
   private final Set<String> tables = new HashSet<>();
   private final Set<SessionView> sessions = new LinkedHashSet<>();
+  private final Set<ValidatedRange> ranges = new LinkedHashSet<>();
   private int writeCount;
   private boolean isEnded;
   private @Nullable GamutException retryCause;
   private @Nullable WriteFailure conflict;
+
+  /// The exception with which a read reported that it contradicts an earlier one. If it is not
+  /// null, this attempt cannot commit.
+  private @Nullable GamutException contradiction;
 
   private record ItemKey(String table, Key key) {}
 
@@ -79,6 +92,10 @@ public final class Transaction {
   private static final class Touched {
     /// The condition that validates the read at commit; `ALWAYS` if the key was not read.
     Condition read = ALWAYS;
+
+    /// Whether `found` is the item, or null because it does not exist. A count or projection
+    /// validates an item without loading it.
+    boolean isLoaded;
 
     Item.@Nullable Sibling found;
     Call.@Nullable SingleWrite write;
@@ -92,9 +109,9 @@ public final class Transaction {
     /// The position of the key in the order of writes.
     int writeOrder = Integer.MAX_VALUE;
 
-    void recordRead(ReadResult result) {
-      found = result.siblings().isEmpty() ? null : result.siblings().getFirst();
-      read = found == null ? new Condition.Absent() : new Condition.VersionIs(found.version());
+    /// Returns whether the commit has a part for the key.
+    boolean isUsed() {
+      return write != null || !read.equals(ALWAYS);
     }
   }
 
@@ -188,25 +205,150 @@ public final class Transaction {
   }
 
   private Item.@Nullable Sibling read(Table table, Key key, Touched item) {
-    if (item.read.equals(ALWAYS)) {
-      ReadOptions options = ReadOptions.DEFAULT.at(Level.linearizable()).within(remainingTime());
-      item.recordRead(table.get(key, options));
+    if (!item.isLoaded) {
+      recordRead(table, key, ownCall(table, () -> table.get(key, readOptions())).siblings(), true);
     }
     return item.found;
   }
 
-  /// Reads several keys, fetching those that have not been read yet in one batch.
-  List<Optional<Value>> getAll(Table table, List<Key> keys) {
-    List<Key> unread =
-        keys.stream().distinct().filter(key -> touch(table, key).read.equals(ALWAYS)).toList();
-    if (!unread.isEmpty()) {
-      ReadOptions options = ReadOptions.DEFAULT.at(Level.linearizable()).within(remainingTime());
-      List<PerItem<ReadResult>> found = table.getAll(unread, options);
-      for (int i = 0; i < unread.size(); i++) {
-        touch(table, unread.get(i)).recordRead(found.get(i).get());
+  /// Makes a call that belongs to this transaction, and therefore does not bypass it.
+  private static <T> T ownCall(Table table, Supplier<T> call) {
+    return table.gamut().bypass.exempt(call);
+  }
+
+  private ReadOptions readOptions() {
+    return ReadOptions.DEFAULT.at(Level.linearizable()).within(remainingTime());
+  }
+
+  /// Records the state in which a key was read, unless that contradicts an earlier read.
+  ///
+  /// @param isWhole whether the item has its whole value
+  private void recordRead(Table table, Key key, List<Item.Sibling> siblings, boolean isWhole) {
+    Touched item = touch(table, key);
+    Item.Sibling found = siblings.isEmpty() ? null : siblings.getFirst();
+    Condition read =
+        found == null ? new Condition.Absent() : new Condition.VersionIs(found.version());
+    boolean isContradictory =
+        item.read.equals(ALWAYS)
+            ? found != null && isWhole && isPhantom(table, key, found.value())
+            : !item.read.equals(read);
+    if (isContradictory) {
+      throw contradiction(table, key);
+    }
+    item.read = read;
+    if (isWhole) {
+      item.found = found;
+      item.isLoaded = true;
+    }
+  }
+
+  /// Ends this attempt because a key has changed, and returns the exception to throw.
+  private GamutException contradiction(Table table, Key key) {
+    if (contradiction == null) {
+      conflict = new WriteFailure(FailureReason.CONFLICT, table.name(), key);
+      contradiction =
+          new GamutException.TransactionConflictException(
+              "not applied: " + conflictingItems() + " was modified during the transaction");
+    }
+    return contradiction;
+  }
+
+  private boolean isPhantom(Table table, Key key, Value value) {
+    for (ValidatedRange range : ranges) {
+      if (range.table().equals(table.name()) && range.hasMissed(key, value)) {
+        return true;
       }
     }
+    return false;
+  }
+
+  /// Reads several keys, fetching those that have not been read yet in one batch.
+  List<Optional<Value>> getAll(Table table, List<Key> keys) {
+    fetch(table, keys.stream().distinct().filter(key -> !touch(table, key).isLoaded).toList());
     return keys.stream().map(key -> get(table, key)).toList();
+  }
+
+  private void fetch(Table table, List<Key> keys) {
+    if (keys.isEmpty()) {
+      return;
+    }
+    List<PerItem<ReadResult>> found = ownCall(table, () -> table.getAll(keys, readOptions()));
+    for (int i = 0; i < keys.size(); i++) {
+      recordRead(table, keys.get(i), found.get(i).get().siblings(), true);
+    }
+  }
+
+  /// Runs a scan or query, and records it and its results for validation.
+  List<Reply.Row> read(TransactionRangeRead request) {
+    requireActive();
+    Table table = request.read().table();
+    TransactionRangeRead.Result result = ownCall(table, () -> request.run(this::readOptions));
+    ValidatedRange range = result.range();
+    Set<Key> returned = new HashSet<>(range.results());
+    requireCapacity(range, returned);
+    requireUnaffected(table, range, returned);
+    for (Reply.Row row : result.rows()) {
+      recordRead(table, row.key(), row.item().siblings(), request.returnsValues());
+    }
+    // An item that was read earlier and is missing from the results has changed, or lies beyond
+    // their limit. Reading it again distinguishes these cases.
+    fetch(
+        table,
+        keysIn(
+            range,
+            (key, item) ->
+                item.found != null
+                    && !returned.contains(key)
+                    && !range.isBeyondLimit(key)
+                    && range.matches(key, item.found.value())));
+    ranges.add(range);
+    return result.rows();
+  }
+
+  /// Returns those keys of this transaction that can lie in a range and pass a test, in key order.
+  private List<Key> keysIn(ValidatedRange range, BiPredicate<Key, Touched> test) {
+    return items.entrySet().stream()
+        .filter(each -> each.getKey().table().equals(range.table()))
+        .filter(each -> range.admits(each.getKey().key()))
+        .filter(each -> test.test(each.getKey().key(), each.getValue()))
+        .map(each -> each.getKey().key())
+        .sorted(Comparator.comparing(Key::partitionKey).thenComparing(Key::sortKey))
+        .toList();
+  }
+
+  /// Rejects a range that would make this transaction too large to validate.
+  private void requireCapacity(ValidatedRange range, Set<Key> returned) {
+    long keyCount =
+        items.values().stream().filter(Touched::isUsed).count()
+            + returned.size()
+            - keysIn(range, (key, item) -> item.isUsed() && returned.contains(key)).size();
+    if (keyCount > Limits.TRANSACTION_KEY_COUNT_MAX) {
+      throw new GamutException.LimitException(
+          Text.format(
+              "not applied: with the results of %s, the transaction has %d keys, and the limit is"
+                  + " %d",
+              range.describe(), keyCount, Limits.TRANSACTION_KEY_COUNT_MAX));
+    }
+    if (ranges.size() >= RangeRead.COUNT_MAX && !ranges.contains(range)) {
+      throw new GamutException.LimitException(
+          "not applied: a transaction can read at most " + RangeRead.COUNT_MAX + " ranges");
+    }
+  }
+
+  /// Rejects a range whose results would differ if the buffered writes were applied: they modify a
+  /// result, or their new value matches. The document of a buffered change is read to determine
+  /// that.
+  private void requireUnaffected(Table table, ValidatedRange range, Set<Key> returned) {
+    for (Key key : keysIn(range, (unused, item) -> item.write != null)) {
+      if (returned.contains(key)
+          || get(table, key).filter(value -> range.matches(key, value)).isPresent()) {
+        throw new GamutException.BadRequestException(
+            Text.format(
+                "not applied: the transaction's earlier write of '%s' affects %s, which cannot"
+                    + " include uncommitted writes; read the range before you write to it",
+                key, range.describe()));
+      }
+    }
   }
 
   void put(Table table, Key key, Value value, Condition condition) {
@@ -281,8 +423,17 @@ public final class Transaction {
   }
 
   private static GamutException refused(Call.Transact transact, Outcome.Aborted aborted) {
-    return new GamutException.TransactionRefusedException(
-        transact.why(aborted), WriteFailure.of(transact, aborted));
+    WriteFailure failure = WriteFailure.of(transact, aborted);
+    DuplicateValue duplicate = DuplicateValue.parse(aborted.why());
+    return duplicate == null
+        ? new GamutException.TransactionRefusedException(transact.why(aborted), failure)
+        : new GamutException.DuplicateValueException(transact.why(aborted), failure, duplicate);
+  }
+
+  /// Returns whether an exception is the one with which a read ended this attempt.
+  @SuppressWarnings("ReferenceEquality")
+  boolean isOwnConflict(Throwable thrown) {
+    return thrown == contradiction;
   }
 
   /// Checks whether the values that this transaction has read are consistent, by committing it
@@ -297,9 +448,15 @@ public final class Transaction {
     }
   }
 
-  /// Returns the keys that were read or written so far.
-  Set<?> keys() {
-    return Set.copyOf(items.keySet());
+  /// Returns the keys and ranges that were read or written so far.
+  TransactionFootprint footprint() {
+    List<Call.SingleWrite> writes = new ArrayList<>(writeCount);
+    for (Touched item : items.values()) {
+      if (item.write != null) {
+        writes.add(item.write);
+      }
+    }
+    return new TransactionFootprint(Set.copyOf(items.keySet()), writes, List.copyOf(ranges));
   }
 
   boolean writes() {
@@ -315,8 +472,11 @@ public final class Transaction {
   /// known.
   String conflictingItems() {
     WriteFailure last = conflict;
-    return last == null || last.key() == null
-        ? "the same items"
+    if (last == null || last.table() == null) {
+      return "the same items";
+    }
+    return last.key() == null
+        ? "a range of table " + last.table()
         : Text.format("'%s' of table %s", last.key(), last.table());
   }
 
@@ -326,13 +486,13 @@ public final class Transaction {
   boolean commit() {
     boolean isRefused = isEnded;
     isEnded = true;
-    List<Call.Part> parts = new ArrayList<>();
-    items.entrySet().stream()
-        .filter(each -> each.getValue().write != null || !each.getValue().read.equals(ALWAYS))
-        .sorted(Comparator.comparingInt(each -> each.getValue().writeOrder))
-        .forEach(each -> parts.add(part(each.getKey(), each.getValue())));
+    if (contradiction != null) {
+      return false;
+    }
+    List<Call.Part> parts = parts();
     boolean isWritten = parts.stream().anyMatch(part -> part.write() != null);
-    if (parts.isEmpty() || (parts.size() == 1 && !isWritten && !isRefused)) {
+    // The read of one key is atomic, but that of a range is not, even if it is empty.
+    if (parts.isEmpty() || (parts.size() == 1 && ranges.isEmpty() && !isWritten && !isRefused)) {
       return true;
     }
     WriteTerms terms = terms();
@@ -361,6 +521,28 @@ public final class Transaction {
       case Outcome.Impossible unused2 -> throw ClientReplyConverter.failure(reply);
       case Outcome.Unknown unused2 -> throw ClientReplyConverter.failure(reply);
     };
+  }
+
+  /// Returns the parts of the commit: the writes in their order, the other keys, and the ranges.
+  private List<Call.Part> parts() {
+    List<Call.Part> parts = new ArrayList<>();
+    items.entrySet().stream()
+        .filter(each -> each.getValue().isUsed())
+        .sorted(Comparator.comparingInt(each -> each.getValue().writeOrder))
+        .forEach(each -> parts.add(part(each.getKey(), each.getValue())));
+    if (ranges.isEmpty()) {
+      return parts;
+    }
+    Map<ItemKey, Integer> positions = new HashMap<>();
+    for (Call.Part part : parts) {
+      positions.put(new ItemKey(part.table(), part.key()), positions.size());
+    }
+    for (ValidatedRange range : ranges) {
+      parts.add(
+          range.part(
+              key -> Objects.requireNonNull(positions.get(new ItemKey(range.table(), key)))));
+    }
+    return parts;
   }
 
   private static Call.Part part(ItemKey key, Touched item) {

@@ -50,17 +50,17 @@ final class TransactionLoop {
         long startNanos = gamut.scheduler().nanoTime();
         Transaction transaction = new Transaction(gamut, endNanos);
         try {
-          T result = body.apply(transaction);
+          T result = gamut.bypass.<T>watch(() -> body.apply(transaction));
           // Transactions that are already retrying take precedence.
           boolean isLate =
               entry == null
                   && transaction.writes()
-                  && (queue.wants(transaction.keys()) || RERUN.isTaken());
+                  && (queue.wants(transaction.footprint()) || RERUN.isTaken());
           if (!isLate && transaction.commit()) {
             return result;
           }
         } catch (RuntimeException | Error e) {
-          if (isCallOutcome(e) || transaction.wasConsistent()) {
+          if (!transaction.isOwnConflict(e) && (isCallOutcome(e) || transaction.wasConsistent())) {
             throw e;
           }
         } finally {
@@ -71,7 +71,7 @@ final class TransactionLoop {
         }
         boolean isTimeLeft;
         if (entry == null) {
-          entry = queue.add(transaction.keys());
+          entry = queue.add(transaction.footprint());
           long tryNanos = Math.min(TRY_NANOS_MAX, gamut.scheduler().nanoTime() - startNanos);
           isTimeLeft = queue.await(entry, endNanos - tryNanos);
         } else {

@@ -1,15 +1,13 @@
 package dev.gamut.client;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 
-/// Orders the retries of one client's transactions. Those with overlapping keys run one at a time
-/// in order of arrival, because concurrent retries would conflict again. Thread-safe.
+/// Orders the retries of one client's transactions. Those with overlapping keys or ranges run one
+/// at a time in order of arrival, because concurrent retries would conflict again. Thread-safe.
 ///
 /// The order only saves work, and correctness does not depend on it. A transaction therefore never
 /// waits for an enclosing transaction on its own thread, or for one that takes long.
@@ -24,37 +22,37 @@ final class TransactionRetryQueue {
     this.scheduler = scheduler;
   }
 
-  /// A queued transaction. Not a record, because entries with equal keys must remain distinct.
+  /// A queued transaction. Not a record, because entries that are equal must remain distinct.
   static final class Entry {
-    private final Set<?> keys;
+    private final TransactionFootprint footprint;
     private final Thread thread = Thread.currentThread();
 
     /// When this entry was added, or a conflicting entry last finished.
     private long progressNanos;
 
-    private Entry(Set<?> keys, long nowNanos) {
+    private Entry(TransactionFootprint footprint, long nowNanos) {
       this.progressNanos = nowNanos;
-      this.keys = keys;
+      this.footprint = footprint;
     }
 
-    /// Returns whether this entry blocks a transaction on the given thread with the given keys.
-    private boolean blocks(Thread of, Set<?> wanted) {
-      return thread != of && !Collections.disjoint(keys, wanted);
+    /// Returns whether this entry blocks a transaction on the given thread with that footprint.
+    private boolean blocks(Thread of, TransactionFootprint wanted) {
+      return thread != of && footprint.overlaps(wanted);
     }
   }
 
-  /// Returns whether a retrying transaction on another thread uses any of these keys.
-  synchronized boolean wants(Set<?> keys) {
-    return entries.stream().anyMatch(each -> each.blocks(Thread.currentThread(), keys));
+  /// Returns whether a retrying transaction on another thread overlaps this footprint.
+  synchronized boolean wants(TransactionFootprint footprint) {
+    return entries.stream().anyMatch(each -> each.blocks(Thread.currentThread(), footprint));
   }
 
-  synchronized Entry add(Set<?> keys) {
-    Entry entry = new Entry(keys, scheduler.nanoTime());
+  synchronized Entry add(TransactionFootprint footprint) {
+    Entry entry = new Entry(footprint, scheduler.nanoTime());
     entries.add(entry);
     return entry;
   }
 
-  /// Waits for the earlier entries with overlapping keys, as long as they make progress.
+  /// Waits for the earlier entries that overlap an entry, as long as they make progress.
   ///
   /// @return false if the deadline passed first
   boolean await(Entry entry, long endNanos) {
@@ -96,7 +94,7 @@ final class TransactionRetryQueue {
       if (each == entry) {
         return false;
       }
-      if (each.blocks(entry.thread, entry.keys)) {
+      if (each.blocks(entry.thread, entry.footprint)) {
         return true;
       }
     }
@@ -106,7 +104,7 @@ final class TransactionRetryQueue {
   synchronized void remove(Entry entry) {
     entries.remove(entry);
     for (Entry each : entries) {
-      if (entry.blocks(each.thread, each.keys)) {
+      if (entry.blocks(each.thread, each.footprint)) {
         each.progressNanos = scheduler.nanoTime();
       }
     }

@@ -3,6 +3,7 @@ package dev.gamut.client;
 import static dev.gamut.base.Invariant.requireAllGiven;
 import static dev.gamut.base.Invariant.requireGiven;
 
+import dev.gamut.client.core.Reply;
 import dev.gamut.model.Condition;
 import dev.gamut.model.DocumentChange;
 import dev.gamut.model.Filter;
@@ -68,6 +69,22 @@ public final class TransactionTable<T> {
     return transaction.getAll(table, all).stream().map(one -> one.map(codec::decode)).toList();
   }
 
+  /// Returns a scan of a key range, whose results the commit validates. It reads nothing until it
+  /// is iterated or counted.
+  public TransactionScan<T> scan(KeyRange range) {
+    return new TransactionScan<>(transaction, table.scan(range), this::decode);
+  }
+
+  /// Returns a query of a local or synchronous index, whose results the commit validates. It reads
+  /// nothing until it is iterated or counted.
+  public TransactionQuery<T> query(String index) {
+    return new TransactionQuery<>(transaction, table.query(index), this::decode);
+  }
+
+  private T decode(Reply.Row row) {
+    return codec.decode(Row.of(row).value());
+  }
+
   /// Writes a value, overwriting the key's current value.
   public void put(String key, T value) {
     put(Table.key(key), value);
@@ -106,6 +123,29 @@ public final class TransactionTable<T> {
   public void delete(Key key) {
     requireFields(requireGiven(key, "key"));
     transaction.delete(table, key);
+  }
+
+  /// Deletes the items of a key range atomically, and returns their number. The range is read
+  /// first, with the limits and exceptions of a [TransactionScan].
+  ///
+  /// @throws IllegalArgumentException if the range covers the whole table but is not
+  ///   [KeyRange#all], such as an empty prefix
+  public long deleteRange(KeyRange range) {
+    RangeDeleteLoop.requireIntended(requireGiven(range, "range"));
+    return deleteAll(table.scan(range));
+  }
+
+  /// Deletes the documents of a key range that match a filter, and returns their number. See
+  /// [#deleteRange(KeyRange)].
+  public long deleteRange(KeyRange range, Filter filter) {
+    RangeDeleteLoop.requireIntended(requireGiven(range, "range"));
+    return deleteAll(table.scan(range).where(filter));
+  }
+
+  private long deleteAll(Scan<Row> scan) {
+    List<Reply.Row> rows = transaction.read(scan.inTransaction().counting());
+    rows.forEach(row -> delete(row.key()));
+    return rows.size();
   }
 
   /// Modifies fields of a JSON document on the server; see [Table#change]. The document is not

@@ -8,7 +8,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The outcome of a write: [Applied], [Rejected] or [Unknown]. A write that was definitely not
-/// executed throws a [GamutException] instead. Immutable and thread-safe.
+/// executed, or that violates a unique index, throws a [GamutException] instead. Immutable and
+/// thread-safe.
 public sealed interface WriteResult {
   /// A write that was applied exactly once.
   ///
@@ -40,8 +41,11 @@ public sealed interface WriteResult {
   /// Converts the low-level outcome of a single-item write to a result.
   ///
   /// @param given the receipt, or null if there is none
+  /// @throws GamutException.DuplicateValueException if a unique index rejected the write
+  /// @throws GamutException.LimitException if the document is too large for a synchronous index
   static WriteResult of(Outcome outcome, @Nullable Receipt given) {
     Invariant.requireGiven(outcome, "outcome");
+    ClientReplyConverter.requireIndexed(outcome);
     Optional<Receipt> receipt = Optional.ofNullable(given);
     return switch (outcome) {
       case Outcome.Applied(Version version) -> new Applied(version, receipt);

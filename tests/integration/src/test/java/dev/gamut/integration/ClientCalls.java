@@ -193,8 +193,7 @@ final class ClientCalls {
   }
 
   static boolean isOfTransaction(Method method) {
-    return method.getDeclaringClass() == Transaction.class
-        || method.getDeclaringClass() == TransactionTable.class;
+    return method.getDeclaringClass().getSimpleName().startsWith("Transaction");
   }
 
   static boolean isAsync(Method method) {
@@ -215,10 +214,12 @@ final class ClientCalls {
   }
 
   Runnable bind(Method method, Transaction transaction) {
+    TransactionTable<Integer> view = transaction.in(table.as(Integer.class));
     Object receiver =
-        method.getDeclaringClass() == Transaction.class
-            ? transaction
-            : transaction.in(table.as(Integer.class));
+        Stream.of(transaction, view, view.scan(KeyRange.all()), view.query("by-n"))
+            .filter(method.getDeclaringClass()::isInstance)
+            .findFirst()
+            .orElseThrow();
     return () -> await(invoke(method, receiver));
   }
 

@@ -88,6 +88,11 @@ public final class SynchronousRows {
         isUnique ? ", and " + Limits.INDEX_TEXT_SIZE_MAX + " bytes in each value" : "");
   }
 
+  /// Returns whether the reason for a rejected write is a result of [#oversized].
+  public static boolean isOversized(String reason) {
+    return reason.startsWith("the document is too large for the index '");
+  }
+
   /// Returns the key of the row for one entry of a document.
   public static Key row(Bytes entry, Key document) {
     int end = IndexValues.end(entry, 1);
