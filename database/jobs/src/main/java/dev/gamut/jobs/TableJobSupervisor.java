@@ -4,10 +4,13 @@ import dev.gamut.base.ClusterVersion;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.jobs.index.IndexWorker;
+import dev.gamut.jobs.index.SynchronousIndexBuild;
 import dev.gamut.jobs.lease.JobContext;
+import dev.gamut.jobs.lease.LeasedJob;
 import dev.gamut.jobs.migration.MigrationWorker;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.GlobalIndex;
+import dev.gamut.model.SynchronousIndex;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableRestore;
@@ -31,9 +34,11 @@ public final class TableJobSupervisor {
   private boolean isClosed;
 
   /// The table that is written. One that gets another name needs another worker.
-  private record Job(TableId table, String name) {
-    static Job of(Table table) {
-      return new Job(table.id(), table.name());
+  ///
+  /// @param source the table that is read, which a migration can replace
+  private record Job(TableId table, String name, TableId source) {
+    static Job of(Table table, Table source) {
+      return new Job(table.id(), table.name(), source.id());
     }
   }
 
@@ -69,12 +74,25 @@ public final class TableJobSupervisor {
       for (Table rows : catalog.indexTables(table)) {
         GlobalIndex index = GlobalIndex.of(rows.spec());
         if (index != null && !isIndexedByMigration(catalog, table)) {
-          keep(rows, gone, () -> worker(new IndexWorker(context, table, rows, index.index())));
+          keep(
+              Job.of(rows, table),
+              gone,
+              () -> worker(new IndexWorker(context, table, rows, index.index())));
+        }
+        SynchronousIndex synchronous = SynchronousIndex.of(rows.spec());
+        if (synchronous != null && synchronous.state() != SynchronousIndex.State.READY) {
+          keep(
+              Job.of(rows, table),
+              gone,
+              () -> worker(SynchronousIndexBuild.job(context, table, rows)));
         }
       }
       Table copy = catalog.copyOf(table);
       if (copy != null) {
-        keep(copy, gone, () -> worker(new MigrationWorker(context, catalog, table, copy)));
+        keep(
+            Job.of(copy, table),
+            gone,
+            () -> worker(new MigrationWorker(context, catalog, table, copy)));
       }
     }
     for (Job job : gone) {
@@ -100,8 +118,11 @@ public final class TableJobSupervisor {
     return new Worker(worker::start, worker::close);
   }
 
-  private void keep(Table table, Set<Job> gone, Supplier<Worker> made) {
-    Job job = Job.of(table);
+  private static Worker worker(LeasedJob job) {
+    return new Worker(job::start, job::close);
+  }
+
+  private void keep(Job job, Set<Job> gone, Supplier<Worker> made) {
     if (!gone.remove(job)) {
       Worker worker = made.get();
       workers.put(job, worker);

@@ -106,7 +106,7 @@ public final class BackfillPageSource {
   /// Returns the share of the hashes, or of the partitions, before an encoded key.
   ///
   /// @param encodedKey null for the end of the table
-  private static int permille(Table table, @Nullable Bytes encodedKey) {
+  public static int permille(Table table, @Nullable Bytes encodedKey) {
     if (encodedKey == null) {
       return 1_000;
     }

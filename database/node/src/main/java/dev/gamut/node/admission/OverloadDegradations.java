@@ -3,7 +3,6 @@ package dev.gamut.node.admission;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Degradation;
 import dev.gamut.model.Flag;
-import dev.gamut.model.GlobalIndex;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import java.util.HashMap;
@@ -55,9 +54,8 @@ public final class OverloadDegradations {
     byFlag = flagged;
     indexed = new HashMap<>();
     for (Table table : catalog.tables().values()) {
-      GlobalIndex index = GlobalIndex.of(table.spec());
-      if (index != null && declared.getOrDefault(index.of(), Degradation.NONE).scansAreOff()) {
-        indexed.put(table.id(), index.of());
+      if (declared.getOrDefault(table.id(), Degradation.NONE).scansAreOff()) {
+        catalog.indexTables(table).forEach(rows -> indexed.put(rows.id(), table.id()));
       }
     }
   }

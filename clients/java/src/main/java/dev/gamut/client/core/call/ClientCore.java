@@ -471,18 +471,22 @@ public final class ClientCore {
       case MigrationCall.RefreshLoss unused -> false;
       case Call.ChooseLeader of ->
           table != null && TableLeaderTransfer.rejection(of, table) == null;
-      case Call.Query query -> table != null && table.table().index(query.range().index()) != null;
+      case Call.Query query -> table != null && isQueryable(query, table, view);
       case SelectiveRead(Call.ItemRead read, var unused) ->
           table != null
               && ItemCalls.supportsSelections(view)
-              && (!(read instanceof Call.Query query)
-                  || table.table().index(query.range().index()) != null);
+              && (!(read instanceof Call.Query query) || isQueryable(query, table, view));
       case Call.ReadChanges unused -> table != null && table.table().spec().changesMillis() != 0;
       default ->
           (table != null || tableOf(call) == null)
               && !ItemCalls.isTooLarge(call, view)
               && !ExtendedWriteSupport.isMissingFor(call, view);
     };
+  }
+
+  private static boolean isQueryable(Call.Query query, TableView table, CatalogView view) {
+    return table.table().index(query.range().index()) != null
+        && SynchronousQuery.unready(view.catalog(), query) == null;
   }
 
   /// Returns the name of the table that a call requires, or null if it requires none.

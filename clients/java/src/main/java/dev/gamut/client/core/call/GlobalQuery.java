@@ -154,13 +154,7 @@ final class GlobalQuery extends TimedTask implements IndexOverflowRows.Reads {
       Selection selection) {
     ScanRange range = IndexRows.range(query.range());
     if (range == null) {
-      context.reply(
-          Reply.Failed.of(
-              Failure.Reason.BAD_REQUEST,
-              Text.format(
-                  "the global index '%s' requires an exact value for %s and supports"
-                      + " ranges only on later fields; specify that value, or create a local index",
-                  index.name(), index.fields().getFirst())));
+      context.reply(firstValueRequired(index));
       return;
     }
     CatalogView view = calls.dispatcher().catalog().view();
@@ -177,6 +171,15 @@ final class GlobalQuery extends TimedTask implements IndexOverflowRows.Reads {
     } catch (MalformedException e) {
       context.reply(ClientErrorMessages.invalidResumeToken(e));
     }
+  }
+
+  static Reply.Failed firstValueRequired(IndexSpec index) {
+    return Reply.Failed.of(
+        Failure.Reason.BAD_REQUEST,
+        Text.format(
+            "the global index '%s' requires an exact value for %s and supports"
+                + " ranges only on later fields; specify that value, or create a local index",
+            index.name(), index.fields().getFirst()));
   }
 
   /// Submits a call that is bound to the index's table, even if another table has taken its name.

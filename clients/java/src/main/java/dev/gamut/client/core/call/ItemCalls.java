@@ -24,12 +24,14 @@ import dev.gamut.client.core.operation.ClientErrorMessages;
 import dev.gamut.client.core.operation.ConfinedBatches;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.client.core.operation.PendingOperation;
+import dev.gamut.model.Catalog;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.IndexRange;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.OperationId;
+import dev.gamut.model.SynchronousIndex;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableOptions;
 import dev.gamut.model.TableSpec;
@@ -419,17 +421,22 @@ final class ItemCalls {
       return;
     }
     if (index.scope() == IndexSpec.Scope.GLOBAL) {
+      Catalog catalog = requireNonNull(dispatcher.catalog().view()).catalog();
+      boolean isSynchronous =
+          SynchronousIndex.tableOf(catalog, query.table(), index.name()) != null;
       read(
           context,
           table,
-          query.terms(),
+          isSynchronous ? withDefaultLevel(query.terms(), table) : query.terms(),
           (given, once) -> {
             Call.Query part = new Call.Query(query.table(), range, query.page(), given);
             Reply.Failed rejection = rejectionOfGets(given, table);
-            if (rejection == null) {
-              GlobalQuery.start(globalQueries, once, table, index, part, selection);
-            } else {
+            if (rejection != null) {
               once.reply(rejection);
+            } else if (isSynchronous) {
+              SynchronousQuery.start(globalQueries, once, table.table(), part, selection);
+            } else {
+              GlobalQuery.start(globalQueries, once, table, index, part, selection);
             }
           });
       return;
