@@ -23,9 +23,9 @@ record SynchronousIndexes(Gamut gamut, Table table) {
   private static final int PAGE_COUNT = 100;
 
   IndexStatus open(String name, List<String> fields, boolean isUnique, Duration wait) {
+    Invariant.requireGiven(wait, "wait");
     IndexSpec index = new IndexSpec(Invariant.requireGiven(name, "index"), fields);
-    Invariant.require(
-        !Invariant.requireGiven(wait, "wait").isNegative(), "the wait is negative: %s", wait);
+    Invariant.require(!wait.isNegative(), "the wait is negative: %s", wait);
     long startNanos = gamut.scheduler().nanoTime();
     // Saturates, so that a wait of any length works.
     long waitNanos = TimeUnit.NANOSECONDS.convert(wait);

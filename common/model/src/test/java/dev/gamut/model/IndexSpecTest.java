@@ -181,4 +181,14 @@ final class IndexSpecTest {
     assertThrows(IllegalArgumentException.class, () -> new IndexSpec("i", List.of()));
     assertThrows(IllegalArgumentException.class, () -> new IndexSpec("i", List.of("a", "a")));
   }
+
+  @Test
+  void anEntryDecodesToItsValues() {
+    List<Object> values = new ArrayList<>(List.of(true, false, "", "a\0b\u00e9"));
+    for (String number : List.of("0", "100", "-100", "0.05", "-12.5", "1E+400", "-7E-400")) {
+      values.add(new BigDecimal(number));
+    }
+    Bytes entry = values.stream().map(IndexValues::of).reduce(Bytes.EMPTY, Bytes::concat);
+    assertEquals(values, IndexValues.decode(entry));
+  }
 }

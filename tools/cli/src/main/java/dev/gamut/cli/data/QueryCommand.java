@@ -14,8 +14,10 @@ import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.SelectiveRead;
+import dev.gamut.model.Catalog;
 import dev.gamut.model.IndexRange;
 import dev.gamut.model.IndexValues;
+import dev.gamut.model.SynchronousIndex;
 import dev.gamut.wire.Selection;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -147,6 +149,8 @@ public final class QueryCommand extends DataCommand.OfTable {
       output.say(Long.toString(found), JsonFields.of("table", tableName, "items", found));
     }
     if (explain) {
+      Catalog catalog = client.catalog(connection.timeoutNanos());
+      cost.isSynchronous = SynchronousIndex.tableOf(catalog, tableName, index) != null;
       output.say(
           cost.toText(tableName, index, next == null ? "" + found : "the first " + found),
           cost.toMap(found));
@@ -196,6 +200,8 @@ public final class QueryCommand extends DataCommand.OfTable {
     /// Of a global index, up to when it knows all changes.
     private long knownMillis;
 
+    private boolean isSynchronous;
+
     void add(List<Reply.PartitionRead> page) {
       for (Reply.PartitionRead read : page) {
         reads.merge(
@@ -219,14 +225,16 @@ public final class QueryCommand extends DataCommand.OfTable {
               found,
               index,
               tableName,
-              knownMillis == 0
-                  ? "local index, stored with each partition"
-                  : Text.format(
-                      "global index, %s, up to date as of %.1f s ago",
-                      reads.isEmpty()
-                          ? "not built yet, so the table was scanned"
-                          : "read from one partition",
-                      Math.max(0, System.currentTimeMillis() - knownMillis) / 1e3)));
+              isSynchronous
+                  ? "synchronous index, read from one partition"
+                  : knownMillis == 0
+                      ? "local index, stored with each partition"
+                      : Text.format(
+                          "global index, %s, up to date as of %.1f s ago",
+                          reads.isEmpty()
+                              ? "not built yet, so the table was scanned"
+                              : "read from one partition",
+                          Math.max(0, System.currentTimeMillis() - knownMillis) / 1e3)));
       for (Reply.PartitionRead read : reads.values()) {
         out.append(
             Text.format(

@@ -22,9 +22,11 @@ import dev.gamut.cli.Terminal;
 import dev.gamut.cli.backup.ScheduleCommand;
 import dev.gamut.cli.data.BalanceView;
 import dev.gamut.cli.diagnosis.ClusterObserver;
+import dev.gamut.cli.index.SynchronousIndexView;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.GlobalIndex;
 import dev.gamut.model.LastBackup;
+import dev.gamut.model.SynchronousIndex;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableRestore;
 import dev.gamut.server.config.SiteLinksFile;
@@ -217,8 +219,17 @@ public final class StatusCommand implements Callable<Integer> {
     if (backups != null) {
       lines.addAll(backups.toLines(ZoneId.systemDefault()));
     }
+    Catalog tables = balance || slow ? null : view.facts().catalog();
+    List<SynchronousIndexView> builds =
+        tables == null
+            ? List.of()
+            : SynchronousIndexView.unfinished(client, tables, table, SCHEDULE_NANOS);
+    builds.forEach(each -> lines.add("index " + each.table() + "." + each.toText()));
     if (output.isJson()) {
       Map<String, Object> fields = view.toMap(table);
+      if (!builds.isEmpty()) {
+        fields.put("indexBuilds", builds.stream().map(SynchronousIndexView::toMap).toList());
+      }
       if (backups != null) {
         fields.put(BackupScheduleView.FIELD, backups.toMap());
       }
@@ -379,7 +390,9 @@ public final class StatusCommand implements Callable<Integer> {
     }
 
     private void addTable(Table table, PartitionView.Known known, boolean all, List<String> lines) {
-      String kind = GlobalIndex.isTable(table.spec()) ? " (a global index)" : "";
+      SynchronousIndex index = SynchronousIndex.of(table.spec());
+      String scope = index == null ? "global" : index.isUnique() ? "unique" : "synchronous";
+      String kind = GlobalIndex.isTable(table.spec()) ? " (a " + scope + " index)" : "";
       lines.add((all ? TableText.text(table.spec()) : TableText.shortText(table.spec())) + kind);
       MigrationView migration = migrationOf(table);
       if (migration != null) {
