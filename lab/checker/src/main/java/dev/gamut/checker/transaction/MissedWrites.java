@@ -35,6 +35,7 @@ final class MissedWrites {
   private final Dependencies dependencies;
   private final int transactions;
   private List<Miss> undecided = new ArrayList<>();
+  private boolean hasPredicateEdges;
 
   /// For each node, the transactions that follow it. Empty if the order is unknown.
   private BitSet[] successors = new BitSet[0];
@@ -46,6 +47,11 @@ final class MissedWrites {
 
   void add(Miss miss) {
     undecided.add(miss);
+  }
+
+  /// Returns whether a query is known to have missed a write.
+  boolean hasPredicateEdges() {
+    return hasPredicateEdges;
   }
 
   /// Returns whether the history is too long to infer more than the writes that nothing masks.
@@ -68,8 +74,14 @@ final class MissedWrites {
             : IsolationPhenomenon.G1C;
     boolean hasGrown = true;
     while (hasGrown && !undecided.isEmpty()) {
-      successors = successors(dependencies.graph(), order.addTo(widest.kindSet));
-      hasGrown = decide() && successors.length > 0;
+      Graph graph = dependencies.graph();
+      successors = successors(graph, order.addTo(widest.kindSet));
+      boolean isAcyclic = successors.length > 0;
+      if (!isAcyclic) {
+        // The history is invalid. A last round lets the report include its phantoms.
+        successors = successors(graph, order.addTo(IsolationPhenomenon.G1C.kindSet));
+      }
+      hasGrown = decide() && isAcyclic;
     }
   }
 
@@ -80,6 +92,7 @@ final class MissedWrites {
     for (Miss miss : undecided) {
       if (miss.masking().stream().noneMatch(other -> canMask(other, miss))) {
         dependencies.add(miss.reader(), miss.writer(), miss.kind(), miss.because());
+        hasPredicateEdges |= miss.kind() == Dependencies.PREDICATE_RW;
         hasGrown = true;
       } else if (miss.masking().stream().noneMatch(other -> masks(other, miss))) {
         remaining.add(miss);

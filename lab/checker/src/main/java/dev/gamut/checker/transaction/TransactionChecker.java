@@ -59,7 +59,9 @@ public final class TransactionChecker {
         missed.infer(level, order);
         checker.graph = dependencies.graph();
         checker.cycles(IsolationPhenomenon.CYCLES, order);
-        checker.cycles(IsolationPhenomenon.PHANTOMS, order);
+        if (missed.hasPredicateEdges()) {
+          checker.cycles(IsolationPhenomenon.PHANTOMS, order);
+        }
       }
     }
     ConsistencyVerdict verdict = ConsistencyVerdict.of(history, level.word(), checker.anomalies);
