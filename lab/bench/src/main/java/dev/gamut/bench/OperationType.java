@@ -15,7 +15,13 @@ public enum OperationType {
   /// Three items written at one moment, which lie together where that makes a difference.
   TRANSACTION("transaction"),
   /// The same with each item in another partition.
-  TRANSACTION_ACROSS("transaction-across");
+  TRANSACTION_ACROSS("transaction-across"),
+  /// A serializable transaction that reads a range of one room's stays, and inserts one.
+  BOOKING("booking"),
+  /// An insert into a table with one unique index.
+  INSERT_UNIQUE("insert-unique"),
+  /// A put that replaces an item without changing the value in its unique index.
+  PUT_INDEXED("put-indexed");
 
   private final String label;
 
@@ -25,5 +31,10 @@ public enum OperationType {
 
   public String label() {
     return label;
+  }
+
+  /// Returns whether the workload has its own table, and runs as an `ApplicationLoad`.
+  public boolean isApplication() {
+    return this == BOOKING || this == INSERT_UNIQUE || this == PUT_INDEXED;
   }
 }

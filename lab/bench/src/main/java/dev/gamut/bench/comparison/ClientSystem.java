@@ -136,6 +136,8 @@ public abstract class ClientSystem implements SystemUnderTest {
             case LOCK -> lock(client);
             case CHANGE, TRANSACTION, TRANSACTION_ACROSS ->
                 transact(work, client, key, value(key, size)).thenApply(_ -> true);
+            case BOOKING, INSERT_UNIQUE, PUT_INDEXED ->
+                throw new IllegalArgumentException(work.label() + " is an application workload");
           };
         };
     LoadPlan own = load.withKeys(keys(load));

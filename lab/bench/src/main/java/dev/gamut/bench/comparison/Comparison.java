@@ -8,6 +8,7 @@ import dev.gamut.base.Text;
 import dev.gamut.bench.ClosedLoop.LoadPlan;
 import dev.gamut.bench.ClosedLoop.LoadResult;
 import dev.gamut.bench.OperationType;
+import dev.gamut.bench.application.ApplicationLoad;
 import dev.gamut.bench.comparison.ComparisonReport.Measured;
 import dev.gamut.bench.comparison.ComparisonReport.Measured.Round;
 import dev.gamut.bench.comparison.SystemUnderTest.LockService;
@@ -22,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -44,6 +46,10 @@ public final class Comparison {
   private final ComparisonPlan plan;
   private final List<SystemUnderTest> peers;
   private final Consumer<String> progress;
+
+  /// The current workload of each system, by name, if it is an application workload.
+  private final Map<String, ApplicationLoad> applications = new LinkedHashMap<>();
+
   private long seed;
 
   public Comparison(ComparisonPlan plan, List<SystemUnderTest> peers, Consumer<String> progress) {
@@ -101,7 +107,13 @@ public final class Comparison {
       throws IOException, InterruptedException {
     Map<String, List<Round>> rounds = new LinkedHashMap<>();
     Map<String, Duration> warmUps = new LinkedHashMap<>();
+    applications.clear();
     for (SystemUnderTest peer : peers) {
+      if (work.isApplication()) {
+        progress.accept("loading: " + peer.name() + " " + work.label());
+        applications.put(
+            peer.name(), ApplicationLoad.prepare(peer.application(), work, plan.load()));
+      }
       progress.accept("warming up: " + peer.name() + " " + work.label());
       warmUps.put(peer.name(), plan.warmUp().run(slice -> warmUp(peer, work, slice)));
     }
@@ -124,7 +136,22 @@ public final class Comparison {
     rounds.forEach(
         (name, all) ->
             measured.put(name, Measured.of(all, Objects.requireNonNull(warmUps.get(name)))));
+    for (Map.Entry<String, ApplicationLoad> each : applications.entrySet()) {
+      Optional<String> violation = each.getValue().verify();
+      String name = each.getKey();
+      violation.ifPresent(why -> measured.computeIfPresent(name, (_, all) -> all.failing(why)));
+      progress.accept(
+          Text.format(
+              "%s %s: %s: %s",
+              name, work.label(), violation.orElse("verified"), each.getValue().summary()));
+    }
     return measured;
+  }
+
+  private LoadResult load(SystemUnderTest peer, OperationType work, LoadPlan load)
+      throws IOException, InterruptedException {
+    ApplicationLoad application = applications.get(peer.name());
+    return application == null ? peer.load(work, load) : application.run(load);
   }
 
   private CpuBreakdown warmUp(SystemUnderTest peer, OperationType work, Duration duration)
@@ -132,7 +159,7 @@ public final class Comparison {
     List<Long> nodes = peer.cluster().processes();
     ThreadCpu before = ThreadCpu.read(nodes);
     // A closed loop, because a cold JVM may not sustain the rate.
-    LoadResult result = peer.load(work, nextLoad().lasting(duration).atRate(0));
+    LoadResult result = load(peer, work, nextLoad().lasting(duration).atRate(0));
     CpuBreakdown used =
         new CpuBreakdown(ThreadCpu.read(nodes).secondsSince(before), result.operations());
     progress.accept(
@@ -156,7 +183,7 @@ public final class Comparison {
     double clientBefore = peer.clientCpuSeconds();
     StealTime stealBefore = StealTime.read();
     long begun = System.nanoTime();
-    LoadResult result = peer.load(work, load);
+    LoadResult result = load(peer, work, load);
     double seconds = (System.nanoTime() - begun) / 1e9;
     StealTime steal = StealTime.read().minus(stealBefore);
     peer.cluster().requireRunning();

@@ -271,6 +271,25 @@ public record ComparisonReport(
           warmUp);
     }
 
+    /// Returns a copy with one more failure, which the verification after the rounds found.
+    Measured failing(String violation) {
+      return new Measured(
+          perSecond,
+          lowest,
+          highest,
+          p50Millis,
+          p99Millis,
+          p999Millis,
+          maxMillis,
+          clientCpuMicros,
+          serverCpuMicros,
+          failures + 1,
+          firstFailure.or(() -> Optional.of(violation)),
+          threads,
+          steal,
+          warmUp);
+    }
+
     Map<String, Object> toMap() {
       Map<String, Object> fields = new LinkedHashMap<>();
       fields.put("perSecond", rounded(perSecond, 1));

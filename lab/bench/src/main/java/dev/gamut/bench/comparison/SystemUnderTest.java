@@ -5,6 +5,7 @@ import static dev.gamut.base.Invariant.require;
 import dev.gamut.bench.ClosedLoop.LoadPlan;
 import dev.gamut.bench.ClosedLoop.LoadResult;
 import dev.gamut.bench.OperationType;
+import dev.gamut.bench.application.ApplicationDatabase;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,6 +39,11 @@ public interface SystemUnderTest extends AutoCloseable {
   /// Its locks. Not every peer is asked for them.
   default LockService locks() {
     throw new UnsupportedOperationException(name() + " has no lock workload");
+  }
+
+  /// Returns the client for the application workloads, which only some systems support.
+  default ApplicationDatabase application() throws IOException, InterruptedException {
+    throw new UnsupportedOperationException(name() + " has no application workloads");
   }
 
   /// Processor time that the client has used so far, at least since the last load began.

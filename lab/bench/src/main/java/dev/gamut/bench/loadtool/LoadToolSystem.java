@@ -68,6 +68,11 @@ abstract class LoadToolSystem implements SystemUnderTest {
     return settings.folder();
   }
 
+  /// Returns the directory with the jars of a library, which is downloaded on first use.
+  final Path jars(MavenArtifact library) throws IOException, InterruptedException {
+    return library.jars(settings.cache(), settings.progress());
+  }
+
   /// Of the tool, each with one operation under way.
   final int connections() {
     return settings.channels();

@@ -15,6 +15,8 @@ import java.util.function.Consumer;
 /// @param name the name of its cache directory, without the version
 public record MavenArtifact(String name, String group, String artifact, String version) {
   public static final MavenArtifact YCSB = new MavenArtifact("ycsb", "site.ycsb", "core", "0.17.0");
+  static final MavenArtifact POSTGRES_JDBC =
+      new MavenArtifact("postgresql-jdbc", "org.postgresql", "postgresql", "42.7.15");
 
   private static final String PLUGIN = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1";
 

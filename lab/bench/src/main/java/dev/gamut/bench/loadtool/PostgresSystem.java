@@ -4,24 +4,34 @@ import dev.gamut.base.Text;
 import dev.gamut.bench.ClosedLoop.LoadPlan;
 import dev.gamut.bench.ClosedLoop.LoadResult;
 import dev.gamut.bench.OperationType;
+import dev.gamut.bench.application.ApplicationDatabase;
 import dev.gamut.bench.comparison.SystemUnderTest.PeerSettings;
 import dev.gamut.bench.comparison.SystemUnderTest.SystemUnavailableException;
 import dev.gamut.iosystem.program.ExternalPrograms.NodeProcesses;
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.UserPrincipalNotFoundException;
+import java.sql.Connection;
+import java.sql.Driver;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Properties;
+import java.util.ServiceLoader;
 import java.util.SplittableRandom;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// A PostgreSQL primary and one synchronous standby on loopback: a commit is acknowledged once both
-/// have synced it. `pgbench` upserts and reads single rows with prepared statements.
+/// have synced it. `pgbench` upserts and reads single rows with prepared statements. The
+/// application workloads use the JDBC driver, which is downloaded on first use.
 public final class PostgresSystem extends LoadToolSystem {
   private static final String USER = "bench";
   private static final String KEY = "'key' || lpad(:key, 13, '0')";
@@ -47,6 +57,8 @@ public final class PostgresSystem extends LoadToolSystem {
   private static final int VALUE_SIZE_MAX = 100_000;
 
   private int port;
+  private @Nullable Driver driver;
+  private @Nullable PostgresApplication application;
 
   /// What runs a program as a user whom PostgreSQL accepts.
   private List<String> asUser = List.of();
@@ -58,7 +70,9 @@ public final class PostgresSystem extends LoadToolSystem {
   @Override
   public String setting() {
     return "a primary and one synchronous standby, every commit synced on both, 512 MB of shared"
-        + " buffers; pgbench, prepared statements, connections: "
+        + " buffers; "
+        + (application == null ? "pgbench" : "pgbench or JDBC")
+        + ", prepared statements, connections: "
         + connections();
   }
 
@@ -122,7 +136,8 @@ public final class PostgresSystem extends LoadToolSystem {
     return Stream.concat(Stream.of(fixed.split(" ", -1)), Stream.of(more)).toList();
   }
 
-  /// Defaults, but for memory and for checkpoints, which would come every few seconds otherwise.
+  /// Defaults, but for memory, for predicate locks, which would otherwise soon cover whole tables,
+  /// and for checkpoints, which would come every few seconds.
   private List<String> server(Path data, int port, String own) {
     List<String> options = new ArrayList<>(List.of("-D", "" + data));
     for (String setting :
@@ -130,9 +145,10 @@ public final class PostgresSystem extends LoadToolSystem {
             "port=" + port,
             "listen_addresses=127.0.0.1",
             "unix_socket_directories=",
-            "max_connections=" + (connections() + 20),
+            "max_connections=" + (2 * connections() + 20),
             "shared_buffers=512MB",
             "max_wal_size=8GB",
+            "max_pred_locks_per_transaction=1024",
             own)) {
       options.addAll(List.of("-c", setting));
     }
@@ -182,6 +198,8 @@ public final class PostgresSystem extends LoadToolSystem {
           case CHANGE -> CHANGE;
           case TRANSACTION, TRANSACTION_ACROSS -> TRANSACTION;
           case GET, GET_ONE, LOCK -> GET;
+          case BOOKING, INSERT_UNIQUE, PUT_INDEXED ->
+              throw new IllegalArgumentException(work.label() + " is an application workload");
         };
     String sql = "\\set key random(1, :keys)\n" + statements;
     long seconds = Math.max(1, Math.round(load.duration().toNanos() / 1e9));
@@ -205,6 +223,70 @@ public final class PostgresSystem extends LoadToolSystem {
     return ended.isDone() && !latencies.isEmpty()
         ? result(ended.output(), latencies)
         : failed(load, ended);
+  }
+
+  /// Opens a JDBC connection to the primary. The caller closes it. Not thread-safe.
+  public Connection connect() throws IOException, InterruptedException {
+    if (driver == null) {
+      driver = loadDriver();
+    }
+    Properties properties = new Properties();
+    properties.setProperty("user", USER);
+    properties.setProperty("sslmode", "disable");
+    properties.setProperty("prepareThreshold", "1");
+    // A sequential scan of a small or unanalyzed table would lock all of it at SERIALIZABLE.
+    properties.setProperty("options", "-c enable_seqscan=off -c jit=off");
+    try {
+      return driver.connect("jdbc:postgresql://127.0.0.1:" + port + "/postgres", properties);
+    } catch (SQLException e) {
+      throw new IOException("cannot connect to PostgreSQL: " + e.getMessage(), e);
+    }
+  }
+
+  private Driver loadDriver() throws IOException, InterruptedException {
+    List<URL> urls = new ArrayList<>();
+    try (var jars = Files.newDirectoryStream(jars(MavenArtifact.POSTGRES_JDBC), "*.jar")) {
+      for (Path jar : jars) {
+        urls.add(jar.toUri().toURL());
+      }
+    }
+    ClassLoader loader =
+        new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+    return ServiceLoader.load(Driver.class, loader)
+        .findFirst()
+        .orElseThrow(() -> new SystemUnavailableException("no JDBC driver found in " + urls));
+  }
+
+  /// Returns whether a transaction failed only because of a concurrent one: with a serialization
+  /// failure or a deadlock.
+  public static boolean isRetryable(SQLException failure) {
+    return "40001".equals(failure.getSQLState()) || "40P01".equals(failure.getSQLState());
+  }
+
+  @Override
+  public ApplicationDatabase application() throws IOException, InterruptedException {
+    if (application == null) {
+      application = new PostgresApplication();
+      for (int i = 0; i < connections(); i++) {
+        application.add(connect());
+      }
+    }
+    return application;
+  }
+
+  /// Includes this process once it runs the JDBC client.
+  @Override
+  public double clientCpuSeconds() {
+    return super.clientCpuSeconds()
+        + (application == null ? 0 : NodeProcesses.cpuSeconds(ProcessHandle.current()));
+  }
+
+  @Override
+  public void close() {
+    if (application != null) {
+      application.close();
+    }
+    super.close();
   }
 
   /// @param output says how many transactions a second there were, without the time to connect

@@ -17,6 +17,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// Whom Gamut can be measured beside, and how: what each is asked, and what is fair to it.
 enum ComparedSystem {
@@ -62,7 +63,10 @@ enum ComparedSystem {
           OperationType.GET,
           OperationType.CHANGE,
           OperationType.TRANSACTION,
-          OperationType.TRANSACTION_ACROSS)) {
+          OperationType.TRANSACTION_ACROSS,
+          OperationType.BOOKING,
+          OperationType.INSERT_UNIQUE,
+          OperationType.PUT_INDEXED)) {
     @Override
     TableSpec table(String name, int partitions) {
       return singleLeader(name, partitions, Acknowledgement.NONE);
@@ -77,13 +81,14 @@ enum ComparedSystem {
     }
   },
 
-  /// A second Gamut cluster, with a plain consensus table whose data fits in memory.
+  /// A second Gamut cluster, with a plain consensus table whose data fits in memory, and no
+  /// indexes.
   BASELINE(
       _ -> {
         throw new IllegalStateException("the baseline is created from Gamut's settings");
       },
       ETCD.reach,
-      ETCD.works) {
+      Stream.concat(ETCD.works.stream(), POSTGRES.works.stream()).distinct().toList()) {
     @Override
     TableSpec table(String name, int partitions) {
       return ETCD.table(name, partitions);

@@ -4,11 +4,13 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
 import dev.gamut.bench.ClosedLoop.LoadPlan;
 import dev.gamut.bench.OperationType;
+import dev.gamut.bench.application.ApplicationDatabase;
 import dev.gamut.bench.comparison.ClientSystem;
 import dev.gamut.bench.comparison.SystemUnderTest.LockService;
 import dev.gamut.cli.TcpClient;
 import dev.gamut.cli.local.LocalNode;
 import dev.gamut.cli.local.ScratchCluster;
+import dev.gamut.client.Gamut;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.LockCall;
 import dev.gamut.client.core.ReadTerms;
@@ -46,7 +48,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Three Gamut nodes with their defaults, and one client on one loop. All works are on one table,
-/// but for transactions across partitions, which write to three.
+/// but for transactions across partitions, which write to three, and for [GamutApplication].
 final class GamutSystem extends ClientSystem {
   static final String TABLE = "bench";
   private static final List<String> TABLES = List.of(TABLE, "bench2", "bench3");
@@ -61,6 +63,7 @@ final class GamutSystem extends ClientSystem {
   private @Nullable ScratchCluster cluster;
   private @Nullable TcpClient client;
   private @Nullable LockService locks;
+  private @Nullable GamutApplication application;
 
   /// @param tables one of a given name
   /// @param works what it will be asked
@@ -117,7 +120,7 @@ final class GamutSystem extends ClientSystem {
                 ? ", acknowledged " + table.acknowledgement().mode().label()
                 : "",
         table.changesMillis() > 0 ? ", with a change feed" : "",
-        isBaseline ? ", at most " + BASELINE_KEYS_MAX + " keys" : "");
+        isBaseline ? ", at most " + BASELINE_KEYS_MAX + " keys, no indexes" : "");
   }
 
   @Override
@@ -231,6 +234,16 @@ final class GamutSystem extends ClientSystem {
   }
 
   @Override
+  public ApplicationDatabase application() {
+    if (application == null) {
+      String[] addresses =
+          members().stream().map(MemberAddress::frameAddress).toArray(String[]::new);
+      application = new GamutApplication(Gamut.connect(addresses), tables, !isBaseline);
+    }
+    return application;
+  }
+
+  @Override
   public void requireRunning() throws IOException {
     if (processes().size() < members().size()) {
       throw new SystemUnavailableException("a node of " + name() + " exited during the benchmark");
@@ -250,6 +263,9 @@ final class GamutSystem extends ClientSystem {
 
   @Override
   public void close() {
+    if (application != null) {
+      application.close();
+    }
     if (client != null) {
       client.close();
     }

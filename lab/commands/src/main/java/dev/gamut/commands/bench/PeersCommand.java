@@ -56,10 +56,12 @@ import picocli.CommandLine.Option;
           + " single-leader table with three replicas, using single-row upserts and gets from the"
           + " leader. redis (a master and a replica that sync every second) is compared with an"
           + " async table. They are measured with pgbench and redis-benchmark, and taken from"
-          + " this machine or from Debian packages.",
+          + " this machine or from Debian packages. PostgreSQL's booking, insert-unique and"
+          + " put-indexed workloads use its JDBC driver, which is downloaded with Maven.",
       "",
       "baseline is a second Gamut cluster with a consensus table of at most 10,000 keys and"
-          + " the Java client. It shows the cost of --table, --api and a larger --keys.",
+          + " the Java client. It shows the cost of --table, --api, a larger --keys and, because it"
+          + " has no indexes, of a unique index.",
       "",
       "Reports throughput, p50, p99 and p99.9 latency, and CPU time per operation. Failed"
           + " operations and incorrect responses are reported, and do not count as operations."
@@ -73,6 +75,8 @@ import picocli.CommandLine.Option;
       "  gamut lab bench peers --against postgres --work put",
       "  gamut lab bench peers --work lock  # locks with leases, against etcd's lock service",
       "  gamut lab bench peers --against postgres --work put,change,transaction,transaction-across",
+      "  gamut lab bench peers --against postgres --work booking,insert-unique",
+      "  gamut lab bench peers --against baseline --work put-indexed  # cost of a unique index",
       "  gamut lab bench peers --api java,grpc,http",
       "  gamut lab bench peers --work put,get --rate 2000  # latency at a fixed rate",
       "  gamut lab bench peers --against baseline --work put --table change-feed",
@@ -134,15 +138,20 @@ final class PeersCommand implements Callable<Integer> {
 
   @Option(
       names = "--work",
-      paramLabel = "put|get|get-one|lock|change|transaction|transaction-across",
+      paramLabel = "WORKLOAD",
       split = ",",
       description = {
-        "The workloads to measure. get-one reads from one replica (Cassandra only). lock"
+        "The workloads to measure. put and get use one key. get-one reads from one replica"
+            + " (Cassandra only). lock"
             + " acquires and releases an uncontended lock, and then measures how long the locks"
             + " of failed holders take to be reassigned (etcd only). For etcd and PostgreSQL:"
             + " change increments a number that all clients share, transaction writes three items"
             + " atomically in one Gamut partition, and transaction-across writes them in three"
             + " partitions.",
+        "For PostgreSQL and the baseline, verified after the last round: booking reads a range of"
+            + " one of --keys rooms and inserts a stay in a serializable transaction, insert-unique"
+            + " inserts into a table with a unique index, and put-indexed replaces an item without"
+            + " changing its indexed value.",
         "Default: those of put, get, get-one and lock that the other system supports."
       })
   private List<String> works = List.of();
@@ -194,10 +203,10 @@ final class PeersCommand implements Callable<Integer> {
 
   @Option(
       names = "--table",
-      paramLabel = "plain|change-feed|async",
+      paramLabel = "plain|change-feed|async|consensus",
       description =
-          "Gamut's table: the one that matches the other system, the same with a change feed, or"
-              + " an async single-leader table. Default: plain.")
+          "Gamut's table: the one that matches the other system, the same with a change feed, an"
+              + " async single-leader table, or a consensus table. Default: plain.")
   private String table = "plain";
 
   @Option(
@@ -212,11 +221,13 @@ final class PeersCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    against = against.equals("postgresql") ? "postgres" : against;
+    only = only.equals("postgresql") ? "postgres" : only;
     requireKnown("--against", against, ComparedSystem.labels());
     requireKnown("--only", only, List.of("both", "gamut", against));
     ComparedSystem rival = ComparedSystem.valueOf(against.toUpperCase(Locale.ROOT));
     apis.forEach(api -> requireKnown("--api", api, List.of("java", "grpc", "http")));
-    requireKnown("--table", table, List.of("plain", "change-feed", "async"));
+    requireKnown("--table", table, List.of("plain", "change-feed", "async", "consensus"));
     if (!rival.supportsRateAndMemory() && (rate != 0 || memory.mebibytes() != 0)) {
       throw CommandException.usage(
           "--rate and --memory are not supported with " + against, "Omit them.");
@@ -280,6 +291,7 @@ final class PeersCommand implements Callable<Integer> {
     return switch (table) {
       case "change-feed" -> rival.table(name, partitions).withChanges(Duration.ofDays(1));
       case "async" -> ComparedSystem.singleLeader(name, partitions, Acknowledgement.ASYNC);
+      case "consensus" -> ComparedSystem.ETCD.table(name, partitions);
       default -> rival.table(name, partitions);
     };
   }
@@ -320,6 +332,10 @@ final class PeersCommand implements Callable<Integer> {
     if (rate > 0) {
       // Each lock belongs to a client, and an open loop has none.
       supported.remove(OperationType.LOCK);
+    }
+    if (rate > 0 || table.equals("async")) {
+      // They run in a closed loop, on tables that support transactions.
+      supported.removeIf(OperationType::isApplication);
     }
     List<String> known = supported.stream().map(OperationType::label).toList();
     works.forEach(label -> requireKnown("--work", label, known));
