@@ -64,7 +64,8 @@ public final class ModelDriver {
               ? new ExtendedWriteCalls(call, client).run()
               : new ItemCalls(call, client).run();
       case "get", "increment", "get_many", "put_many" -> new ItemCalls(call, client).run();
-      case "transaction", "read_all" -> new TransactionCalls(call, client).run();
+      case "transaction", "read_all", "bypass_transaction" ->
+          new TransactionCalls(call, client).run();
       case "query", "query_pages", "query_count", "range_query" ->
           new QueryCalls(call, client).run();
       case "scan", "scan_pages", "count", "resume_other_scan", "delete_range" ->
@@ -73,6 +74,8 @@ public final class ModelDriver {
       case "lock", "unlock", "lock_holders" -> new LockCalls(call, client).run();
       case "create_table", "drop_table", "create_index", "drop_index" ->
           new CatalogCalls(call, client).run();
+      case "create_synchronous_index", "await_index", "index_duplicates" ->
+          new SynchronousIndexCalls(call, client.table(call)).run();
       default -> runBySubject(call, client);
     };
   }

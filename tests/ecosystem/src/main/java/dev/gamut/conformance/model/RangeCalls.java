@@ -78,7 +78,7 @@ record RangeCalls(Request call, Client client) {
     return call.has("prefix") ? new ScanRange.Prefix(call.bytes("prefix")) : new ScanRange.All();
   }
 
-  private KeyRange range() {
+  KeyRange range() {
     boolean isText =
         Stream.of("within", "sort_prefix", "start", "end", "prefix")
             .map(call::bytes)

@@ -7,6 +7,7 @@ import static java.util.Objects.requireNonNull;
 import dev.gamut.base.Version;
 import dev.gamut.client.ChangeResult;
 import dev.gamut.client.CodecException;
+import dev.gamut.client.Document;
 import dev.gamut.client.GamutException;
 import dev.gamut.client.PerItem;
 import dev.gamut.client.ReadResult;
@@ -78,6 +79,16 @@ final class Responses {
     return switch (thrown) {
       case CompletionException e -> failure(requireNonNull(e.getCause()));
       case ResponseException e -> e.response;
+      case GamutException.DuplicateValueException e ->
+          fields(
+              "error",
+              "duplicate_value",
+              "message",
+              e.toString(),
+              "index",
+              e.index(),
+              "existing_key",
+              key(e.existingKey()));
       case GamutException.TransactionRefusedException e ->
           fields(
               "error",
@@ -201,6 +212,11 @@ final class Responses {
       agree(row.value().asText(), row.text());
     }
     return item(row.key(), row.siblings(), row.context());
+  }
+
+  static Object document(Document<Value> document) {
+    Object sibling = sibling(new Item.Sibling(document.version(), document.value()));
+    return fields("key", key(document.key()), "context", UNREPORTED, "siblings", List.of(sibling));
   }
 
   static Object lowLevelRow(Reply.Row row) {

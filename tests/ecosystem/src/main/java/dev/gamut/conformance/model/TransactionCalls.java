@@ -2,6 +2,7 @@ package dev.gamut.conformance.model;
 
 import static dev.gamut.conformance.model.Responses.done;
 
+import dev.gamut.client.Gamut;
 import dev.gamut.client.ReadOptions;
 import dev.gamut.client.ReadResult;
 import dev.gamut.client.Table;
@@ -20,11 +21,24 @@ import java.util.stream.IntStream;
 /// Transactions and consistent reads.
 record TransactionCalls(Request call, Client client) {
   Object run() {
-    return call.op().equals("read_all")
-        ? readAll()
-        : call.either(this::withoutResult)
-            .or(() -> client.gamut.inTransaction(Request.PATIENCE, this::body))
-            .run();
+    return switch (call.op()) {
+      case "read_all" -> readAll();
+      case "bypass_transaction" -> bypass();
+      default ->
+          call.either(this::withoutResult)
+              .or(() -> client.gamut.inTransaction(Request.PATIENCE, this::body))
+              .run();
+    };
+  }
+
+  private Object bypass() {
+    try (Gamut gamut = Gamut.connect(client.options.withStrictTransactions(call.is("is_strict")))) {
+      Table table = gamut.table(call.text("table"));
+      return Responses.read(
+          call.key(), gamut.inTransaction(Request.PATIENCE, unused -> table.get(call.key())));
+    } catch (IllegalStateException e) {
+      throw new Responses.ResponseException("error", "invalid_request", "message", e.toString());
+    }
   }
 
   private Object readAll() {
@@ -64,6 +78,8 @@ record TransactionCalls(Request call, Client client) {
         reads.add(get(step, view).map(Responses::value));
       } else if (step.op().equals("get_many")) {
         reads.add(getAll(step.keys(), view).stream().map(it -> it.map(Responses::value)).toList());
+      } else if (TransactionRangeSteps.accepts(step)) {
+        reads.add(new TransactionRangeSteps(step, client, view).run());
       } else {
         checkCondition(step, table, view);
         write(step, step.has("if_fields") ? view.ifFields(Filters.filter(step, "if_fields")) : view)
