@@ -15,10 +15,12 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 
 /// Provides a [Gamut] client with a health indicator and metrics. See
 /// `docs/how-to/integrate/spring-boot.md`.
@@ -41,10 +43,15 @@ public final class GamutAutoConfiguration {
   @ConditionalOnMissingBean
   Gamut gamut(
       GamutProperties properties,
+      Environment environment,
       Optional<EmbeddedCluster> embedded,
       ObjectProvider<CallListener> listeners,
       ObjectProvider<GamutOptionsCustomizer> customizers) {
-    ClientOptions options = properties.options(embedded.orElse(null));
+    // GamutProperties is a released record, so it cannot gain a component.
+    boolean isStrict =
+        Binder.get(environment).bind("gamut.strict-transactions", Boolean.class).orElse(false);
+    ClientOptions options =
+        properties.options(embedded.orElse(null)).withStrictTransactions(isStrict);
     for (GamutOptionsCustomizer customizer : customizers.orderedStream().toList()) {
       options = customizer.customize(options);
     }

@@ -121,6 +121,19 @@ final class GamutAutoConfigurationTest {
   }
 
   @Test
+  void aPropertyEnablesStrictTransactions() {
+    runner
+        .withPropertyValues("gamut.embedded.enabled=true", "gamut.strictTransactions=true")
+        .run(
+            context -> {
+              Gamut gamut = context.getBean(Gamut.class);
+              assertThrows(
+                  IllegalStateException.class,
+                  () -> gamut.transaction(tx -> gamut.table("stock").get("tv")));
+            });
+  }
+
+  @Test
   void theHealthIndicatorCanBeDisabled() {
     ApplicationContextRunner off =
         runner.withPropertyValues(
