@@ -10,6 +10,7 @@ import dev.gamut.importing.records.InputException;
 import dev.gamut.iosystem.tls.CredentialsException;
 import dev.gamut.model.FailureReason;
 import dev.gamut.model.Key;
+import dev.gamut.model.internal.DuplicateValue;
 import dev.gamut.server.config.ConfigException;
 import dev.gamut.sql.QueryException;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -177,6 +179,19 @@ final class Errors {
     return say(command.getErr(), json, failure, coloured ? Ansi.ON : Ansi.OFF);
   }
 
+  /// Adds the members with which the HTTP API describes the violation of a unique index.
+  private static void putDuplicate(Map<String, Object> fields, String message) {
+    if (DuplicateValue.parse(message) instanceof DuplicateValue(String index, Key existing)) {
+      fields.put("index", index);
+      Map<String, Object> key = new LinkedHashMap<>();
+      ExportedItemFields.put(key, existing);
+      key.forEach(
+          (name, value) ->
+              fields.put(
+                  "existing" + Character.toUpperCase(name.charAt(0)) + name.substring(1), value));
+    }
+  }
+
   private static int say(PrintWriter err, boolean json, CommandException failure, Ansi ansi) {
     String remedy = failure.remedy();
     if (json) {
@@ -191,6 +206,7 @@ final class Errors {
           fields.put("table", table);
           ExportedItemFields.put(fields, key);
         }
+        putDuplicate(fields, failure.text());
       }
       err.println(Json.write(fields));
     } else {

@@ -10,6 +10,7 @@ import dev.gamut.client.core.WriteFailure;
 import dev.gamut.gateway.ApiException;
 import dev.gamut.gateway.http.TransactionJson;
 import dev.gamut.importing.records.ImportInputFile;
+import dev.gamut.model.FailureReason;
 import dev.gamut.model.Limits;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Refusal;
@@ -28,7 +29,11 @@ import picocli.CommandLine.Parameters;
           + " change, \"delete\": true, or only a condition to check. The conditions are ifAbsent,"
           + " ifPresent, ifVersion and, for a write, ifFields; `gamut get --output json` shows an"
           + " item's version. A transaction can contain up to 500 keys and 2 MiB, in consensus"
-          + " tables and in single-leader tables that are not async."
+          + " tables and in single-leader tables that are not async.",
+      "",
+      "An item can have a range instead of a key, such as \"within\": \"room7\". With \"ifOnly\","
+          + " the range must contain only the items at the listed positions of the file. With"
+          + " \"delete\": true, its items are deleted."
     },
     footer = {
       "",
@@ -46,9 +51,10 @@ import picocli.CommandLine.Parameters;
       "    {\"table\": \"orders\", \"key\": \"o1\", \"ifAbsent\": true,",
       "     \"document\": {\"article\": \"tv\", \"buyer\": \"ann\"}}]}",
       "",
-      "Exit codes: 0 committed; 1 a condition or bound failed, or a table was not found; 2 the file"
-          + " is not a valid transaction, or a size limit is exceeded; 3 the outcome is unknown"
-          + " (all writes were applied, or none); 4 not applied, for example because of contention."
+      "Exit codes: 0 committed; 1 a condition, bound or unique index failed, or a table was not"
+          + " found; 2 the file is not a valid transaction, or a size limit is exceeded; 3 the"
+          + " outcome is unknown (all writes were applied, or none); 4 not applied, for example"
+          + " because of contention."
     })
 public final class TransactionCommand extends DataCommand {
   @Parameters(
@@ -70,6 +76,9 @@ public final class TransactionCommand extends DataCommand {
     }
     String why = transact.why(aborted);
     WriteFailure failure = WriteFailure.of(transact, aborted);
+    if (failure.table() != null && failure.key() == null) {
+      throw rangeError(aborted, why, failure).with(failure);
+    }
     CommandException error =
         why.isEmpty()
             ? CommandException.unavailable(
@@ -82,6 +91,20 @@ public final class TransactionCommand extends DataCommand {
                     "Nothing was changed (cause: %s); %s.",
                     failure.reason().label(), failure.advice()));
     throw error.with(failure);
+  }
+
+  private static CommandException rangeError(
+      Outcome.Aborted aborted, String why, WriteFailure failure) {
+    String text = "transaction aborted: " + why;
+    if (aborted.isCollision()) {
+      return CommandException.refused(
+          text, "Nothing was changed. The range has other items; read it again before you retry.");
+    }
+    boolean isTooLarge = failure.reason() == FailureReason.SIZE;
+    return CommandException.of(
+        isTooLarge ? Refusal.LIMIT_EXCEEDED : Refusal.INVALID_REQUEST,
+        text,
+        "Nothing was changed.");
   }
 
   private Call.Transact read() throws IOException {

@@ -13,6 +13,7 @@ import dev.gamut.model.Item;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.Refusal;
+import dev.gamut.model.internal.DuplicateValue;
 import dev.gamut.wire.ReturnedItem;
 import dev.gamut.wire.Returning;
 import java.math.BigDecimal;
@@ -38,7 +39,11 @@ final class WriteOutput {
   private static ExitCode printOrThrow(
       OutputOptions output, Call.SingleWrite write, Reply reply, String verb) {
     if (reply instanceof Reply.Written(Outcome.Impossible(_, String why), _)) {
-      throw CommandException.of(Refusal.ofFailedChange(why), "nothing was changed: " + why, "");
+      String remedy =
+          DuplicateValue.parse(why) == null
+              ? ""
+              : "Use another value, or first change the document that has it.";
+      throw CommandException.of(Refusal.ofFailedChange(why), "nothing was changed: " + why, remedy);
     }
     if (!(reply instanceof Reply.Written(Outcome.Changed sent, Receipt receipt))) {
       return Replies.written(output, reply, verb);
