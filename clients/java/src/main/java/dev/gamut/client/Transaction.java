@@ -424,6 +424,13 @@ public final class Transaction {
 
   private static GamutException refused(Call.Transact transact, Outcome.Aborted aborted) {
     WriteFailure failure = WriteFailure.of(transact, aborted);
+    if (failure.table() != null && failure.key() == null) {
+      // A range cannot be validated, which is not the failure of a condition.
+      String message = "not applied: " + transact.why(aborted);
+      return failure.reason() == FailureReason.SIZE
+          ? new GamutException.LimitException(message)
+          : new GamutException.BadRequestException(message);
+    }
     DuplicateValue duplicate = DuplicateValue.parse(aborted.why());
     return duplicate == null
         ? new GamutException.TransactionRefusedException(transact.why(aborted), failure)

@@ -216,6 +216,30 @@ final class ExamplesTest {
   }
 
   @Test
+  void aRoomIsBookedOnce(Gamut gamut) {
+    record Stay(String firstNight, String lastNight) {
+      boolean overlaps(Stay other) {
+        return firstNight.compareTo(other.lastNight) <= 0
+            && other.firstNight.compareTo(lastNight) <= 0;
+      }
+    }
+
+    Documents<Stay> bookings = gamut.openTable(TableSpec.consensus("bookings")).as(Stay.class);
+    for (Stay stay : List.of(new Stay("03-01", "03-04"), new Stay("03-04", "03-06"))) {
+      String arrival = stay.firstNight();
+      Key key = Key.of("room7", stay.lastNight());
+      gamut.transaction(
+          tx -> {
+            var next = tx.in(bookings).scan(KeyRange.within("room7").sortFrom(arrival)).limit(1);
+            if (next.stream().noneMatch(stay::overlaps)) {
+              tx.in(bookings).put(key, stay);
+            }
+          });
+    }
+    assertEquals(1, bookings.scan().count());
+  }
+
+  @Test
   void aCartThatIsOrdered(Gamut gamut) {
     record Line(String article, int count) {}
 
