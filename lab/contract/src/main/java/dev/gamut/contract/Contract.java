@@ -19,4 +19,12 @@ public final class Contract {
             .map(table -> ContractChecker.check(table, recording.environment()))
             .toList());
   }
+
+  /// Runs range transactions and writes on a scratch table with synchronous and unique indexes,
+  /// drops it, and checks what the clients observed. The plan's table options are not used.
+  ///
+  /// @throws IllegalStateException if the table cannot be created
+  public static ContractReport runConstraints(ContractTestPlan plan, ContractTarget target) {
+    return ConstraintChecker.check(new ConstraintLoadGenerator(plan, target).run());
+  }
 }

@@ -33,7 +33,10 @@ public enum Guarantee {
   ASYNCHRONOUS_LOSS,
   LOCKS,
   FENCING,
-  AVAILABILITY;
+  AVAILABILITY,
+  RANGE_READS,
+  SYNCHRONOUS_INDEXES,
+  UNIQUE_INDEXES;
 
   /// Returns the number in the manual.
   @SuppressWarnings("EnumOrdinal")

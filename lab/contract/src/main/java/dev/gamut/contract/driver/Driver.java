@@ -12,4 +12,9 @@ public interface Driver {
   /// [ContractStatus#UNSUPPORTED], and sends nothing, if the interface cannot express the whole
   /// request.
   ContractResult call(Request request);
+
+  /// Sends a request of the constraint test, as [#call(Request)] does.
+  default DocumentResult call(DocumentRequest request) {
+    return DocumentResult.UNSUPPORTED;
+  }
 }

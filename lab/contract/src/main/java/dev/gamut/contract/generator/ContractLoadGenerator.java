@@ -32,7 +32,7 @@ public final class ContractLoadGenerator {
   private final ContractTestPlan plan;
   private final ContractTarget target;
   private final ContractRandomChoices draws;
-  private final long originNanos;
+  private final LoadSchedule schedule;
   private final Map<ScratchTable, ContractAdministrator> tables = new LinkedHashMap<>();
   private final List<ContractLockUser> lockUsers = new ArrayList<>();
 
@@ -41,7 +41,7 @@ public final class ContractLoadGenerator {
     this.plan = plan;
     this.target = target;
     draws = new ContractRandomChoices(RandomSource.seeded(plan.seed()));
-    originNanos = target.nanoTime();
+    schedule = new LoadSchedule(target, plan.durationNanos(), target.nanoTime());
   }
 
   /// Creates the tables, runs the load, reads the tables after convergence, and drops them.
@@ -49,22 +49,7 @@ public final class ContractLoadGenerator {
     try {
       target.progress("creating tables");
       createTables();
-      target.progress("running the load");
-      target.startFaults();
-      target.runAll(load());
-      List<ContractFault> faults =
-          target.endFaults().stream()
-              .map(
-                  fault ->
-                      new ContractFault(
-                          fault.kind(),
-                          fault.fromNanos() - originNanos,
-                          fault.toNanos() - originNanos,
-                          fault.nodes(),
-                          fault.cuts()))
-              .toList();
-      target.progress("waiting for convergence");
-      target.sleep(ContractEnvironment.CONVERGENCE_NANOS + SECOND);
+      List<ContractFault> faults = schedule.run(this::load);
       target.progress("reading the final state");
       target.runAll(finalReads());
       Recording recording =
@@ -104,7 +89,7 @@ public final class ContractLoadGenerator {
         settings = settings.with(Map.of("syncReplicas", "" + settings.majority()));
       }
       ScratchTable table =
-          new ScratchTable(plan.prefix() + i, settings, verbs, target, originNanos);
+          new ScratchTable(plan.prefix() + i, settings, verbs, target, schedule.originNanos());
       tables.put(table, new ContractAdministrator(table, draws.split()));
     }
     List<ContractResult> results = new CopyOnWriteArrayList<>();
@@ -153,24 +138,8 @@ public final class ContractLoadGenerator {
     return tasks;
   }
 
-  /// Half of the pauses end on a common tick, so that calls overlap even if they are fast.
   private Runnable repeat(Runnable step, long pauseNanos) {
-    ContractRandomChoices pauses = draws.split();
-    long endNanos = target.nanoTime() + plan.durationNanos();
-    return () -> {
-      while (true) {
-        long tick = 1 + 2 * pauseNanos;
-        long nanos =
-            pauses.chance(0.5)
-                ? pauses.below(tick)
-                : tick - (target.nanoTime() - originNanos) % tick;
-        target.sleep(Math.max(1, Math.min(nanos, endNanos - target.nanoTime())));
-        if (target.nanoTime() - endNanos >= 0 || target.isStopping()) {
-          return;
-        }
-        step.run();
-      }
-    };
+    return schedule.repeat(step, pauseNanos, draws.split());
   }
 
   private List<Runnable> finalReads() {
