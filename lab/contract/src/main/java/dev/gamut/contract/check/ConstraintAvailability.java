@@ -1,5 +1,10 @@
 package dev.gamut.contract.check;
 
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import dev.gamut.wire.Request;
+import java.util.Set;
+import java.util.stream.Stream;
 import dev.gamut.contract.driver.DocumentRequest.Form;
 import dev.gamut.contract.driver.DocumentRequest.Operation;
 

@@ -1,5 +1,13 @@
 package dev.gamut.contract.check;
 
+import java.util.HashMap;
+import java.util.stream.IntStream;
+import java.util.List;
+import java.util.Map;
+import dev.gamut.wire.Request;
+import java.util.Set;
+import dev.gamut.base.Text;
+import java.util.TreeSet;
 import dev.gamut.contract.driver.DocumentRequest.Form;
 import dev.gamut.contract.driver.DocumentRequest.Operation;
 import dev.gamut.contract.driver.DocumentResult.Row;

@@ -1,5 +1,13 @@
 package dev.gamut.contract.check;
 
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import dev.gamut.wire.Request;
+import java.util.SortedMap;
+import dev.gamut.base.Text;
+import java.util.TreeMap;
 /// Collects the violations and coverage of a constraint test.
 final class ConstraintFindings {
   private final ConstraintHistory history;

@@ -1,5 +1,16 @@
 package dev.gamut.contract.check;
 
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import dev.gamut.wire.Request;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import dev.gamut.contract.driver.DocumentRequest.Operation;
 import dev.gamut.contract.driver.DocumentRequest.Write;
 import dev.gamut.contract.driver.DocumentResult.Row;

@@ -1,5 +1,7 @@
 package dev.gamut.contract.check;
 
+import java.util.List;
+import java.util.Set;
 import dev.gamut.contract.driver.DocumentRequest.Operation;
 
 /// Something that happens to the documents of a group at one instant between `start` and `end`.

@@ -1,5 +1,15 @@
 package dev.gamut.contract.check;
 
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import dev.gamut.wire.Request;
+import java.util.Set;
+import java.util.stream.Stream;
+import dev.gamut.base.Text;
+import java.util.TreeMap;
 import dev.gamut.contract.driver.DocumentRequest.Form;
 import dev.gamut.contract.driver.DocumentRequest.Operation;
 import dev.gamut.contract.driver.DocumentResult.Row;

@@ -1,5 +1,12 @@
 package dev.gamut.contract.check;
 
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import java.util.Set;
 /// Searches for an order of the steps of one group that respects real time and the
 /// [DocumentModel] (Wing and Gong, 1993, with the memoization of Lowe, 2017). Unlike the models of
 /// `LinearizabilityChecker`, this one is nondeterministic, because documents expire.

@@ -1,5 +1,7 @@
 package dev.gamut.contract.driver;
 
+import java.util.List;
+import dev.gamut.base.Text;
 /// What a client observed in response to a [DocumentRequest].
 ///
 /// @param reads the rows of each read; of a transaction, those of its last attempt

@@ -1,5 +1,13 @@
 package dev.gamut.contract.generator;
 
+import java.util.ArrayList;
+import java.util.stream.IntStream;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import dev.gamut.wire.Request;
+import java.util.stream.Stream;
+import java.util.TreeMap;
 import dev.gamut.contract.driver.Request.Verb;
 
 /// Builds, repairs and drops the indexes of a constraint test, and moves, migrates and restores its

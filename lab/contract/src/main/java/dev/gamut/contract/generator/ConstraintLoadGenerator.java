@@ -1,5 +1,11 @@
 package dev.gamut.contract.generator;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import dev.gamut.base.RandomSource;
+import dev.gamut.wire.Request;
+import java.util.Set;
 import dev.gamut.contract.driver.Request.Verb;
 
 /// Runs range transactions and writes on a scratch table with local, synchronous and unique indexes,

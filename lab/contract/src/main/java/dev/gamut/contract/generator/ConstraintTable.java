@@ -1,5 +1,9 @@
 package dev.gamut.contract.generator;
 
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
 /// The table of a constraint test: its groups, indexes and recorded calls. Thread-safe.
 final class ConstraintTable {
   /// These limits bound the checker's search for a serial order of a group.

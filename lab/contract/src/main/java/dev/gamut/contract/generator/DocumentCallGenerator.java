@@ -1,5 +1,10 @@
 package dev.gamut.contract.generator;
 
+import java.util.ArrayList;
+import java.util.stream.IntStream;
+import java.util.List;
+import dev.gamut.wire.Request;
+import java.util.stream.Stream;
 import dev.gamut.contract.driver.DocumentRange.Kind;
 import dev.gamut.contract.driver.DocumentRequest.Action;
 import dev.gamut.contract.driver.DocumentRequest.Form;

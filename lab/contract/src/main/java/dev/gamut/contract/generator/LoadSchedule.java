@@ -1,5 +1,7 @@
 package dev.gamut.contract.generator;
 
+import java.util.List;
+import java.util.function.Supplier;
 /// The times of a load. Histories count time from `originNanos`.
 record LoadSchedule(ContractTarget target, long durationNanos, long originNanos) {
   /// Returns a task that repeats a step until the load ends. Half of the pauses end on a common

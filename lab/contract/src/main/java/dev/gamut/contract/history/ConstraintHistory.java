@@ -1,5 +1,7 @@
 package dev.gamut.contract.history;
 
+import java.util.List;
+import dev.gamut.wire.Request;
 /// The calls of a constraint test, in the order in which they started.
 ///
 /// @param commands the table, and the commands and backups that concern it or its indexes

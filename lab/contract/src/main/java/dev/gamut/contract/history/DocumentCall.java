@@ -1,5 +1,7 @@
 package dev.gamut.contract.history;
 
+import java.util.List;
+import dev.gamut.base.Text;
 /// A request of the constraint test and its result.
 ///
 /// @param node the entry node

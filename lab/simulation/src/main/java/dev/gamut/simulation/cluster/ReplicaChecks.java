@@ -100,6 +100,12 @@ public final class ReplicaChecks {
         mayRetainGarbage
             ? indexes.difference(table)
             : indexes.unfinished(table, world.wallMillis()));
+    found.add(
+        new SynchronousIndexEquality(replicas)
+            .difference(preconditions.catalog(), table, world.wallMillis()));
+    for (Table rows : SynchronousIndex.tablesOf(preconditions.catalog(), table)) {
+      rows.partitions().forEach(each -> found.add(new ReplicaEquality(replicas).unfinished(each)));
+    }
     found.add(new FeedEquality(replicas).difference(table));
     return found.stream().filter(Objects::nonNull);
   }

@@ -15,8 +15,9 @@ public enum RunKind {
   /// Workloads and operators under every fault, with the protocol invariants.
   CLUSTER(8),
   /// The contract test, with renames, restores, upgrades and distant sites.
-  CONTRACT(8),
-
+  CONTRACT(6),
+  /// The contract test of range reads, synchronous indexes and unique indexes.
+  CONSTRAINTS(2),
   /// Every Redis command against a model, and concurrent Redis clients.
   REDIS(2),
   /// Backups, restore points, prunes and restores.
@@ -45,6 +46,7 @@ public enum RunKind {
     return switch (this) {
       case CLUSTER -> new ClusterRun(seed, strategies, faults);
       case CONTRACT -> new ContractSimulation(seed);
+      case CONSTRAINTS -> new ConstraintSimulation(seed);
       case REDIS -> new RedisRun(seed);
       case BACKUP -> new BackupSimulation(seed);
     };

@@ -34,6 +34,7 @@ public final class ContractRun {
   private final FaultMix mix;
   private final ClusterMaintenanceOperator.Kind maintenance;
   private final ContractTestPlan plan;
+  private final boolean testsConstraints;
 
   /// Prepares a run whose table has the given options. Without `hasFaults`, it injects no faults.
   public ContractRun(long seed, Map<String, String> options, boolean hasFaults) {
@@ -42,7 +43,13 @@ public final class ContractRun {
 
   /// Prepares a run with the given faults or, if they are null, with those that the seed selects.
   ContractRun(long seed, Map<String, String> options, @Nullable FaultMode faults) {
+    this(seed, options, faults, false);
+  }
+
+  private ContractRun(
+      long seed, Map<String, String> options, @Nullable FaultMode faults, boolean testsConstraints) {
     this.seed = seed;
+    this.testsConstraints = testsConstraints;
     RandomSource random = new SeededRandom(seed).purpose("contract");
     topology = SimulatedSiteTopology.draw(random);
     FaultMode drawn = FaultMode.draw(random);
@@ -66,6 +73,14 @@ public final class ContractRun {
             duration / 25,
             options,
             EnumSet.allOf(Request.Verb.class));
+  }
+
+  /// Prepares a run of the constraint test. Many of these have the faults that interrupt the steps
+  /// of a commit.
+  public static ContractRun ofConstraints(long seed, boolean hasFaults) {
+    boolean hasNemesis = new SeededRandom(seed).purpose("extra nemesis").chance(0.35);
+    FaultMode faults = hasNemesis ? FaultMode.NEMESIS : null;
+    return new ContractRun(seed, Map.of(), hasFaults ? faults : FaultMode.NONE, true);
   }
 
   SimulatedWorld newWorld() {
@@ -94,7 +109,7 @@ public final class ContractRun {
   private ContractReport simulate(SimulatedWorld world) {
     List<ContractReport> reports = new ArrayList<>();
     try {
-      SimulatedTarget target = new SimulatedTarget(world, topology, mode, maintenance);
+      SimulatedTarget target = new SimulatedTarget(world, topology, mode, maintenance, testsConstraints && seed % 2 == 0);
       world.runFor(STARTUP_NANOS);
       ContractTestPlan whole =
           plan.followedBy(
@@ -105,7 +120,7 @@ public final class ContractRun {
                   new PostRunScenarios(world, target).run(history, environment);
                 }
               });
-      target.start(() -> target.run(whole), reports::add);
+      target.start(() -> testsConstraints ? target.runConstraints(plan) : target.run(whole), reports::add);
       return world.runUntil(() -> !reports.isEmpty(), LIMIT_NANOS + mode.suspendedNanos())
           ? reports.getFirst()
           : aborted("a call never returned", target.pending());

@@ -34,6 +34,10 @@ public final class ContractSimulation implements Simulation {
 
   @Override
   public RunReport run() {
+    return report(run, world);
+  }
+
+  static RunReport report(ContractRun run, SimulatedWorld world) {
     ContractReport report = run.runIn(world);
     String violations =
         report.violations().stream().map(ContractSimulation::describe).collect(joining("\n"));

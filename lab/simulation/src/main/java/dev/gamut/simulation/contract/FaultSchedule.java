@@ -80,14 +80,25 @@ final class FaultSchedule {
   void beforeCall(String node, Request request) {
     if (isArmed
         && (awaitsResendable ? isResendable(request) : !(request instanceof Request.Read))) {
-      isArmed = false;
-      List<SimulatedNodeLocation> order = shuffled();
-      order.sort(Comparator.comparing(place -> !place.node().name().equals(node)));
-      if (awaitsResendable) {
-        later(0, () -> isolate(order));
-      } else {
-        later(random.below(4 * delayNanos) >> random.below(12), () -> episode(order));
-      }
+      trigger(node, awaitsResendable);
+    }
+  }
+
+  /// Announces a write of the constraint test.
+  void beforeWrite(String node) {
+    if (isArmed) {
+      trigger(node, false);
+    }
+  }
+
+  private void trigger(String node, boolean isolates) {
+    isArmed = false;
+    List<SimulatedNodeLocation> order = shuffled();
+    order.sort(Comparator.comparing(place -> !place.node().name().equals(node)));
+    if (isolates) {
+      later(0, () -> isolate(order));
+    } else {
+      later(random.below(4 * delayNanos) >> random.below(12), () -> episode(order));
     }
   }
 

@@ -266,6 +266,11 @@ record JavaCommands(Gamut gamut, Duration deadline, LongSupplier nanoTime, LongC
   }
 
   ContractResult change(CatalogChange change, boolean isForced) {
+    return change(gamut, deadline, change, isForced);
+  }
+
+  static ContractResult change(
+      Gamut gamut, Duration deadline, CatalogChange change, boolean isForced) {
     Reply reply =
         gamut.call(
             new AdminCall(change, isForced, Math.max(deadline.toNanos(), COMMAND_TIME.toNanos())));

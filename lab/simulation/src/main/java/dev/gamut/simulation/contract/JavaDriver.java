@@ -105,6 +105,11 @@ public final class JavaDriver implements Driver {
     }
   }
 
+  @Override
+  public DocumentResult call(DocumentRequest request) {
+    return new JavaDocuments(gamut, deadline).call(request);
+  }
+
   /// Sends a numbered write as a gateway does if the request has a site token.
   ContractResult confined(Request.Write write, SiteScope scope) {
     return inSession(write.session(), marks -> write(write, marks, scope));
@@ -271,7 +276,7 @@ public final class JavaDriver implements Driver {
         : ContractReplyConverter.failure(reply);
   }
 
-  private static Call.Named named(Call write, Request.Attempt attempt) {
+  static Call.Named named(Call write, Request.Attempt attempt) {
     String[] client = attempt.client().split(":", 2);
     OperationId id =
         new OperationId(

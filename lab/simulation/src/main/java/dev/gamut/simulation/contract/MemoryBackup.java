@@ -37,6 +37,7 @@ import java.util.function.Function;
 /// sends. That command itself needs real threads and clocks.
 record MemoryBackup(String name, List<Row> rows) {
   private static final int ENTRY_BYTES = 64 << 10;
+  private static final long BUILD_NANOS = 30_000_000_000L;
 
   /// Replaces the table, by sending the last step with `swap`. `id` must differ between restores.
   ContractResult restore(
@@ -49,7 +50,7 @@ record MemoryBackup(String name, List<Row> rows) {
     }
     Table current = catalog.table(name);
     if (current == null
-        || !catalog.indexTables(current).isEmpty()
+        || catalog.indexTables(current).size() > SynchronousIndex.tablesOf(catalog, current).size()
         || TableRestore.stagedFor(catalog, name) != null) {
       return ContractResult.UNSUPPORTED;
     }
@@ -74,11 +75,49 @@ record MemoryBackup(String name, List<Row> rows) {
         result.isOk()
             ? load(gamut, new StagedTable(staged, ENTRY_BYTES, commands.deadline().toNanos()))
             : result;
+    result = result.isOk() ? build(commands, staged, indexesOf(catalog, current)) : result;
     result =
         result.isOk()
             ? swap.apply(new CatalogChange.OfRestore(new RestoreStep.Swap(List.of(staged.id()))))
             : unpublished(result);
     take(commands, new RestoreStep.End(List.of(staged.id())));
+    return result;
+  }
+
+  private static List<SynchronousIndex> indexesOf(Catalog catalog, Table table) {
+    return SynchronousIndex.tablesOf(catalog, table).stream()
+        .map(rows -> Objects.requireNonNull(SynchronousIndex.of(rows.spec())))
+        .map(
+            index ->
+                new SynchronousIndex(
+                    index.index(), index.isUnique(), SynchronousIndex.State.BUILDING))
+        .toList();
+  }
+
+  /// Builds the synchronous indexes of a loaded table. They were ready when the backup was taken,
+  /// so it cannot have duplicates.
+  private static ContractResult build(
+      JavaCommands commands, Table staged, List<SynchronousIndex> indexes) {
+    ContractResult result =
+        indexes.isEmpty()
+            ? ContractResult.of(ContractStatus.OK, "")
+            : take(commands, new RestoreStep.SetSynchronousIndexes(staged.id(), indexes));
+    for (int i = 0; i < indexes.size() && result.isOk(); i++) {
+      Call wait =
+          new IndexCall.GetStatus(
+              staged.name(),
+              indexes.get(i).index().name(),
+              BUILD_NANOS,
+              BUILD_NANOS + commands.deadline().toNanos());
+      Reply reply = commands.gamut().call(new TableBoundCall(staged.id(), wait));
+      if (!(reply instanceof Reply.IndexIs(IndexStatus status))) {
+        return ContractReplyConverter.failure(reply);
+      }
+      Invariant.check(status.conflict() == null, "a backup has duplicates: %s", status);
+      if (!status.isReady()) {
+        return ContractResult.of(ContractStatus.UNAVAILABLE, "an index was not built in time");
+      }
+    }
     return result;
   }
 

@@ -74,6 +74,11 @@ public final class PublicApiDriver implements Driver {
     return result.status() == ContractStatus.UNSUPPORTED ? core.call(request) : result;
   }
 
+  @Override
+  public DocumentResult call(DocumentRequest request) {
+    return core.call(request);
+  }
+
   private ContractResult send(Request request) {
     return switch (request) {
       case Request.Read read ->
@@ -136,7 +141,7 @@ public final class PublicApiDriver implements Driver {
         : ordered;
   }
 
-  private static KeyRange range(String text) {
+  static KeyRange range(String text) {
     return switch (ContractKeyConverter.range(text)) {
       case ScanRange.All() -> KeyRange.all();
       case ScanRange.Prefix(var prefix) -> KeyRange.prefix(prefix);

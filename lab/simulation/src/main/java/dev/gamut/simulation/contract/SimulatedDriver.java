@@ -40,7 +40,7 @@ final class SimulatedDriver implements Driver {
   }
 
   /// The requests that have not returned.
-  final List<Request> pending = new ArrayList<>();
+  final List<Object> pending = new ArrayList<>();
 
   private final Kind kind;
   private final String node;
@@ -92,6 +92,27 @@ final class SimulatedDriver implements Driver {
     // The load is too light for overload to be an excuse.
     return result.mapStatus(
         status -> status == ContractStatus.OVERLOADED ? ContractStatus.UNAVAILABLE : status);
+  }
+
+  /// A pinned client sends only writes, because it cannot scan other nodes.
+  @Override
+  public DocumentResult call(DocumentRequest request) {
+    boolean isWrite = request instanceof DocumentRequest.Operation each && each.mayWrite();
+    if (kind != Kind.JAVA && !(isWrite && isOneRequest((DocumentRequest.Operation) request))) {
+      return DocumentResult.UNSUPPORTED;
+    }
+    if (isWrite) {
+      target.beforeWrite(node);
+    }
+    pending.add(request);
+    DocumentResult result = target.runOn(process, () -> client().driver().call(request));
+    pending.remove(request);
+    return result;
+  }
+
+  private static boolean isOneRequest(DocumentRequest.Operation operation) {
+    return operation.form() == DocumentRequest.Form.WRITE
+        || operation.form() == DocumentRequest.Form.COMMIT;
   }
 
   /// Changes the catalog without a record in the history.

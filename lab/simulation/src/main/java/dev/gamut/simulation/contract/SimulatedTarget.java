@@ -49,6 +49,8 @@ final class SimulatedTarget implements ContractTarget {
   private static final long MILLI = 1_000_000;
   private static final long WORKER_LEASE_MILLIS = 10_000;
   private static final int WORKER_ENTRY_BYTES = 64 << 10;
+  private static final long SHORT_LOG_ENTRIES = 5;
+  private static final long SHORT_LOG_BYTES = 4 << 10;
 
   final SiteConfinedWriteIds tokens = new SiteConfinedWriteIds();
 
@@ -70,9 +72,19 @@ final class SimulatedTarget implements ContractTarget {
       SimulatedSiteTopology topology,
       FaultMode mode,
       ClusterMaintenanceOperator.Kind work) {
+    this(world, topology, mode, work, false);
+  }
+
+  /// @param hasShortLogs whether a replica that misses a few entries needs a snapshot
+  SimulatedTarget(
+      SimulatedWorld world,
+      SimulatedSiteTopology topology,
+      FaultMode mode,
+      ClusterMaintenanceOperator.Kind work,
+      boolean hasShortLogs) {
     this.world = world;
     this.topology = topology;
-    cluster = new SimulatedServerCluster(world, topology.nodes(), new NodeSetup(mode));
+    cluster = new SimulatedServerCluster(world, topology.nodes(), new NodeSetup(mode, hasShortLogs));
     SimulatedMachine generator = world.addClient("generator", 1);
     generator.start(_ -> {});
     tasks = Objects.requireNonNull(generator.process());
@@ -175,6 +187,13 @@ final class SimulatedTarget implements ContractTarget {
     };
   }
 
+  /// Runs the constraint test.
+  ContractReport runConstraints(ContractTestPlan plan) {
+    ContractReport report = Contract.runConstraints(plan, this);
+    new QuiescenceWait(this, cluster).afterDrop();
+    return report;
+  }
+
   /// Describes the calls that have not returned.
   List<String> pending() {
     return places.stream()
@@ -194,6 +213,11 @@ final class SimulatedTarget implements ContractTarget {
     faults.beforeCall(node, request);
     maintenance.beforeCall(request);
     return !maintenance.defers(request);
+  }
+
+  /// Announces a write of the constraint test.
+  void beforeWrite(String node) {
+    faults.beforeWrite(node);
   }
 
   /// Announces the step of a command that uses force.
@@ -348,8 +372,10 @@ final class SimulatedTarget implements ContractTarget {
   /// Runs the workers for migrations and global indexes on every node, as a server does.
   private final class NodeSetup implements SimulatedServerCluster.Setup {
     private final FaultMode mode;
+    private final boolean hasShortLogs;
 
-    NodeSetup(FaultMode mode) {
+    NodeSetup(FaultMode mode, boolean hasShortLogs) {
+      this.hasShortLogs = hasShortLogs;
       this.mode = mode;
     }
 
@@ -372,11 +398,11 @@ final class SimulatedTarget implements ContractTarget {
           usual.raft(),
           usual.requestBudgetBytes(),
           usual.housekeepingNanos(),
-          usual.entriesKept(),
+          hasShortLogs ? SHORT_LOG_ENTRIES : usual.entriesKept(),
           usual.snapshotChunkBytes(),
           usual.gatherBytes(),
           usual.recentBytes(),
-          usual.flushBytes(),
+          hasShortLogs ? SHORT_LOG_BYTES : usual.flushBytes(),
           usual.dotLogBytes(),
           usual.replicasMax(),
           usual.limits(),
