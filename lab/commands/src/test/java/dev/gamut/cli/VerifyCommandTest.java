@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.cli.local.PreparedNodes;
 import dev.gamut.cli.local.ScratchCluster;
+import dev.gamut.server.Main;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -65,7 +66,7 @@ final class VerifyCommandTest {
 
       assertEquals(0, run.exit(), run.out() + run.err());
       JsonNode guarantees = JsonMapper.shared().readTree(run.out()).path("guarantees");
-      assertEquals(30, guarantees.size());
+      assertEquals(33, guarantees.size());
       assertEquals("held", guarantees.path(3).path("result").asString());
       assertEquals("not-exercised", guarantees.path(26).path("result").asString());
       assertEquals(List.of("verify-mine"), tables(cluster));

@@ -1,8 +1,10 @@
 package dev.gamut.contract;
 
+import dev.gamut.contract.check.ConstraintChecker;
 import dev.gamut.contract.check.ContractChecker;
 import dev.gamut.contract.check.ContractReport;
 import dev.gamut.contract.driver.ContractTarget;
+import dev.gamut.contract.generator.ConstraintLoadGenerator;
 import dev.gamut.contract.generator.ContractLoadGenerator;
 
 /// Tests a cluster against the guarantees of the manual.

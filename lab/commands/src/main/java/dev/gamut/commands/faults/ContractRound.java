@@ -9,13 +9,17 @@ import dev.gamut.commands.verify.ClusterTarget;
 import dev.gamut.commands.verify.ScratchTables;
 import dev.gamut.commands.verify.driver.ContractDriverFactory;
 import dev.gamut.contract.ContractTestPlan;
+import dev.gamut.contract.check.ConstraintChecker;
 import dev.gamut.contract.check.ContractChecker;
 import dev.gamut.contract.check.ContractReport;
 import dev.gamut.contract.driver.ContractFault;
 import dev.gamut.contract.driver.Driver;
 import dev.gamut.contract.driver.Request;
+import dev.gamut.contract.generator.ConstraintLoadGenerator;
 import dev.gamut.contract.generator.ContractLoadGenerator;
+import dev.gamut.contract.history.ConstraintHistory;
 import dev.gamut.contract.history.ContractExchange;
+import dev.gamut.contract.history.DocumentCall;
 import dev.gamut.contract.history.HistoryText;
 import dev.gamut.contract.history.TableCallHistory;
 import dev.gamut.io.Credentials;
@@ -37,7 +41,8 @@ import java.util.concurrent.Phaser;
 import java.util.function.Consumer;
 
 /// One contract test through all interfaces, between distant sites and under [ContractFaults]. The
-/// table of the [RedisDriver] has a generator of its own, which runs during the same faults.
+/// table of the [RedisDriver] and the constraint test have their own generators, which run during
+/// the same faults.
 final class ContractRound {
   private static final Duration LOAD = Duration.ofMinutes(2);
   private static final int RATE = 30;
@@ -49,8 +54,8 @@ final class ContractRound {
   private final Consumer<String> progress;
   private final List<ContractReport> reports = new CopyOnWriteArrayList<>();
 
-  /// The faults start when both generators have created their tables.
-  private final Phaser created = new Phaser(2);
+  /// The faults start when all generators have created their tables.
+  private final Phaser created = new Phaser(3);
 
   /// @param directory receives the histories and backups
   ContractRound(
@@ -97,7 +102,11 @@ final class ContractRound {
               Map.of("strategy", "consensus", "partitions", "" + random.nextInt(1, 3)),
               Set.of(Request.Verb.MIGRATE));
       all.warmUp();
-      all.runAll(List.of(() -> test(plan, all), () -> test(redisPlan, redis)));
+      all.runAll(
+          List.of(
+              () -> test(plan, all),
+              () -> test(redisPlan, redis),
+              () -> testConstraints(plan, all)));
     }
     return ContractReport.sum(reports);
   }
@@ -131,6 +140,20 @@ final class ContractRound {
         save(table, origin);
         reports.add(ContractChecker.check(table, recording.environment()));
       }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } finally {
+      created.forceTermination();
+    }
+  }
+
+  private void testConstraints(ContractTestPlan plan, Clients clients) {
+    try {
+      ConstraintHistory history = new ConstraintLoadGenerator(plan, clients).run();
+      Files.write(
+          directory.resolve(history.commands().name() + ".history"),
+          history.calls().stream().map(DocumentCall::toString).toList());
+      reports.add(ConstraintChecker.check(history));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } finally {

@@ -35,6 +35,10 @@ import picocli.CommandLine.Option;
 final class ContractCommand extends Experiment {
   private static final int CAMPAIGN_SEEDS = 500;
   private static final int PROGRESS_SEEDS = 10;
+
+  /// One seed in so many also runs the constraint test.
+  private static final int CONSTRAINTS_ONE_IN = 3;
+
   private static final List<String> FIXABLE =
       List.of(
           "strategy",
@@ -69,7 +73,13 @@ final class ContractCommand extends Experiment {
     ContractReport total = ContractReport.sum(List.of());
     List<Map<String, Object>> violations = new ArrayList<>();
     for (int done = 1; done <= seeds; done++) {
-      total = ContractReport.sum(List.of(total, run(seed + done - 1, violations)));
+      long current = seed + done - 1;
+      ContractRun run = new ContractRun(current, table, !hasNoFaults);
+      total = ContractReport.sum(List.of(total, run(run, current, violations)));
+      if (table.isEmpty() && current % CONSTRAINTS_ONE_IN == 0) {
+        ContractRun constraints = ContractRun.ofConstraints(current, !hasNoFaults);
+        total = ContractReport.sum(List.of(total, run(constraints, current, violations)));
+      }
       if (done % PROGRESS_SEEDS == 0) {
         output.progressInPlace(
             Text.format("%,d of %,d seeds; violations: %,d", done, seeds, violations.size()));
@@ -100,8 +110,7 @@ final class ContractCommand extends Experiment {
   }
 
   /// Runs one seed, prints its violations, and adds them to the JSON result.
-  private ContractReport run(long current, List<Map<String, Object>> violations) {
-    ContractRun run = new ContractRun(current, table, !hasNoFaults);
+  private ContractReport run(ContractRun run, long current, List<Map<String, Object>> violations) {
     ContractReport report = run.run();
     for (Violation violation : report.violations()) {
       if (output.isJson()) {
@@ -157,7 +166,7 @@ final class ContractCommand extends Experiment {
     for (Guarantee guarantee : Guarantee.values()) {
       lines.add(
           Text.format(
-              "%2d %-18s %-13s %,9d checks",
+              "%2d %-19s %-13s %,9d checks",
               guarantee.number(),
               guarantee.label(),
               Text.label(total.verdict(guarantee)),

@@ -42,7 +42,7 @@ final class RunSelection {
 
   @Option(
       names = "--kind",
-      paramLabel = "cluster|contract|redis|backup",
+      paramLabel = "cluster|contract|constraints|redis|backup",
       description =
           "The kind of all runs. Default: selected by the seed, or cluster with"
               + " --strategy or --fault.")

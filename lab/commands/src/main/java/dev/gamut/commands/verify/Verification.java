@@ -1,5 +1,6 @@
 package dev.gamut.commands.verify;
 
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ExitCode;
@@ -8,6 +9,7 @@ import dev.gamut.cli.TcpClient;
 import dev.gamut.client.core.Reply;
 import dev.gamut.commands.verify.driver.ContractDriverFactory;
 import dev.gamut.contract.Contract;
+import dev.gamut.contract.ContractTestPlan;
 import dev.gamut.contract.check.ContractReport;
 import dev.gamut.contract.check.Guarantee;
 import dev.gamut.contract.driver.ContractResult;
@@ -26,6 +28,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -136,11 +140,26 @@ final class Verification {
     }
   }
 
-  private ContractReport check(ClusterTarget target) {
+  private ContractReport runTests(ClusterTarget target) throws InterruptedException {
+    ContractTestPlan plan = target.plan(options.seed(), tables.prefix(), options.load(), COMMANDS);
+    List<ContractReport> reports = new CopyOnWriteArrayList<>();
+    List<Runnable> tests = new ArrayList<>(List.of(() -> reports.add(Contract.run(plan, target))));
+    ClusterVersion version = client.catalog(options.deadline().toNanos()).clusterVersion();
+    if (version.isAtLeast(ClusterVersion.V0_6)) {
+      tests.add(() -> reports.add(Contract.runConstraints(plan, target)));
+    }
+    try {
+      target.runAll(tests);
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof IllegalStateException cause ? cause : e;
+    }
+    return ContractReport.sum(reports);
+  }
+
+  private ContractReport check(ClusterTarget target) throws InterruptedException {
     try {
       target.warmUp();
-      return Contract.run(
-          target.plan(options.seed(), tables.prefix(), options.load(), COMMANDS), target);
+      return runTests(target);
     } catch (CancellationException _) {
       if (!failures.isEmpty()) {
         return ContractReport.sum(List.of());

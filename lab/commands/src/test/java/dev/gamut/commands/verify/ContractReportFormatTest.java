@@ -44,7 +44,7 @@ final class ContractReportFormatTest {
             "4 strong-reads VIOLATED",
             "18 ttl held 3",
             "28 locks not exercised",
-            "1 held, 1 violated, 28 not exercised")) {
+            "1 held, 1 violated, 31 not exercised")) {
       assertTrue(text.contains(line), text);
     }
   }

@@ -1,12 +1,23 @@
 package dev.gamut.contract.check;
 
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import dev.gamut.wire.Request;
-import java.util.Set;
-import java.util.stream.Stream;
+import dev.gamut.contract.driver.ContractFault;
+import dev.gamut.contract.driver.ContractIndex;
+import dev.gamut.contract.driver.ContractResult;
+import dev.gamut.contract.driver.ContractStatus;
+import dev.gamut.contract.driver.DocumentRange;
+import dev.gamut.contract.driver.DocumentRequest;
 import dev.gamut.contract.driver.DocumentRequest.Form;
 import dev.gamut.contract.driver.DocumentRequest.Operation;
+import dev.gamut.contract.driver.DocumentResult;
+import dev.gamut.contract.driver.Request;
+import dev.gamut.contract.history.ConstraintHistory;
+import dev.gamut.contract.history.ContractEnvironment;
+import dev.gamut.contract.history.ContractExchange;
+import dev.gamut.contract.history.DocumentCall;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Checks that the calls of a constraint test fail only for a cause (guarantees 30 to 33). A write
 /// that changes index entries also needs the partitions of the indexes, and other writes do not.

@@ -1,19 +1,27 @@
 package dev.gamut.contract.check;
 
-import java.util.HashMap;
-import java.util.stream.IntStream;
-import java.util.List;
-import java.util.Map;
-import dev.gamut.wire.Request;
-import java.util.Set;
 import dev.gamut.base.Text;
-import java.util.TreeSet;
+import dev.gamut.contract.driver.ContractIndex;
+import dev.gamut.contract.driver.ContractResult;
+import dev.gamut.contract.driver.DocumentRange;
+import dev.gamut.contract.driver.DocumentRequest;
 import dev.gamut.contract.driver.DocumentRequest.Form;
 import dev.gamut.contract.driver.DocumentRequest.Operation;
+import dev.gamut.contract.driver.DocumentResult;
 import dev.gamut.contract.driver.DocumentResult.Row;
+import dev.gamut.contract.driver.Request;
+import dev.gamut.contract.history.ConstraintHistory;
+import dev.gamut.contract.history.ContractExchange;
+import dev.gamut.contract.history.DocumentCall;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
 
-/// Checks range reads, synchronous indexes and unique indexes (guarantees 31 to 33), using only what
-/// clients observed.
+/// Checks range reads, synchronous indexes and unique indexes (guarantees 31 to 33), using only
+/// what clients observed.
 ///
 /// The operations on each group of documents must have a serial order in which the [DocumentModel]
 /// explains every result, including each reported duplicate. The other rules cover bookings,

@@ -1,13 +1,21 @@
 package dev.gamut.contract.check;
 
+import dev.gamut.base.Text;
+import dev.gamut.contract.driver.ContractFault;
+import dev.gamut.contract.driver.DocumentRequest;
+import dev.gamut.contract.driver.Request;
+import dev.gamut.contract.history.ConstraintHistory;
+import dev.gamut.contract.history.ContractExchange;
+import dev.gamut.contract.history.DocumentCall;
+import dev.gamut.contract.history.HistoryText;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import dev.gamut.wire.Request;
 import java.util.SortedMap;
-import dev.gamut.base.Text;
 import java.util.TreeMap;
+
 /// Collects the violations and coverage of a constraint test.
 final class ConstraintFindings {
   private final ConstraintHistory history;
@@ -48,7 +56,8 @@ final class ConstraintFindings {
   void violated(Guarantee guarantee, String message, int group, long end, String culprit) {
     TreeMap<Long, String> lines = new TreeMap<>();
     for (ContractExchange command : history.commands().calls()) {
-      if (command.request() instanceof Request.Command && !command.requests(Request.Verb.DESCRIBE)) {
+      if (command.request() instanceof Request.Command
+          && !command.requests(Request.Verb.DESCRIBE)) {
         lines.put(command.start(), "  " + HistoryText.of(command, ""));
       }
     }

@@ -1,19 +1,25 @@
 package dev.gamut.contract.check;
 
+import dev.gamut.contract.driver.ContractDocument;
+import dev.gamut.contract.driver.ContractStatus;
+import dev.gamut.contract.driver.DocumentRange;
+import dev.gamut.contract.driver.DocumentRequest;
+import dev.gamut.contract.driver.DocumentRequest.Operation;
+import dev.gamut.contract.driver.DocumentRequest.Write;
+import dev.gamut.contract.driver.DocumentResult;
+import dev.gamut.contract.driver.DocumentResult.Row;
+import dev.gamut.contract.driver.Request;
+import dev.gamut.contract.history.ContractEnvironment;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
-import dev.gamut.wire.Request;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import dev.gamut.contract.driver.DocumentRequest.Operation;
-import dev.gamut.contract.driver.DocumentRequest.Write;
-import dev.gamut.contract.driver.DocumentResult.Row;
+import org.jspecify.annotations.Nullable;
 
 /// The sequential specification of a group of documents (guarantees 18, 19 and 31 to 33).
 ///
@@ -117,7 +123,9 @@ record DocumentModel(long skewNanos, boolean checksUniqueness) {
     for (int i = 0; i < results.size(); i++) {
       DocumentRange range = executes.operation().reads().get(i);
       List<Row> found =
-          results.get(i).stream().filter(row -> !executes.ignoredKeys().contains(row.key())).toList();
+          results.get(i).stream()
+              .filter(row -> !executes.ignoredKeys().contains(row.key()))
+              .toList();
       List<Row> matching =
           state.documents.entrySet().stream()
               .map(each -> new Row(each.getKey(), each.getValue().document))

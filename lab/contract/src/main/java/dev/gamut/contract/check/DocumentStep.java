@@ -1,8 +1,10 @@
 package dev.gamut.contract.check;
 
+import dev.gamut.contract.driver.DocumentRequest.Operation;
+import dev.gamut.contract.driver.DocumentResult;
+import dev.gamut.contract.history.ContractEnvironment;
 import java.util.List;
 import java.util.Set;
-import dev.gamut.contract.driver.DocumentRequest.Operation;
 
 /// Something that happens to the documents of a group at one instant between `start` and `end`.
 ///

@@ -1,18 +1,28 @@
 package dev.gamut.contract.check;
 
+import dev.gamut.base.Text;
+import dev.gamut.contract.driver.ContractDocument;
+import dev.gamut.contract.driver.ContractIndex;
+import dev.gamut.contract.driver.ContractStatus;
+import dev.gamut.contract.driver.DocumentRequest;
+import dev.gamut.contract.driver.DocumentRequest.Form;
+import dev.gamut.contract.driver.DocumentRequest.Operation;
+import dev.gamut.contract.driver.DocumentResult;
+import dev.gamut.contract.driver.DocumentResult.Row;
+import dev.gamut.contract.driver.Request;
+import dev.gamut.contract.history.ConstraintHistory;
+import dev.gamut.contract.history.ContractEnvironment;
+import dev.gamut.contract.history.ContractExchange;
+import dev.gamut.contract.history.DocumentCall;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import dev.gamut.wire.Request;
 import java.util.Set;
-import java.util.stream.Stream;
-import dev.gamut.base.Text;
 import java.util.TreeMap;
-import dev.gamut.contract.driver.DocumentRequest.Form;
-import dev.gamut.contract.driver.DocumentRequest.Operation;
-import dev.gamut.contract.driver.DocumentResult.Row;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Converts the calls that concern one group into the steps that must have a serial order.
 record DocumentSteps(ConstraintHistory history, int group) {
@@ -27,7 +37,8 @@ record DocumentSteps(ConstraintHistory history, int group) {
         } else {
           addOperation(operation, call, call.start(), steps);
         }
-      } else if (call.reports(ContractIndex.UNIQUE, DocumentResult.CONFLICTS, DocumentResult.READY)) {
+      } else if (call.reports(
+          ContractIndex.UNIQUE, DocumentResult.CONFLICTS, DocumentResult.READY)) {
         addState(call, steps);
       }
     }
@@ -77,8 +88,10 @@ record DocumentSteps(ConstraintHistory history, int group) {
       DocumentCall call,
       long start,
       List<DocumentStep> steps) {
-    if (result.isEvaluated() || (result.status() == ContractStatus.UNKNOWN && operation.mayWrite())) {
-      boolean isQuery = operation.form() == Form.READ && operation.reads().getFirst().index() != null;
+    if (result.isEvaluated()
+        || (result.status() == ContractStatus.UNKNOWN && operation.mayWrite())) {
+      boolean isQuery =
+          operation.form() == Form.READ && operation.reads().getFirst().index() != null;
       steps.add(
           new DocumentStep(
               new DocumentStep.Executes(operation, result, isQuery ? changing(call) : Set.of()),
@@ -134,7 +147,9 @@ record DocumentSteps(ConstraintHistory history, int group) {
     List<Row> rows =
         backup.result().items().stream()
             .filter(item -> ContractDocument.groupOf(item.key()) == group)
-            .map(item -> new Row(item.key(), ContractDocument.parse(item.values().getFirst().text())))
+            .map(
+                item ->
+                    new Row(item.key(), ContractDocument.parse(item.values().getFirst().text())))
             .toList();
     Set<String> expiring =
         history.calls().stream()

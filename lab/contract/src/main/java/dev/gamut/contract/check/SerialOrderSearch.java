@@ -1,14 +1,18 @@
 package dev.gamut.contract.check;
 
+import dev.gamut.contract.history.ContractEnvironment;
 import java.util.ArrayDeque;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import java.util.Set;
-/// Searches for an order of the steps of one group that respects real time and the
-/// [DocumentModel] (Wing and Gong, 1993, with the memoization of Lowe, 2017). Unlike the models of
+import org.jspecify.annotations.Nullable;
+
+/// Searches for an order of the steps of one group that respects real time and the [DocumentModel]
+/// (Wing and Gong, 1993, with the memoization of Lowe, 2017). Unlike the models of
 /// `LinearizabilityChecker`, this one is nondeterministic, because documents expire.
 final class SerialOrderSearch {
   private static final int CONFIGURATIONS_MAX = 300_000;

@@ -1,13 +1,15 @@
 package dev.gamut.contract.driver;
 
+import dev.gamut.base.Text;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
 import java.util.Objects;
+import java.util.StringJoiner;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import dev.gamut.base.Text;
+
 /// A document of the constraint test. Documents belong to *groups*, which share no keys, ranges or
 /// indexed values, so the history of each group can be checked independently.
 ///

@@ -1,6 +1,7 @@
 package dev.gamut.contract.driver;
 
 import dev.gamut.base.Text;
+
 /// The indexes of the constraint test.
 public enum ContractIndex {
   /// A local index of the group and the slot.

@@ -1,7 +1,8 @@
 package dev.gamut.contract.driver;
 
-import org.jspecify.annotations.Nullable;
 import dev.gamut.base.Text;
+import org.jspecify.annotations.Nullable;
+
 /// The documents of one group that a get, scan or query selects.
 ///
 /// @param key the key or partition key, or empty if the kind has none

@@ -1,10 +1,10 @@
 package dev.gamut.contract.driver;
 
-import dev.gamut.resilience.guard.Attempt;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.util.stream.Stream;
 import dev.gamut.base.Text;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /// A call of the constraint test.
 public sealed interface DocumentRequest {
   String table();

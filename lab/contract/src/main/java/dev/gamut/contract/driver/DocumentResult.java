@@ -1,7 +1,8 @@
 package dev.gamut.contract.driver;
 
-import java.util.List;
 import dev.gamut.base.Text;
+import java.util.List;
+
 /// What a client observed in response to a [DocumentRequest].
 ///
 /// @param reads the rows of each read; of a transaction, those of its last attempt

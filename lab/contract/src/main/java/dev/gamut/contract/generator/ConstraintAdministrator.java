@@ -1,14 +1,23 @@
 package dev.gamut.contract.generator;
 
+import dev.gamut.contract.driver.ContractDocument;
+import dev.gamut.contract.driver.ContractIndex;
+import dev.gamut.contract.driver.ContractResult;
+import dev.gamut.contract.driver.ContractStatus;
+import dev.gamut.contract.driver.DocumentRequest;
+import dev.gamut.contract.driver.DocumentResult;
+import dev.gamut.contract.driver.Request;
+import dev.gamut.contract.driver.Request.Verb;
+import dev.gamut.contract.history.ContractExchange;
 import java.util.ArrayList;
-import java.util.stream.IntStream;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import dev.gamut.wire.Request;
-import java.util.stream.Stream;
 import java.util.TreeMap;
-import dev.gamut.contract.driver.Request.Verb;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Builds, repairs and drops the indexes of a constraint test, and moves, migrates and restores its
 /// table.
@@ -123,7 +132,8 @@ final class ConstraintAdministrator {
 
   private void repair(List<DocumentResult.Row> duplicates) {
     for (DocumentResult.Row row : duplicates.subList(1, duplicates.size())) {
-      var delete = DocumentRequest.Write.of(row.key(), DocumentRequest.Action.DELETE, row.document());
+      var delete =
+          DocumentRequest.Write.of(row.key(), DocumentRequest.Action.DELETE, row.document());
       table.callAny(
           DocumentRequest.Operation.writing(
               table.name(), DocumentRequest.Form.WRITE, List.of(delete)),

@@ -1,15 +1,23 @@
 package dev.gamut.contract.generator;
 
+import dev.gamut.base.RandomSource;
+import dev.gamut.contract.ContractTestPlan;
+import dev.gamut.contract.driver.ContractFault;
+import dev.gamut.contract.driver.ContractResult;
+import dev.gamut.contract.driver.ContractTarget;
+import dev.gamut.contract.driver.Request;
+import dev.gamut.contract.driver.Request.Verb;
+import dev.gamut.contract.history.ConstraintHistory;
+import dev.gamut.contract.history.ContractEnvironment;
+import dev.gamut.contract.history.ContractTableSettings;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import dev.gamut.base.RandomSource;
-import dev.gamut.wire.Request;
 import java.util.Set;
-import dev.gamut.contract.driver.Request.Verb;
 
-/// Runs range transactions and writes on a scratch table with local, synchronous and unique indexes,
-/// and records what the clients observe. All workers use the same few keys at a time.
+/// Runs range transactions and writes on a scratch table with local, synchronous and unique
+/// indexes, and records what the clients observe. All workers use the same few keys at a time.
 public final class ConstraintLoadGenerator {
   private static final long SECOND = 1_000_000_000L;
   private static final List<Verb> VERBS =
@@ -32,7 +40,7 @@ public final class ConstraintLoadGenerator {
     Set<Verb> verbs = EnumSet.noneOf(Verb.class);
     VERBS.stream()
         .filter(verb -> draws.chance(0.35) && plan.commands().contains(verb))
-        .filter(verb -> target.hasAllVariants() || verb != Verb.FAILOVER)
+        .filter(verb -> target.hasAllVariants() || verb == Verb.MOVE || verb == Verb.MIGRATE)
         .forEach(verbs::add);
     var settings =
         new ContractTableSettings(
@@ -56,7 +64,7 @@ public final class ConstraintLoadGenerator {
     }
     try {
       administrator.prepare();
-      List<ContractFault> faults = schedule.run(this::load);
+      List<ContractFault> faults = schedule.run(this::load, _ -> {});
       long finalStart = table.commands.now();
       table.unlessPaused(this::finish);
       target.beforeDrop();

@@ -1,9 +1,18 @@
 package dev.gamut.contract.generator;
 
+import dev.gamut.contract.driver.ContractIndex;
+import dev.gamut.contract.driver.ContractStatus;
+import dev.gamut.contract.driver.ContractTarget;
+import dev.gamut.contract.driver.DocumentRequest;
+import dev.gamut.contract.driver.DocumentResult;
+import dev.gamut.contract.driver.Driver;
+import dev.gamut.contract.history.DocumentCall;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
+
 /// The table of a constraint test: its groups, indexes and recorded calls. Thread-safe.
 final class ConstraintTable {
   /// These limits bound the checker's search for a serial order of a group.

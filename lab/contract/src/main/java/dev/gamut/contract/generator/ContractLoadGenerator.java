@@ -49,7 +49,7 @@ public final class ContractLoadGenerator {
     try {
       target.progress("creating tables");
       createTables();
-      List<ContractFault> faults = schedule.run(this::load);
+      List<ContractFault> faults = schedule.run(this::load, target::progress);
       target.progress("reading the final state");
       target.runAll(finalReads());
       Recording recording =

@@ -1,16 +1,23 @@
 package dev.gamut.contract.generator;
 
-import java.util.ArrayList;
-import java.util.stream.IntStream;
-import java.util.List;
-import dev.gamut.wire.Request;
-import java.util.stream.Stream;
+import dev.gamut.contract.driver.ContractDocument;
+import dev.gamut.contract.driver.ContractIndex;
+import dev.gamut.contract.driver.ContractResult;
+import dev.gamut.contract.driver.DocumentRange;
 import dev.gamut.contract.driver.DocumentRange.Kind;
 import dev.gamut.contract.driver.DocumentRequest.Action;
 import dev.gamut.contract.driver.DocumentRequest.Form;
 import dev.gamut.contract.driver.DocumentRequest.Operation;
 import dev.gamut.contract.driver.DocumentRequest.Write;
+import dev.gamut.contract.driver.DocumentResult;
+import dev.gamut.contract.driver.Driver;
+import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Request.Guard;
+import dev.gamut.contract.history.ConstraintHistory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// Draws and sends the operations of one worker of the constraint test.
 record DocumentCallGenerator(ConstraintTable table, ContractRandomChoices draws) {
@@ -203,7 +210,8 @@ record DocumentCallGenerator(ConstraintTable table, ContractRandomChoices draws)
       all = draws.chance(0.1) ? DocumentRange.of(Kind.TABLE, group, "", 0, 0) : keyRange(group);
     } else {
       Kind kind = Kind.valueOf(draws.pick(indexes).name());
-      all = kind == Kind.UNIQUE ? ofValue(group, draws.below(VALUES)) : span(kind, group, "", SLOTS);
+      all =
+          kind == Kind.UNIQUE ? ofValue(group, draws.below(VALUES)) : span(kind, group, "", SLOTS);
     }
     boolean hasOrder = all.kind() != Kind.PREFIX && all.kind() != Kind.TABLE;
     return new DocumentRange(

@@ -1,7 +1,12 @@
 package dev.gamut.contract.generator;
 
+import dev.gamut.contract.driver.ContractFault;
+import dev.gamut.contract.driver.ContractTarget;
+import dev.gamut.contract.history.ContractEnvironment;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+
 /// The times of a load. Histories count time from `originNanos`.
 record LoadSchedule(ContractTarget target, long durationNanos, long originNanos) {
   /// Returns a task that repeats a step until the load ends. Half of the pauses end on a common
@@ -25,8 +30,8 @@ record LoadSchedule(ContractTarget target, long durationNanos, long originNanos)
   }
 
   /// Runs tasks under faults, waits for convergence, and returns the faults.
-  List<ContractFault> run(Supplier<List<Runnable>> tasks) {
-    target.progress("running the load");
+  List<ContractFault> run(Supplier<List<Runnable>> tasks, Consumer<String> progress) {
+    progress.accept("running the load");
     target.startFaults();
     target.runAll(tasks.get());
     List<ContractFault> faults =
@@ -40,7 +45,7 @@ record LoadSchedule(ContractTarget target, long durationNanos, long originNanos)
                         fault.nodes(),
                         fault.cuts()))
             .toList();
-    target.progress("waiting for convergence");
+    progress.accept("waiting for convergence");
     target.sleep(ContractEnvironment.CONVERGENCE_NANOS + 1_000_000_000L);
     return faults;
   }

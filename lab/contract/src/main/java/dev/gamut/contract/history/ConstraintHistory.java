@@ -1,7 +1,9 @@
 package dev.gamut.contract.history;
 
+import dev.gamut.contract.driver.ContractIndex;
+import dev.gamut.contract.driver.Request;
 import java.util.List;
-import dev.gamut.wire.Request;
+
 /// The calls of a constraint test, in the order in which they started.
 ///
 /// @param commands the table, and the commands and backups that concern it or its indexes

@@ -1,7 +1,11 @@
 package dev.gamut.contract.history;
 
-import java.util.List;
 import dev.gamut.base.Text;
+import dev.gamut.contract.driver.ContractIndex;
+import dev.gamut.contract.driver.DocumentRequest;
+import dev.gamut.contract.driver.DocumentResult;
+import java.util.List;
+
 /// A request of the constraint test and its result.
 ///
 /// @param node the entry node

@@ -1,6 +1,7 @@
 package dev.gamut.simulation.cluster;
 
 import dev.gamut.simulation.backup.BackupSimulation;
+import dev.gamut.simulation.contract.ConstraintSimulation;
 import dev.gamut.simulation.contract.ContractSimulation;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.SeededRandom;

@@ -47,7 +47,10 @@ public final class ContractRun {
   }
 
   private ContractRun(
-      long seed, Map<String, String> options, @Nullable FaultMode faults, boolean testsConstraints) {
+      long seed,
+      Map<String, String> options,
+      @Nullable FaultMode faults,
+      boolean testsConstraints) {
     this.seed = seed;
     this.testsConstraints = testsConstraints;
     RandomSource random = new SeededRandom(seed).purpose("contract");
@@ -109,7 +112,9 @@ public final class ContractRun {
   private ContractReport simulate(SimulatedWorld world) {
     List<ContractReport> reports = new ArrayList<>();
     try {
-      SimulatedTarget target = new SimulatedTarget(world, topology, mode, maintenance, testsConstraints && seed % 2 == 0);
+      SimulatedTarget target =
+          new SimulatedTarget(
+              world, topology, mode, maintenance, testsConstraints && seed % 2 == 0);
       world.runFor(STARTUP_NANOS);
       ContractTestPlan whole =
           plan.followedBy(
@@ -120,7 +125,8 @@ public final class ContractRun {
                   new PostRunScenarios(world, target).run(history, environment);
                 }
               });
-      target.start(() -> testsConstraints ? target.runConstraints(plan) : target.run(whole), reports::add);
+      target.start(
+          () -> testsConstraints ? target.runConstraints(plan) : target.run(whole), reports::add);
       return world.runUntil(() -> !reports.isEmpty(), LIMIT_NANOS + mode.suspendedNanos())
           ? reports.getFirst()
           : aborted("a call never returned", target.pending());

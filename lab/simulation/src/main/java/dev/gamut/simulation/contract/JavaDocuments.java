@@ -1,12 +1,55 @@
 package dev.gamut.simulation.contract;
 
+import dev.gamut.client.Document;
+import dev.gamut.client.Gamut;
+import dev.gamut.client.GamutException;
+import dev.gamut.client.PerItem;
+import dev.gamut.client.Query;
+import dev.gamut.client.ReadOptions;
+import dev.gamut.client.Row;
 import dev.gamut.client.Table;
+import dev.gamut.client.TransactionQuery;
+import dev.gamut.client.TransactionScan;
+import dev.gamut.client.TransactionTable;
+import dev.gamut.client.WriteOptions;
+import dev.gamut.client.WriteResult;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.IndexCall;
+import dev.gamut.client.core.RangePart;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.WriteTerms;
+import dev.gamut.contract.driver.ContractDocument;
+import dev.gamut.contract.driver.ContractIndex;
+import dev.gamut.contract.driver.ContractStatus;
+import dev.gamut.contract.driver.DocumentRange;
+import dev.gamut.contract.driver.DocumentRequest;
 import dev.gamut.contract.driver.DocumentRequest.Action;
 import dev.gamut.contract.driver.DocumentRequest.Operation;
 import dev.gamut.contract.driver.DocumentRequest.Write;
+import dev.gamut.contract.driver.DocumentResult;
+import dev.gamut.contract.driver.Request;
+import dev.gamut.model.Change;
+import dev.gamut.model.Condition;
+import dev.gamut.model.DocumentChange;
+import dev.gamut.model.Filter;
+import dev.gamut.model.IndexDuplicate;
+import dev.gamut.model.IndexSpec;
+import dev.gamut.model.IndexStatus;
+import dev.gamut.model.Key;
+import dev.gamut.model.Level;
+import dev.gamut.model.Outcome;
+import dev.gamut.model.Value;
+import dev.gamut.model.internal.DuplicateValue;
+import dev.gamut.wire.CatalogChange;
+import dev.gamut.wire.RangeRead;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/// Sends the requests of the constraint test through the Java client. Transaction functions, batches
-/// and reads use the classes that applications use.
+/// Sends the requests of the constraint test through the Java client. Transaction functions,
+/// batches and reads use the classes that applications use.
 record JavaDocuments(Gamut gamut, Duration deadline) {
   DocumentResult call(DocumentRequest request) {
     try {

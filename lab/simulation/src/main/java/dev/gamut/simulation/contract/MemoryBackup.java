@@ -2,21 +2,26 @@ package dev.gamut.simulation.contract;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Frontier;
+import dev.gamut.base.Invariant;
 import dev.gamut.client.Gamut;
 import dev.gamut.client.Row;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.IndexCall;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.TableBoundCall;
 import dev.gamut.contract.driver.ContractResult;
 import dev.gamut.contract.driver.ContractStatus;
 import dev.gamut.jobs.migration.StagedTable;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.CounterTotal;
 import dev.gamut.model.IndexSpec;
+import dev.gamut.model.IndexStatus;
 import dev.gamut.model.Item;
 import dev.gamut.model.ItemConversion;
 import dev.gamut.model.Key;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.SynchronousIndex;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableRestore;
@@ -103,7 +108,7 @@ record MemoryBackup(String name, List<Row> rows) {
             ? ContractResult.of(ContractStatus.OK, "")
             : take(commands, new RestoreStep.SetSynchronousIndexes(staged.id(), indexes));
     for (int i = 0; i < indexes.size() && result.isOk(); i++) {
-      Call wait =
+      IndexCall wait =
           new IndexCall.GetStatus(
               staged.name(),
               indexes.get(i).index().name(),

@@ -23,6 +23,8 @@ import dev.gamut.client.WriteResult;
 import dev.gamut.client.core.ScanRange;
 import dev.gamut.contract.driver.ContractResult;
 import dev.gamut.contract.driver.ContractStatus;
+import dev.gamut.contract.driver.DocumentRequest;
+import dev.gamut.contract.driver.DocumentResult;
 import dev.gamut.contract.driver.Driver;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Request.Guard;

@@ -9,6 +9,8 @@ import dev.gamut.client.Row;
 import dev.gamut.client.core.SiteScope;
 import dev.gamut.contract.driver.ContractResult;
 import dev.gamut.contract.driver.ContractStatus;
+import dev.gamut.contract.driver.DocumentRequest;
+import dev.gamut.contract.driver.DocumentResult;
 import dev.gamut.contract.driver.Driver;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.io.Caller;

@@ -84,7 +84,8 @@ final class SimulatedTarget implements ContractTarget {
       boolean hasShortLogs) {
     this.world = world;
     this.topology = topology;
-    cluster = new SimulatedServerCluster(world, topology.nodes(), new NodeSetup(mode, hasShortLogs));
+    cluster =
+        new SimulatedServerCluster(world, topology.nodes(), new NodeSetup(mode, hasShortLogs));
     SimulatedMachine generator = world.addClient("generator", 1);
     generator.start(_ -> {});
     tasks = Objects.requireNonNull(generator.process());

@@ -1,5 +1,27 @@
 package dev.gamut.simulation.invariant;
 
+import dev.gamut.base.Bytes;
+import dev.gamut.base.MalformedException;
+import dev.gamut.base.Text;
+import dev.gamut.model.Catalog;
+import dev.gamut.model.Item;
+import dev.gamut.model.Key;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.SynchronousIndex;
+import dev.gamut.model.Table;
+import dev.gamut.model.internal.SynchronousRows;
+import dev.gamut.model.internal.TableState;
+import dev.gamut.node.statemachine.ItemWriter;
+import dev.gamut.node.statemachine.StoreKeys;
+import dev.gamut.storage.Store;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
 /// Compares the rows of each synchronous index with the stored documents, once no transaction is in
 /// progress. Every entry of a document has a row, and every row has an entry. The exceptions are
 /// the rows of expired documents, which a build or a migration can skip.

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 final class ContractRunTest {
   private static final int SEEDS = 36;
+  private static final int CONSTRAINT_SEEDS = 8;
 
   @Test
   void everyGuaranteeIsExercisedAndHolds() {
@@ -22,7 +23,10 @@ final class ContractRunTest {
       reports.getLast().violations().forEach(each -> violations.append(run.describe(each)));
     }
 
-    assertEquals("", violations.toString(), "replay with gamut simulate contract --seed N");
+    assertEquals(
+        "",
+        violations.toString(),
+        "replay with gamut lab simulate contract --seed N, or --kind constraints");
     assertEquals(List.of(), ContractReport.sum(reports).unexercised());
   }
 
@@ -42,6 +46,9 @@ final class ContractRunTest {
       runs.add(
           new ContractRun(seed, Map.of("strategy", "single-leader", "acknowledge", "async"), true));
       runs.add(new ContractRun(seed, Map.of("conflict", "last-writer-wins"), true));
+    }
+    for (int seed = 1; seed <= CONSTRAINT_SEEDS; seed++) {
+      runs.add(ContractRun.ofConstraints(seed, true));
     }
     return runs;
   }
