@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.cli.local.PreparedNodes;
 import dev.gamut.cli.local.ScratchCluster;
-import dev.gamut.server.Main;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

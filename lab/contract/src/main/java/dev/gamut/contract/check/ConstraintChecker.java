@@ -119,9 +119,9 @@ public final class ConstraintChecker {
   private void checkRetry(
       DocumentCall call, Operation operation, Map<Long, DocumentResult> outcomes) {
     DocumentResult result = call.result();
-    if (operation.attempt() instanceof Request.Attempt(_, long sequence, _)
-        && result.isEvaluated()
-        && outcomes.putIfAbsent(sequence, result) instanceof DocumentResult first) {
+    Request.Attempt attempt = operation.attempt();
+    DocumentResult first = attempt != null && result.isEvaluated() ? outcomes.putIfAbsent(attempt.sequence(), result) : null;
+    if (first != null) {
       findings.coveredIf(first.isDuplicate(), ContractCoverageCase.DUPLICATE_RETRIED);
       findings.require(
           first.status() == result.status() && first.existingKey().equals(result.existingKey()),

@@ -101,7 +101,7 @@ record DocumentModel(long skewNanos, boolean checksUniqueness) {
     if (deleted != null) {
       after.entrySet().removeIf(each -> deleted.matches(each.getKey(), each.getValue().document));
     }
-    long count = state.documents.size() - after.size();
+    int count = state.documents.size() - after.size();
     operation.writes().forEach(write -> write(after, write, step));
     if (result.isDuplicate()) {
       return !checksUniqueness || collides(after, operation, result.existingKey()) ? state : null;

@@ -317,7 +317,8 @@ record JavaDocuments(Gamut gamut, Duration deadline) {
           case Outcome.Aborted aborted -> aborted.why();
           default -> "";
         };
-    if (DuplicateValue.parse(reason) instanceof DuplicateValue duplicate) {
+    DuplicateValue duplicate = DuplicateValue.parse(reason);
+ if (duplicate != null) {
       return DocumentResult.duplicate(ContractKeyConverter.text(duplicate.existing()));
     }
     return outcome.written() == null
