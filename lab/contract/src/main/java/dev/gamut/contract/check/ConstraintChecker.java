@@ -120,7 +120,10 @@ public final class ConstraintChecker {
       DocumentCall call, Operation operation, Map<Long, DocumentResult> outcomes) {
     DocumentResult result = call.result();
     Request.Attempt attempt = operation.attempt();
-    DocumentResult first = attempt != null && result.isEvaluated() ? outcomes.putIfAbsent(attempt.sequence(), result) : null;
+    DocumentResult first =
+        attempt != null && result.isEvaluated()
+            ? outcomes.putIfAbsent(attempt.sequence(), result)
+            : null;
     if (first != null) {
       findings.coveredIf(first.isDuplicate(), ContractCoverageCase.DUPLICATE_RETRIED);
       findings.require(

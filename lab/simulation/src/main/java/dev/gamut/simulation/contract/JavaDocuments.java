@@ -318,7 +318,7 @@ record JavaDocuments(Gamut gamut, Duration deadline) {
           default -> "";
         };
     DuplicateValue duplicate = DuplicateValue.parse(reason);
- if (duplicate != null) {
+    if (duplicate != null) {
       return DocumentResult.duplicate(ContractKeyConverter.text(duplicate.existing()));
     }
     return outcome.written() == null

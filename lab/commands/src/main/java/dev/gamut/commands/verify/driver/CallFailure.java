@@ -2,6 +2,7 @@ package dev.gamut.commands.verify.driver;
 
 import dev.gamut.contract.driver.ContractResult;
 import dev.gamut.contract.driver.ContractStatus;
+import dev.gamut.contract.driver.DocumentResult;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Request.Read;
 
@@ -43,6 +44,13 @@ final class CallFailure extends RuntimeException {
       case "forbidden" -> ContractStatus.FORBIDDEN;
       default -> ContractStatus.REJECTED;
     };
+  }
+
+  /// Returns the result of a request of the constraint test.
+  DocumentResult resultOf(boolean isWrite) {
+    boolean isUnanswered = status == ContractStatus.UNKNOWN && !isWrite;
+    return DocumentResult.of(
+        isUnanswered ? ContractStatus.UNAVAILABLE : status, String.valueOf(getMessage()));
   }
 
   /// Returns the result of the request. A read has no unknown outcome.

@@ -9,6 +9,8 @@ import dev.gamut.base.JsonFields;
 import dev.gamut.contract.driver.ContractResult;
 import dev.gamut.contract.driver.ContractResult.Item;
 import dev.gamut.contract.driver.ContractStatus;
+import dev.gamut.contract.driver.DocumentRequest;
+import dev.gamut.contract.driver.DocumentResult;
 import dev.gamut.contract.driver.Driver;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Request.Action;
@@ -62,6 +64,11 @@ final class HttpDriver implements Driver {
   @Override
   public ContractResult call(Request request) {
     return tokens.send(node, request, token -> send(request, token));
+  }
+
+  @Override
+  public DocumentResult call(DocumentRequest request) {
+    return new HttpDocuments(exchanges.get()).call(request);
   }
 
   private SiteConfinedWriteIds.Response send(Request request, String token) {
