@@ -23,6 +23,7 @@ MESSAGES = {
     "condition failed": "condition_not_met",
     "item .* not found in table": "not_found",
     r"table \S+ does not exist": "no_such_table",
+    r"the index \S+ of table \S+ is not ready": "index_conflicts",
     r"table .* does not support this consistency level": "level_not_offered",
 }
 RANGE_OPTIONS = {
@@ -192,7 +193,33 @@ class CommandLineDriver(WireDriver):
     def list_indexes(self, table):
         return [
             {"name": it["index"], "fields": it["fields"], "scope": it.get("scope", "local")}
+            | {name: it.get(name, False) for name in ("unique", "synchronous")}
             for it in self.run("index list", table)[0]["indexes"]
+        ]
+
+    def create_synchronous_index(self, table, index, fields, unique=False, wait=True, **_):
+        kind = {"unique": unique, "synchronous": not unique or coin()}
+        self.run("index create", table, index, field=fields, wait=None if wait else 0, **kind)
+
+    def await_index(self, table, index):
+        found = self.find_index(table, index)
+        self.create_synchronous_index(table, index, found["fields"], found["unique"])
+
+    def find_index(self, table, index):
+        found = [it for it in self.list_indexes(table) if it["name"] == index]
+        if not found:
+            raise Rejected("no_such_index")
+        return found[0]
+
+    def index_duplicates(self, table, index):
+        self.find_index(table, index)
+        return [
+            {
+                "values": list(map(dumps, it["values"])),
+                "keys": [to.key_of(exact(key)) for key in it["keys"]],
+            }
+            for it in self.run("index list", table, duplicates=True)
+            if it["index"] == index
         ]
 
     def drop_index(self, table, index):

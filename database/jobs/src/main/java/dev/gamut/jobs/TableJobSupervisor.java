@@ -53,6 +53,11 @@ public final class TableJobSupervisor {
 
   /// Looks now and then what there is to do.
   public void start() {
+    refresh(() -> context.later(INTERVAL_NANOS, this::start));
+  }
+
+  /// Starts and stops workers for the latest catalog now, instead of after the next interval.
+  public void refresh(Runnable then) {
     if (isClosed) {
       return;
     }
@@ -64,7 +69,7 @@ public final class TableJobSupervisor {
               if (reply instanceof Reply.CatalogIs(Catalog catalog) && !isClosed) {
                 adjust(catalog);
               }
-              context.later(INTERVAL_NANOS, this::start);
+              then.run();
             });
   }
 

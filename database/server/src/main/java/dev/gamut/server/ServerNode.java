@@ -22,6 +22,8 @@ import dev.gamut.iosystem.network.SiteLinkEmulation;
 import dev.gamut.iosystem.tls.TlsEndpoint;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
+import dev.gamut.model.SynchronousIndex;
+import dev.gamut.model.Table;
 import dev.gamut.model.internal.TableState;
 import dev.gamut.node.Node;
 import dev.gamut.node.RedisPeerChannel;
@@ -56,6 +58,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -91,6 +94,7 @@ public final class ServerNode implements GatewayHost, AutoCloseable {
   private volatile RequestAuthorizer access;
   private volatile Catalog catalog;
   private volatile boolean hasTableWork;
+  private final Semaphore indexBuilds = new Semaphore(0);
   private volatile boolean mayLackUsers;
   private volatile boolean isLost;
   private final @Nullable TlsEndpoint tls;
@@ -217,6 +221,9 @@ public final class ServerNode implements GatewayHost, AutoCloseable {
               catalog.tables().values().stream()
                   .map(TableState::of)
                   .anyMatch(state -> state.isGlobalIndex() || state.isTarget());
+          if (catalog.tables().values().stream().anyMatch(ServerNode::isIndexBuilding)) {
+            indexBuilds.release();
+          }
         });
   }
 
@@ -391,6 +398,18 @@ public final class ServerNode implements GatewayHost, AutoCloseable {
   /// thread.
   public boolean hasTableWork() {
     return hasTableWork;
+  }
+
+  /// Waits for a new catalog in which a synchronous index is being built. Its creator is waiting,
+  /// so the build should start immediately.
+  public void awaitIndexBuild() throws InterruptedException {
+    indexBuilds.acquire();
+    var _ = indexBuilds.drainPermits();
+  }
+
+  private static boolean isIndexBuilding(Table table) {
+    SynchronousIndex index = SynchronousIndex.of(table.spec());
+    return index != null && index.state() == SynchronousIndex.State.BUILDING;
   }
 
   @Override

@@ -66,6 +66,11 @@ public final class JobRunner implements AutoCloseable {
     return new JobRunner(world.loop(), workers);
   }
 
+  /// Checks the catalog for new jobs without the usual delay of up to two seconds. Thread-safe.
+  public void refresh() {
+    loop.post(() -> workers.refresh(() -> {}));
+  }
+
   /// Stops the jobs and releases their locks, so that another node can continue immediately.
   @Override
   public void close() {

@@ -36,8 +36,11 @@ public final class TableJobLauncher implements AutoCloseable {
       String owner = "node " + node.config().nodeId();
       ClientWorld world = GatewayClient.openWorld(node);
       try (Gamut gamut = GatewayClient.connect(node, world, Priority.BACKGROUND, ClientApi.NODE);
-          JobRunner _ = JobRunner.start(gamut, world, Principal.NODE, owner)) {
-        Thread.sleep(Long.MAX_VALUE);
+          JobRunner jobs = JobRunner.start(gamut, world, Principal.NODE, owner)) {
+        while (true) {
+          node.awaitIndexBuild();
+          jobs.refresh();
+        }
       }
     } catch (InterruptedException e) {
       // It was closed.
