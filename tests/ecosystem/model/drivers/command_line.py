@@ -115,6 +115,10 @@ def error_of(outcome, body):
     version = re.search(r"the item has version (\S+)", message)
     details = {"current_version": version and version[1], "key": to.key_of(exact(body))}
     details |= {"cause": body.get("cause"), "table": body.get("table")}
+    if "index" in body:
+        existing = {k[8].lower() + k[9:]: it for k, it in body.items() if k.startswith("existing")}
+        details |= {"index": body["index"], "existing_key": to.key_of(exact(existing))}
+        code = "duplicate_value"
     return Rejected(code, message=message, **details)
 
 
